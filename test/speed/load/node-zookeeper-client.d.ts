@@ -2,7 +2,11 @@
 declare module "node-zookeeper-client" {
   type OnDone = (error: { readonly code?: number } | null, result?: Buffer) => void;
 
+  export type Server = { readonly host: string; readonly port: number | string };
+
   export type Client = {
+    /** The servers in the order in which the client tries them. */
+    readonly connectionManager: { readonly servers: Server[] };
     once(event: "connected", listener: () => void): void;
     connect(): void;
     close(): void;

@@ -1,7 +1,7 @@
 /** A stock client of ZooKeeper's protocol, for ZooKeeper's servers and for boards. Each key is a node. */
 
 import { setTimeout as wait } from "node:timers/promises";
-import { type Client, createClient, Exception } from "node-zookeeper-client";
+import { type Client, createClient, Exception, type Server } from "node-zookeeper-client";
 import type { LoadClient, LoadTarget } from "./load-client.ts";
 
 const parent = "/speed";
@@ -20,6 +20,9 @@ export async function connectToZooKeeper({
   endpoints,
 }: Extract<LoadTarget, { kind: "zookeeper" }>): Promise<LoadClient> {
   const client = createClient(endpoints.join(","), options);
+  const placeOf = ({ host, port }: Server): number => endpoints.indexOf(`${host}:${port}`);
+  // The client shuffles its servers. At the leader, a write takes two hops fewer than at a follower.
+  client.connectionManager.servers.sort((one, other) => placeOf(one) - placeOf(other));
   const connected = new Promise<void>((resolve) => client.once("connected", resolve));
   client.connect();
   await connected;
