@@ -28,8 +28,9 @@ export function crc32c(bytes: Uint8Array, start: number, end: number): number {
 
 /** The CRC-32C of ASCII text from character `start` on; -1 if it is not ASCII. */
 export function crc32cOfText(text: string, start: number): number {
-  const bytes = encoder.encode(text);
-  return bytes.length === text.length ? crc32c(bytes, start, bytes.length) : -1;
+  const bytes = text.length <= scratch.length ? scratch : new Uint8Array(text.length);
+  const { read, written } = encoder.encodeInto(text, bytes);
+  return read === text.length && written === read ? crc32c(bytes, start, written) : -1;
 }
 
 /** Combines the checksums of two parts into that of the whole. `secondBytes`: the length of the second part. */
@@ -89,7 +90,9 @@ function wordAt(table: Int32Array, position: number): number {
 
 /** Declared here because this file uses neither Node's nor the browser's types. */
 declare class TextEncoder {
-  encode(text: string): Uint8Array;
+  encodeInto(text: string, bytes: Uint8Array): { readonly read: number; readonly written: number };
 }
 
 const encoder = new TextEncoder();
+/** For a short text, allocating its bytes would take longer than its checksum. */
+const scratch = new Uint8Array(16 * 1_024);

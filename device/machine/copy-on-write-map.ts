@@ -51,7 +51,7 @@ export class CopyOnWriteMap<Value> {
   view(): Iterable<readonly [key: string, value: Value]> {
     if (this.#size === 0) return [];
     this.#generation += 1;
-    return inOrder(this.#buckets.slice());
+    return inOrder(this.#buckets.filter((bucket) => bucket !== null));
   }
 
   /** The values in a key's bucket. Copies the bucket first if a view may share it. */
@@ -65,9 +65,8 @@ export class CopyOnWriteMap<Value> {
   }
 }
 
-function* inOrder<Value>(buckets: readonly (Bucket<Value> | null)[]): Generator<readonly [string, Value]> {
+function* inOrder<Value>(buckets: readonly Bucket<Value>[]): Generator<readonly [string, Value]> {
   for (const bucket of buckets) {
-    if (bucket === null || bucket.values.size === 0) continue;
     const items = [...bucket.values];
     if (items.length > 1) items.sort(([one], [other]) => (one < other ? -1 : 1));
     for (const item of items) yield item;

@@ -199,12 +199,12 @@ function requestVotes(state: State): void {
   if (role.name !== "preCandidate" && role.name !== "candidate") return;
   role.askedAt = state.now;
   const { lastIndex, lastTerm, configuration } = log;
-  const request =
+  const { type, term, transfer } =
     role.name === "preCandidate"
       ? ({ type: "preVote", term: state.term + 1, transfer: false } as const)
       : ({ type: "vote", term: state.term, transfer: role.transfer } as const);
   for (const to of new Set([...configuration.voters, ...configuration.votersOutgoing])) {
-    if (to !== id && !role.votes.has(to)) send(state, { ...request, from: id, to, lastIndex, lastTerm });
+    if (to !== id && !role.votes.has(to)) send(state, { type, term, transfer, from: id, to, lastIndex, lastTerm });
   }
 }
 

@@ -1,6 +1,7 @@
 /** The follower's side of replication: checks, overwrites, appends and acknowledges entries (§3.5). */
 
 import { commitThrough } from "./commitment.ts";
+import { noRound } from "./heartbeat.ts";
 import { assertInvariant, LostEntries } from "./invariant.ts";
 import { failOverdueReads } from "./reads.ts";
 import { emit, emitConfiguration, type State, send } from "./state.ts";
@@ -32,6 +33,7 @@ export function onHeartbeat(state: State, message: Heartbeat): void {
   }
   followCommit(state, state.rules.followerCommitIndex(message.commit, message.match, lastIndex));
   failOverdueReads(state);
+  if (message.round === noRound) return;
   send(state, { type: "heartbeatReply", from: state.id, to: message.from, term: state.term, round: message.round });
 }
 

@@ -37,11 +37,14 @@ function nextRound(state: State, leadership: Leadership): void {
 }
 
 function sendHeartbeat(state: State, leadership: Leadership, progress: Progress): void {
-  send(state, heartbeatTo(state, leadership, progress));
+  send(state, heartbeatTo(state, progress, leadership.round));
 }
 
-/** Creates a heartbeat of the current round. */
-export function heartbeatTo(state: State, leadership: Leadership, progress: Progress): Heartbeat {
+/** The round of a heartbeat that only carries the commit index, and needs no reply. Real rounds start at 1. */
+export const noRound = 0;
+
+/** Creates a heartbeat, which the caller must send now. */
+export function heartbeatTo(state: State, progress: Progress, round: number): Heartbeat {
   progress.lastSentAt = state.now;
   return {
     type: "heartbeat",
@@ -51,6 +54,6 @@ export function heartbeatTo(state: State, leadership: Leadership, progress: Prog
     commit: state.commitIndex,
     // The follower may hold conflicting entries after this index. It must not commit them.
     match: progress.matchIndex,
-    round: leadership.round,
+    round,
   };
 }

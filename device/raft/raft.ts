@@ -14,7 +14,7 @@ import type { Target } from "./configuration.ts";
 import { dispatch } from "./dispatch.ts";
 import type { Effects, ReadId, Save } from "./effects.ts";
 import { answerDeferredPreVotes, electionTick, electionTickDeadline, onDiskIdle, onVoteDurable } from "./election.ts";
-import { heartbeatTo } from "./heartbeat.ts";
+import { heartbeatTo, noRound } from "./heartbeat.ts";
 import { assertInvariant } from "./invariant.ts";
 import { leaderDeadline, leaderTick } from "./leadership.ts";
 import { Log, type RecoveredLog } from "./log.ts";
@@ -279,7 +279,7 @@ export class Raft {
   commitNotice(member: MemberId): Heartbeat | null {
     const { role } = this.#state;
     const progress = role.name === "leader" ? role.progress.get(member) : undefined;
-    return role.name === "leader" && progress !== undefined ? heartbeatTo(this.#state, role, progress) : null;
+    return progress === undefined ? null : heartbeatTo(this.#state, progress, noRound);
   }
 
   /** Transfers leadership to `target` (§3.10). Returns why the leader refuses, or `null`. */

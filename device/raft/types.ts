@@ -125,7 +125,7 @@ export type Heartbeat = MessageHeader & {
   readonly commit: LogIndex;
   /** The follower's match index: the last entry that it has acknowledged. */
   readonly match: LogIndex;
-  /** The number of the leader's heartbeat round in this term, returned in the reply. */
+  /** The number of the leader's heartbeat round in this term, returned in the reply; 0 if no reply is needed. */
   readonly round: number;
 };
 /** The reply to a heartbeat of that round. */

@@ -45,14 +45,17 @@ export class CommitNotices {
       if (message.type === "append")
         this.#note(message.to, Math.min(message.commit, message.prevIndex + message.entries.length));
     }
-    return this.#raft.followers().flatMap(({ member, matchIndex }) => {
-      if (nowUs - (this.#requestedAtUs.get(member) ?? Number.NEGATIVE_INFINITY) > clientsUs) return [];
+    const notices: Heartbeat[] = [];
+    for (const { member, matchIndex } of this.#raft.followers()) {
+      if (nowUs - (this.#requestedAtUs.get(member) ?? Number.NEGATIVE_INFINITY) > clientsUs) continue;
       // A follower commits only entries that are known to agree with the leader's.
       const committed = Math.min(matchIndex, commitIndex);
-      if (committed <= (this.#sentCommit.get(member) ?? 0)) return [];
+      if (committed <= (this.#sentCommit.get(member) ?? 0)) continue;
       this.#note(member, committed);
-      return this.#raft.commitNotice(member) ?? [];
-    });
+      const notice = this.#raft.commitNotice(member);
+      if (notice !== null) notices.push(notice);
+    }
+    return notices;
   }
 
   #note(member: MemberId, index: LogIndex): void {

@@ -63,7 +63,7 @@ export class PendingRequests {
   }
 
   /** Adds a request that waits for the entry at `index`, proposed in `term`. */
-  addCommand(request: Request, via: Via, { index, term, bytes }: { index: number; term: number; bytes: number }): void {
+  addCommand(request: Request, via: Via, { index, term }: { index: number; term: number }, bytes: number): void {
     this.#byIndex.set(index, this.#add(request, via, term, bytes));
   }
 
@@ -88,7 +88,7 @@ export class PendingRequests {
     const pending = this.#byRead.get(read);
     if (pending === undefined) return;
     this.#byRead.delete(read);
-    this.#confirmed.push({ ...pending, index });
+    this.#confirmed.push({ waiting: pending.waiting, query: pending.query, index });
   }
 
   readFailed(read: number, error: string, leader: string | null): void {

@@ -51,7 +51,7 @@ export class Requests {
         return;
       case "command": {
         const wrong = machines.check(request.machine, request.command);
-        if (wrong === null) this.#propose(request, via, { ...entryOf(request), timeMs: this.#settings.wallMs() });
+        if (wrong === null) this.#propose(request, via, entryOf(request, this.#settings.wallMs()));
         else this.#answer(request, via, { kind: "refused", error: wrong });
         return;
       }
@@ -98,7 +98,7 @@ export class Requests {
       return;
     }
     const proposed = this.#settings.raft.propose(data);
-    if (proposed.ok) this.#pending.addCommand(request, via, { ...proposed, bytes: data.length });
+    if (proposed.ok) this.#pending.addCommand(request, via, proposed, data.length);
     else this.#retry(request, via, proposed.reason);
   }
 
@@ -136,11 +136,9 @@ export class Requests {
   }
 }
 
-function entryOf(
-  request: Extract<Request, { type: "command" }>,
-): Omit<Extract<LogCommand, { kind: "command" }>, "timeMs"> {
+function entryOf(request: Extract<Request, { type: "command" }>, timeMs: number): LogCommand {
   const { client, session, firstPending, machine, command } = request;
-  return { kind: "command", client, session, request: request.request, firstPending, machine, command };
+  return { kind: "command", client, session, request: request.request, firstPending, machine, command, timeMs };
 }
 
 /** Starts an operator's request. The outcome reports whether it has started, not whether it is complete. */

@@ -7,7 +7,7 @@
 import type { Json } from "../json.ts";
 import type { MemberId } from "../raft/types.ts";
 import type { EntryLines } from "./entry-lines.ts";
-import type { Fields } from "./fields.ts";
+import type { Fields, JsonObject } from "./fields.ts";
 import type { Offer, PeerMessage, Reply, Request } from "./protocol.ts";
 import { readOutcome } from "./reply-codec.ts";
 import { readRequest, withoutClient } from "./request-codec.ts";
@@ -42,27 +42,34 @@ export function boardOf(member: MemberId): string {
 
 /** Encodes a message in a payload from board `from` to board `to`. */
 export function writeMessage(message: PeerMessage, from: string, to: string): Json {
-  const { from: sender, to: receiver, ...rest } = message;
-  const changed = changedFields(message);
-  const body = changed === null ? rest : { ...rest, ...changed };
-  if (sender === from && receiver === to) return body;
-  return { ...body, from: sender, to: receiver };
+  const body = bodyOf(message);
+  return message.from === from && message.to === to ? body : { ...body, from: message.from, to: message.to };
 }
 
-/** The fields that have another form in a payload; `null` if there are none. */
-function changedFields(message: PeerMessage): { readonly [key: string]: Json } | null {
+/** A message without its sender and receiver. Those of every write are copied field by field, which is faster. */
+function bodyOf(message: PeerMessage): JsonObject {
   switch (message.type) {
-    case "append":
-      return { entries: message.entries.length };
+    case "append": {
+      const { type, term, prevIndex, prevTerm, entries, commit } = message;
+      return { type, term, prevIndex, prevTerm, entries: entries.length, commit };
+    }
+    case "appendAccepted":
+      return { type: message.type, term: message.term, matchIndex: message.matchIndex };
+    case "heartbeat": {
+      const { type, term, commit, match, round } = message;
+      return { type, term, commit, match, round };
+    }
     // Requests and replies have the same form as on the clients' topics, which name the client.
     case "forward":
-      return { client: message.request.client, request: withoutClient(message.request) };
+      return { type: message.type, request: withoutClient(message.request), client: message.request.client };
     case "forwardReply": {
       const { client, request, outcome } = message.reply;
-      return { client, reply: { request, outcome } };
+      return { type: message.type, reply: { request, outcome }, client };
     }
-    default:
-      return null;
+    default: {
+      const { from: _from, to: _to, ...body } = message;
+      return body;
+    }
   }
 }
 

@@ -131,13 +131,12 @@ export class ZooKeeperService implements Pick<Observer, "applied" | "restored"> 
     return status.role === "leader" ? "leader" : "follower";
   }
 
+  /** Schedules the next wake-up, unless an earlier one is scheduled: each request moves the deadline. */
   #arm(): void {
     const nextUs = this.#gateway.nextWakeUs();
-    if (nextUs === this.#timerAtUs) return;
+    if (nextUs >= this.#timerAtUs) return;
     if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
     this.#timerAtUs = nextUs;
-    if (nextUs === Number.POSITIVE_INFINITY) return;
     const inMs = Math.ceil((nextUs - this.#settings.nowUs()) / 1_000);
     this.#timer = setTimeout(
       () => {

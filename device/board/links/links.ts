@@ -212,7 +212,8 @@ export class Links {
     const { configuration, nowMs } = this.#settings;
     const topic = this.#topics.raft(to, configuration.board);
     for (const part of splitMessages(messages)) {
-      const envelope = { ...this.#origin(), connection: link.number, atMs: nowMs(), messages: part };
+      const { from, boot, seq } = this.#origin();
+      const envelope = { from, boot, seq, connection: link.number, atMs: nowMs(), messages: part };
       this.#count(link.connection.publish(topic, Buffer.from(encodePeer(envelope), "latin1")));
     }
   }

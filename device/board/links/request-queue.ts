@@ -86,7 +86,7 @@ export class RequestQueue {
       waiting = { payloads: new Queue(), requests: null, served: 0, bytes: 0, credit: 0, pausedUntilMs: 0 };
       this.#clients.set(key, waiting);
     }
-    waiting.payloads.add({ ...payload, arrivedMs: this.#settings.nowMs() });
+    waiting.payloads.add({ arrivedMs: this.#settings.nowMs(), ...payload });
     waiting.bytes += bytes;
     this.#bytes += bytes;
     return true;

@@ -148,7 +148,7 @@ export class Operations {
     this.#nodes.put(path, changed);
     changes.push({ kind: "changed", path });
     const exceeded = this.#quotas.changed(path, 0, dataLengthOf(data) - dataLengthOf(node.data));
-    return { ...this.#applied(path, changed), exceeded };
+    return this.#applied(path, changed, exceeded);
   }
 
   #setAcl(operation: Extract<Operation, { op: "setAcl" }>, context: OperationContext): AppliedOperation {
@@ -178,8 +178,8 @@ export class Operations {
     return isPermitted(node.acl, wanted, identities) ? node : treeError.noPermission;
   }
 
-  #applied(path: string, node: TreeNode): AppliedOperation {
-    return { result: done, node, childCount: this.#nodes.childrenOf(path).size, exceeded: null };
+  #applied(path: string, node: TreeNode, exceeded: string | null = null): AppliedOperation {
+    return { result: done, node, childCount: this.#nodes.childrenOf(path).size, exceeded };
   }
 }
 
