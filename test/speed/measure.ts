@@ -26,18 +26,11 @@ export const inFlightLevels = [1, 64, 1_000] as const;
 export const keys = 1_000;
 export const valueBytes = 256;
 
-const warmUpSecondsMax = 3;
-
-/** Runs every kind of load for a short time, so that hot code is compiled and files have grown. */
-export async function warmUp(contest: Contest, { seconds }: MeasureSettings, onStep: OnStep): Promise<void> {
-  for (const contestant of contestantsOf(contest)) {
-    for (const operation of ["write", "read"] as const) {
-      onStep(`warming up ${contestant.name}`);
-      const durationMs = 1_000 * Math.min(seconds, warmUpSecondsMax);
-      await contestant.load.run({ operation, inFlight: 1_000, durationMs, keys, valueBytes });
-    }
-  }
-}
+/**
+ * Each load first runs unmeasured for the time of this many rounds. V8 and the JVM compile a function after some thousand
+ * calls, and each load has its own hot functions: with one operation in flight, that takes about ten seconds.
+ */
+const warmUpRounds = 2;
 
 /** Measures throughput and latencies at each level, and the members' memory under the heaviest load. */
 export async function measureThroughput(
@@ -49,6 +42,10 @@ export async function measureThroughput(
   const rows: Row[] = [];
   const verb = operation === "write" ? "writes" : "reads";
   for (const inFlight of inFlightLevels) {
+    for (const contestant of contestantsOf(contest)) {
+      onStep(`${verb}, ${inFlight} in flight, warming up ${contestant.name}`);
+      await runRound(contestant, operation, inFlight, warmUpRounds * settings.seconds);
+    }
     const rounds = new Results<Round>();
     for (let round = 1; round <= settings.rounds; round += 1) {
       for (const contestant of contestantsOf(contest)) {

@@ -13,7 +13,6 @@ import {
   measureStarts,
   measureThroughput,
   type OnStep,
-  warmUp,
 } from "./measure.ts";
 import type { Peer } from "./peers.ts";
 import type { Row } from "./row.ts";
@@ -128,7 +127,6 @@ async function measureParts(
   const rows: Row[] = [];
   if (parts.includes("start"))
     rows.push(...(await measureStarts(contest, Math.min(startsMax, settings.faults), onStep)));
-  if (parts.includes("writes") || parts.includes("reads")) await warmUp(contest, settings, onStep);
   if (parts.includes("writes")) rows.push(...(await measureThroughput(contest, "write", settings, onStep)));
   if (parts.includes("reads")) rows.push(...(await measureThroughput(contest, "read", settings, onStep)));
   for (const fault of ["kill", "cut"] satisfies FaultName[]) {
