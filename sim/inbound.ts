@@ -49,10 +49,11 @@ export class Inbound {
     const place = to * this.#boards.length + from;
     if (boot < (this.#boots[place] ?? 0)) return;
     this.#boots[place] = boot;
-    const received = appends === null ? message : shortenAppend(message, appends);
+    const receiver = this.#boards[to];
+    const received = appends === null ? message : shortenAppend(message, receiver?.replica?.raft ?? null, appends);
     mixMessage(fingerprint, received);
     invariants.received(received);
-    this.#boards[to]?.receive(received);
+    receiver?.receive(received);
   }
 
   request(board: number, via: number, request: Request | Administration): void {

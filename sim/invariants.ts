@@ -177,10 +177,8 @@ export class Invariants {
       if (wrong !== null) this.report("a lease rests on promises that are kept", board.name, wrong);
     }
     if (message.type === "heartbeat") this.#checkMatch(board, message.to, message.match);
-    if (message.type === "snapshot") {
-      const wrong = this.#snapshotTransfers.sent(message);
-      if (wrong !== null) this.report("a follower gets the parts that it lacks", board.name, wrong);
-    }
+    if (message.type === "snapshot") this.#reportIfBroken(board, this.#snapshotTransfers.sent(message));
+    if (message.type === "snapshotReply") this.#reportIfBroken(board, this.#snapshotTransfers.replied(message));
     this.#reportIfBroken(board, this.#votes.sent(message, this.#logs.logOf(message.from)));
     if (message.type === "appendAccepted") this.#reportIfBroken(board, this.#logs.checkAcknowledged(message));
   }
@@ -197,6 +195,7 @@ export class Invariants {
       const log = this.#logs.logOf(member);
       this.#reportIfBroken(board, this.#votes.saving(member, raft.term, raft.votedFor, log));
     }
+    for (const part of save.parts) this.#snapshotTransfers.saving(part);
     this.#reportIfBroken(board, this.#logs.saving(member, save, raft));
   }
 

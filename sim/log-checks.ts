@@ -87,8 +87,11 @@ export class LogChecks {
     const saved = this.#member(member);
     const { log, saves } = saved;
     saved.savedTerm = raft?.term ?? 0;
-    const brokenSnapshot = save.snapshot === null ? null : this.#replace(log, save.snapshot);
-    if (save.snapshot !== null) this.compacted(member, save.snapshot.index);
+    const brokenSnapshot = checkPartsAreNeeded(log, save);
+    if (save.snapshot !== null) {
+      this.#replace(log, save.snapshot);
+      this.compacted(member, save.snapshot.index);
+    }
     const first = save.entries[0]?.index ?? Number.POSITIVE_INFINITY;
     const overwrites = raft?.role === "leader" && first <= log.lastIndex && log.lastIndex > log.baseIndex;
     for (const pending of saves) {
@@ -159,17 +162,12 @@ export class LogChecks {
     }
   }
 
-  /** A leader's snapshot replaces a log, unless the log already contains the snapshot's last entry (§5.1). */
-  #replace(log: LogMirror, { index, term }: Snapshot): BrokenInvariant | null {
-    const { lastIndex } = log;
-    if (log.differsFrom(this.#committed, Math.min(index, lastIndex))) {
+  /** Replaces a log by a leader's snapshot. */
+  #replace(log: LogMirror, { index, term }: Snapshot): void {
+    if (log.differsFrom(this.#committed, Math.min(index, log.lastIndex))) {
       this.#situations.add("a snapshot replaces entries of another leader");
     }
-    const agrees = lastIndex >= index && log.chainAt(index) === this.#committed.chainAt(index);
     this.#startFrom(log, index, term);
-    if (!agrees) return null;
-    const detail = `a snapshot at ${index} replaced a log that agrees with it and ends at ${lastIndex}`;
-    return { invariant: "a snapshot keeps a log that agrees with it", detail };
   }
 
   /** Starts a log at a snapshot. Its entries are committed, so their hash is known. */
@@ -209,6 +207,14 @@ export class LogChecks {
     this.#members.set(id, member);
     return member;
   }
+}
+
+/** A log that contains a snapshot's last entry is kept (§5.1). Checked at each part, since few such transfers complete. */
+function checkPartsAreNeeded(log: LogMirror, { parts }: Save): BrokenInvariant | null {
+  const part = parts.find(({ snapshotIndex, snapshotTerm }) => log.termAt(snapshotIndex) === snapshotTerm);
+  if (part === undefined) return null;
+  const detail = `it stores a snapshot at ${part.snapshotIndex} to replace a log that agrees with it and ends at ${log.lastIndex}`;
+  return { invariant: "a snapshot keeps a log that agrees with it", detail };
 }
 
 /** Terms below this fit beside an index in one number. */

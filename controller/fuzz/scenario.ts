@@ -15,7 +15,7 @@ import type { NetworkOptions } from "../../sim/network-types.ts";
 import { defaultWorkload, type Mix, type Workload } from "../../sim/workload.ts";
 import type { Experiment, ScheduledFault } from "../experiment/model.ts";
 import { drawFault, type FaultDraw, faultKinds } from "./random-fault.ts";
-import { drawSessionStory, drawStory } from "./story.ts";
+import { drawSessionStory, drawSnapshotStory, drawStory, type Story } from "./story.ts";
 
 /** Everything that a seed determines. */
 export type Scenario = {
@@ -51,7 +51,7 @@ export function drawScenario(seed: number, benches: Benches): Scenario {
   // Applications of the coordination service cause many times the messages of other clients.
   const durationUs = settings.between(8, coordination === null ? 31 : 21) * second;
   const draw: FaultDraw = { bench, driftPpmMax: clockDriftMaxPpm, hasLeases: lease };
-  return {
+  const scenario: Scenario = {
     seed,
     bench,
     experiment: {
@@ -86,6 +86,24 @@ export function drawScenario(seed: number, benches: Benches): Scenario {
     raft: drawRaft(settings, coordination !== null),
     pendingPerClientMax: settings.pick([1, 1, 3]),
     coordination,
+  };
+  const focus = random.fork("focus");
+  return coordination === null && focus.chance(1, 10) ? focusOnSnapshots(scenario, focus, draw) : scenario;
+}
+
+/** Bugs of snapshot transfers need short logs, small parts and certain faults, which independent choices seldom combine. */
+function focusOnSnapshots(scenario: Scenario, random: Random, draw: FaultDraw): Scenario {
+  const { experiment, replica } = scenario;
+  const { durationUs, raft } = experiment;
+  const faults = drawStories(random, draw, durationUs, drawSnapshotStory);
+  return {
+    ...scenario,
+    experiment: {
+      ...experiment,
+      raft: { ...raft, snapshotAfterEntries: random.pick([3, 8]), trailingEntries: 1 },
+      faults: inOrder(faults.filter((fault) => beginOf(fault) < durationUs)),
+    },
+    replica: { ...replica, snapshotPartBytes: 64 },
   };
 }
 
@@ -165,7 +183,7 @@ function drawFaults(random: Random, draw: FaultDraw, durationUs: number): readon
   const plot = random.pick(["independent", "stories", "both"] as const);
   const faults = [
     ...(plot === "stories" ? [] : drawIndependentFaults(random, draw, durationUs)),
-    ...(plot === "independent" ? [] : drawStories(random, draw, durationUs)),
+    ...(plot === "independent" ? [] : drawStories(random, draw, durationUs, drawStory)),
   ];
   return faults.filter((fault) => beginOf(fault) < durationUs);
 }
@@ -209,11 +227,11 @@ function drawIndependentFaults(random: Random, draw: FaultDraw, durationUs: numb
 }
 
 /** Draws one story after another, with little time to recover in between. */
-function drawStories(random: Random, draw: FaultDraw, durationUs: number): readonly ScheduledFault[] {
+function drawStories(random: Random, draw: FaultDraw, durationUs: number, story: Story): readonly ScheduledFault[] {
   const faults: ScheduledFault[] = [];
   let beginUs = random.between(second, 3 * second);
   while (beginUs < durationUs - 3 * second) {
-    faults.push(...drawStory(random.fork(`story ${beginUs}`), draw, beginUs));
+    faults.push(...story(random.fork(`story ${beginUs}`), draw, beginUs));
     beginUs += random.between(2 * second, 6 * second);
   }
   return faults;

@@ -8,11 +8,17 @@ import type { Bench } from "../../hardware/bench.ts";
 import type { Fault, ScheduledFault, Target } from "../experiment/model.ts";
 import { type FaultDraw, named, once } from "./random-fault.ts";
 
-type Story = (random: Random, draw: FaultDraw, beginUs: number) => readonly ScheduledFault[];
+/** Draws faults that begin at about `beginUs`. */
+export type Story = (random: Random, draw: FaultDraw, beginUs: number) => readonly ScheduledFault[];
 
 /** Draws a story that begins at about `beginUs`. */
 export function drawStory(random: Random, draw: FaultDraw, beginUs: number): readonly ScheduledFault[] {
   return random.pick(draw.hasLeases ? [...stories, ...leaseStories] : stories)(random, draw, beginUs);
+}
+
+/** Draws a story in which a follower gets a snapshot. */
+export function drawSnapshotStory(random: Random, draw: FaultDraw, beginUs: number): readonly ScheduledFault[] {
+  return random.pick([snapshotInterrupted, disksFallBehind])(random, draw, beginUs);
 }
 
 /** Draws a story for the sessions of the coordination service. `timeoutUs` is when they expire. */
