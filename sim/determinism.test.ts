@@ -22,9 +22,9 @@ describe("the same seed", () => {
   it("given three seeds, then their fingerprints are the same on every machine", () => {
     expect([1, 2, 3].map((seed) => play(seed).fingerprint)).toMatchInlineSnapshot(`
       [
-        "d5f339718a0c0760",
-        "cee68ca9df38923d",
-        "ce5924a7aa75273c",
+        "d6c5a3cd6fc77f5c",
+        "095221495f718719",
+        "d89df183435d5b73",
       ]
     `);
   });

@@ -3,6 +3,7 @@ import { failOverScenarios, measureFailOvers } from "./fail-over.ts";
 
 /** Limits for the 95th percentile of the fail-over time, in milliseconds. */
 const p95Ms: Readonly<Record<string, number>> = {
+  "3 boards, leader cut off": 360,
   "3 boards, leader cut off, 20 % loss": 1_300,
   "5 boards with slow disks, leader cut off": 6_000,
   "5 boards, a disk hangs, then leader cut off": 600,

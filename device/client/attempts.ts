@@ -31,7 +31,7 @@ const pauseUsMin = 20_000;
 export function firstAttempt<Sent>(
   request: Sent,
   nowUs: number,
-  timing: AttemptTiming,
+  timing: Pick<AttemptTiming, "attemptTimeoutUs" | "retryDelayUs">,
   random: Random,
 ): Attempts<Sent> {
   const { attemptTimeoutUs: timeoutUs, retryDelayUs } = timing;

@@ -225,7 +225,7 @@ export function createClient({ name, random, options, firstRequest = 1 }: Client
     // Wait longer if the cluster answers slowly, because repeated requests would add to its load.
     const patienceUs = Math.min(2 * responseTimeUs, settings.attemptTimeoutUsMax);
     const attemptTimeoutUs = Math.max(settings.attemptTimeoutUs, patienceUs);
-    return firstAttempt(request, nowUs, { ...settings, attemptTimeoutUs }, random);
+    return firstAttempt(request, nowUs, { attemptTimeoutUs, retryDelayUs: settings.retryDelayUs }, random);
   }
 
   function sendAgain(attempts: Attempts<Request>, nowUs: number): void {

@@ -6,6 +6,7 @@ import { commandBytes } from "./log.ts";
 import { configurationCommitted } from "./membership.ts";
 import { releaseEarlyReads } from "./reads.ts";
 import { emit, type Leadership, type State } from "./state.ts";
+import { markSpareFollowers } from "./thrift.ts";
 import type { LogIndex } from "./types.ts";
 
 /** Commits the entries that a quorum holds durably, if the last of them is of this term (§3.6.2). */
@@ -19,6 +20,7 @@ export function advanceCommit(state: State, leadership: Leadership): void {
   if (index <= state.commitIndex || !rules.mayCommitByCounting(log.termAt(index), state.term)) return;
   for (const entry of log.range(state.commitIndex + 1, index)) leadership.uncommittedBytes -= commandBytes(entry);
   commitThrough(state, index);
+  markSpareFollowers(state, leadership);
   releaseEarlyReads(state, leadership);
   configurationCommitted(state, leadership);
 }

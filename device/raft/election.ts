@@ -121,6 +121,8 @@ export function onPreVote(state: State, request: VoteRequest): void {
   }
   const granted = request.term > state.term && isUpToDate(state, request);
   if (granted) yieldTo(state, request.from);
+  // The sender has lost the leader too, and this board has the better chance, so it need not wait for its own timeout.
+  else if (state.leader !== null && request.term > state.term) state.electionDeadline = state.now;
   reply(state, request, "preVoteReply", granted);
 }
 

@@ -6,6 +6,7 @@ import { commandBytes } from "./log.ts";
 import { createProgress } from "./progress.ts";
 import { overdueRoundAt, repeatOverdueRound } from "./reads.ts";
 import { appendOwn, becomeFollower, emit, type Leadership, type State, setLeader } from "./state.ts";
+import { batchDueAt } from "./thrift.ts";
 import { checkTransfer, handOverIfDiskHangs } from "./transfer.ts";
 import type { TimeUs } from "./types.ts";
 
@@ -66,7 +67,8 @@ export function leaderTick(state: State, leadership: Leadership): void {
 export function leaderDeadline(state: State, leadership: Leadership): TimeUs {
   let deadline = Math.min(leadership.transfer?.deadline ?? Number.POSITIVE_INFINITY, overdueRoundAt(state, leadership));
   for (const progress of leadership.progress.values()) {
-    deadline = Math.min(deadline, progress.lastSentAt + state.options.heartbeatUs);
+    const heartbeatAt = progress.lastSentAt + state.options.heartbeatUs;
+    deadline = Math.min(deadline, heartbeatAt, batchDueAt(state, progress) ?? heartbeatAt);
   }
   return deadline;
 }

@@ -20,6 +20,8 @@ export type RaftOptions = {
   /** The most entries and bytes in one append. */
   readonly appendEntriesMax: number;
   readonly appendBytesMax: number;
+  /** The interval between small appends to a follower that commits do not need (`thrift.ts`). 0: send them at once. */
+  readonly batchIntervalUs: DurationUs;
   /** The most unacknowledged appends and bytes for one follower; twice the bytes if it is behind the commit index. */
   readonly inFlightAppendsMax: number;
   readonly inFlightBytesMax: number;
@@ -54,6 +56,7 @@ export const defaultRaftOptions: RaftOptions = {
   entryBytesMax: 1_450_000,
   appendEntriesMax: 512,
   appendBytesMax: 256 * 1024,
+  batchIntervalUs: 10_000,
   inFlightAppendsMax: 16,
   inFlightBytesMax: 1024 * 1024,
   uncommittedBytesMax: 16 * 1024 * 1024,
@@ -85,8 +88,9 @@ export function nextRetryTimeoutUs(
 /** Returns what is wrong with these settings, or `null`. */
 export function checkOptions(options: RaftOptions): string | null {
   for (const [name, value] of Object.entries(options)) {
-    if (typeof value === "number" && (!Number.isSafeInteger(value) || value < 1) && name !== "clockDriftMaxPpm") {
-      return `${name} is ${value}; it must be a whole number of at least 1`;
+    const least = name === "batchIntervalUs" ? 0 : 1;
+    if (typeof value === "number" && (!Number.isSafeInteger(value) || value < least) && name !== "clockDriftMaxPpm") {
+      return `${name} is ${value}; it must be a whole number of at least ${least}`;
     }
   }
   if (options.electionTimeoutMinUs >= options.electionTimeoutMaxUs) {

@@ -136,10 +136,11 @@ describe("elections (§3.4)", () => {
   );
 
   test.each(["follower", "candidate"] as const)(
-    "given a %s, when its timer restarts repeatedly, then its timeouts cover the whole range",
+    "given a %s, when its timer restarts repeatedly, then its timeouts cover the range of its role",
     (role) => {
       const random = createRandom(`timeouts of a ${role}`);
       const cluster = onlyA(three, { random: () => random });
+      const rangeUs = role === "follower" ? 50_000 : 300_000;
       const slots = new Set<number>();
       for (let each = 0; each < 600; each += 1) {
         if (role === "follower")
@@ -151,10 +152,10 @@ describe("elections (§3.4)", () => {
         while (board.events.length === events) cluster.advance("a", (board.raft.nextDeadline() - board.now) / 1000);
         const wait = board.now - beganAt;
         expect(wait).toBeGreaterThanOrEqual(300_000);
-        expect(wait).toBeLessThan(600_000);
+        expect(wait).toBeLessThan(300_000 + rangeUs);
         slots.add(Math.floor((wait - 300_000) / 10_000));
       }
-      expect(slots.size).toBe(30);
+      expect(slots.size).toBe(rangeUs / 10_000);
     },
   );
 

@@ -55,6 +55,11 @@ export type Progress = {
   /** When the leader last sent anything to it, and last received a reply from it in this term. */
   lastSentAt: TimeUs;
   lastHeardAt: TimeUs;
+  /** When the leader last sent it an append. */
+  lastAppendAt: TimeUs;
+  /** Whether the last commit did not need this follower. It then gets entries in batches, except before `expeditedUntil`. */
+  isSpare: boolean;
+  expeditedUntil: TimeUs;
   /** The latest heartbeat round that the follower answered. */
   answeredRound: number;
 };
@@ -71,6 +76,9 @@ export function createProgress(member: MemberId, matchIndex: LogIndex, nextIndex
     retryTimeoutUs: 0,
     lastSentAt: Number.NEGATIVE_INFINITY,
     lastHeardAt: now,
+    lastAppendAt: Number.NEGATIVE_INFINITY,
+    isSpare: false,
+    expeditedUntil: Number.NEGATIVE_INFINITY,
     answeredRound: 0,
   };
 }

@@ -5,8 +5,8 @@
  * apply. The same inputs give the same effects, byte for byte.
  *
  * Read next: `rules.ts` for the rules, `dispatch.ts` for the handling of messages, then `election.ts`, `leadership.ts`,
- * `replication.ts`, `following.ts` and `commitment.ts`. `reads.ts`, `snapshots.ts`, `membership.ts` and `transfer.ts`
- * add the rest.
+ * `replication.ts`, `following.ts` and `commitment.ts`. `reads.ts`, `snapshots.ts`, `membership.ts`, `transfer.ts`
+ * and `thrift.ts` add the rest.
  */
 
 import { advanceCommit } from "./commitment.ts";
@@ -206,8 +206,7 @@ export class Raft {
 
   /** Whether this leader is sending its state as of `index` to `member`. If not, the host may discard that state. */
   isSendingSnapshot(member: MemberId, index: LogIndex): boolean {
-    const { role } = this.#state;
-    const progress = role.name === "leader" ? role.progress.get(member) : undefined;
+    const progress = this.#progressOf(member);
     if (progress?.sending.mode !== "snapshot" || isStalled(this.#state, progress)) return false;
     return progress.sending.snapshot.index === index;
   }
@@ -277,9 +276,14 @@ export class Raft {
    * due; `null` if this board does not lead that member.
    */
   commitNotice(member: MemberId): Heartbeat | null {
-    const { role } = this.#state;
-    const progress = role.name === "leader" ? role.progress.get(member) : undefined;
+    const progress = this.#progressOf(member);
     return progress === undefined ? null : heartbeatTo(this.#state, progress, noRound);
+  }
+
+  /** Until that time, this leader holds back no entries from `member`, for instance because clients wait there. */
+  expedite(member: MemberId, until: TimeUs): void {
+    const progress = this.#progressOf(member);
+    if (progress !== undefined) progress.expeditedUntil = until;
   }
 
   /** Transfers leadership to `target` (§3.10). Returns why the leader refuses, or `null`. */
@@ -361,6 +365,11 @@ export class Raft {
     const heldUntil = held.length === 0 ? 0 : log.lastPendingSave;
     if (heldUntil !== null) return { save, send, parts, held, heldUntil, restore, apply, reads, events };
     return { save, send: [...send, ...held], parts, held: nothing, heldUntil: 0, restore, apply, reads, events };
+  }
+
+  #progressOf(member: MemberId): Progress | undefined {
+    const { role } = this.#state;
+    return role.name === "leader" ? role.progress.get(member) : undefined;
   }
 
   #appliableIndex(): LogIndex {

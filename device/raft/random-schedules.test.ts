@@ -100,7 +100,7 @@ function runSchedule(
     rules: testedRules,
     random: (id) => createRandom(`${seed}/${id}`),
     partBytes: 16,
-    options: { inFlightAppendsMax: 3, appendEntriesMax: 4 },
+    options: { inFlightAppendsMax: 3, appendEntriesMax: 4, batchIntervalUs: random.pick([0, 10_000]) },
   });
   const checks = new Checks();
   let commands = 0;

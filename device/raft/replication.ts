@@ -8,12 +8,15 @@ import { beginProbe, beginReplicate, type Progress, type Replicating, updateMatc
 import { confirmReads } from "./reads.ts";
 import { beginSnapshot, isStalled, resendPartsIfOverdue } from "./snapshots.ts";
 import { emit, type Leadership, type State, send } from "./state.ts";
+import { batchDueAt } from "./thrift.ts";
 import { finishTransferIfCaughtUp } from "./transfer.ts";
 import type { AppendAccepted, AppendRejected, HeartbeatReply, LogIndex } from "./types.ts";
 
 /** Sends every follower the entries that its limits allow. */
 export function replicate(state: State, leadership: Leadership): void {
-  for (const progress of leadership.progress.values()) sendEntries(state, progress);
+  for (const progress of leadership.progress.values()) {
+    if (batchDueAt(state, progress) === null) sendEntries(state, progress);
+  }
 }
 
 function sendEntries(state: State, progress: Progress): void {
@@ -41,6 +44,7 @@ function sendEntries(state: State, progress: Progress): void {
       commit: state.commitIndex,
     });
     progress.lastSentAt = state.now;
+    progress.lastAppendAt = state.now;
     if (sending.mode === "probe") {
       sending.askedAt = state.now;
     } else {

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { Append, Heartbeat } from "../raft/index.ts";
 import { CommitNotices } from "./commit-notices.ts";
 
@@ -9,6 +9,7 @@ function startLeader() {
     term: 1,
     commitIndex: 0,
     followers: () => Object.entries(matches).map(([member, matchIndex]) => ({ member, matchIndex })),
+    expedite: vi.fn(),
     commitNotice: (to: string) => ({ type: "heartbeat", to, commit: raft.commitIndex }) as Heartbeat,
   };
   const notices = new CommitNotices(raft);
@@ -42,6 +43,12 @@ test("given a board whose clients have been silent for long, then it gets no not
   raft.commitIndex = 1;
   notices.requested("pi-3", 10_000_000);
   expect(informed([], 20_000_000)).toEqual(["pi-3"]);
+});
+
+test("given a request from a board's clients, then the leader holds back no entries from it for 15 s", () => {
+  const { raft, notices } = startLeader();
+  notices.requested("pi-3", 10_000_000);
+  expect(raft.expedite).toHaveBeenLastCalledWith("pi-3", 25_000_000);
 });
 
 test("given a new term, then followers are informed again", () => {

@@ -6,7 +6,7 @@
 import type { FollowerStatus, Heartbeat, LogIndex, MemberId, Message, Raft, Term } from "../raft/index.ts";
 
 /** The part of the core that is needed. */
-type Leader = Pick<Raft, "term" | "commitIndex" | "commitNotice"> & {
+type Leader = Pick<Raft, "term" | "commitIndex" | "commitNotice" | "expedite"> & {
   followers(): readonly Pick<FollowerStatus, "member" | "matchIndex">[];
 };
 
@@ -26,9 +26,10 @@ export class CommitNotices {
     this.#raft = raft;
   }
 
-  /** Notes that a member has passed on a request of its clients. */
+  /** Notes that a member has passed on a request of its clients. It then also gets each entry at once. */
   requested(member: MemberId, nowUs: number): void {
     this.#requestedAtUs.set(member, nowUs);
+    this.#raft.expedite(member, nowUs + clientsUs);
   }
 
   /** Whether any member has ever passed on a request. */

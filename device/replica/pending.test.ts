@@ -14,7 +14,7 @@ test.each([
   ({ term, outcome }) => {
     const replies: Reply[] = [];
     const pending = new PendingRequests({ requestsMax: 10, bytesMax: 100 }, (_via, reply) => replies.push(reply));
-    pending.addCommand({ type: "register", client: "alice", request: 1 }, 0, { index: 5, term: 1, bytes: 10 });
+    pending.addCommand({ type: "register", client: "alice", request: 1 }, 0, { index: 5, term: 1 }, 10);
     pending.applied(5, term, { kind: "ok", value: 5 });
     expect(replies).toEqual([{ client: "alice", request: 1, outcome }]);
   },

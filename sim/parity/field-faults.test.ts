@@ -167,7 +167,8 @@ describe("faults met in the field: reads", () => {
 
   it("given a leader that was paused beyond its lease, when it resumes and receives a read, then it does not answer from the lease", () => {
     const options: SimulateOptions = {
-      raft: { ...alike, leaseReads: true, clockDriftMaxPpm: 450_000 },
+      // Without batches, both followers get their heartbeats together, so the pause begins after the first round.
+      raft: { ...alike, leaseReads: true, clockDriftMaxPpm: 450_000, batchIntervalUs: 0 },
       reads: "lease",
     };
     expect(readAtThePaused(options)).toBe("fail");
@@ -182,7 +183,7 @@ describe("faults met in the field: reads", () => {
     const roles: string[] = [];
     const bench = simulate({
       wiring: "direct",
-      raft: { ...alike, leaseReads: true },
+      raft: { ...alike, electionTimeoutMaxUs: 360_000, leaseReads: true },
       reads: "lease",
       onEvent: (happened) => {
         if (happened.kind !== "board" || happened.event.type !== "role") return;

@@ -37,6 +37,8 @@ describe("lab 3B, the log", () => {
       bench.expectAnswer({ op: "write", key: "large", value }, { client: "c1" });
       commandBytes += value.length;
     }
+    // The last batch for the follower that the commits did not need.
+    bench.advance("20ms");
     expect(bytes).toBeGreaterThan(2 * commandBytes);
     expect(bytes).toBeLessThan(2 * commandBytes + 20_000);
   });

@@ -69,7 +69,8 @@ export class Cluster {
   constructor(settings: ClusterSettings) {
     this.#settings = settings;
     this.#silent = settings.recorded === false;
-    this.options = { ...defaultRaftOptions, ...settings.options };
+    // Clocks stand still between steps, so a batch would never become due.
+    this.options = { ...defaultRaftOptions, batchIntervalUs: 0, ...settings.options };
     const { initial } = settings;
     const ids = settings.boards ?? [...new Set([...initial.voters, ...initial.votersOutgoing, ...initial.learners])];
     this.boards = new Map(ids.map((id) => [id, this.#createBoard(id)]));

@@ -15,7 +15,7 @@ import { explain } from "./explanation.ts";
 import { campaignOf, electionOf, type FilmEvent, sending } from "./film-event.ts";
 import { answerOf, pickEvent } from "./pick.ts";
 
-/** The cable of the leader, pi-3, is cut after 5 s, and pi-1 is elected. */
+/** The cable of the leader, pi-3, is cut after 5 s, and pi-4 is elected. */
 const branch = record("cut-leader", 7_000_000);
 const { film } = branch;
 
@@ -62,11 +62,11 @@ function findOperation(test: (operation: FilmOperation) => boolean): FilmEvent {
 
 describe("what led to an event, and what followed from it", () => {
   test("given an election, then it is the silence and the votes that arrived in time; all boards are informed", () => {
-    const { before, after, text } = tell(electionOf(film, 0, 2));
+    const { before, after, text } = tell(electionOf(film, 3, 2));
     expect(before).toMatchObject({ heartbeat: 1, timeout: 1, vote: 2, "vote reply": 2 });
     expect(after).toEqual({ append: 4 });
     expect(text).toMatch(
-      /^pi-\d and pi-\d vote for pi-1\. With its own vote, it has 3 of 5 votes, and leads in term 2\.$/,
+      /^pi-\d and pi-\d vote for pi-4\. With its own vote, it has 3 of 5 votes, and leads in term 2\.$/,
     );
   });
 
@@ -102,7 +102,7 @@ describe("what led to an event, and what followed from it", () => {
     const late = findOperation(({ entry, fromUs, toUs }) => entry !== null && (toUs ?? 0) - fromUs > 300_000);
     const { before, text } = tell(late);
     expect(before).toMatchObject({ elected: 1, commit: 1 });
-    expect(text).toMatch(/^c\d waited 0\.\d\d s: until pi-1 was elected, and 3 of 5 boards had saved the entry\.$/);
+    expect(text).toMatch(/^c\d waited 0\.\d\d s: until pi-4 was elected, and 3 of 5 boards had saved the entry\.$/);
   });
 
   test("given a vote, then it is led to by its request, and is followed by the election", () => {
@@ -133,7 +133,7 @@ test("given a recorded run without messages, then the sentences claim nothing ab
   recorded.summary = film.summary;
   const textOf = (event: FilmEvent | null) =>
     explain({ film: recorded, run: branch.run }, event ?? expect.unreachable()).text;
-  expect(textOf(electionOf(recorded, 0, 2))).toBe("pi-1 leads in term 2. The votes for it were not recorded.");
+  expect(textOf(electionOf(recorded, 3, 2))).toBe("pi-4 leads in term 2. The votes for it were not recorded.");
   expect(textOf(campaignOf(recorded, 2, 6_900_000))).toBe("pi-3 has no leader, so it asks for votes.");
 });
 
@@ -175,17 +175,17 @@ describe("a click on the strip", () => {
   };
 
   test("given a leader's bar, then it chooses the election; given a question mark, the campaign", () => {
-    const elected = electionOf(film, 0, 2) ?? expect.unreachable();
-    expect(pick(7_000_000, 3_200_000, 6_500_000, yOf("pi-1"))).toEqual(elected);
-    expect(pick(7_000_000, 3_200_000, elected.atUs, yOf("pi-1"))).toMatchObject({ kind: "timeout", board: 0 });
+    const elected = electionOf(film, 3, 2) ?? expect.unreachable();
+    expect(pick(7_000_000, 3_200_000, 6_500_000, yOf("pi-4"))).toEqual(elected);
+    expect(pick(7_000_000, 3_200_000, elected.atUs, yOf("pi-4"))).toMatchObject({ kind: "timeout", board: 3 });
   });
 
   test("given an arrow between two boards, then it chooses that message", () => {
     const vote = findMessage(({ kind, isReply, term, to }) => kind === "vote" && !isReply && term === 2 && to === 4);
     const flightUs = vote.kind === "message" ? vote.message.endUs - vote.atUs : 0;
     // Between the last two rows.
-    const y = yOf("pi-1") + (yOf("pi-5") - yOf("pi-1")) * 0.875;
-    expect(pick(vote.atUs + 2_000, 4_000, vote.atUs + flightUs * 0.875, y)).toEqual(vote);
+    const y = yOf("pi-4") + (yOf("pi-5") - yOf("pi-4")) * 0.5;
+    expect(pick(vote.atUs + 2_000, 4_000, vote.atUs + flightUs * 0.5, y)).toEqual(vote);
   });
 
   test("given the number of a commit on the leader's bar, then it chooses the commit", () => {
