@@ -1,3 +1,4 @@
+import { setFlagsFromString } from "node:v8";
 import { defineConfig } from "vitest/config";
 
 declare module "vitest" {
@@ -6,6 +7,13 @@ declare module "vitest" {
     isThorough: boolean;
   }
 }
+
+// With V8's defaults, 40 % of the processor time optimizes code whose tests are almost over. The workers inherit these flags.
+setFlagsFromString("--no-turbo-inlining");
+setFlagsFromString("--no-parallel-scavenge");
+setFlagsFromString("--min-semi-space-size=16");
+// Later versions lack this flag, and wait longer by themselves before they optimize.
+if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=500000");
 
 /** The quick tests: everything except what spawns processes or installs packages (those are `*.system.test.ts`). */
 export default defineConfig({
