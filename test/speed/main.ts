@@ -3,7 +3,7 @@
 import { statfsSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { Option } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import { countOption } from "../../controller/cli/options.ts";
 import { runProcess } from "../../controller/cli/process.ts";
 import { createProgram } from "../../controller/cli/program.ts";
@@ -21,6 +21,7 @@ type SpeedOptions = {
   readonly vs?: PeerName;
   readonly layout?: readonly Layout[];
   readonly seconds: number;
+  readonly warmUp: number;
   readonly rounds: number;
   readonly faults: number;
   readonly only?: readonly PartName[];
@@ -41,6 +42,7 @@ await runProcess("npm run speed --", (shell, args) => {
     .addOption(new Option("--vs <peer>", "also measure a peer, in alternating rounds").choices(peerNames))
     .addOption(new Option("--layout <layout...>", "measure only these layouts of brokers").choices(layouts))
     .option("--seconds <count>", "length of each round of load", countOption, 5)
+    .option("--warm-up <seconds>", "how long each load runs before it is measured", secondsOption, 10)
     .option("--rounds <count>", "number of rounds of each load", countOption, 3)
     .option("--faults <count>", "number of leaders lost, for each kind of fault", countOption, 20)
     .addOption(new Option("--only <part...>", "measure only these parts").choices(partNames))
@@ -66,6 +68,7 @@ async function measure(shell: Shell, options: SpeedOptions): Promise<ExitStatus>
         layouts: options.layout ?? layouts,
         seconds: options.seconds,
         rounds: options.rounds,
+        warmUpSeconds: options.warmUp,
         faults: options.faults,
         version,
         peer,
@@ -95,10 +98,11 @@ function print({ out, folder }: Shell, report: SpeedReport, options: SpeedOption
   }
 }
 
-function notes({ seconds, rounds }: SpeedOptions, peer: Peer | null): readonly string[] {
+function notes({ seconds, rounds, warmUp }: SpeedOptions, peer: Peer | null): readonly string[] {
   const all = [
     `Three members on this machine (${availableParallelism()} cores), data flushed to disk before it is acknowledged,`,
-    `256-byte values on 1,000 keys, clients in a separate process; ${rounds} ${rounds === 1 ? "round" : "rounds"} of ${seconds} s.`,
+    `256-byte values on 1,000 keys, clients in a separate process; ${rounds} ${rounds === 1 ? "round" : "rounds"} of ${seconds} s`,
+    `after a warm-up of ${warmUp} s.`,
     ...(peer?.protocol === "zookeeper" ? [] : ["Reads are linearizable."]),
     "Each figure is the median of its rounds; spread: the lowest and the highest.",
     "Fail-over: from the fault to the next acknowledged write of a client that has one write in flight and retries it.",
@@ -113,10 +117,10 @@ function notes({ seconds, rounds }: SpeedOptions, peer: Peer | null): readonly s
   return all;
 }
 
-function documentOf(report: SpeedReport, { seconds, rounds, faults }: SpeedOptions) {
+function documentOf(report: SpeedReport, { seconds, rounds, warmUp, faults }: SpeedOptions) {
   return {
     ...report,
-    settings: { seconds, rounds, faults },
+    settings: { seconds, rounds, warmUp, faults },
     machine: { cores: availableParallelism(), node: process.version, platform: process.platform, arch: process.arch },
     verdicts: report.verdicts.map(({ file, verdict: { verdict, reason, statistics } }) => ({
       file,
@@ -140,4 +144,10 @@ function isInMemory(folder: string): boolean {
 /** The format that the names of run folders have. */
 function timestamp(now: Date): string {
   return now.toISOString().slice(0, 19).replaceAll(":", "-");
+}
+
+function secondsOption(text: string): number {
+  const seconds = Number(text);
+  if (Number.isFinite(seconds) && seconds > 0) return seconds;
+  throw new InvalidArgumentError("It must be a number of seconds above 0, such as 5 or 0.5.");
 }

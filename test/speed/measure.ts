@@ -15,6 +15,11 @@ export type Contest = { readonly adrift: ReadonlyMap<Layout, Contestant>; readon
 export type MeasureSettings = {
   readonly seconds: number;
   readonly rounds: number;
+  /**
+   * How long each load runs before its first round. V8 and the JVM compile a function after some thousand calls, and each
+   * load has its own hot functions: with one operation in flight, that takes about ten seconds.
+   */
+  readonly warmUpSeconds: number;
 };
 
 /** Called with a description of each step. @throws to end the measurements early */
@@ -25,12 +30,6 @@ export const inFlightLevels = [1, 64, 1_000] as const;
 
 export const keys = 1_000;
 export const valueBytes = 256;
-
-/**
- * Each load first runs unmeasured for the time of this many rounds. V8 and the JVM compile a function after some thousand
- * calls, and each load has its own hot functions: with one operation in flight, that takes about ten seconds.
- */
-const warmUpRounds = 2;
 
 /** Measures throughput and latencies at each level, and the members' memory under the heaviest load. */
 export async function measureThroughput(
@@ -44,7 +43,7 @@ export async function measureThroughput(
   for (const inFlight of inFlightLevels) {
     for (const contestant of contestantsOf(contest)) {
       onStep(`${verb}, ${inFlight} in flight, warming up ${contestant.name}`);
-      await runRound(contestant, operation, inFlight, warmUpRounds * settings.seconds);
+      await runRound(contestant, operation, inFlight, settings.warmUpSeconds);
     }
     const rounds = new Results<Round>();
     for (let round = 1; round <= settings.rounds; round += 1) {

@@ -17,7 +17,7 @@ const folder = mkdtempSync(join(tmpdir(), "adrift-speed-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const etcdIsMissing = etcdVersion() === null && process.env["CI"] === undefined;
-const small = ["--seconds", "1", "--rounds", "1", "--faults", "1"];
+const small = ["--warm-up", "0.3", "--seconds", "1", "--rounds", "1", "--faults", "1"];
 
 describe("npm run speed", () => {
   it("given boards alone, then it measures the requested parts and judges the recorded histories", async () => {
@@ -38,7 +38,7 @@ describe("npm run speed", () => {
   });
 
   it("given Ctrl-C, then no file or process is left", async () => {
-    const child = spawn(process.execPath, [...command, "--only", "writes", "--seconds", "2"], {
+    const child = spawn(process.execPath, [...command, "--only", "writes", "--warm-up", "2"], {
       cwd: folder,
       env: { ...process.env, TMPDIR: folder },
       stdio: ["ignore", "ignore", "pipe"],
