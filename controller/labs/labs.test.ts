@@ -1,4 +1,4 @@
-/** Tests every lab with its model answer and with common mistakes, as mutants test Raft. */
+/** Tests every lab with its model answer and with common mistakes, as mutants test Raft. Only the system tests try the mistakes. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,8 +16,8 @@ const isThorough = inject("isThorough");
 /** The larger random cases that each model answer must pass. */
 const seedsOfAnswer = isThorough ? 300 : 1;
 
-/** The CPU time in which each mistake must be caught. The quick tests share their process with others. */
-const cpuSecondsMax = isThorough ? 2 : Number.POSITIVE_INFINITY;
+/** The CPU time in which each mistake must be caught. */
+const cpuSecondsMax = 2;
 
 /** This check tries thousands of lies, which takes seconds. */
 const isQuick = (check: CheckName): boolean => check !== "agreement";
@@ -44,7 +44,7 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
     expect(gradeOf([check], await bundled(lab, program)).failure).not.toBeNull();
   });
 
-  test.each(mistakesIn(lab))(
+  test.each(isThorough ? mistakesIn(lab) : [])(
     "given the mistake $name, then its hint is shown",
     async ({ name, source, check, hint }) => {
       const code = await bundled(lab, `wrong/${name}`);
@@ -59,15 +59,13 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
   );
 });
 
-/** The common mistakes in a lab. The quick tests try one for each check. */
+/** The common mistakes in a lab. */
 function mistakesIn({ path }: Lab) {
-  const mistakes = readdirSync(join(path, "wrong")).map((name) => {
+  return readdirSync(join(path, "wrong")).map((name) => {
     const source = readFileSync(join(path, "wrong", name), "utf8");
     const [, check, hint] = /^(?:\/\/|#) fails: ([\w-]+), hint: ([\w-]+)$/m.exec(source) ?? [];
     return { name, source, check, hint };
   });
-  const isFirst = (check: string | undefined, at: number) => mistakes.findIndex((each) => each.check === check) === at;
-  return mistakes.filter(({ check }, at) => isThorough || isFirst(check, at));
 }
 
 async function bundled(lab: Lab, file: string): Promise<Bundle> {
