@@ -74,13 +74,13 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
 
   test("given an election, when the user clicks the leader's bar, then the votes are shown, until Escape", async () => {
     const page = await open(`${address}#five-boards/cut-leader?seed=6&at=5.6`);
-    const { x = 0, y = 0, height = 0 } = (await button(page, /^pi-1 leads/).boundingBox()) ?? {};
+    const { x = 0, y = 0, height = 0 } = (await button(page, /^pi-4 leads/).boundingBox()) ?? {};
     await page.mouse.click(x - 30, y + height / 2);
-    await headline(page, "vote for pi-1. With its own vote, it has 3 of 5 votes").waitFor();
+    await headline(page, "vote for pi-4. With its own vote, it has 3 of 5 votes").waitFor();
     await page.keyboard.press("Escape");
     await headline(page, "Clients get answers again").waitFor();
     await page.keyboard.press("e");
-    await headline(page, "pi-1 answers").waitFor();
+    await headline(page, "pi-4 answers").waitFor();
     await button(page, "show everything again").click();
     await headline(page, "Clients get answers again").waitFor();
   });
@@ -230,7 +230,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     async (colorScheme) => {
       const page = await open(`${address}#five-boards/cut-leader?seed=6&at=5.6`, { colorScheme });
       const findBarriers = await barrierFinder(page);
-      await button(page, /^pi-1 leads/).click();
+      await button(page, /^pi-4 leads/).click();
       await page.getByRole("heading", { level: 1 }).getByRole("button").click();
       await findBarriers("the page with its story and a board's menu");
       for (const name of ["Legend and keys", "compare", "a hundred runs", "break a rule"]) {

@@ -51,9 +51,9 @@ function wordsOf({ state, isCutOff, fromUs }: FilmSpan, leader: string | null, a
   }
 }
 
-/** The share of its election timeout that has passed since a follower last received a message from its leader. */
+/** The share of the shortest election timeout that has passed since a follower last received a message from its leader. */
 export function timerAt({ bench, messages }: Film, board: number, atUs: number): number {
-  const limitUs = bench.timing.electionMaxMs * 1_000;
+  const limitUs = bench.timing.electionMinMs * 1_000;
   const [endUs, to, isReply, fate] = [
     messages.column("endUs"),
     messages.column("to"),

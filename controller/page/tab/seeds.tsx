@@ -43,7 +43,7 @@ export function Seeds({ player, branch, onOpen }: SeedsProps) {
         an answer. Click a dot to see why.
       </p>
       <label class="slider">
-        A board asks for votes after {electionMs} to {2 * electionMs} ms without a heartbeat
+        A board asks for votes after at least {electionMs} ms without a heartbeat
         <input
           type="range"
           {...electionsMs}
