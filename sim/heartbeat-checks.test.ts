@@ -15,7 +15,7 @@ function startChecks() {
   return { campaign, vote };
 }
 
-test("given a candidate that the leader did not ask to campaign, when a follower that heard the leader votes, then a promise is broken", () => {
+test("given a candidate that the leader did not ask to campaign, when a follower with a recent heartbeat votes, then a promise is broken", () => {
   const { campaign, vote } = startChecks();
   campaign(2, false);
   expect(vote(2)).toContain("it was ready to vote for pi-3");

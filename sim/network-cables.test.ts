@@ -105,7 +105,7 @@ describe("a long cut of a cable", () => {
     scenario.network.sendRaft(1, 0, "old");
     scenario.run(3);
     scenario.network.sendRaft(0, 1, "unsent");
-    scenario.network.sendRaft(1, 0, "unheard");
+    scenario.network.sendRaft(1, 0, "lost");
     scenario.network.healCable("pi-1");
     scenario.run(1.5);
     scenario.network.sendRaft(0, 1, "new");
@@ -138,11 +138,11 @@ describe("a one-way cut of a cable", () => {
   it("given a board that cannot send, it receives until its ping times out, and the broker closes the connection", () => {
     const scenario = new NetworkScenario(fiveBoards);
     scenario.network.cutCable("pi-1", "fromFirstEnd");
-    scenario.network.sendRaft(0, 1, "unheard");
-    scenario.network.sendRaft(1, 0, "heard");
+    scenario.network.sendRaft(0, 1, "lost");
+    scenario.network.sendRaft(1, 0, "delivered");
     scenario.run(0.5);
     expect(scenario.received(1)).toEqual([]);
-    expect(scenario.received(0)).toEqual(["1>heard"]);
+    expect(scenario.received(0)).toEqual(["1>delivered"]);
     scenario.run(1.5);
     expect(scenario.received(0, "down")).toEqual(["down 0"]);
     expect(scenario.network.counters).toMatchObject({ endpointTimeouts: 1, brokerTimeouts: 1, wills: 1 });
@@ -152,10 +152,10 @@ describe("a one-way cut of a cable", () => {
     const scenario = new NetworkScenario(fiveBoards);
     const cutUs = scenario.queue.nowUs;
     scenario.network.cutCable("pi-1", "fromSecondEnd");
-    scenario.network.sendRaft(0, 1, "heard");
-    scenario.network.sendRaft(1, 0, "unheard");
+    scenario.network.sendRaft(0, 1, "delivered");
+    scenario.network.sendRaft(1, 0, "lost");
     scenario.run(0.5);
-    expect(scenario.received(1)).toEqual(["0>heard"]);
+    expect(scenario.received(1)).toEqual(["0>delivered"]);
     expect(scenario.received(0)).toEqual([]);
     scenario.run(1.5);
     expect(scenario.firstUs(1, "0 is offline") - cutUs).toBeLessThan(801 * ms);

@@ -24,7 +24,7 @@ describe("boards that fail", () => {
     const scenario = new NetworkScenario(fiveBoards);
     const cutUs = scenario.queue.nowUs;
     scenario.network.powerCut(0);
-    scenario.network.sendRaft(1, 0, "nobody reads this");
+    scenario.network.sendRaft(1, 0, "unread");
     scenario.run(2);
     expect(scenario.firstUs(1, "0 is offline since boot 1") - cutUs).toBeGreaterThanOrEqual(900 * ms);
     expect(scenario.received(0)).toEqual([]);
@@ -115,7 +115,7 @@ describe("boards that fail", () => {
     scenario.network.setPaused(0, true);
     scenario.network.sendRaft(1, 0, "old");
     scenario.run(2);
-    scenario.network.sendRaft(1, 0, "unheard");
+    scenario.network.sendRaft(1, 0, "lost");
     expect(scenario.received(1)).toEqual(["0 is offline since boot 1 via 0"]);
     expect(scenario.network.isConnected(0, 0)).toBe(true);
     scenario.network.setPaused(0, false);

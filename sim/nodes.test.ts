@@ -6,16 +6,16 @@ import { type Flight, NodeWorld, type NodeWorldSettings } from "./nodes.ts";
 
 /** Counts requests, and sends n2 each new value. */
 const counter: Program = (node) => {
-  const told: number[] = [];
+  const notices: number[] = [];
   return {
     count: () => {
       const count = Number(node.saved) + 1;
       node.save(count);
-      node.send("n2", { type: "told", count });
+      node.send("n2", { type: "notice", count });
       return { count };
     },
-    told: ({ count }: { count: number }) => void told.push(count),
-    read: () => ({ count: node.saved, told }),
+    notice: ({ count }: { count: number }) => void notices.push(count),
+    read: () => ({ count: node.saved, notices }),
   };
 };
 
@@ -38,7 +38,7 @@ describe("a node in the simulator", () => {
     ask("n1", "count");
     world.runUntilQuiet();
     expect(answers).toEqual([{ type: "count_ok", count: 1, in_reply_to: 1 }]);
-    expect(world.peek("n2", { type: "read" })).toMatchObject({ told: [1] });
+    expect(world.peek("n2", { type: "read" })).toMatchObject({ notices: [1] });
   });
 
   test("sends nothing before its state is durable, and keeps what is durable", () => {
@@ -52,23 +52,23 @@ describe("a node in the simulator", () => {
       world.runUntilQuiet();
       const isDurable = crashUs > 50_000;
       expect(answers).toHaveLength(isDurable ? 1 : 0);
-      expect(world.peek("n2", { type: "read" })).toMatchObject({ told: isDurable ? [1] : [] });
+      expect(world.peek("n2", { type: "read" })).toMatchObject({ notices: isDurable ? [1] : [] });
       if (isDurable) expect(world.peek("n1", { type: "read" })).toMatchObject({ count: 1 });
     }
   });
 
   test("sends what its timers send, although an observer looks at it when they end", () => {
     const program: Program = (node) => {
-      const told: string[] = [];
-      if (node.id === "n1") node.after(10, () => node.send("n2", { type: "told" }));
-      return { told: (_, { src }) => void told.push(src), read: () => ({ told }) };
+      const notices: string[] = [];
+      if (node.id === "n1") node.after(10, () => node.send("n2", { type: "notice" }));
+      return { notice: (_, { src }) => void notices.push(src), read: () => ({ notices }) };
     };
     const { world } = worldOf(program);
     for (let atUs = 9_000; atUs < 12_000; atUs += 50) {
       world.queue.at(atUs, () => void world.peek("n1", { type: "read" }));
     }
     world.runUntil(20_000);
-    expect(world.peek("n2", { type: "read" })).toMatchObject({ told: ["n1"] });
+    expect(world.peek("n2", { type: "read" })).toMatchObject({ notices: ["n1"] });
   });
 
   test("keeps the latest state, although writes can overtake each other", () => {
@@ -124,7 +124,7 @@ describe("a node in the simulator", () => {
     world.runUntil(500);
     world.cut("n1-n2");
     world.runUntilQuiet();
-    expect(world.peek("n2", { type: "read" })).toMatchObject({ told: [] });
+    expect(world.peek("n2", { type: "read" })).toMatchObject({ notices: [] });
   });
 
   test("is separated by the cables of any bench: a cut trunk leaves two groups", () => {
@@ -196,12 +196,12 @@ cables: [{ name: trunk, ends: ["left:8", "right:8"] }]`,
 
 describe("a run of nodes", () => {
   const gossip: Program = ({ id, ids, random, send, after }) => {
-    const tell = () => {
-      for (const other of ids) if (other !== id) send(other, { type: "told", count: random() });
-      after(100, tell);
+    const notify = () => {
+      for (const other of ids) if (other !== id) send(other, { type: "notice", count: random() });
+      after(100, notify);
     };
-    tell();
-    return { told: () => undefined };
+    notify();
+    return { notice: () => undefined };
   };
 
   function fingerprintOf(seed: number): string {

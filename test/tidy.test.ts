@@ -26,7 +26,7 @@ const documentedRooms = [
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const files = projectFiles().map((path) => ({ path, text: readFileSync(join(root, path), "utf8") }));
-const code = files.filter(({ path }) => /\.(ts|mjs)$/.test(path));
+const code = files.filter(({ path }) => /\.(tsx?|mjs)$/.test(path));
 const documents = files.filter(({ path }) => path.endsWith(".md"));
 
 type File = (typeof files)[number];
@@ -39,6 +39,15 @@ describe("house rules", () => {
 
   test("no file contains a to-do", () => {
     expect(linesMatching(files, /\b(?:TO[D]O|FI[X]ME)\b/)).toEqual([]);
+  });
+
+  test("comments name the actor, and machines in them send and receive", () => {
+    // Labs are a story for learners. Text in backquotes is a name.
+    const plain = code
+      .filter(({ path }) => !path.startsWith("docs/"))
+      .map(({ path, text }) => ({ path, text: text.replaceAll(/`[^`\n]*`/g, "") }));
+    const vague = /^\s*(?:\/\/|\/?\*).*\b(?:nobody|somebody|whoever|tells?|told|hears?|heard)\b/i;
+    expect(linesMatching(plain, vague)).toEqual([]);
   });
 
   test("no test is skipped or run alone, and no type error is suppressed", () => {
@@ -192,7 +201,19 @@ function filesIn(folder: string): string[] {
 }
 
 function isText(path: string): boolean {
-  return ["", ".ts", ".mjs", ".cjs", ".json", ".yaml", ".md", ".grit", ".txt", ".html", ".css", ".svg"].includes(
-    extname(path),
-  );
+  return [
+    "",
+    ".ts",
+    ".tsx",
+    ".mjs",
+    ".cjs",
+    ".json",
+    ".yaml",
+    ".md",
+    ".grit",
+    ".txt",
+    ".html",
+    ".css",
+    ".svg",
+  ].includes(extname(path));
 }

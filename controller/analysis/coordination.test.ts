@@ -43,7 +43,7 @@ describe("sessions", () => {
       "jeopardy",
       "expired",
     ]);
-    expect(now).toMatchObject({ heardUs: 4 * second, leastLeftUs: second });
+    expect(now).toMatchObject({ activeUs: 4 * second, leastLeftUs: second });
   });
 
   test("when the cluster ends a session, then it had no time left, unless its client closed it", () => {

@@ -13,7 +13,7 @@ export type SessionNow = Pick<Extract<SessionChange, { readonly type: "opened" }
   /** When the last report was sent that the client knows to be confirmed. */
   readonly confirmedUs: number;
   /** When the leader began to count anew; `null` on real benches, whose boards do not record this. */
-  readonly heardUs: number | null;
+  readonly activeUs: number | null;
   /** The least time that the leader has ever had left before it would have ended the session. */
   readonly leastLeftUs: number;
   readonly end: { readonly atUs: number; readonly type: "closed" | "expired" } | null;
@@ -95,21 +95,21 @@ export class CoordinationState {
     if (change.type === "opened") {
       const { client, board, timeoutUs, silentUs } = change;
       const fromUs = atUs - silentUs;
-      const unknown = { heardUs: null, leastLeftUs: timeoutUs, end: null };
+      const unknown = { activeUs: null, leastLeftUs: timeoutUs, end: null };
       this.sessions.set(id, { client, board, timeoutUs, fromUs, confirmedUs: fromUs, ...unknown });
       this.dead.delete(client);
       return;
     }
     const session = this.sessions.get(id);
     if (session === undefined) return;
-    const { timeoutUs, heardUs } = session;
-    const leastLeftUs = Math.max(0, Math.min(session.leastLeftUs, timeoutUs - (atUs - (heardUs ?? atUs))));
+    const { timeoutUs, activeUs } = session;
+    const leastLeftUs = Math.max(0, Math.min(session.leastLeftUs, timeoutUs - (atUs - (activeUs ?? atUs))));
     switch (change.type) {
       case "confirmed":
         this.sessions.set(id, { ...session, confirmedUs: atUs - change.silentUs });
         return;
       case "heard":
-        this.sessions.set(id, { ...session, heardUs: atUs - change.silentUs, leastLeftUs });
+        this.sessions.set(id, { ...session, activeUs: atUs - change.silentUs, leastLeftUs });
         return;
       case "closed":
       case "expired":
@@ -167,8 +167,8 @@ export function beliefAt({ confirmedUs, timeoutUs }: SessionNow, nowUs: number):
 }
 
 /** How long the leader still waits for a report. On real benches, this is the least that is certain. */
-export function timeLeftAt({ heardUs, confirmedUs, timeoutUs }: SessionNow, nowUs: number): number {
-  return Math.max(0, timeoutUs - (nowUs - (heardUs ?? confirmedUs)));
+export function timeLeftAt({ activeUs, confirmedUs, timeoutUs }: SessionNow, nowUs: number): number {
+  return Math.max(0, timeoutUs - (nowUs - (activeUs ?? confirmedUs)));
 }
 
 /** Omits the events before `atUs`, except those that show what still exists then. */

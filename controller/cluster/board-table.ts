@@ -10,7 +10,7 @@ import { askStatus } from "./questions.ts";
 export type BoardRow = {
   readonly board: string;
   /**
-   * `online`: connected to a broker, and heard from recently. `silent`: connected, but it sends nothing. `offline`: not
+   * `online`: connected to a broker, with a recent message. `silent`: connected, but it sends nothing. `offline`: not
    * connected. `unknown`: no broker that can be reached has reported it.
    */
   readonly presence: "online" | "silent" | "offline" | "unknown";
@@ -170,7 +170,7 @@ export class BoardTable {
     const reports = [...this.#reached.values()].map(({ connected }) => connected.get(board));
     if (!reports.includes(true)) return reports.includes(false) ? "offline" : "unknown";
     const nowMs = this.#nowMs();
-    const isHeard = seenAtMs === null ? nowMs - knownSinceMs < graceMs : nowMs - seenAtMs < silentAfterMs;
-    return isHeard ? "online" : "silent";
+    const isRecent = seenAtMs === null ? nowMs - knownSinceMs < graceMs : nowMs - seenAtMs < silentAfterMs;
+    return isRecent ? "online" : "silent";
   }
 }

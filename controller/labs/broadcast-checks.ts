@@ -14,7 +14,7 @@ import { handlersFrom, learnersProgram } from "./learners-program.ts";
 import { surpriseCheck } from "./surprise-check.ts";
 
 /** What the learner writes: `deliver` shows a message to the clients of this node. */
-type Tell = (node: Node, deliver: (message: Json) => void) => unknown;
+type CreateHandlers = (node: Node, deliver: (message: Json) => void) => unknown;
 
 /** The check of one promise. Messages can be late, and are lost only if their sender dies. */
 export function broadcastCheck(promise: BroadcastPromise): Check {
@@ -30,7 +30,7 @@ export function broadcastCheck(promise: BroadcastPromise): Check {
 
 function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {
   const { deliver, read } = new Delivery(learner, isShown);
-  const handlers = handlersFrom(functionOf<Tell>(learner, "default")(node, deliver), ["broadcast"]);
+  const handlers = handlersFrom(functionOf<CreateHandlers>(learner, "default")(node, deliver), ["broadcast"]);
   return {
     ...handlers,
     read,

@@ -44,7 +44,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
   const caseOf = (seed: number | null) => (seed === null ? small : (draw?.(createRandom(seed)) ?? small));
 
   function failureOf(learner: Learner, run: SmallRun, problem: string, found: string, again: Again): Failure {
-    // An endless exchange of messages needs no story, and would take long to tell.
+    // An endless exchange of messages needs no story, which would take long to build.
     if (run.isEndless) return { problem, found, picture: [], story: [], prints: [], again: again as Json };
     learner.prints.length = 0;
     const moments = momentsOf(programOf(learner, true), caseOf(again.seed), run.surprises);

@@ -20,8 +20,8 @@ function sessionsTable(sessions: readonly SessionNow[]): Markup | null {
   return markup`<div class="scrolled"><table><thead><tr><th>session of</th><th>beside</th><th class="number">from</th><th class="number">to</th><th>then</th><th class="number">least time left</th></tr></thead><tbody>${sessions.map(row)}</tbody></table></div>`;
 }
 
-function row({ client, board, fromUs, end, heardUs, leastLeftUs }: SessionNow): Markup {
-  const left = heardUs === null ? "" : seconds(leastLeftUs);
+function row({ client, board, fromUs, end, activeUs, leastLeftUs }: SessionNow): Markup {
+  const left = activeUs === null ? "" : seconds(leastLeftUs);
   return markup`<tr><td>${client}</td><td>${board}</td><td class="number">${seconds(fromUs)}</td><td class="number">${end === null ? "" : seconds(end.atUs)}</td><td>${end?.type ?? ""}</td><td class="number">${left}</td></tr>`;
 }
 

@@ -40,7 +40,7 @@ describe("clients that share a lock", () => {
     );
   });
 
-  it("when a holder's session has expired, then the story and the report tell when the leader has ended it", () => {
+  it("when a holder's session has expired, then the story and the report show when the leader has ended it", () => {
     const concluded = run(ready("lock-holder-cut"), 1);
     expect(textOf(concluded)).toMatch(
       /(c\d) gives up the lock[\s\S]*no report from \1 for 3\.\d\d s, and ends its session[\s\S]*c\d gets the lock/,

@@ -9,10 +9,10 @@ const lateUs = 500_000;
 
 export function sessionStoryOf({ sessions, fired }: CoordinationState): readonly StoryLine[] {
   const lines: StoryLine[] = [];
-  for (const { client, fromUs, heardUs, confirmedUs, end } of sessions.values()) {
+  for (const { client, fromUs, activeUs, confirmedUs, end } of sessions.values()) {
     // A client does not use a session if the answer to its request to open one came too late.
-    if (end?.type !== "expired" || heardUs === null || confirmedUs === fromUs) continue;
-    const text = `the leader has had no report from ${client} for ${seconds(end.atUs - heardUs)}, and ends its session. Its nodes in the tree are deleted.`;
+    if (end?.type !== "expired" || activeUs === null || confirmedUs === fromUs) continue;
+    const text = `the leader has had no report from ${client} for ${seconds(end.atUs - activeUs)}, and ends its session. Its nodes in the tree are deleted.`;
     lines.push({ atUs: end.atUs, kind: "clients", text });
   }
   for (const { client, firedUs, noticedUs } of fired) {

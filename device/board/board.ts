@@ -379,8 +379,8 @@ function both(one: Observer, gateway: Pick<Observer, "applied" | "restored">): O
 function nextLeader({ raft }: Replica, sinceUs: number): string | null {
   if (raft === null) return null;
   const { voters } = raft.configuration;
-  const followers = raft.followers().filter(({ member, lastHeardAt }) => {
-    return voters.includes(member) && lastHeardAt >= sinceUs;
+  const followers = raft.followers().filter(({ member, lastContactAt }) => {
+    return voters.includes(member) && lastContactAt >= sinceUs;
   });
   return followers.toSorted((one, other) => other.matchIndex - one.matchIndex)[0]?.member ?? null;
 }

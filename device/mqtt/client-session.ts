@@ -28,7 +28,7 @@ export type CoordinationSession = {
   onState(listener: StateListener): () => void;
   /**
    * Waits until this client has the lock `name`, in the order of requests. `name` is a word, or a path of the tree that
-   * other clients, such as kazoo, use for the same lock. `label` tells people who has it.
+   * other clients, such as kazoo, use for the same lock. `label` names the holder for people.
    *
    * @throws {DefiniteError} if the session ends first.
    */

@@ -112,7 +112,7 @@ function onFollowerReply(
   progress: Progress,
   message: Extract<Message, { type: "appendAccepted" | "appendRejected" | "heartbeatReply" | "snapshotReply" }>,
 ): void {
-  progress.lastHeardAt = state.now;
+  progress.lastContactAt = state.now;
   switch (message.type) {
     case "appendAccepted":
       onAppendAccepted(state, leadership, progress, message);

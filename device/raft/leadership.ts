@@ -77,7 +77,7 @@ export function leaderDeadline(state: State, leadership: Leadership): TimeUs {
 function isQuorumActive(state: State, leadership: Leadership): boolean {
   if (state.now < leadership.quorumActiveUntil) return true;
   const repliedAt = quorumReached(state.log.configuration, state.rules, (voter) =>
-    voter === state.id ? state.now : (leadership.progress.get(voter)?.lastHeardAt ?? Number.NEGATIVE_INFINITY),
+    voter === state.id ? state.now : (leadership.progress.get(voter)?.lastContactAt ?? Number.NEGATIVE_INFINITY),
   );
   leadership.quorumActiveUntil = repliedAt + state.options.electionTimeoutMinUs;
   return state.now < leadership.quorumActiveUntil;

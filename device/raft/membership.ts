@@ -41,7 +41,7 @@ export function changeMembers(
 function isQuorumActiveIn(state: State, leadership: Leadership, configuration: Configuration): boolean {
   const since = state.now - state.options.electionTimeoutMaxUs;
   return isQuorum(configuration, state.rules, (voter) => {
-    return voter === state.id || (leadership.progress.get(voter)?.lastHeardAt ?? Number.NEGATIVE_INFINITY) > since;
+    return voter === state.id || (leadership.progress.get(voter)?.lastContactAt ?? Number.NEGATIVE_INFINITY) > since;
   });
 }
 

@@ -54,7 +54,7 @@ export type Progress = {
   retryTimeoutUs: DurationUs;
   /** When the leader last sent anything to it, and last received a reply from it in this term. */
   lastSentAt: TimeUs;
-  lastHeardAt: TimeUs;
+  lastContactAt: TimeUs;
   /** When the leader last sent it an append. */
   lastAppendAt: TimeUs;
   /** Whether the last commit did not need this follower. It then gets entries in batches, except before `expeditedUntil`. */
@@ -75,7 +75,7 @@ export function createProgress(member: MemberId, matchIndex: LogIndex, nextIndex
     advancedAt: now,
     retryTimeoutUs: 0,
     lastSentAt: Number.NEGATIVE_INFINITY,
-    lastHeardAt: now,
+    lastContactAt: now,
     lastAppendAt: Number.NEGATIVE_INFINITY,
     isSpare: false,
     expeditedUntil: Number.NEGATIVE_INFINITY,

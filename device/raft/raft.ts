@@ -68,7 +68,7 @@ export type FollowerStatus = {
   readonly member: MemberId;
   readonly matchIndex: LogIndex;
   readonly sending: Progress["sending"]["mode"];
-  readonly lastHeardAt: TimeUs;
+  readonly lastContactAt: TimeUs;
 };
 
 /** One member's consensus core. */
@@ -194,8 +194,8 @@ export class Raft {
   followers(): readonly FollowerStatus[] {
     const { role } = this.#state;
     if (role.name !== "leader") return [];
-    return [...role.progress.values()].map(({ member, matchIndex, sending, lastHeardAt }) => {
-      return { member, matchIndex, sending: sending.mode, lastHeardAt };
+    return [...role.progress.values()].map(({ member, matchIndex, sending, lastContactAt }) => {
+      return { member, matchIndex, sending: sending.mode, lastContactAt };
     });
   }
 

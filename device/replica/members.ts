@@ -75,8 +75,8 @@ export function promoteLearners(raft: Raft, nowUs: number, activeWithinUs: numbe
   const { configuration, commitIndex } = raft;
   const candidates = configuration.learners.filter((learner) => rules.mayPromote(configuration, boardOf(learner)));
   if (candidates.length === 0 || isJoint(configuration)) return;
-  const hasCaughtUp = ({ matchIndex, sending, lastHeardAt }: FollowerStatus): boolean =>
-    sending === "replicate" && matchIndex >= commitIndex && nowUs - lastHeardAt < activeWithinUs;
+  const hasCaughtUp = ({ matchIndex, sending, lastContactAt }: FollowerStatus): boolean =>
+    sending === "replicate" && matchIndex >= commitIndex && nowUs - lastContactAt < activeWithinUs;
   const promoted = raft
     .followers()
     .filter((follower) => candidates.includes(follower.member) && hasCaughtUp(follower))

@@ -280,7 +280,7 @@ export class Replica {
       raft,
       machines,
       reply: (via, reply) => (via < 0 ? this.#replyToBoard(raft, via, reply) : wire.reply(via, reply)),
-      heard: (query) => upkeep.heard(query),
+      recordActivity: (query) => upkeep.recordActivity(query),
       wallMs: () => clock.wallMs(),
       pending: { requestsMax: options.pendingRequestsMax, bytesMax: options.raft.uncommittedBytesMax },
     });

@@ -18,7 +18,7 @@ test.each([
     const requests = new Requests({
       raft,
       machines: createMachineHost({ machines: () => [createKeyValue()] }),
-      heard: () => true,
+      recordActivity: () => true,
       reply: () => undefined,
       wallMs: () => 0,
       pending: { requestsMax: 10, bytesMax: 100 },

@@ -21,7 +21,7 @@ export type RequestsSettings = {
    * Notes what a query reports to the leader. Returns `false` if its answer would soon be wrong, so that the client must
    * repeat it.
    */
-  readonly heard: (query: Query) => boolean;
+  readonly recordActivity: (query: Query) => boolean;
   /** The limits of pending requests and of their commands. One client gets at most half of each. */
   readonly pending: { readonly requestsMax: number; readonly bytesMax: number };
 };
@@ -103,9 +103,9 @@ export class Requests {
   }
 
   #read(query: Query, via: Via): void {
-    const isHeard = this.#settings.heard(query);
+    const isRecorded = this.#settings.recordActivity(query);
     if (this.#pending.updateRoute(query, via)) return;
-    if (!isHeard) {
+    if (!isRecorded) {
       this.#retry(query, via, "only the leader may confirm sessions, and not while one of them is about to end");
       return;
     }

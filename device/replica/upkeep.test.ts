@@ -44,7 +44,7 @@ function leader(rules = upkeepRules) {
       return raft.commitIndex * 65_536;
     },
     report: (sessions: readonly number[]) =>
-      upkeep.heard({
+      upkeep.recordActivity({
         type: "query",
         client: "c",
         request: 1,

@@ -91,7 +91,7 @@ export class Upkeep {
    * Notes the sessions that a client reports as active with a query. Returns `false` if the client must repeat its report:
    * because only a leader may confirm it, or because one of the sessions is about to end, and the answer must show that.
    */
-  heard(query: Extract<Request, { readonly type: "query" }>): boolean {
+  recordActivity(query: Extract<Request, { readonly type: "query" }>): boolean {
     const { raft, machines, monotonicUs } = this.#settings;
     const active = machines.machines.get(query.machine)?.upkeep?.activeIn(query.query, query.client) ?? null;
     if (active === null) return true;

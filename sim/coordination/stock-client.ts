@@ -61,8 +61,8 @@ export class StockClient {
   #pending: Pending[] = [];
   /** When the client sent and received its last message, and when the board had sent that one. */
   #sentUs = 0;
-  #heardUs = 0;
-  #heardSentUs = 0;
+  #receivedUs = 0;
+  #boardSentUs = 0;
   /** What the kernel has received while the process stands still; `null` while it runs. */
   #backlog: (() => void)[] | null = null;
   #wake: Ticket = noTicket;
@@ -89,7 +89,7 @@ export class StockClient {
    * stock client cannot know it: only fencing tokens protect from what the client does then.
    */
   trustsSession(nowUs: number): boolean {
-    return this.#phase === "connected" && nowUs < this.#heardSentUs + (2 * this.#timeoutUs) / 3;
+    return this.#phase === "connected" && nowUs < this.#boardSentUs + (2 * this.#timeoutUs) / 3;
   }
 
   start(): void {
@@ -140,7 +140,7 @@ export class StockClient {
     this.#attempts += 1;
     this.#phase = "greeting";
     this.#frames = new FrameBuffer(frameBytesMax);
-    this.#heardUs = queue.nowUs;
+    this.#receivedUs = queue.nowUs;
     this.#board = board.name;
     this.#end = this.#createEnd();
     this.#stream = open(board, this.#end);
@@ -157,8 +157,8 @@ export class StockClient {
   }
 
   #receive(bytes: Uint8Array, sentUs: number): void {
-    this.#heardUs = this.#settings.queue.nowUs;
-    this.#heardSentUs = sentUs;
+    this.#receivedUs = this.#settings.queue.nowUs;
+    this.#boardSentUs = sentUs;
     const received = this.#frames.add(bytes);
     if (received.kind !== "frames") throw new Error("A gateway sent a malformed frame.");
     for (const frame of received.frames) {
@@ -213,11 +213,11 @@ export class StockClient {
       case "apart":
         return Number.POSITIVE_INFINITY;
       case "greeting":
-        return this.#heardUs + Math.floor(this.#timeoutUs / 3);
+        return this.#receivedUs + Math.floor(this.#timeoutUs / 3);
       case "connected":
         return Math.min(
           this.#sentUs + Math.floor(this.#timeoutUs / 3),
-          this.#heardUs + Math.floor((2 * this.#timeoutUs) / 3),
+          this.#receivedUs + Math.floor((2 * this.#timeoutUs) / 3),
         );
     }
   }
@@ -234,7 +234,7 @@ export class StockClient {
     const { nowUs } = this.#settings.queue;
     if (this.#backlog !== null) return;
     if (nowUs >= this.#nextUs()) {
-      const silentUs = nowUs - this.#heardUs;
+      const silentUs = nowUs - this.#receivedUs;
       if (this.#phase === "greeting" || silentUs >= Math.floor((2 * this.#timeoutUs) / 3)) this.#lose(true);
       else this.#send(encodeRequest(pingXid, { type: "ping" }));
     }

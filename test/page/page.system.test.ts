@@ -356,7 +356,6 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     return pathToFileURL(join(shell.folder, "runs/latest/report.html")).href;
   }
 
-  /** Changes a file of the latest run. */
   /** The page repeats a simulated run from its seed, but shows what the files of a real one contain. */
   function turnIntoRealRun(): void {
     edit("run.json", (text) => {
@@ -366,6 +365,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     });
   }
 
+  /** Changes a file of the latest run. */
   function edit(name: string, change: (text: string) => string): void {
     const path = join(shell.folder, "runs/latest", name);
     writeFileSync(path, change(readFileSync(path, "utf8")));

@@ -191,18 +191,18 @@ describe("a path that is cut in one direction", () => {
   test("forwards the other direction", async () => {
     const { client, server } = await pair();
     forwarder.setDirections({ toBroker: false, toClient: true });
-    client.socket.write("unheard");
-    server.socket.write("heard");
-    await until(() => client.text() === "heard");
+    client.socket.write("lost");
+    server.socket.write("delivered");
+    await until(() => client.text() === "delivered");
     await settle();
     expect(server.text()).toBe("");
     forwarder.setDirections({ toBroker: true, toClient: false });
     server.socket.write(", held back");
-    await until(() => server.text() === "unheard");
+    await until(() => server.text() === "lost");
     await settle();
-    expect(client.text()).toBe("heard");
+    expect(client.text()).toBe("delivered");
     forwarder.setDirections(whole);
-    await until(() => client.text() === "heard, held back");
+    await until(() => client.text() === "delivered, held back");
   });
 
   test("accepts no new connection, since its handshake could not complete", async () => {

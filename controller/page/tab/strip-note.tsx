@@ -1,4 +1,4 @@
-/** Tells the user once that events can be clicked, and afterwards how to end an explanation. */
+/** A hint that events can be clicked, shown once; afterwards it shows how to end an explanation. */
 
 import type { Row } from "./layout.ts";
 import type { Player } from "./player.ts";

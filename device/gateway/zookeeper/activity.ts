@@ -50,7 +50,7 @@ export class Activity<Connection extends ActiveSession> {
   }
 
   /** Notes a message from a client. */
-  heard(connection: Connection, nowUs: number): void {
+  record(connection: Connection, nowUs: number): void {
     this.#active.add(connection);
     // Soon nothing may be sent to the client without a confirmation.
     this.#isUrgent ||= nowUs - connection.confirmedUs > connection.timeoutUs / 4;

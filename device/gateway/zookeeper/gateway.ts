@@ -226,7 +226,7 @@ export class ZooKeeperGateway {
       this.#end(connection);
       return;
     }
-    if (connection.state === "open") this.#activity.heard(connection, nowUs);
+    if (connection.state === "open") this.#activity.record(connection, nowUs);
     if (request.body.kind !== "ping") connection.requests.add(request);
     else if (this.#rules.answersPing(false)) this.#answerPing(connection);
     else connection.pingsUs.push(nowUs);
@@ -248,7 +248,7 @@ export class ZooKeeperGateway {
       applied: (applied) => {
         this.#onConnected(connection, handshake, applied);
         // The handshake may have taken so long that the leader must confirm a new session too before anything is sent.
-        if (connection.state === "open") this.#activity.heard(connection, nowUs);
+        if (connection.state === "open") this.#activity.record(connection, nowUs);
       },
       lost: () => this.#end(connection),
     };
@@ -407,7 +407,7 @@ export class ZooKeeperGateway {
       const waiting = connection.pingsUs.filter((atUs) => atUs > connection.confirmedUs);
       for (let count = connection.pingsUs.length - waiting.length; count > 0; count -= 1) this.#answerPing(connection);
       connection.pingsUs = waiting;
-      if (waiting.length > 0) this.#activity.heard(connection, connection.confirmedUs);
+      if (waiting.length > 0) this.#activity.record(connection, connection.confirmedUs);
     }
   }
 

@@ -35,7 +35,7 @@ function recordText(text: string, untilUs: number, mutant: string | null = null)
 }
 
 /** How many events of each kind belong to the chain of an event. */
-function tell(event: FilmEvent | null) {
+function describeChain(event: FilmEvent | null) {
   const { chain, text } = explain(branch, event ?? expect.unreachable());
   return { before: countKinds(chain.before.map((cause) => cause.event)), after: countKinds(chain.after), text };
 }
@@ -62,7 +62,7 @@ function findOperation(test: (operation: FilmOperation) => boolean): FilmEvent {
 
 describe("what led to an event, and what followed from it", () => {
   test("given an election, then it is the silence and the votes that arrived in time; all boards are informed", () => {
-    const { before, after, text } = tell(electionOf(film, 3, 2));
+    const { before, after, text } = describeChain(electionOf(film, 3, 2));
     expect(before).toMatchObject({ heartbeat: 1, timeout: 1, vote: 2, "vote reply": 2 });
     expect(after).toEqual({ append: 4 });
     expect(text).toMatch(
@@ -71,14 +71,14 @@ describe("what led to an event, and what followed from it", () => {
   });
 
   test("given a board that is cut off, then its requests for votes have no effect", () => {
-    const { after, text } = tell(campaignOf(film, 2, 6_900_000));
+    const { after, text } = describeChain(campaignOf(film, 2, 6_900_000));
     expect(Object.keys(after)).toEqual(["preVote"]);
     expect(text).toBe("pi-3 has no leader, so it asks for votes. No board answers.");
   });
 
   test("given a write, then it is the majority that saved its entry, but no other board", () => {
     const write = findOperation(({ entry, fromUs }) => entry !== null && fromUs > 3_000_000);
-    expect(tell(write)).toEqual({
+    expect(describeChain(write)).toEqual({
       before: { request: 1, append: 2, "append reply": 2, commit: 1 },
       after: {},
       text: expect.stringMatching(
@@ -89,7 +89,7 @@ describe("what led to an event, and what followed from it", () => {
 
   test("given a read, then it is the majority that confirmed the leader", () => {
     const read = findOperation(({ entry, fromUs }) => entry === null && fromUs > 3_300_000);
-    expect(tell(read)).toEqual({
+    expect(describeChain(read)).toEqual({
       before: { request: 1, heartbeat: 2, "heartbeat reply": 2 },
       after: {},
       text: expect.stringMatching(
@@ -100,21 +100,21 @@ describe("what led to an event, and what followed from it", () => {
 
   test("given an operation that waited for a new leader, then the election belongs to it", () => {
     const late = findOperation(({ entry, fromUs, toUs }) => entry !== null && (toUs ?? 0) - fromUs > 300_000);
-    const { before, text } = tell(late);
+    const { before, text } = describeChain(late);
     expect(before).toMatchObject({ elected: 1, commit: 1 });
     expect(text).toMatch(/^c\d waited 0\.\d\d s: until pi-4 was elected, and 3 of 5 boards had saved the entry\.$/);
   });
 
   test("given a vote, then it is led to by its request, and is followed by the election", () => {
     const vote = findMessage(({ kind, isGranted, term }) => kind === "vote" && isGranted && term === 2);
-    const { before, after } = tell(vote);
+    const { before, after } = describeChain(vote);
     expect(before).toMatchObject({ vote: 1, timeout: 1 });
     expect(after).toMatchObject({ elected: 1 });
   });
 
   test("given a lost message, then the sentence names the cut cable, and nothing follows", () => {
     const lost = findMessage(({ fate, kind }) => fate === "lost" && kind === "heartbeat");
-    expect(tell(lost)).toMatchObject({
+    expect(describeChain(lost)).toMatchObject({
       after: {},
       text: expect.stringMatching(/^pi-3 tells pi-\d that it still leads\. It never arrives: cable pi-3 is cut\.$/),
     });

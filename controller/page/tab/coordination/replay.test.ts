@@ -28,6 +28,6 @@ test("when time jumps into a long run, then each session is the same as if it ha
   const passing = new Replay();
   for (let atUs = 0; atUs < 200_000_000; atUs += 1_000_000) passing.to(reports, atUs);
   const [passed, jumped] = [passing, new Replay()].map((replay) => replay.to(reports, 200_000_000).sessions.get(1));
-  expect(jumped?.heardUs).toBeGreaterThan(199_000_000);
+  expect(jumped?.activeUs).toBeGreaterThan(199_000_000);
   expect(jumped).toEqual(passed);
 });

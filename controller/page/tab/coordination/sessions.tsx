@@ -48,7 +48,7 @@ function presentSessions({ sessions }: CoordinationState, nowUs: number): readon
 }
 
 function TimeLeft({ session, nowUs }: { readonly session: SessionNow; readonly nowUs: number }) {
-  const { heardUs, timeoutUs, end } = session;
+  const { activeUs, timeoutUs, end } = session;
   if (end !== null) return <>{end.type === "closed" ? "closed" : "has ended it"}</>;
   const leftUs = timeLeftAt(session, nowUs);
   return (
@@ -56,7 +56,7 @@ function TimeLeft({ session, nowUs }: { readonly session: SessionNow; readonly n
       <span class="left">
         <span style={{ width: `${(100 * leftUs) / timeoutUs}%` }} />
       </span>
-      {`${heardUs === null ? "≥ " : ""}${(leftUs / 1_000_000).toFixed(1)} s`}
+      {`${activeUs === null ? "≥ " : ""}${(leftUs / 1_000_000).toFixed(1)} s`}
     </>
   );
 }
