@@ -2,18 +2,13 @@
 
 import { InvalidArgumentError } from "commander";
 import { closest } from "../../../hardware/suggestion.ts";
-import type { Latency, LatencyDistribution, TrialSettings } from "../../benches/programs/trial-types.ts";
+import type { LatencyDistribution } from "../../benches/programs/trial-types.ts";
 import { type BroadcastPromise, broadcastPromises } from "../../check/orders.ts";
 import { type ConsistencyModel, consistencyModels } from "../../check/transactions.ts";
-import type { TextFile } from "../../ready.ts";
-import { UserError } from "../../shell.ts";
 import { listed } from "../../words.ts";
-import { workloads } from "../../workload/index.ts";
 import type { WorkloadName } from "../../workload/names.ts";
 import { type TopologyName, topologyNames } from "../../workload/topology.ts";
 import { type NodeFaultKind, nodeFaultKinds } from "../../workload/trial-result.ts";
-import type { WorkloadSettings } from "../../workload/workload.ts";
-import { benchOfNodes } from "./find-bench.ts";
 
 /** The options as commander parses them. */
 export type TestOptions = {
@@ -45,58 +40,6 @@ export type TestOptions = {
 
 /** At most this many: each node is a process. */
 const nodeCountMax = 100;
-
-/** The settings of a trial, except for its seed. */
-export function settingsOf(
-  options: TestOptions,
-  benchFile: TextFile | null,
-): Omit<TrialSettings, "seed" | "isRealTime"> {
-  const bench = benchOfNodes(benchFile, options.nodeCount ?? options.nodes?.split(",").length ?? null);
-  const durationUs = Math.round(options.timeLimit * 1_000_000);
-  const latency: Latency = { meanMs: options.latency, distribution: options.latencyDist };
-  const usual = usualWorkloadSettings(options.workload);
-  return {
-    workload: workloads[options.workload],
-    workloadSettings: {
-      promise: options.promise ?? null,
-      topology: options.topology,
-      consistencyModel: options.consistencyModels,
-      keyCount: options.keyCount ?? usual.keyCount,
-      transactionLengthMax: options.maxTxnLength,
-      writesPerKeyMax: options.maxWritesPerKey,
-    },
-    bench,
-    steps: [],
-    clientCount: clientCountOf(options.concurrency, bench.boards.length),
-    durationUs,
-    requestsPerSecond: options.rate,
-    latency,
-    faults: options.nemesis,
-    faultIntervalUs: Math.round((options.nemesisInterval ?? Math.min(10, options.timeLimit / 4)) * 1_000_000),
-  };
-}
-
-/** The settings of a workload without options. */
-export function usualWorkloadSettings(workload: WorkloadName): WorkloadSettings {
-  return {
-    promise: null,
-    topology: "grid",
-    consistencyModel: "strict-serializable",
-    keyCount: workload === "kafka" ? 4 : 10,
-    transactionLengthMax: 4,
-    writesPerKeyMax: 16,
-  };
-}
-
-/** `10` clients in total, or `2n`: two for each node. */
-function clientCountOf(text: string, nodeCount: number): number {
-  const [, number = "", each = ""] = /^(\d{1,4})(n?)$/.exec(text) ?? [];
-  const count = Number(number) * (each === "n" ? nodeCount : 1);
-  if (count >= 1) return count;
-  throw new UserError(
-    `--concurrency is "${text}". It must be a number of clients, such as 10, or 2n for two for each node.`,
-  );
-}
 
 /** Parses one of several names. */
 export function oneOf<Name extends string>(names: readonly Name[]): (text: string) => Name {

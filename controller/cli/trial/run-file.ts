@@ -13,8 +13,8 @@ import { type ExitStatus, type Shell, UserError } from "../../shell.ts";
 import { workloads } from "../../workload/index.ts";
 import type { RunOptions } from "../options.ts";
 import { benchOfNodes, findNodeBench } from "./find-bench.ts";
-import { usualWorkloadSettings } from "./options.ts";
 import { runPlan } from "./run-plan.ts";
+import { usualWorkloadSettings } from "./settings.ts";
 import { findProgram } from "./test.ts";
 
 const randomSeedMax = 1_000_000;

@@ -7,8 +7,9 @@ import type { NodeProgramGiven, TrialPlan } from "../../runs/trials.ts";
 import type { ExitStatus, Shell } from "../../shell.ts";
 import { findNodeBench } from "./find-bench.ts";
 import { findCommand, isModule } from "./find-program.ts";
-import { settingsOf, type TestOptions } from "./options.ts";
+import type { TestOptions } from "./options.ts";
 import { runPlan } from "./run-plan.ts";
+import { settingsOf } from "./settings.ts";
 
 /** Tests the program in `words`, or in `--bin`, and stores the last run. */
 export async function test(shell: Shell, words: readonly string[], options: TestOptions): Promise<ExitStatus> {
