@@ -15,8 +15,8 @@ export { reachability } from "./graph.ts";
 export type * from "./model.ts";
 export { controllerNode } from "./model.ts";
 export { cablesToSplit } from "./split.ts";
-export type { Problem } from "./yaml-file.ts";
-export { YamlFileError } from "./yaml-file.ts";
+export type { Problem } from "./yaml-file-error.ts";
+export { YamlFileError } from "./yaml-file-error.ts";
 
 /**
  * Reads a bench from the text of its file. The error contains all problems, each with its line.

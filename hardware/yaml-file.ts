@@ -8,30 +8,10 @@ import type { Document, Node } from "yaml";
 import { isAlias, isCollection, isMap, isNode, isScalar, LineCounter, parseDocument } from "yaml";
 import type { z } from "zod";
 import { schemaComplaints } from "./schema-complaints.ts";
+import { type Problem, YamlFileError } from "./yaml-file-error.ts";
 
 /** The path of a value in a file, as keys and positions: `["boards", 2, "inbox"]`. */
 export type Path = readonly (string | number)[];
-
-/** A problem in a file. Lines and columns count from 1. */
-export type Problem = {
-  readonly file: string;
-  readonly line: number;
-  readonly column: number;
-  readonly message: string;
-};
-
-/** All problems in a file, in the order of its lines. The message has one line for each. */
-export class YamlFileError extends Error {
-  override readonly name = "YamlFileError";
-  readonly problems: readonly Problem[];
-
-  constructor(problems: readonly Problem[]) {
-    super(
-      problems.map((problem) => `${problem.file}:${problem.line}:${problem.column}: ${problem.message}`).join("\n"),
-    );
-    this.problems = problems;
-  }
-}
 
 /** Collects problems, so that one error reports all of them. */
 export type Problems = {

@@ -1,6 +1,11 @@
 /** What the programs of this project share: options read by commander, an exit status, and errors written for the user. */
 
 import { Command, CommanderError } from "commander";
+import { DataFolderError } from "../../device/board/disk/data-folder-error.ts";
+import { BrokerError } from "../../device/broker/broker.ts";
+import { KeysError } from "../../device/mqtt/read-keys.ts";
+import { YamlFileError } from "../../hardware/yaml-file-error.ts";
+import { HistoryError } from "../check/history.ts";
 import { explainMissingPackage } from "../missing-package.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
 import { version } from "../version.ts";
@@ -61,10 +66,7 @@ function explain(error: unknown, shell: Shell): ExitStatus {
   return exitStatus.fault;
 }
 
-/** Wrong arguments or files, found by code that cannot import `UserError`. */
+/** Wrong arguments or files, found by libraries that cannot import `UserError`. */
 function isLibraryError(error: unknown): error is Error {
-  return error instanceof Error && libraryErrors.has(error.name);
+  return [BrokerError, DataFolderError, HistoryError, KeysError, YamlFileError].some((kind) => error instanceof kind);
 }
-
-/** By name, so that the modules that define them need not be loaded. */
-const libraryErrors = new Set(["BrokerError", "DataFolderError", "HistoryError", "KeysError", "YamlFileError"]);
