@@ -1,5 +1,6 @@
 import { setFlagsFromString } from "node:v8";
 import { defineConfig } from "vitest/config";
+import { nativeModules } from "./test/native-modules.ts";
 
 declare module "vitest" {
   interface ProvidedContext {
@@ -17,6 +18,7 @@ if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=5
 
 /** The quick tests: everything except what spawns processes or installs packages (those are `*.system.test.ts`). */
 export default defineConfig({
+  plugins: [nativeModules()],
   test: {
     environment: "node",
     provide: { isThorough: false },
@@ -27,8 +29,6 @@ export default defineConfig({
     isolate: false,
     // One more than the cores of a small machine: many tests wait for something.
     maxWorkers: 3,
-    // Compiled modules are kept in node_modules, which saves half of the time that imports take.
-    experimental: { fsModuleCache: true },
     // A deadline only ends what hangs: a test must also pass on a machine that is busy with other work.
     expect: { poll: { timeout: 120_000 } },
     testTimeout: 300_000,

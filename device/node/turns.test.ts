@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { transform } from "esbuild";
 import { describe, expect, test } from "vitest";
 import { type Body, type Node, type Program, Refusal, startProgram } from "./index.ts";
 
@@ -125,8 +127,8 @@ describe("a mistake in a program", () => {
   });
 
   test("a refusal from a program's own copy of this module is one too", async () => {
-    const file = "./message.ts?copy";
-    const copy: { Refusal: typeof Refusal } = await import(file);
+    const { code } = await transform(readFileSync(new URL("./message.ts", import.meta.url)), { loader: "ts" });
+    const copy: { Refusal: typeof Refusal } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
     expect(copy.Refusal).not.toBe(Refusal);
     const refuse = () => {
       throw new copy.Refusal(22, "x is 2.");
