@@ -26,6 +26,8 @@ export type CarrierWatch = {
 
 const defaultRoot = "/sys/class/net";
 const defaultEveryMs = 50;
+/** Without any interface there is no cut to detect, so the pauses are this many times as long. */
+const idleFactor = 20;
 
 /** Starts to watch. Does not keep the process alive. */
 export function watchCarrier(settings: CarrierWatchSettings): CarrierWatch {
@@ -50,7 +52,7 @@ export function watchCarrier(settings: CarrierWatchSettings): CarrierWatch {
       if ((found.get(name) ?? null) === null) carriers.delete(name);
     }
     for (const [name, up] of found) if (up !== null) update(name, up, withinUs);
-    timer = setTimeout(() => void poll(), everyMs).unref();
+    timer = setTimeout(() => void poll(), carriers.size === 0 ? idleFactor * everyMs : everyMs).unref();
   }
 
   function update(name: string, up: boolean, withinUs: number | null): void {
