@@ -5,7 +5,6 @@ import { dirname, join, resolve } from "node:path";
 import { errorCode } from "../../../device/board/errors.ts";
 import { ConnectError, type ConnectedClient, connect, type Keys } from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
-import { parseBench } from "../../../hardware/bench.ts";
 import { type RunningCluster, rackBrokers } from "../../cluster/access.ts";
 import { UserError } from "../../shell.ts";
 import { findBench } from "../files.ts";
@@ -14,14 +13,14 @@ import { readUpFile, type UpFile } from "../local/up-file.ts";
 import type { ClientOptions } from "./options.ts";
 
 /** The cluster that the options name, or that runs in this folder. @throws {UserError} if there is none. */
-export function findCluster(folder: string, options: ClientOptions): RunningCluster {
+export async function findCluster(folder: string, options: ClientOptions): Promise<RunningCluster> {
   const { broker, cluster, bench, keys: given } = options;
   const keys = given === undefined ? null : resolve(folder, given);
   if (bench !== undefined) {
     if (broker.length > 0 || cluster !== undefined) {
       throw new UserError("--bench includes the brokers: leave out --broker and --cluster, or --bench.");
     }
-    return rackIn(folder, bench, keys);
+    return await rackIn(folder, bench, keys);
   }
   if (broker.length === 0) {
     const running = runningIn(folder);
@@ -38,7 +37,9 @@ export function findCluster(folder: string, options: ClientOptions): RunningClus
 }
 
 /** The cluster on the rack that a file describes. */
-function rackIn(base: string, given: string, keys: string | null): RunningCluster {
+async function rackIn(base: string, given: string, keys: string | null): Promise<RunningCluster> {
+  // The parser and the schema take longer to load than an operation takes.
+  const { parseBench } = await import("../../../hardware/bench.ts");
   const { name, text } = findBench(given, base);
   const bench = parseBench(text, name);
   const folder = dirname(resolve(base, name));

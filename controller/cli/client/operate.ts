@@ -68,7 +68,7 @@ function operationOf(typed: TypedOperation, { text, fence }: ClientOptions): Ope
 
 /** Connects to the cluster and executes an operation. */
 export async function execute(operation: Operation, shell: Shell, options: ClientOptions): Promise<Outcome> {
-  const cluster = findCluster(shell.folder, options);
+  const cluster = await findCluster(shell.folder, options);
   try {
     const client = await connectTo(cluster, options);
     try {

@@ -18,7 +18,7 @@ const answerMsMax = 1_000;
 
 /** Prints the table. Exits with `done` if an online board leads, otherwise with `failed`. */
 export async function status(shell: Shell, options: ClientOptions): Promise<ExitStatus> {
-  const cluster = findCluster(shell.folder, options);
+  const cluster = await findCluster(shell.folder, options);
   try {
     const rows = await readBoards(cluster, options);
     print(rows, cluster, shell, options);

@@ -62,7 +62,7 @@ function existing<Found>(path: string, found: Found | null): Found {
 
 /** Prints each change until Ctrl-C, or until the reader of the output closes it. */
 async function watch(shell: Shell, path: string, { after, ...options }: TreeOptions): Promise<ExitStatus> {
-  const cluster = findCluster(shell.folder, options);
+  const cluster = await findCluster(shell.folder, options);
   const interruption = shell.noteInterruption();
   try {
     const client = await connectTo(cluster, options);

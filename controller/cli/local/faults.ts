@@ -3,7 +3,6 @@
 import { formatDurationUs } from "../../../sim/duration.ts";
 import type { BenchState, ControlResult } from "../../benches/local/control-protocol.ts";
 import { defaultLedgerFolder } from "../../cutters/leases/ledger.ts";
-import { healLeftovers, leftoverCuts } from "../../cutters/leases/leftovers.ts";
 import { personAt } from "../../cutters/person.ts";
 import { parseGroups } from "../../experiment/file/target.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
@@ -40,6 +39,8 @@ export async function cut(shell: Shell, names: readonly string[], options: CutOp
 /** Heals the named cables, or all, including cuts on real devices left by runs that died. */
 export async function heal(shell: Shell, names: readonly string[], options: JsonOption): Promise<ExitStatus> {
   if (names.length > 0) return await healHere(shell, names, options);
+  // Imported here, so that the other commands of this file start without the drivers of devices.
+  const { healLeftovers, leftoverCuts } = await import("../../cutters/leases/leftovers.ts");
   const folder = defaultLedgerFolder();
   const healed: string[] = [];
   // Devices are opened only if the ledger has cuts.
