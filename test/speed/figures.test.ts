@@ -109,6 +109,16 @@ describe("the load", () => {
     expect(readFileSync(path, "utf8")).toContain('"type":"info"');
   });
 
+  it("given a system that answers only after the round, then the round lasts until its first answer", async () => {
+    const write = async () => {
+      nowMs += 500;
+      return null;
+    };
+    const loop = { operation: "write", inFlight: 1, durationMs: 10, keys: 1, valueBytes: 64 } as const;
+    const result = await runLoop({ ...inMemory(), write }, null, loop);
+    expect(result).toMatchObject({ operations: 1, durationMs: expect.closeTo(500, -1) });
+  });
+
   it("given a corrupted value, then the measurement fails", async () => {
     const client = { ...inMemory(), read: () => wait().then(() => "17......x") };
     const loop = { operation: "read", inFlight: 1, durationMs: 10, keys: 1, valueBytes: 64 } as const;

@@ -41,7 +41,7 @@ await runProcess("npm run speed --", (shell, args) => {
     .description("The speed of three boards as processes of this machine, measured by clients over MQTT.")
     .addOption(new Option("--vs <peer>", "also measure a peer, in alternating rounds").choices(peerNames))
     .addOption(new Option("--layout <layout...>", "measure only these layouts of brokers").choices(layouts))
-    .option("--seconds <count>", "length of each round of load", countOption, 5)
+    .option("--seconds <seconds>", "length of each round of load", secondsOption, 5)
     .option("--warm-up <seconds>", "how long each load runs before it is measured", secondsOption, 10)
     .option("--rounds <count>", "number of rounds of each load", countOption, 3)
     .option("--faults <count>", "number of leaders lost, for each kind of fault", countOption, 20)

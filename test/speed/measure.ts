@@ -78,7 +78,8 @@ async function runRound(
     if (result.failed > 0)
       throw new Error(`${result.failed} operations failed at ${name}, so the measurement is invalid.`);
     const bytes = memory.stop();
-    return { ...result, perSecond: result.operations / seconds, memoryMb: bytes === null ? null : bytes / 1_000_000 };
+    const perSecond = (1_000 * result.operations) / result.durationMs;
+    return { ...result, perSecond, memoryMb: bytes === null ? null : bytes / 1_000_000 };
   } finally {
     memory.stop();
   }

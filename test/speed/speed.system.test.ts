@@ -17,7 +17,7 @@ const folder = mkdtempSync(join(tmpdir(), "adrift-speed-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const etcdIsMissing = etcdVersion() === null && process.env["CI"] === undefined;
-const small = ["--warm-up", "0.3", "--seconds", "1", "--rounds", "1", "--faults", "1"];
+const small = ["--warm-up", "0.01", "--seconds", "0.2", "--rounds", "1", "--faults", "1"];
 
 describe("npm run speed", () => {
   it("given boards alone, then it measures the requested parts and judges the recorded histories", async () => {

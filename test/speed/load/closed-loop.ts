@@ -13,11 +13,12 @@ export type LoopSettings = {
   readonly valueBytes: number;
 };
 
-/** The result. Only operations that ended in time count. */
+/** The result. Only operations that ended within `durationMs` count. */
 export type LoopResult = {
   readonly operations: number;
   /** Operations that failed, or whose outcome is unknown. */
   readonly failed: number;
+  /** The requested duration, or the time until the first acknowledgement if that came later. */
   readonly durationMs: number;
   readonly p50Us: number | null;
   readonly p99Us: number | null;
@@ -35,7 +36,7 @@ export async function runLoop(
   const { operation, inFlight, durationMs, keys, valueBytes } = settings;
   const latencies = new Latencies();
   const begunMs = performance.now();
-  const endMs = begunMs + durationMs;
+  let endMs = begunMs + durationMs;
   let failed = 0;
 
   async function runSlot(): Promise<void> {
@@ -45,6 +46,8 @@ export async function runLoop(
       const succeeded =
         operation === "write" ? await write(client, recorder, key, valueBytes) : await read(client, recorder, key);
       const doneMs = performance.now();
+      // A system that stalls for a whole round must still get a figure.
+      if (succeeded && latencies.count === 0) endMs = Math.max(endMs, doneMs);
       if (!succeeded) failed += 1;
       else if (doneMs <= endMs) latencies.add(1_000 * (doneMs - startMs));
     }
@@ -52,7 +55,7 @@ export async function runLoop(
 
   await Promise.all(Array.from({ length: inFlight }, runSlot));
   const [p50Us = null, p99Us = null] = latencies.quantiles([0.5, 0.99]);
-  return { operations: latencies.count, failed, durationMs, p50Us, p99Us };
+  return { operations: latencies.count, failed, durationMs: endMs - begunMs, p50Us, p99Us };
 }
 
 /** Writes a new value. Returns whether it was acknowledged. */
