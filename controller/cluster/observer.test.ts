@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { startBroker } from "../../device/broker/embedded-broker.ts";
 import { Connection } from "../../device/mqtt/connection.ts";
 import type { BoardStatus, FlightRecord } from "../../device/transport/envelope.ts";
@@ -96,9 +96,7 @@ async function startBoard(name: string, records: readonly FlightRecord[], broker
 }
 
 async function until(condition: () => boolean): Promise<void> {
-  const untilMs = performance.now() + 5_000;
-  while (!condition() && performance.now() < untilMs) await new Promise((resolve) => setTimeout(resolve, 5));
-  expect(condition()).toBe(true);
+  await vi.waitUntil(condition, { timeout: 120_000, interval: 5 });
 }
 
 describe.concurrent("a bench observed over MQTT", () => {

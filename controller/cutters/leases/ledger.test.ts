@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Folder } from "../../../device/board/disk/folder.ts";
 import { thisProcess } from "../../../device/board/disk/process-identity.ts";
 import { parseBench } from "../../../hardware/bench.ts";
@@ -51,9 +51,12 @@ describe("the ledger", () => {
     const ledger = await Ledger.open(folder);
     const path = await ledger.add(await entry());
     const before = readFileSync(path);
+    const inAnHourMs = Date.now() + 3_600_000;
+    vi.setSystemTime(inAnHourMs);
+    onTestFinished(() => void vi.useRealTimers());
     await renewEntry(path);
     const [found] = await ledger.list();
-    expect(found).toMatchObject({ untilMs: expect.closeTo(Date.now() + 1_000, -3) });
+    expect(found).toMatchObject({ untilMs: expect.closeTo(inAnHourMs + 1_000, -1) });
     expect(readFileSync(path)).toEqual(before);
     await ledger.remove(path);
     await expect(renewEntry(path)).rejects.toThrow("ENOENT");
