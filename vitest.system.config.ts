@@ -1,5 +1,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { defineConfig } from "vitest/config";
+import { nativeModules } from "./test/native-modules.ts";
+
+declare module "vitest" {
+  interface ProvidedContext {
+    /** The user's value of `NODE_EXTRA_CA_CERTS`, for tests that reach npm's registry. */
+    extraCertificates: string;
+  }
+}
 
 /**
  * The slow tests: what a user does, with real processes, devices, files and an installed package.
@@ -28,6 +36,8 @@ const usual = {
   environment: "node",
   // Native code of serial ports ends a process in whose threads it is loaded.
   pool: "forks",
+  // With this variable, each of thousands of processes would first parse all certificates, which takes 70 ms.
+  env: { NODE_EXTRA_CA_CERTS: "" },
   // Deadlines only end what hangs: a test must also pass on a machine that is busy with other work.
   expect: { poll: { timeout: 120_000, interval: 10 } },
   testTimeout: 300_000,
@@ -36,12 +46,16 @@ const usual = {
   retry: 1,
 } as const;
 
+const plugins = [nativeModules()];
+
 export default defineConfig({
   test: {
     globalSetup: "controller/command.fixture.ts",
     passWithNoTests: false,
+    provide: { extraCertificates: process.env["NODE_EXTRA_CA_CERTS"] ?? "" },
     projects: [
       {
+        plugins,
         test: {
           ...usual,
           name: "side by side",
@@ -52,6 +66,7 @@ export default defineConfig({
         },
       },
       {
+        plugins,
         test: {
           ...usual,
           name: "computing",
@@ -65,7 +80,7 @@ export default defineConfig({
           sequence: { groupOrder: 0 },
         },
       },
-      { test: { ...usual, name: "alone", include: alone, maxWorkers: 1, sequence: { groupOrder: 1 } } },
+      { plugins, test: { ...usual, name: "alone", include: alone, maxWorkers: 1, sequence: { groupOrder: 1 } } },
     ],
   },
 });

@@ -1,8 +1,7 @@
 import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { afterAll, describe, expect, test, vi } from "vitest";
-import { limitConcurrency } from "../controller/benches/runs.fixture.ts";
+import { afterAll, describe, expect, test } from "vitest";
 import { builtCommand } from "../controller/command.fixture.ts";
 import {
   type Block,
@@ -18,13 +17,7 @@ import {
   withAbsoluteImports,
 } from "./documents.ts";
 
-// Boards are mostly idle, so the clusters of three documents fit on two cores at the same time.
-vi.setConfig({ maxConcurrency: 3 });
-
 const adrift = await builtCommand();
-
-/** Two benches that start at the same time could choose the same port. */
-const inTurn = limitConcurrency(1);
 
 /** Other programs that the examples call. */
 const parts = ["mosquitto_pub", "mosquitto_sub"];
@@ -75,7 +68,7 @@ exec "${process.execPath}" "$command" "$@"`;
   async run(line: string): Promise<string> {
     const runsUntilStopped = /^npx adrift (?:up|broker|watch|open)\b/.test(line) && !line.includes("--mosquitto");
     if (!runsUntilStopped) return this.#execute(this.#asHere(line));
-    await inTurn(() => this.#start(line));
+    await this.#start(line);
     return "";
   }
 
@@ -133,10 +126,11 @@ exec "${process.execPath}" "$command" "$@"`;
   }
 }
 
+// One document at a time: an idle cluster uses a third of a core for as long as its commands wait for the others.
 describe.skipIf(isToBeSkipped)("the live examples of each document", () => {
   for (const { path, examples } of documents) {
     // On a busy machine, a command may not be answered before its own deadline.
-    describe.concurrent(path, { retry: 2 }, () => {
+    describe(path, { retry: 2 }, () => {
       const shell = new DocumentShell();
       afterAll(() => shell.close());
       for (const { block, lines } of examples) testBlock(block, lines, shell);
@@ -147,13 +141,11 @@ describe.skipIf(isToBeSkipped)("the live examples of each document", () => {
 /** The blocks of a document build on each other. */
 function testBlock(block: Block, lines: readonly string[], shell: DocumentShell): void {
   const fileName = fileNameOf(block);
-  if (fileName !== null) test.sequential(`${fileName} is saved`, () => shell.save(fileName, block.text));
+  if (fileName !== null) test(`${fileName} is saved`, () => shell.save(fileName, block.text));
   const fields = fieldsPrintedBy(block);
   for (const line of lines) {
-    if (fields === null) test.sequential(line, async () => void (await shell.run(line)));
-    else
-      test.sequential(`${line} prints these fields`, async () =>
-        expect(fieldsOf(await shell.run(line))).toEqual(fields));
+    if (fields === null) test(line, async () => void (await shell.run(line)));
+    else test(`${line} prints these fields`, async () => expect(fieldsOf(await shell.run(line))).toEqual(fields));
   }
 }
 

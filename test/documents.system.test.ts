@@ -112,7 +112,7 @@ describe("slow examples", () => {
     // A second is enough for the test: `campaign.system.test.ts` runs hundreds of seeds, and catches all mutants.
     const shorter = command
       .replace(/--seeds \d+/, "--seeds 1")
-      .replace("--minutes 10", "--minutes 0.01")
+      .replace("--minutes 10", "--minutes 0.01 --seeds 5")
       .replace("--mutant all", "--mutant all --minutes 0.02");
     const [, ...args] = shorter.split(" ").slice(1);
     const { stdout } = spawnSync(process.execPath, [adrift, ...args], {

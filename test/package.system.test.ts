@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { cutCableAt, lacksBrowser } from "./browser.fixture.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -113,7 +113,8 @@ function write(file: string, text: string): void {
 /** Runs a program and returns its standard output. If it fails, the error contains all output. */
 function run(command: string, options: readonly string[], cwd = folder): string {
   try {
-    return execFileSync(command, options, { cwd, encoding: "utf8", stdio: "pipe" });
+    const env = { ...process.env, NODE_EXTRA_CA_CERTS: inject("extraCertificates") };
+    return execFileSync(command, options, { cwd, env, encoding: "utf8", stdio: "pipe" });
   } catch (error) {
     const { stdout = "", stderr = "" } = error as { stdout?: string; stderr?: string };
     throw new Error(`${command} ${options.join(" ")} failed:\n${stdout}${stderr}`, { cause: error });

@@ -7,21 +7,26 @@ type Judged = {
   readonly verdict: string;
   readonly expectations: readonly { readonly expects: string; readonly outcome: string }[];
   readonly findings: readonly unknown[];
+  readonly history: { readonly ok: number };
 };
 
 const runsMax = 5;
+/** A verdict on fewer answered operations is no evidence. */
+const answersMin = 20;
 
 /**
- * Repeats an experiment until the run is valid, and returns its document. A busy machine may break promises of time, but never a
- * promise of safety.
+ * Repeats an experiment until the run is valid, and returns its document. A busy machine may break promises of time or answer few
+ * operations, but never break a promise of safety.
  */
 export async function runUntilValid<Document extends Judged>(run: () => Promise<Document>): Promise<Document> {
   for (let runs = 1; ; runs += 1) {
     const document = await run();
-    const { verdict, expectations, findings } = document;
+    const { verdict, expectations, findings, history } = document;
     const broken = expectations.filter(({ expects, outcome }) => outcome === "broken" && !expects.includes("within"));
     expect({ broken, findings }).toEqual({ broken: [], findings: [] });
-    if (verdict === "valid" || runs === runsMax) return document;
+    if (runs < runsMax && (verdict !== "valid" || history.ok < answersMin)) continue;
+    expect(history.ok).toBeGreaterThanOrEqual(answersMin);
+    return document;
   }
 }
 

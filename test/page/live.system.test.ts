@@ -1,4 +1,4 @@
-import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,15 +8,14 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { reservePort } from "../../controller/benches/local/ports.ts";
 import { namespaceFolder, parseNamespace } from "../../controller/benches/netns/names.ts";
+import { lacksNamespaces } from "../../controller/benches/netns/requirements.fixture.ts";
 import { builtCommand } from "../../controller/command.fixture.ts";
 import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
 
 const execute = promisify(execFile);
 const command = await builtCommand();
-/** Boards, browser and commands share the cores, and a busy machine needs minutes for a lesson. */
-const patienceMs = 300_000;
-const hasNamespaces =
-  process.getuid?.() === 0 && ["ip", "snmpd"].every((each) => spawnSync(each, ["-V"]).error === undefined);
+/** The deadline of one step. It is shorter than that of a test, so that a failure names its step. */
+const patienceMs = 120_000;
 
 describe.skipIf(lacksBrowser)("the page of a bench that runs now", () => {
   let browser: Browser;
@@ -106,7 +105,7 @@ describe.skipIf(lacksBrowser)("the page of a bench that runs now", () => {
     expect(await page.locator(".cable.cut").count()).toBe(1);
   });
 
-  test.skipIf(!hasNamespaces && process.env["CI"] === undefined)(
+  test.skipIf(lacksNamespaces())(
     "given cables that a person pulls, then the page asks for it, and waits until the cable is out, or in again",
     async () => {
       writeFileSync(join(folder, "table.yaml"), "name: table\nboards: 3\ncutter: hand\n");

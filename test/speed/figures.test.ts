@@ -110,9 +110,9 @@ describe("the load", () => {
   });
 
   it("given a system that answers only after the round, then the round lasts until its first answer", async () => {
-    const write = async () => {
+    const write = () => {
       nowMs += 500;
-      return null;
+      return Promise.resolve(null);
     };
     const loop = { operation: "write", inFlight: 1, durationMs: 10, keys: 1, valueBytes: 64 } as const;
     const result = await runLoop({ ...inMemory(), write }, null, loop);

@@ -1,21 +1,20 @@
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test, vi } from "vitest";
+import { lacksNamespaces } from "../../controller/benches/netns/requirements.fixture.ts";
 import { output, WatchedRun } from "../../controller/benches/netns/run.fixture.ts";
 import { hasKazoo } from "./programs.fixture.ts";
 
-const isRootWithNetwork =
-  process.getuid?.() === 0 && ["ip", "snmpd"].every((each) => !("error" in spawnSync(each, ["-v"])));
-const isPossible = process.env["CI"] !== undefined || (hasKazoo && isRootWithNetwork);
+const isSkipped = lacksNamespaces() || (!hasKazoo && process.env["CI"] === undefined);
 
 const folder = mkdtempSync(join(tmpdir(), "netns-zookeeper-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test.skipIf(!isPossible)(
+test.skipIf(isSkipped)(
   "given boards in network namespaces, then kazoo reaches a board, and loses it when that board's cable is cut",
   async () => {
     writeFileSync(join(folder, "calm.yaml"), "duration: 10m\n");

@@ -10,10 +10,10 @@ import { condensedExperiment } from "../condensed.fixture.ts";
 import { limitConcurrency, runUntilValid } from "../runs.fixture.ts";
 
 /**
- * Runs the ready experiments on local benches, as a user would. Boards are mostly idle, so four runs fit on two cores at the
+ * Runs the ready experiments on local benches, as a user would. Boards are mostly idle, so three runs fit on two cores at the
  * same time.
  */
-const inTurn = limitConcurrency(4);
+const inTurn = limitConcurrency(3);
 
 const condensed = readyExperimentNames().filter((name) => name !== "cut-leader");
 
@@ -41,7 +41,6 @@ describe.concurrent("the ready experiments on local benches", () => {
   ])("given %s on %s, then the run is valid", { timeout: 1_200_000 }, async (experiment, bench) => {
     const last = await inTurn(() => runUntilValid(() => run(experiment, bench)));
     expect(last).toMatchObject({ verdict: "valid", kind: "local", interrupted: false });
-    expect(last.history.ok).toBeGreaterThan(20);
     for (const { commandedUs, seenUs, ledAgainUs } of last.cuts) {
       expect(seenUs).toBeGreaterThanOrEqual(commandedUs);
       expect(ledAgainUs).not.toBeNull();

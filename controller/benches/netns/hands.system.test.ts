@@ -1,18 +1,15 @@
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { type Person, TableInTerminal } from "./person.fixture.ts";
+import { lacksNamespaces } from "./requirements.fixture.ts";
 
 /**
  * Complete runs with a person who pulls the cables. `ADRIFT_HANDS=all` also runs every ready experiment that a person can carry
  * out, which takes about ten minutes.
  */
-const isMissing =
-  process.getuid?.() === 0 && ["ip", "snmpd", "script"].every((each) => !("error" in spawnSync(each, ["--version"])));
-const isSkipped = !isMissing && process.env["CI"] === undefined;
-if (isSkipped) process.stderr.write("Tests with hand-pulled cables are skipped: they need root, iproute2 and snmpd.\n");
+const isSkipped = lacksNamespaces("script");
 
 const files = {
   "table.yaml": "name: table\nboards: 3\ncutter: hand\n",

@@ -7,6 +7,7 @@ import { readyExperiment, readyExperimentNames } from "../../ready.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
 import { limitConcurrency, runUntilValid } from "../runs.fixture.ts";
 import { netnsLeftovers, sweepNetnsLeftovers } from "./leftovers.ts";
+import { lacksNamespaces } from "./requirements.fixture.ts";
 import { type Document, output, WatchedRun } from "./run.fixture.ts";
 
 /**
@@ -14,12 +15,7 @@ import { type Document, output, WatchedRun } from "./run.fixture.ts";
  */
 const inTurn = limitConcurrency(3);
 
-const isMissing =
-  process.getuid?.() === 0 && ["ip", "snmpd", "snmpget"].every((each) => !("error" in spawnSync(each, ["-v"])))
-    ? null
-    : "root, iproute2, snmpd and snmp";
-if (isMissing !== null) process.stderr.write(`Tests of netns benches are skipped: they need ${isMissing}.\n`);
-const isSkipped = isMissing !== null && process.env["CI"] === undefined;
+const isSkipped = lacksNamespaces("snmpget");
 
 /**
  * The ready experiments that cut cables. The others affect machines, which netns benches share with local ones, where all ready
@@ -113,7 +109,6 @@ describe.skipIf(isSkipped)("a bench of network namespaces", () => {
     ])("given %s on %s, then the run is valid", { timeout: 600_000, retry: 2 }, async (experiment, bench) => {
       const last = await inTurn(() => runUntilValid(() => runToEnd(experiment, bench)));
       expect(last).toMatchObject({ verdict: "valid", interrupted: false });
-      expect(last.history.ok).toBeGreaterThan(20);
       for (const { commandedUs, seenUs, ledAgainUs } of last.cuts) {
         expect(seenUs).toBeGreaterThanOrEqual(commandedUs);
         expect(ledAgainUs).not.toBeNull();

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, expect, inject, test } from "vitest";
 import { describeCutter } from "../cutter.suite.ts";
 import type { OpenCutter } from "../cutter.ts";
 import { missingForSimavr, SimavrBoard } from "./avr-board.fixture.ts";
@@ -62,7 +62,8 @@ function fetchFirmata(): string | null {
   const folder = mkdtempSync(join(tmpdir(), "adrift-firmata-"));
   try {
     const options = { cwd: folder, timeout: 60_000, stdio: "ignore" } as const;
-    execFileSync("npm", ["pack", source.pack], options);
+    const env = { ...process.env, NODE_EXTRA_CA_CERTS: inject("extraCertificates") };
+    execFileSync("npm", ["pack", source.pack], { ...options, env });
     execFileSync("tar", ["xzf", `${source.pack.replace("@", "-")}.tgz`, source.file], options);
     return readFileSync(join(folder, source.file), "utf8");
   } catch {
