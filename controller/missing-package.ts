@@ -1,6 +1,7 @@
 /** Names the optional packages to install when a feature beyond the simulator needs them. */
 
 import { createRequire } from "node:module";
+import { errorCode, messageOf } from "../device/errors.ts";
 
 /** Packages that are needed together. */
 const forBoards = ["mqtt", "aedes", "ws", "pino", "prom-client"];
@@ -17,9 +18,8 @@ export function explainMissingPackage(error: unknown): string | null {
 }
 
 function missingPackage(error: unknown): string | null {
-  if (!(error instanceof Error) || !("code" in error)) return null;
-  if (error.code !== "ERR_MODULE_NOT_FOUND" && error.code !== "MODULE_NOT_FOUND") return null;
-  return /Cannot find (?:package|module) '((?:@[^/']+\/)?[a-z][^/']*)'/.exec(error.message)?.[1] ?? null;
+  if (!["ERR_MODULE_NOT_FOUND", "MODULE_NOT_FOUND"].includes(errorCode(error))) return null;
+  return /Cannot find (?:package|module) '((?:@[^/']+\/)?[a-z][^/']*)'/.exec(messageOf(error))?.[1] ?? null;
 }
 
 /** Adds the version that Adrift is tested with: the major one, or the minor one before 1.0. */

@@ -1,4 +1,4 @@
-/** Formats times, counts, lists and errors for messages and reports. */
+/** Formats times, counts and lists for messages and reports. */
 
 /** Seconds with two places: `12.34 s`. */
 export function seconds(us: number): string {
@@ -31,9 +31,4 @@ export function listed(names: readonly string[]): string {
 /** Capitalizes the beginning of a sentence, except for names such as `pi-1` and `c1`. */
 export function capitalized(text: string): string {
   return /^[a-z]+-?\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
-}
-
-/** The message of a caught error, or the thrown value as text. */
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -36,7 +36,7 @@ describe("given the package, packed and installed in an empty folder", () => {
     // Labs are files that the learner changes.
     const sources = files.filter((file) => /\.(?:test|suite)\.|(?<!\.d)\.ts$|\.tgz$/.test(file));
     expect(sources.filter((file) => !file.startsWith("dist/docs/labs/"))).toEqual([]);
-    expect(files.filter((file) => /speed|emulated|page\/tab\//.test(file))).toEqual([]);
+    expect(files.filter((file) => /speed|release|page\/tab\//.test(file))).toEqual([]);
   });
 
   test("then the simulator needs only three packages", () => {

@@ -5,6 +5,7 @@
  * The boards' flight recorders are read at the end, since a board that is cut off or dead cannot answer before.
  */
 
+import { messageOf } from "../../device/errors.ts";
 import { createRandom } from "../../device/random.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import type { LivenessFailure } from "../../sim/liveness.ts";
@@ -19,7 +20,6 @@ import { createFaultInjector, type FaultInjector } from "../experiment/fault-inj
 import type { Experiment, FaultKind } from "../experiment/model.ts";
 import type { LinkEvent, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
 import { planExperiment, type Step } from "../experiment/schedule.ts";
-import { messageOf } from "../words.ts";
 import { ActionQueue, subjectOf } from "./action-queue.ts";
 import { checkRecovery } from "./recovery.ts";
 import { connectClients, noClients, type RunClients } from "./run-clients.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { errorCode } from "../../device/board/errors.ts";
+import { errorCode, messageOf } from "../../device/errors.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
 import { type BenchKind, realKinds } from "../bench.ts";
 import {
@@ -15,7 +15,7 @@ import {
   type TextFile,
 } from "../ready.ts";
 import { UserError } from "../shell.ts";
-import { capitalized, messageOf } from "../words.ts";
+import { capitalized } from "../words.ts";
 
 /** The value of `--bench`: the kind of bench, and the bench if one is named. */
 export type BenchChoice = { readonly kind: BenchKind; readonly bench: string | null };

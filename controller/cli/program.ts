@@ -3,6 +3,7 @@
 import { Command, CommanderError } from "commander";
 import { DataFolderError } from "../../device/board/disk/data-folder-error.ts";
 import { BrokerError } from "../../device/broker/broker.ts";
+import { stackOf } from "../../device/errors.ts";
 import { KeysError } from "../../device/mqtt/read-keys.ts";
 import { YamlFileError } from "../../hardware/yaml-file-error.ts";
 import { HistoryError } from "../check/history.ts";
@@ -57,11 +58,10 @@ function explain(error: unknown, shell: Shell): ExitStatus {
     shell.err.write(`${missingPackage}\n`);
     return exitStatus.failed;
   }
-  const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
   shell.err.write(
     `This is an error in Adrift, not in your input. Please report it with these lines:\n\n` +
       `  ${shell.commandLine}\n  adrift ${version}, Node ${process.version}, ${process.platform} ${process.arch}\n` +
-      `${stack.replaceAll(/^/gm, "  ")}\n\nThe same command with the same seed reproduces it.\n`,
+      `${stackOf(error).replaceAll(/^/gm, "  ")}\n\nThe same command with the same seed reproduces it.\n`,
   );
   return exitStatus.fault;
 }

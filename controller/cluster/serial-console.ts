@@ -5,9 +5,9 @@
 
 import { stat } from "node:fs/promises";
 import type { SerialPort } from "serialport";
+import { messageOf } from "../../device/errors.ts";
 import { type ConsoleStatus, consoleLineBytesMax, decodeConsoleLine } from "../../device/transport/console-codec.ts";
 import { explainMissingPackage } from "../missing-package.ts";
-import { messageOf } from "../words.ts";
 
 export type { ConsoleStatus } from "../../device/transport/console-codec.ts";
 

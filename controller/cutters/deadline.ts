@@ -1,7 +1,7 @@
 /** Deadlines and retries of calls to devices. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { messageOf } from "../words.ts";
+import { messageOf } from "../../device/errors.ts";
 import { CutterFailure, type OpenCutter } from "./cutter.ts";
 
 /** The deadline for opening a device. An Arduino restarts when its port is opened, and may need 12 s until Firmata answers. */

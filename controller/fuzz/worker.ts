@@ -1,6 +1,7 @@
 /** A worker thread of a campaign: runs one job after another. */
 
 import { parentPort, workerData } from "node:worker_threads";
+import { stackOf } from "../../device/errors.ts";
 import type { Laws, Mutant } from "../../sim/laws.ts";
 import { mutantNamed } from "../../sim/mutants.ts";
 import type { SimulatedRun } from "../experiment/run-result.ts";
@@ -55,7 +56,7 @@ function summaryOf({ seed, mutant }: Extract<Job, { readonly kind: "seed" }>): S
 
 /** An error of the simulation counts as a failure of its seed, which reproduces it. */
 function crashed(seed: number, error: unknown, busyMs: number): SeedSummary {
-  const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  const detail = stackOf(error);
   return {
     kind: "seed",
     seed,

@@ -9,7 +9,7 @@
 import { X509Certificate } from "node:crypto";
 import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { isIP } from "node:net";
-import { errorCode } from "../../device/board/errors.ts";
+import { errorCode } from "../../device/errors.ts";
 import { commonNameOf, keyFiles } from "../../device/mqtt/read-keys.ts";
 import { UserError } from "../shell.ts";
 import {

@@ -1,5 +1,6 @@
 /** Does a judge's jobs, in a process or in a browser's worker. */
 
+import { stackOf } from "../../device/errors.ts";
 import { grade, trySeeds } from "./grade.ts";
 import type { Job, JudgeMessage } from "./jobs.ts";
 
@@ -8,7 +9,7 @@ export function answerTo(job: Job): JudgeMessage {
   try {
     return { kind: "answer", answer: run(job) };
   } catch (error) {
-    return { kind: "fault", stack: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+    return { kind: "fault", stack: stackOf(error) };
   }
 }
 

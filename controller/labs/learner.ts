@@ -1,9 +1,9 @@
 /** Runs a learner's script, and finds the lines of its source. */
 
+import { messageOf } from "../../device/errors.ts";
 import type { Json } from "../../device/json.ts";
 import { copyOf } from "../../device/node/copy.ts";
 import * as nodeInterface from "../../device/node/index.ts";
-import { messageOf } from "../words.ts";
 import { createPlaceFinder, placeOfError, scriptName } from "./places.ts";
 import { printed } from "./printed.ts";
 

@@ -1,11 +1,11 @@
 /** Boards that run Raft with given rules: what happens to them, and what goes wrong. */
 
+import { messageOf } from "../../device/errors.ts";
 import type { Json } from "../../device/json.ts";
 import { InvariantViolation, type Raft, type Rules, simpleConfiguration } from "../../device/raft/index.ts";
 import { diskOf } from "../../device/raft/testing/absent-boards.ts";
 import { Cluster } from "../../device/raft/testing/cluster.ts";
 import { createRandom, type Random } from "../../device/random.ts";
-import { messageOf } from "../words.ts";
 import type { Failure, Sentence } from "./check.ts";
 import { type Learner, LearnerMistake } from "./learner.ts";
 import { beat } from "./pulse.ts";

@@ -3,7 +3,7 @@
 import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { errorCode } from "../../device/board/errors.ts";
+import { errorCode } from "../../device/errors.ts";
 import { bundle } from "./bundle.ts";
 import { secondRunFile } from "./experiment-bundle.ts";
 import type { Lab } from "./lab.ts";

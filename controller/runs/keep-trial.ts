@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { messageOf } from "../../device/errors.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import type { TextFile } from "../ready.ts";
 import { trialDocument } from "../report/trial-document.ts";
@@ -9,7 +10,6 @@ import type { ReportedTrial } from "../report/trial-figures.ts";
 import { renderTrialReport } from "../report/trial-html.ts";
 import type { Shell } from "../shell.ts";
 import { version } from "../version.ts";
-import { messageOf } from "../words.ts";
 import { registerHistory } from "../workload/registers.ts";
 import { createRunFolder, type KeptRun, LineFile, pointToLatest, readFrom, runFiles } from "./run-folder.ts";
 import { copyLogs } from "./trials.ts";

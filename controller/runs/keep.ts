@@ -1,6 +1,7 @@
 /** Stores runs on every kind of bench: creates the folder before a run begins, and fills it when the run has ended. */
 
 import { basename, join } from "node:path";
+import { messageOf } from "../../device/errors.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";
@@ -11,7 +12,6 @@ import { renderReport } from "../report/html.ts";
 import { verdictDocument } from "../report/verdict-document.ts";
 import type { Shell } from "../shell.ts";
 import { version } from "../version.ts";
-import { messageOf } from "../words.ts";
 import { noOutcome, RunFolder, type RunJournal } from "./run-folder.ts";
 
 /** A run that has ended, and its folder; `null` if it could not be stored. */

@@ -4,9 +4,9 @@ import { rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Message, Plugin } from "esbuild";
+import { messageOf } from "../../device/errors.ts";
 import type { Program } from "../../device/node/index.ts";
 import { UserError } from "../shell.ts";
-import { messageOf } from "../words.ts";
 
 /** What learners import as `adrift-raft/node`: the instance of this process, so that it recognizes their errors. */
 const nodeModule = new URL(

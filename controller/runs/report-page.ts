@@ -2,10 +2,10 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { messageOf } from "../../device/errors.ts";
 import { readSingleFile } from "../page/single-file.ts";
 import { frameInReport } from "../report/page-frame.ts";
 import type { Shell } from "../shell.ts";
-import { messageOf } from "../words.ts";
 import { readTrial } from "./keep-trial.ts";
 import { openedRunOf } from "./opened-run.ts";
 import { openedTrialOf } from "./opened-trial.ts";

@@ -16,12 +16,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { errorCode } from "../../device/board/errors.ts";
+import { errorCode, messageOf } from "../../device/errors.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import type { RealRecord, RunEvent, RunRecord, SimulatedRecord } from "../experiment/run-result.ts";
 import type { TextFile } from "../ready.ts";
 import { UserError } from "../shell.ts";
-import { messageOf } from "../words.ts";
 
 /** The files of a run's folder. */
 export const runFiles = {

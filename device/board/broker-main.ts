@@ -5,8 +5,8 @@
 
 import type { RunningBroker } from "../broker/broker.ts";
 import { startBroker } from "../broker/embedded-broker.ts";
+import { messageOf } from "../errors.ts";
 import type { BrokerOrder, BrokerReport } from "./broker-orders.ts";
-import { messageOf } from "./errors.ts";
 
 const usageError = 64;
 

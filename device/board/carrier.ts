@@ -6,6 +6,7 @@
 
 import { access, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { errorCode } from "../errors.ts";
 
 /** Settings of `watchCarrier`. */
 export type CarrierWatchSettings = {
@@ -76,7 +77,7 @@ async function readCarrier(root: string, name: string): Promise<boolean | null> 
   try {
     return (await readFile(join(root, name, "carrier"), "latin1")).trim() === "1";
   } catch (error) {
-    const isSwitchedOff = error instanceof Error && "code" in error && error.code === "EINVAL";
+    const isSwitchedOff = errorCode(error) === "EINVAL";
     return isSwitchedOff ? false : null;
   }
 }

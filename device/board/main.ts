@@ -6,11 +6,11 @@
  */
 
 import { parseArgs } from "node:util";
+import { messageOf, stackOf } from "../errors.ts";
 import { BoardRuntime } from "./board-runtime.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { defaultConfigurationPath, readBoardConfiguration } from "./configuration/read-configuration.ts";
 import { provision } from "./disk/data-folder.ts";
-import { messageOf } from "./errors.ts";
 import { adaptGarbageCollection } from "./garbage-collection.ts";
 import type { Order, OrderReport } from "./orders.ts";
 import { createLog, type Log } from "./telemetry/log.ts";
@@ -112,7 +112,7 @@ async function provisionData(configuration: BoardConfiguration): Promise<void> {
 
 function exitOnUnexpectedErrors(log: Log): void {
   const exit = (error: unknown): void => {
-    log.fatal({ error: error instanceof Error ? error.stack : String(error) }, "internal error");
+    log.fatal({ error: stackOf(error) }, "internal error");
     process.exit(exitStatus.fault);
   };
   process.on("uncaughtException", exit);

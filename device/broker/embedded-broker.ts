@@ -10,6 +10,7 @@ import type { Duplex } from "node:stream";
 import { createServer as createTlsServer, TLSSocket } from "node:tls";
 import { Aedes, type AedesPublishPacket, type Client } from "aedes";
 import { createWebSocketStream, WebSocketServer } from "ws";
+import { errorCode } from "../errors.ts";
 import { parseTopic, topicsOf } from "../transport/topics.ts";
 import { decodeWithhold, encodeWithheld } from "../transport/withhold-codec.ts";
 import { BoundedStream } from "./bounded-stream.ts";
@@ -289,7 +290,7 @@ function certifiedName(socket: Socket): string {
 }
 
 function whyNotListening(error: Error, name: string, host: string, port: number): BrokerError {
-  const code = "code" in error ? error.code : undefined;
+  const code = errorCode(error);
   const what = `broker ${name} cannot listen on ${host} port ${port}`;
   if (code === "EADDRINUSE")
     return new BrokerError(`${what}: another program uses it. Stop that program, or choose another port.`);

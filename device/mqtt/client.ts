@@ -12,6 +12,7 @@
  */
 
 import { randomBytes, randomInt, X509Certificate } from "node:crypto";
+import { messageOf } from "../errors.ts";
 import { createRandom } from "../random.ts";
 import type { FlightRecord } from "../transport/envelope.ts";
 import { decodeEvent } from "../transport/event-codec.ts";
@@ -241,7 +242,7 @@ function validateKeys(keys: Keys): void {
   try {
     secureContextOf(keys);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new ConnectError("options", `The keys are invalid (${reason}): give the texts of the three PEM files.`);
   }
 }

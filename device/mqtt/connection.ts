@@ -10,6 +10,7 @@ import { randomBytes } from "node:crypto";
 import { connect as connectTcp, isIP, type Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext } from "node:tls";
 import { type IClientOptions, MqttClient } from "mqtt";
+import { errorCode } from "../errors.ts";
 import type { Keys } from "./keys.ts";
 
 /** Settings of a `Connection`. */
@@ -218,7 +219,7 @@ export class Connection implements BrokerConnection {
     this.#settings.handlers.down();
   }
 
-  #onError(error: Error, isAbsent = "code" in error && error.code === "ECONNREFUSED"): void {
+  #onError(error: Error, isAbsent = errorCode(error) === "ECONNREFUSED"): void {
     this.#isFailureReported = true;
     const reason = error.message || String(error);
     if (reason === this.#lastFailure) return;

@@ -3,6 +3,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { errorCode, messageOf } from "../errors.ts";
 import type { Keys } from "./keys.ts";
 
 /** Keys are missing, invalid or readable by other users. The message names the file, the reason and the remedy. */
@@ -62,14 +63,14 @@ function readText(file: string, name: string): string {
   try {
     return readFileSync(file, "utf8");
   } catch (error) {
-    const code = error instanceof Error && "code" in error ? error.code : undefined;
+    const code = errorCode(error);
     if (code === "ENOENT") {
       throw new KeysError(`${file} is missing, and "${name}" needs it to authenticate. \`adrift init\` creates keys.`);
     }
     if (code === "EACCES") {
       throw new KeysError(`${file} is not readable by this user. Run as the user who owns it.`);
     }
-    throw new KeysError(`${file} cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+    throw new KeysError(`${file} cannot be read: ${messageOf(error)}`);
   }
 }
 

@@ -6,6 +6,7 @@
  * timers, so the host alone determines the order of events.
  */
 
+import { messageOf } from "../errors.ts";
 import { createMachineHost, type MachineHost, type RestorePart, type StatePart } from "../machine/host.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { SessionRules } from "../machine/sessions.ts";
@@ -369,7 +370,7 @@ export class Replica {
     try {
       this.#restorePart?.(part);
     } catch (error) {
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = messageOf(error);
       throw new InvariantViolation("a snapshot contains one state", detail);
     }
     if (part.isLast) this.#restorePart = null;

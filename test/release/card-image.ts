@@ -24,14 +24,14 @@ import { isAgreed } from "../../controller/cluster/agreement.ts";
 import { ClusterObserver } from "../../controller/cluster/observer.ts";
 import { fillKeyFolder } from "../../controller/keys/key-folder.ts";
 import { rosterOf } from "../../controller/keys/roster.ts";
-import { findBaseImage } from "../../controller/setup/emulated/base-image.ts";
-import { keysOnBoard, putOnCard } from "../../controller/setup/emulated/card.ts";
-import { GuestShell } from "../../controller/setup/emulated/guest-shell.ts";
-import { Qmp } from "../../controller/setup/emulated/qmp.ts";
 import type { BoardConfiguration } from "../../device/board/configuration/configuration.ts";
 import { formatBoardConfiguration } from "../../device/board/configuration/format-configuration.ts";
 import { keyFiles, readKeys } from "../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../hardware/bench.ts";
+import { findBaseImage } from "./base-image.ts";
+import { keysOnBoard, putOnCard } from "./card.ts";
+import { GuestShell } from "./guest-shell.ts";
+import { Qmp } from "./qmp.ts";
 
 type Machine = {
   /** Arguments of QEMU. */

@@ -9,7 +9,7 @@ import * as z from "zod/mini";
 import { type FoundLog, findLog, isEmptyDataFolder, provision } from "../../../device/board/disk/data-folder.ts";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { Folder } from "../../../device/board/disk/folder.ts";
-import { errorCode } from "../../../device/board/errors.ts";
+import { errorCode } from "../../../device/errors.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
 

@@ -2,7 +2,7 @@
 
 import { randomInt } from "node:crypto";
 import { createServer, type Server } from "node:net";
-import { errorCode } from "../../../device/board/errors.ts";
+import { errorCode } from "../../../device/errors.ts";
 import { BenchFailure } from "../../bench.ts";
 
 /** Below the range that operating systems use for outgoing connections, which could otherwise take a reserved port. */

@@ -1,7 +1,7 @@
 /** Whether tests of netns benches can run on this machine. */
 
 import { spawnSync } from "node:child_process";
-import { messageOf } from "../../words.ts";
+import { messageOf } from "../../../device/errors.ts";
 import { checkRequirements } from "./requirements.ts";
 
 /**

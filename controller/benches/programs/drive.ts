@@ -1,8 +1,8 @@
 /** Lets the time of a trial pass: in virtual time from one event to the next, or in real time. */
 
+import { messageOf } from "../../../device/errors.ts";
 import type { NodeStart } from "../../../device/node/index.ts";
 import type { Host } from "../../../sim/node-host.ts";
-import { messageOf } from "../../words.ts";
 import { guarded, Interrupted } from "./guarded.ts";
 import { Trial } from "./trial.ts";
 import { type HostListener, NodeFailure, OutsideWorld, type TrialSettings } from "./trial-types.ts";

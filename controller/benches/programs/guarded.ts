@@ -1,7 +1,7 @@
 /** Interrupts code in this process that does not end, so that a learner's endless loop does not hang the command. */
 
 import { Script } from "node:vm";
-import { errorCode } from "../../../device/board/errors.ts";
+import { errorCode } from "../../../device/errors.ts";
 
 const entry = Symbol.for("adrift.guarded");
 const script = new Script('globalThis[Symbol.for("adrift.guarded")]()');

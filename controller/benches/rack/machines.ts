@@ -1,11 +1,11 @@
 /** The boards of a rack: systemd controls their processes, over SSH, and a power source their power. */
 
+import { messageOf } from "../../../device/errors.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
 import type { CutterContext } from "../../cutters/cutter-context.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import type { Cutters } from "../../cutters/leases/cutters.ts";
-import { messageOf } from "../../words.ts";
 import type { Machines } from "../real-bench.ts";
 
 const unit = "adrift.service";

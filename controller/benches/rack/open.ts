@@ -1,12 +1,12 @@
 /** Opens a rack for an experiment: it connects to the running boards, and opens the cutters. */
 
+import { messageOf } from "../../../device/errors.ts";
 import type { ExperimentBench } from "../../bench.ts";
 import { BenchFailure } from "../../bench.ts";
 import { rackAccess } from "../../cluster/access.ts";
 import { openBrokerCutter } from "../../cutters/broker.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
-import { messageOf } from "../../words.ts";
 import { Circuits } from "../circuits.ts";
 import { type BenchSettings, connectCluster, createRealBench } from "../real-bench.ts";
 import { startCleanly } from "../start-cleanly.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { errorCode } from "../../../device/board/errors.ts";
+import { errorCode } from "../../../device/errors.ts";
 import { ConnectError, type ConnectedClient, connect, type Keys } from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type RunningCluster, rackBrokers } from "../../cluster/access.ts";

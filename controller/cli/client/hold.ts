@@ -2,6 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { constants, hostname } from "node:os";
+import { messageOf } from "../../../device/errors.ts";
 import {
   ConnectError,
   type ConnectedClient,
@@ -10,7 +11,6 @@ import {
   type Lock,
 } from "../../../device/mqtt/client.ts";
 import { exitStatus, type Shell } from "../../shell.ts";
-import { messageOf } from "../../words.ts";
 import { connectTo, findCluster } from "./find-cluster.ts";
 import { type ClientOptions, fenceText } from "./options.ts";
 

@@ -4,6 +4,7 @@
  */
 
 import { keyValueCall } from "../../../device/client/key-value-call.ts";
+import { messageOf } from "../../../device/errors.ts";
 import type { ConnectedClient } from "../../../device/mqtt/client.ts";
 import type { FlightRecord } from "../../../device/transport/envelope.ts";
 import type { Bench } from "../../../hardware/bench.ts";
@@ -15,7 +16,6 @@ import type { OpenCutter } from "../../cutters/cutter.ts";
 import { callDevice, deviceMsMax } from "../../cutters/deadline.ts";
 import { watchLinks } from "../../cutters/link-watch.ts";
 import { absentPerson } from "../../cutters/person.ts";
-import { messageOf } from "../../words.ts";
 import type { Story } from "./story.ts";
 
 /** What the observers need. */

@@ -2,7 +2,7 @@
 
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { errorCode } from "../../../device/board/errors.ts";
+import { errorCode } from "../../../device/errors.ts";
 import { createFile } from "../../keys/new-file.ts";
 import { UserError } from "../../shell.ts";
 

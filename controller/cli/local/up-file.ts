@@ -3,10 +3,10 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as z from "zod/mini";
+import { messageOf } from "../../../device/errors.ts";
 import { askBench, NoBenchError } from "../../benches/local/control-client.ts";
 import type { ControlReply, ControlRequest } from "../../benches/local/control-protocol.ts";
 import { UserError } from "../../shell.ts";
-import { messageOf } from "../../words.ts";
 
 const upFile = z.object({
   format: z.literal(1),

@@ -5,7 +5,7 @@
  */
 
 import { thisProcess } from "../../../device/board/disk/process-identity.ts";
-import { messageOf } from "../../words.ts";
+import { messageOf } from "../../../device/errors.ts";
 import { CutterFailure } from "../cutter.ts";
 import { callDevice, retry } from "../deadline.ts";
 import { type LeaseTarget, type Ledger, type LedgerEntry, nameOf, renewEntry, renewEveryMs } from "./ledger.ts";

@@ -7,8 +7,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { type FolderLock, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
 import { parseIdentity } from "../../../device/board/disk/process-identity.ts";
+import { messageOf } from "../../../device/errors.ts";
 import type { Bench, Cable, Cutter, PowerSource } from "../../../hardware/bench.ts";
-import { capitalized, messageOf } from "../../words.ts";
+import { capitalized } from "../../words.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { CutterContext, HostPlace } from "../cutter-context.ts";
 

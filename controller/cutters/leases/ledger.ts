@@ -12,11 +12,10 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { Folder, makeFolder } from "../../../device/board/disk/folder.ts";
 import { isAlive, type ProcessIdentity } from "../../../device/board/disk/process-identity.ts";
-import { errorCode } from "../../../device/board/errors.ts";
 import { crc32c } from "../../../device/crc32c.ts";
+import { errorCode, messageOf } from "../../../device/errors.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import type { CutDirection } from "../../../sim/network-types.ts";
-import { messageOf } from "../../words.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { HostPlace } from "../cutter-context.ts";
 

@@ -1,6 +1,6 @@
 /** Lists and heals what earlier runs left cut, for `adrift heal` and `adrift doctor`. */
 
-import { messageOf } from "../../words.ts";
+import { messageOf } from "../../../device/errors.ts";
 import type { Person } from "../cutter-context.ts";
 import { retry } from "../deadline.ts";
 import { defaultLedgerFolder, describeTarget, findAbandoned, readLedger } from "./ledger.ts";

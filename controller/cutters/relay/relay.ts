@@ -3,9 +3,9 @@
  * cuts its cable. Opening the port heals all cables of the cutter.
  */
 
+import { messageOf } from "../../../device/errors.ts";
 import type { Cable, Cutter } from "../../../hardware/bench.ts";
 import type { CutDirection } from "../../../sim/network-types.ts";
-import { messageOf } from "../../words.ts";
 import { type CircuitState, CutterFailure, type CutterIdentity, type OpenCutter } from "../cutter.ts";
 import type { CutterContext } from "../cutter-context.ts";
 import { callDevice, openMsMax, untilAborted } from "../deadline.ts";

@@ -4,7 +4,7 @@ import { stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isMainThread } from "node:worker_threads";
 import { SerialPort } from "serialport";
-import { messageOf } from "../../words.ts";
+import { messageOf } from "../../../device/errors.ts";
 import { CutterFailure } from "../cutter.ts";
 
 /** An open port, until it is closed or the device is unplugged. */

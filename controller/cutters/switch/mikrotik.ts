@@ -12,8 +12,8 @@ import { Agent, type RequestOptions, request } from "node:https";
 import { isIP } from "node:net";
 import { json } from "node:stream/consumers";
 import { type ConnectionOptions, connect } from "node:tls";
+import { errorCode, messageOf } from "../../../device/errors.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
-import { messageOf } from "../../words.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { ManagedSwitch, SwitchPort, SwitchSession } from "./managed-switch.ts";
 import { hostAndPort, ipAddressOf } from "./snmp.ts";
@@ -84,8 +84,7 @@ export async function openMikrotik(management: SwitchManagement, folder: string)
     if (error instanceof SyntaxError) {
       return new CutterFailure(`${name} sent a response that is not JSON (${reason}). Is it RouterOS 7.1 or later?`);
     }
-    const isUntrusted =
-      error instanceof Error && "code" in error && /CERT|SIGNATURE|ISSUER|ALTNAME/.test(`${error.code}`);
+    const isUntrusted = /CERT|SIGNATURE|ISSUER|ALTNAME/.test(errorCode(error));
     return new CutterFailure(
       isUntrusted
         ? `${name} has a certificate that is not trusted (${reason}). If it is self-signed, write its SHA-256 fingerprint, as ` +

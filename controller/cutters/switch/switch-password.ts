@@ -2,8 +2,8 @@
 
 import { readFile, stat } from "node:fs/promises";
 import { resolve } from "node:path";
+import { messageOf } from "../../../device/errors.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
-import { messageOf } from "../../words.ts";
 import { CutterFailure } from "../cutter.ts";
 
 /** The lines of the file: the password or community, and an optional second secret. */

@@ -1,9 +1,9 @@
 /** A learner's attempt at a lab: the question first, then an answer to each change of the code. */
 
 import { signal } from "@preact/signals-core";
+import { messageOf } from "../../../device/errors.ts";
 import type { LabFailure } from "../../labs/grade.ts";
 import { gradeAfterTrials, LabSession, type Result } from "../../labs/session.ts";
-import { messageOf } from "../../words.ts";
 import { TabDesk } from "./tab-desk.ts";
 import { TabJudge } from "./tab-judge.ts";
 import type { TabLab } from "./tab-lab.ts";

@@ -2,7 +2,7 @@
 
 import { effect, signal } from "@preact/signals-core";
 import { render } from "preact";
-import { messageOf } from "../../words.ts";
+import { messageOf } from "../../../device/errors.ts";
 import { loadScript } from "../tab/load-script.ts";
 import { App, type AppProps } from "./app.tsx";
 import { Attempt } from "./attempt.ts";

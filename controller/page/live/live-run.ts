@@ -1,5 +1,6 @@
 /** A run without an end on a real bench, for the page: the user acts, clients work, and everything is recorded as a film. */
 
+import { messageOf } from "../../../device/errors.ts";
 import { createRandom } from "../../../device/random.ts";
 import type { ExperimentBench } from "../../bench.ts";
 import type { BenchAction } from "../../bench-action.ts";
@@ -9,7 +10,6 @@ import { type Effect, effectsOf } from "../../experiment/actions.ts";
 import { type Act, effectOf } from "../../experiment/acts.ts";
 import type { Experiment, Fault } from "../../experiment/model.ts";
 import { UserError } from "../../shell.ts";
-import { messageOf } from "../../words.ts";
 import { LiveClients } from "./live-clients.ts";
 import { LiveRecorder } from "./live-recorder.ts";
 

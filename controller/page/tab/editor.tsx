@@ -1,8 +1,8 @@
 /** Edits the present experiment. The same file runs with `adrift run` on every bench. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
+import { messageOf } from "../../../device/errors.ts";
 import type { Experiment } from "../../experiment/model.ts";
-import { messageOf } from "../../words.ts";
 import type { EditorProgram } from "../editor/program.ts";
 import type { Branch } from "./branch.ts";
 import { Dialog } from "./dialog.tsx";

@@ -3,7 +3,7 @@
 import * as signals from "@preact/signals-core";
 import * as preact from "preact";
 import * as hooks from "preact/hooks";
-import { messageOf } from "../../words.ts";
+import { messageOf } from "../../../device/errors.ts";
 import type { Film } from "../film/film.ts";
 import type { Branch } from "./branch.ts";
 import type { drawExplanation } from "./cause/draw.ts";

@@ -1,11 +1,11 @@
 /** Runs the simulator for the page. */
 
+import { messageOf } from "../../../device/errors.ts";
 import { Service } from "../../analysis/service.ts";
 import { isContradictory } from "../../check/contradiction.ts";
 import { historyOf } from "../../check/operations.ts";
 import type { SimulatedRun } from "../../experiment/run-result.ts";
 import { simulate } from "../../experiment/simulate.ts";
-import { messageOf } from "../../words.ts";
 import { Course, lawsOf, sliceUs } from "./course.ts";
 import { Parked } from "./parked.ts";
 import type { FromWorker, RunDescription, ToWorker } from "./protocol.ts";

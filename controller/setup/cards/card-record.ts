@@ -6,7 +6,7 @@
 import { chownSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as z from "zod/mini";
-import { errorCode } from "../../../device/board/errors.ts";
+import { errorCode } from "../../../device/errors.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { UserError } from "../../shell.ts";
 

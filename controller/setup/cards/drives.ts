@@ -3,8 +3,8 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import * as z from "zod/mini";
+import { messageOf } from "../../../device/errors.ts";
 import { UserError } from "../../shell.ts";
-import { messageOf } from "../../words.ts";
 
 /** A drive, as lsblk reports it. */
 export type Drive = {

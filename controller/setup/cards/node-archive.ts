@@ -1,8 +1,8 @@
 /** The archive with Node for the boards, as nodejs.org packs it. Checked before it is put on cards. */
 
 import { readFile } from "node:fs/promises";
+import { messageOf } from "../../../device/errors.ts";
 import { UserError } from "../../shell.ts";
-import { messageOf } from "../../words.ts";
 import { runTool, ToolError } from "./tools.ts";
 
 /** An archive with Node for Linux on arm64. */

@@ -2,8 +2,8 @@
 
 import { lstatSync, realpathSync, type Stats, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { messageOf } from "../../../device/errors.ts";
 import { UserError } from "../../shell.ts";
-import { messageOf } from "../../words.ts";
 
 /** A place for an image. */
 export type OutFile = {

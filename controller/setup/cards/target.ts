@@ -2,9 +2,8 @@
 
 import { constants } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
-import { errorCode } from "../../../device/board/errors.ts";
+import { errorCode, messageOf } from "../../../device/errors.ts";
 import { UserError } from "../../shell.ts";
-import { messageOf } from "../../words.ts";
 import { unfinishedPath } from "./out-file.ts";
 import { runTool } from "./tools.ts";
 

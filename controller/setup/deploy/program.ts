@@ -4,8 +4,8 @@ import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { promisify } from "node:util";
+import { messageOf } from "../../../device/errors.ts";
 import { BenchFailure } from "../../bench.ts";
-import { messageOf } from "../../words.ts";
 
 /** A board's program. */
 export type Program = {

@@ -2,10 +2,10 @@
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../../../device/errors.ts";
 import { Connection } from "../../../device/mqtt/connection.ts";
 import type { Keys } from "../../../device/mqtt/keys.ts";
 import { controllerName, topicsOf } from "../../../device/transport/topics.ts";
-import { messageOf } from "../../words.ts";
 
 /** The result of a probe. */
 export type ProbeResult =

@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isLoopback } from "../../../device/broker/loopback.ts";
+import { messageOf } from "../../../device/errors.ts";
 import type { Keys } from "../../../device/mqtt/keys.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
@@ -20,7 +21,6 @@ import { deviceOfSource, devicesOfCable } from "../../cutters/leases/ledger-devi
 import { leftoverCuts } from "../../cutters/leases/leftovers.ts";
 import { openCutter, openPowerSource } from "../../cutters/open-cutter.ts";
 import { absentPerson } from "../../cutters/person.ts";
-import { messageOf } from "../../words.ts";
 import { probeBoards } from "./board-probe.ts";
 import { type BoardPlace, cardsUnchecked, judgeBoard, judgeCluster } from "./boards.ts";
 import { probeBroker } from "./broker-probe.ts";

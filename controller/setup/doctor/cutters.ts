@@ -1,9 +1,9 @@
 /** Checks cutters and power sources: whether each answers, and whether all cables are whole. Skips devices that a run uses. */
 
+import { messageOf } from "../../../device/errors.ts";
 import type { Cable, Cutter, PowerSource } from "../../../hardware/bench.ts";
 import type { OpenCutter, OpenPowerSource } from "../../cutters/cutter.ts";
 import { callDevice, closeCutter, deviceMsMax } from "../../cutters/deadline.ts";
-import { messageOf } from "../../words.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
 
 /** Locks and opens the devices of a bench. */

@@ -1,8 +1,8 @@
 /** Locks the devices of a bench during the checks, so that no run is disturbed. */
 
 import type { FolderLock } from "../../../device/board/disk/folder-lock.ts";
+import { messageOf } from "../../../device/errors.ts";
 import { takeDevices } from "../../cutters/leases/ledger-devices.ts";
-import { messageOf } from "../../words.ts";
 
 /** A run that is ending may still hold a device. */
 const patienceMs = 200;

@@ -1,6 +1,6 @@
 /** Runs all checks in parallel, each with a timeout. A check that fails does not affect the others. */
 
-import { messageOf } from "../../words.ts";
+import { messageOf } from "../../../device/errors.ts";
 import { type Finding, unchecked } from "./finding.ts";
 
 /** A check of one thing, or of several related things. */

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { messageOf } from "../../errors.ts";
 import type { BoardConfiguration } from "./configuration.ts";
 import { formatBoardConfiguration } from "./format-configuration.ts";
 import { readBoardConfiguration } from "./read-configuration.ts";
@@ -280,9 +281,7 @@ function errorsOf(text: string, environment: Record<string, string> = {}): reado
   try {
     read(text, environment);
   } catch (error) {
-    return String(error instanceof Error ? error.message : error)
-      .replaceAll(`${folder}/`, "")
-      .split("\n");
+    return messageOf(error).replaceAll(`${folder}/`, "").split("\n");
   }
   return [];
 }

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { isMap, isNode, isScalar, LineCounter, parseDocument } from "yaml";
-import { messageOf } from "../errors.ts";
+import { messageOf } from "../../errors.ts";
 import type { BoardConfiguration } from "./configuration.ts";
 import { readOverrides } from "./configuration-overrides.ts";
 import { brokenRules } from "./configuration-rules.ts";

@@ -1,6 +1,6 @@
 /** Error messages for a data folder that a board cannot use. */
 
-import { errorCode, messageOf } from "../errors.ts";
+import { errorCode, messageOf } from "../../errors.ts";
 
 /** A data folder cannot be used. The message names the folder, the reason and the remedy. */
 export class DataFolderError extends Error {

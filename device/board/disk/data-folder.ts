@@ -9,11 +9,11 @@
 
 import { access, constants, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { errorCode } from "../../errors.ts";
 import { type BootRecord, bootFile, decodeBootRecord } from "../../storage/boot-record.ts";
 import type { DiskResult } from "../../storage/disk.ts";
 import { formatStorage } from "../../storage/index.ts";
 import { sealText, unsealText } from "../../storage/sealed-text.ts";
-import { errorCode } from "../errors.ts";
 import { DataFolderError, folderError } from "./data-folder-error.ts";
 import { openFileDisk } from "./file-disk.ts";
 import { Folder, makeFolder, unfinishedSuffix } from "./folder.ts";

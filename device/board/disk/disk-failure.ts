@@ -1,7 +1,7 @@
 /** Converts errors of the operating system to storage's `DiskError`. */
 
+import { errorCode, messageOf } from "../../errors.ts";
 import type { DiskError, DiskResult } from "../../storage/disk.ts";
-import { errorCode, messageOf } from "../errors.ts";
 
 /** The result of a successful operation without a value. */
 export const success: DiskResult<null> = { ok: true, value: null };

@@ -11,7 +11,7 @@
 import { randomBytes } from "node:crypto";
 import { link, readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { errorCode } from "../errors.ts";
+import { errorCode } from "../../errors.ts";
 import { DataFolderError } from "./data-folder-error.ts";
 import { makeFolder } from "./folder.ts";
 import { isAlive, parseIdentity, thisProcess } from "./process-identity.ts";

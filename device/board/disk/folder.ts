@@ -2,7 +2,7 @@
 
 import fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { errorCode } from "../errors.ts";
+import { errorCode } from "../../errors.ts";
 import { openFile, toPromise, writeAll } from "./append-file.ts";
 
 /** The suffix of an unfinished file that will replace another one. No other file name may end with it. */

@@ -1,7 +1,7 @@
 /** Identifies processes unambiguously, although process ids are reused. */
 
 import { readFile } from "node:fs/promises";
-import { errorCode } from "../errors.ts";
+import { errorCode } from "../../errors.ts";
 
 /** The identity of a process on this machine. */
 export type ProcessIdentity = {

@@ -2,8 +2,8 @@
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { messageOf } from "../../errors.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
-import { messageOf } from "../errors.ts";
 import { Led } from "./led.ts";
 import { lit, off, patterns, type Signal } from "./led-patterns.ts";
 

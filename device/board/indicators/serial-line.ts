@@ -1,7 +1,7 @@
 /** A serial line that never delays the board, even if nothing is connected to it. */
 
 import { close, constants, openSync, writeSync } from "node:fs";
-import { errorCode, messageOf } from "../errors.ts";
+import { errorCode, messageOf } from "../../errors.ts";
 
 /** Without O_NONBLOCK, opening waits for a modem, and writing for a reader. */
 const flags = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;

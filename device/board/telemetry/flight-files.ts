@@ -2,6 +2,7 @@
 
 import { mkdir, readFile, rename, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { errorCode } from "../../errors.ts";
 
 /** One file of a flight recorder, and its lines in memory. */
 export type FlightFile = {
@@ -49,7 +50,7 @@ async function readText(path: string, bytesMax: number): Promise<string | null> 
     const { size } = await stat(path);
     return size > bytesMax ? null : await readFile(path, "latin1");
   } catch (error) {
-    const isMissing = error instanceof Error && "code" in error && error.code === "ENOENT";
+    const isMissing = errorCode(error) === "ENOENT";
     return isMissing ? "" : null;
   }
 }

@@ -1,7 +1,7 @@
 /** Serves a board's metrics to Prometheus on this machine, at `http://127.0.0.1:<port>/metrics`. */
 
 import { type LoopbackServer, serveOnLoopback } from "../../broker/loopback-server.ts";
-import { messageOf } from "../errors.ts";
+import { messageOf } from "../../errors.ts";
 import type { Metrics } from "./metrics.ts";
 
 /** Starts the server. Port 0: any free port. Rejects if the port cannot be used. */

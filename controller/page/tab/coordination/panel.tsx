@@ -1,7 +1,7 @@
 /** The coordination service at the shown moment, to the left of the strip: its sessions, its tree, and the watches that fired. */
 
 import { useErrorBoundary, useMemo, useState } from "preact/hooks";
-import { messageOf } from "../../../words.ts";
+import { messageOf } from "../../../../device/errors.ts";
 import type { ServiceProps } from "../extras.ts";
 import { logAt } from "../logs.ts";
 import { Replay } from "./replay.ts";

@@ -16,10 +16,10 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { BenchFailure } from "../../bench.ts";
-import { findPrograms } from "../../benches/local/programs.ts";
-import { run } from "../../benches/netns/ip.ts";
-import { findBootPartition } from "../cards/partition-table.ts";
+import { BenchFailure } from "../../controller/bench.ts";
+import { findPrograms } from "../../controller/benches/local/programs.ts";
+import { run } from "../../controller/benches/netns/ip.ts";
+import { findBootPartition } from "../../controller/setup/cards/partition-table.ts";
 
 /** The files that an emulated machine boots from. */
 export type BaseImage = {
@@ -30,7 +30,7 @@ export type BaseImage = {
   readonly ramdisk: string;
 };
 
-const top = fileURLToPath(new URL("../../../", import.meta.url));
+const top = fileURLToPath(new URL("../../", import.meta.url));
 /** The scripts that build the image. */
 const hardware = join(top, "hardware", "image");
 

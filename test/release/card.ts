@@ -2,13 +2,13 @@
 
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
-import type { BoardConfiguration } from "../../../device/board/configuration/configuration.ts";
-import { formatBoardConfiguration } from "../../../device/board/configuration/format-configuration.ts";
-import { keyFiles } from "../../../device/mqtt/read-keys.ts";
-import type { BoardCard } from "../cards/board-card.ts";
-import { boardFiles } from "../cards/board-files.ts";
-import { writeFiles } from "../cards/boot-partition.ts";
-import { readSystem } from "../cards/first-boot.ts";
+import type { BoardCard } from "../../controller/setup/cards/board-card.ts";
+import { boardFiles } from "../../controller/setup/cards/board-files.ts";
+import { writeFiles } from "../../controller/setup/cards/boot-partition.ts";
+import { readSystem } from "../../controller/setup/cards/first-boot.ts";
+import type { BoardConfiguration } from "../../device/board/configuration/configuration.ts";
+import { formatBoardConfiguration } from "../../device/board/configuration/format-configuration.ts";
+import { keyFiles } from "../../device/mqtt/read-keys.ts";
 
 /** What is written on the card. */
 export type BoardOnCard = {

@@ -5,8 +5,8 @@
 
 import { randomBytes } from "node:crypto";
 import { connect, type Socket } from "node:net";
-import { BenchFailure } from "../../bench.ts";
-import { messageOf } from "../../words.ts";
+import { BenchFailure } from "../../controller/bench.ts";
+import { messageOf } from "../../device/errors.ts";
 
 /** A command's exit status, and its standard output and error. */
 export type ShellResult = { readonly status: number; readonly out: string };
