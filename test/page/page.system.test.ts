@@ -301,8 +301,10 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     const page = await open(address);
     await button(page, "edit").click();
     await page.getByRole("dialog").getByRole("textbox").press("ControlOrMeta+End");
+    await button(page, "Run it here").click({ trial: true });
     await page.keyboard.insertText("faults: [{ fault: cut, target: pi-1, at: 1s, for: 20s }]");
-    await button(page, "Run it here").click();
+    // At once, before the editor has marked any problems.
+    await button(page, "Run it here").dispatchEvent("click");
     await button(page, "Plug in cable pi-1").waitFor();
     await button(page, "another run").dblclick();
     await button(page, "Pause").click();

@@ -12,24 +12,28 @@ import { complete } from "./completions.ts";
 import type { EditorProgram } from "./program.ts";
 
 const fileName = "experiment.yaml";
-/** A change is checked before the user can reach the button that runs it. In milliseconds. */
+/** Problems are marked when the user has not typed for this many milliseconds. */
 const checking = { delay: 150 };
 
 const program: EditorProgram = {
   open(parent, text, onChange) {
     const check = linter(({ state: { doc } }): readonly Diagnostic[] => {
-      const { experiment, problems } = parse(doc.toString());
-      onChange(experiment, doc.toString());
-      return problems.map(({ line, message }) => {
+      return parse(doc.toString()).problems.map(({ line, message }) => {
         const { from, to } = doc.line(Math.min(Math.max(line, 1), doc.lines));
         return { from, to, severity: "error", message };
       });
     }, checking);
+    // Without a delay: otherwise a quick click would run or save the previous text.
+    const report = (written: string): void => onChange(parse(written).experiment, written);
+    const changes = EditorView.updateListener.of(({ docChanged, state }) => {
+      if (docChanged) report(state.doc.toString());
+    });
+    report(text);
     // A shadow root gets its styles by script, which the content security policy allows.
     const root = parent.shadowRoot ?? parent.attachShadow({ mode: "open" });
     const name = EditorView.contentAttributes.of({ "aria-label": "The experiment" });
     const completion = autocompletion({ override: [complete] });
-    const extensions = [basicSetup, yaml(), check, completion, EditorView.lineWrapping, name];
+    const extensions = [basicSetup, yaml(), check, changes, completion, EditorView.lineWrapping, name];
     const view = new EditorView({ doc: text, parent: root, root, extensions });
     return () => view.destroy();
   },
