@@ -87,8 +87,12 @@ describe.skipIf(lacksBrowser)("the page of a bench that runs now", () => {
     running?.child.kill("SIGCONT");
     await headline(page, "The bench does not answer.").waitFor({ state: "hidden" });
 
+    // A browser wakes a hidden tab once a second.
+    await other.evaluate("{ const later = setTimeout; setTimeout = (then, ms) => later(then, Math.max(ms, 1000)); }");
+    await other.waitForResponse(/film/);
+    await other.waitForResponse(/film/);
     running?.child.kill("SIGINT");
-    await headline(page, "The bench has ended.").waitFor();
+    for (const tab of [page, other]) await headline(tab, "The bench has ended.").waitFor();
     await running?.ended;
   });
 

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { Act } from "../../experiment/acts.ts";
 import { Film } from "../film/film.ts";
@@ -28,7 +28,7 @@ test("given a wrong token or none, then the page neither sees the bench nor acts
   const act = { name: "cut", target: "pi-3" };
   expect(order("/acts", act, "guessed").status).toBe(403);
   expect(feed.receive({ path: "/acts", headers: {}, body: JSON.stringify(act) }).status).toBe(403);
-  expect(feed.respond("/film/guessed/0")?.status).toBe(403);
+  expect(feed.respond("/film/guessed/1/0")?.status).toBe(403);
   expect(acts).toEqual([]);
 });
 
@@ -45,7 +45,7 @@ test.each([
 
 test("given a request to a person, then the page shows it, and answers it", async () => {
   const { feed, person, order } = createFeed();
-  const shown = (): LivePart => JSON.parse(String(feed.respond(`/film/${feed.token}/0`)?.content));
+  const shown = (): LivePart => JSON.parse(String(feed.respond(`/film/${feed.token}/1/0`)?.content));
   person.isPresent = true;
   const task = { cable: "pi-3", to: "pull" } as const;
   const asked = person.ask("Pull it.", new AbortController().signal, task);
@@ -55,6 +55,38 @@ test("given a request to a person, then the page shows it, and answers it", asyn
   expect(order("/answer", { request: "Pull it.", answer: "declined" }).status).toBe(204);
   expect(await asked).toBe("declined");
   expect(shown().request).toBeNull();
-  await feed.end("The bench has ended.");
-  expect(shown().ended).toBe("The bench has ended.");
+});
+
+describe("when the bench ends", () => {
+  let nowMs = 0;
+  beforeEach(() => void vi.spyOn(performance, "now").mockImplementation(() => nowMs));
+  afterEach(() => void vi.restoreAllMocks());
+
+  function ask(feed: LiveFeed, page: number): LivePart {
+    return JSON.parse(String(feed.respond(`/film/${feed.token}/${page}/0`)?.content));
+  }
+
+  test("given two open pages, then the feed waits until both have received the end", async () => {
+    const { feed } = createFeed();
+    ask(feed, 1);
+    ask(feed, 2);
+    const ended = feed.end("The bench has ended.").then(() => "ended");
+    expect(ask(feed, 1).ended).toBe("The bench has ended.");
+    // Another feed, whose only page receives the end, shows that the first one has had time to end.
+    const other = createFeed().feed;
+    ask(other, 1);
+    const otherEnded = other.end("").then(() => "waiting");
+    ask(other, 1);
+    expect(await Promise.race([ended, otherEnded])).toBe("waiting");
+    expect(ask(feed, 2).ended).toBe("The bench has ended.");
+    await ended;
+  });
+
+  test("given a page that was closed, then the feed stops waiting for it", async () => {
+    const { feed } = createFeed();
+    ask(feed, 1);
+    const ended = feed.end("The bench has ended.");
+    nowMs += 60_000;
+    await expect(ended).resolves.toBeUndefined();
+  });
 });

@@ -21,8 +21,9 @@ export type LiveSource = {
 
 /** A page that has slept gets what it has missed in several parts, so that no answer takes long. */
 const messagesMax = 50_000;
-/** Pages ask more often than this, unless they are hidden. */
-const askedWithinMs = 300;
+/** A page that has not asked for this long counts as closed. A hidden one asks once a second. */
+const closedAfterMs = 3_000;
+const pollEveryMs = 20;
 const actSchema = z.strictObject({ name: z.enum(actNames), target: z.string().max(1_000) });
 /** `request` is the text that was answered. */
 const answerSchema = z.strictObject({ request: z.string().max(1_000), answer: z.enum(pageAnswers) });
@@ -35,7 +36,8 @@ export class LiveFeed {
   readonly token = randomBytes(16).toString("hex");
   readonly #source: LiveSource;
   readonly #person: PagePerson | null;
-  #askedMs = Number.NEGATIVE_INFINITY;
+  /** The open pages that have not received the end, and when each of them last asked. */
+  readonly #askedMs = new Map<string, number>();
   #ended: string | null = null;
 
   /** @param person Pulls cables; `null` if no cable has to be pulled. */
@@ -44,12 +46,17 @@ export class LiveFeed {
     this.#person = person;
   }
 
-  /** Answers `/film/TOKEN/US` with what a page lacks whose film ends at this microsecond; `null` for other paths. */
+  /**
+   * Answers `/film/TOKEN/PAGE/US` with what a page lacks whose film ends at this microsecond; `null` for other paths. `PAGE` is a
+   * number that each page chooses for itself.
+   */
   respond(path: string): HttpResponse | null {
-    const [, token, endUs] = /^\/film\/(\w+)\/(\d{1,15})$/.exec(path) ?? [];
+    const [, token, page = "", endUs] = /^\/film\/(\w+)\/(\d{1,15})\/(\d{1,15})$/.exec(path) ?? [];
     if (token === undefined) return null;
     if (!this.#isPermitted(token)) return refused;
-    this.#askedMs = performance.now();
+    this.#forgetClosedPages();
+    if (this.#ended === null) this.#askedMs.set(page, performance.now());
+    else this.#askedMs.delete(page);
     const { recorder, notice } = this.#source;
     if (this.#ended === null) recorder.update();
     const { film } = recorder;
@@ -86,10 +93,18 @@ export class LiveFeed {
     return done;
   }
 
-  /** Reports to the open pages that the bench has ended. Resolves when they have had time to ask. */
+  /** Reports to the open pages that the bench has ended. Resolves when each of them has received that, or counts as closed. */
   async end(sentence: string): Promise<void> {
     this.#ended = sentence;
-    if (performance.now() - this.#askedMs < askedWithinMs) await sleep(askedWithinMs);
+    while (this.#askedMs.size > 0) {
+      await sleep(pollEveryMs);
+      this.#forgetClosedPages();
+    }
+  }
+
+  #forgetClosedPages(): void {
+    const oldestMs = performance.now() - closedAfterMs;
+    for (const [page, askedMs] of this.#askedMs) if (askedMs < oldestMs) this.#askedMs.delete(page);
   }
 
   #isPermitted(given: string): boolean {

@@ -21,6 +21,8 @@ export class LiveBench {
   readonly request = signal<PersonRequest | null>(null);
   /** Why the latest act failed, or why nothing more happens. */
   readonly notice = signal<string | null>(null);
+  /** Distinguishes this page from other tabs, so that the server can announce its end to each of them. */
+  readonly #id = Math.floor(Math.random() * 1e12);
   /** Whether the server has announced that this was the last part. */
   #hasEnded = false;
   /** Acts for the server, which gets one after the other, so that they keep their order. */
@@ -75,7 +77,7 @@ export class LiveBench {
 
   async #follow(onFilm: () => void): Promise<void> {
     for (;;) {
-      const response = await ask(`film/${this.opened.token}/${this.film.summary.endUs}`);
+      const response = await ask(`film/${this.opened.token}/${this.#id}/${this.film.summary.endUs}`);
       if (response?.isOk === true) {
         const part = JSON.parse(response.text) as LivePart;
         this.#add(part);
