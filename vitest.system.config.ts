@@ -12,24 +12,26 @@ declare module "vitest" {
 /**
  * The slow tests: what a user does, with real processes, devices, files and an installed package.
  *
- * Most files run side by side, because their processes mostly wait. Others run alone, one at a time: their boards must keep
- * promises of time, or they look at all benches of this machine.
- *
- * Quick tests that use `inject("isThorough")` are repeated here with more cases. These only compute, like campaigns: their low
- * priority leaves the cores to real processes, so that `.ci/run` can start them beside the tests that run alone.
+ * - "side by side": most files, because their processes mostly wait.
+ * - "in pairs": files with one cluster whose boards must keep promises of time.
+ * - "alone": files that occupy both cores, or look at all benches of this machine.
+ * - "computing": campaigns, and the quick tests that use `inject("isThorough")`, repeated with more cases. Their low priority
+ *   leaves the cores to real processes, so that `.ci/run` can start them beside all others.
  */
 const all = "{device,hardware,sim,controller,test}/**/*.system.test.ts";
 const thorough = ["device", "hardware", "sim", "controller", "test"]
   .flatMap((room) => readdirSync(room, { recursive: true, encoding: "utf8" }).map((path) => `${room}/${path}`))
   .filter((path) => path.endsWith(".test.ts") && readFileSync(path, "utf8").includes('inject("isThorough")'));
-const campaigns = "controller/fuzz/*.system.test.ts";
-const alone = [
-  "controller/benches/netns/netns.system.test.ts",
-  "controller/benches/local/{experiments,one-client}.system.test.ts",
+const campaigns = ["controller/fuzz/*.system.test.ts", "controller/cli/{damage,fuzz,campaign/campaign}.system.test.ts"];
+const inPairs = [
   "controller/benches/rack/*.system.test.ts",
   "controller/setup/deploy/*.system.test.ts",
   "test/page/live.system.test.ts",
   "test/zookeeper/{faults,namespaces}.system.test.ts",
+];
+const alone = [
+  "controller/benches/netns/netns.system.test.ts",
+  "controller/benches/local/{experiments,one-client}.system.test.ts",
 ];
 
 const usual = {
@@ -60,7 +62,7 @@ export default defineConfig({
           ...usual,
           name: "side by side",
           include: [all],
-          exclude: ["**/node_modules/**", campaigns, ...alone],
+          exclude: ["**/node_modules/**", ...campaigns, ...inPairs, ...alone],
           maxWorkers: 3,
           sequence: { groupOrder: 0 },
         },
@@ -75,12 +77,13 @@ export default defineConfig({
           testTimeout: 1_800_000,
           // No process, so no promise of time: a failure is a mistake, even if other random cases pass.
           retry: 0,
-          include: [campaigns, ...thorough],
+          include: [...campaigns, ...thorough],
           maxWorkers: 3,
           sequence: { groupOrder: 0 },
         },
       },
-      { plugins, test: { ...usual, name: "alone", include: alone, maxWorkers: 1, sequence: { groupOrder: 1 } } },
+      { plugins, test: { ...usual, name: "in pairs", include: inPairs, maxWorkers: 2, sequence: { groupOrder: 1 } } },
+      { plugins, test: { ...usual, name: "alone", include: alone, maxWorkers: 1, sequence: { groupOrder: 2 } } },
     ],
   },
 });

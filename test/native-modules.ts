@@ -55,7 +55,6 @@ function compiledPath(source: string): string {
 
 /** Compiles every module each time, so that no result can be outdated. */
 async function compile(modules: ReadonlySet<string>): Promise<void> {
-  const [from, to] = [cache, root].map((folder) => JSON.stringify(pathToFileURL(folder).href));
   const { outputFiles } = await build({
     entryPoints: Array.from(modules, (source) => ({ in: source, out: relative(root, source) })),
     outdir: cache,
@@ -67,8 +66,7 @@ async function compile(modules: ReadonlySet<string>): Promise<void> {
     jsx: "automatic",
     jsxImportSource: "preact",
     sourcemap: "linked",
-    // Modules look for files beside their source.
-    banner: { js: `import.meta.url = import.meta.url.replace(${from}, ${to}).slice(0, -".mjs".length);` },
+    banner: { js: restoreImportMeta() },
     write: false,
     plugins: [
       {
@@ -89,4 +87,12 @@ async function compile(modules: ReadonlySet<string>): Promise<void> {
     writeFileSync(`${path}.${process.pid}`, contents);
     renameSync(`${path}.${process.pid}`, path);
   }
+}
+
+/** Code that gives a compiled module the `import.meta` of its source, beside which it looks for files. */
+function restoreImportMeta(): string {
+  const [from, to] = [cache, root].map((folder) => JSON.stringify(pathToFileURL(folder).href));
+  return `import.meta.url = import.meta.url.replace(${from}, ${to}).slice(0, -".mjs".length);
+import.meta.filename = process.getBuiltinModule("url").fileURLToPath(import.meta.url);
+import.meta.dirname = process.getBuiltinModule("path").dirname(import.meta.filename);`;
 }
