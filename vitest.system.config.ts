@@ -63,7 +63,7 @@ export default defineConfig({
           name: "side by side",
           include: [all],
           exclude: ["**/node_modules/**", ...campaigns, ...inPairs, ...alone],
-          maxWorkers: 3,
+          maxWorkers: 4,
           sequence: { groupOrder: 0 },
         },
       },
