@@ -16,7 +16,7 @@ declare module "vitest" {
  * - "in pairs": files with one cluster whose boards must keep promises of time.
  * - "alone": files that occupy both cores, or look at all benches of this machine.
  * - "computing": campaigns, and the quick tests that use `inject("isThorough")`, repeated with more cases. Their low priority
- *   leaves the cores to real processes, so that `.ci/run` can start them beside all others.
+ *   leaves the cores to real processes, so that `.ci/run` can start them beside those of the two groups above.
  */
 const all = "{device,hardware,sim,controller,test}/**/*.system.test.ts";
 const thorough = ["device", "hardware", "sim", "controller", "test"]
@@ -38,7 +38,7 @@ const usual = {
   environment: "node",
   // Native code of serial ports ends a process in whose threads it is loaded.
   pool: "forks",
-  // With this variable, each of thousands of processes would first parse all certificates, which takes 70 ms.
+  // With this variable, each process of Node 20 would first parse all certificates, which takes 70 ms.
   env: { NODE_EXTRA_CA_CERTS: "" },
   // Deadlines only end what hangs: a test must also pass on a machine that is busy with other work.
   expect: { poll: { timeout: 120_000, interval: 10 } },

@@ -1,5 +1,5 @@
 /**
- * Lets Node itself load the tests and the code under test, which halves their processor time.
+ * Lets Node itself load the tests and the code under test, which saves almost half of their processor time.
  *
  * Vitest fetches each module from its server, and turns each use of an import into the call of a getter. That is slow for
  * a simulator. So esbuild compiles all modules before the tests start, and Vitest only imports the results. Failures still
