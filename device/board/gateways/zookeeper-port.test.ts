@@ -88,6 +88,18 @@ test("given a client that reads no responses, then its further requests wait, an
   await receivedAll(30);
 });
 
+test("given small requests that arrived one by one while their client was congested, then all are answered", async () => {
+  socket.setNoDelay(true).pause();
+  ask({ type: "getData", path: "/large" }, 30);
+  for (let sent = 0; sent < 200; sent += 1) {
+    await pass(3);
+    ask({ type: "exists", path: "/large" });
+  }
+  await pass(3);
+  socket.resume();
+  await receivedAll(230);
+});
+
 test("given a port that another program uses, then the error says where to set another", async () => {
   const { remotePort = 0 } = socket;
   const second = new ZooKeeperPort({

@@ -78,6 +78,8 @@ export class ZooKeeperPort {
       }
       const bytes: Buffer | null = socket.read();
       if (bytes !== null) gateway.receive(id, bytes, nowUs());
+      // Node 26 returns one chunk at a time, and emits no further event for the rest.
+      if (socket.readableLength > 0) this.#readable.add(id);
     }
     return true;
   }
