@@ -27,11 +27,12 @@ const inPairs = [
   "controller/benches/rack/*.system.test.ts",
   "controller/setup/deploy/*.system.test.ts",
   "test/page/live.system.test.ts",
-  "test/zookeeper/{faults,namespaces}.system.test.ts",
+  "test/zookeeper/faults.system.test.ts",
 ];
 const alone = [
   "controller/benches/netns/netns.system.test.ts",
   "controller/benches/local/{experiments,one-client}.system.test.ts",
+  "test/zookeeper/namespaces.system.test.ts",
 ];
 
 const usual = {
@@ -63,7 +64,7 @@ export default defineConfig({
           name: "side by side",
           include: [all],
           exclude: ["**/node_modules/**", ...campaigns, ...inPairs, ...alone],
-          maxWorkers: 4,
+          maxWorkers: 3,
           sequence: { groupOrder: 0 },
         },
       },

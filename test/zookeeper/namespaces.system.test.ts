@@ -55,6 +55,7 @@ function connect(run: WatchedRun, address: string, keys: string): () => Promise<
   const command = ["netns", "exec", run.namespaceOf("controller"), "/usr/bin/python3", script];
   // It ends with the namespace.
   const child = spawn("ip", command, { env, stdio: ["pipe", "pipe", "inherit"] });
-  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  return async () => String((await lines.next()).value);
+  const states: string[] = [];
+  createInterface({ input: child.stdout }).on("line", (state) => states.push(state));
+  return () => vi.waitUntil(() => states.shift(), patience);
 }
