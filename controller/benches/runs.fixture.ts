@@ -12,7 +12,7 @@ type Judged = {
 
 const runsMax = 5;
 /** A verdict on fewer answered operations is no evidence. */
-const answersMin = 20;
+const answersMin = 21;
 
 /**
  * Repeats an experiment until the run is valid, and returns its document. A busy machine may break promises of time or answer few

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type CarrierWatch, watchCarrier } from "./carrier.ts";
 
 let root = "";
@@ -39,6 +39,15 @@ describe("given a machine with one cable", () => {
     plug("eth0", "1");
     await expect.poll(() => changes).toEqual(["eth0 up", "eth0 down", "eth0 up"]);
   });
+});
+
+test("given no interface, then the pause between two polls is twenty times as long", async () => {
+  const timeout = vi.spyOn(globalThis, "setTimeout");
+  onTestFinished(() => timeout.mockRestore());
+  watch = watchCarrier({ interfaces: ["eth0"], root, everyMs: 7, onChange: () => undefined });
+  const pauses = () => timeout.mock.calls.map(([, ms]) => ms).filter((ms) => ms === 7 || ms === 140);
+  await expect.poll(() => pauses()[0]).toBeDefined();
+  expect(pauses()[0]).toBe(140);
 });
 
 describe("given a machine with loopback, Wi-Fi and two cables", () => {
