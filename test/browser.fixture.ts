@@ -1,12 +1,12 @@
 /** Opens the page in Chromium. */
 
-import { existsSync } from "node:fs";
 import { type Browser, type BrowserContextOptions, chromium, type FrameLocator, type Page } from "playwright-core";
+import { lacks } from "./parts.fixture.ts";
 
 const executablePath = "/usr/bin/chromium";
 
-/** Whether the tests of the page cannot run here. Where all checks must run, they fail instead. */
-export const lacksBrowser = !existsSync(executablePath) && process.env["CI"] === undefined;
+/** Whether the tests of the page are skipped. */
+export const lacksBrowser: boolean = lacks(executablePath);
 
 export function launchBrowser(): Promise<Browser> {
   // Chromium's sandbox does not work for root.

@@ -1,4 +1,4 @@
-import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -16,14 +16,9 @@ import {
   root,
   withAbsoluteImports,
 } from "./documents.ts";
+import { lacks } from "./parts.fixture.ts";
 
 const adrift = await builtCommand();
-
-/** Other programs that the examples call. */
-const parts = ["mosquitto_pub", "mosquitto_sub"];
-const missing = parts.filter((part) => spawnSync("which", [part]).status !== 0);
-const isToBeSkipped = missing.length > 0 && process.env["CI"] === undefined;
-if (isToBeSkipped) console.log(`The live examples of the documents are skipped: ${missing.join(", ")} not installed.`);
 
 const documents = readDocuments()
   .map((document) => ({
@@ -127,7 +122,7 @@ exec "${process.execPath}" "$command" "$@"`;
 }
 
 // One document at a time: an idle cluster uses a third of a core for as long as its commands wait for the others.
-describe.skipIf(isToBeSkipped)("the live examples of each document", () => {
+describe.skipIf(lacks("mosquitto_pub", "mosquitto_sub"))("the live examples of each document", () => {
   for (const { path, examples } of documents) {
     // On a busy machine, a command may not be answered before its own deadline.
     describe(path, { retry: 2 }, () => {

@@ -8,15 +8,12 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { builtCommand } from "../controller/command.fixture.ts";
 import { freePort } from "../device/mqtt/free-port.fixture.ts";
-
-const isMissing = spawnSync("mosquitto", ["-h"]).error !== undefined;
-if (isMissing && process.env["CI"] !== undefined) throw new Error("mosquitto is missing: apt install mosquitto");
-if (isMissing) console.log("The tests of boards with keys on Mosquitto are skipped: mosquitto is not installed.");
+import { lacks } from "./parts.fixture.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 const command = await builtCommand();
 
-describe.skipIf(isMissing)("given three boards with keys on Debian's mosquitto, set up as documented", () => {
+describe.skipIf(lacks("mosquitto"))("given three boards with keys on Debian's mosquitto, set up as documented", () => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-keys-")));
   const running = new Map<string, ChildProcess>();
   let url = "";

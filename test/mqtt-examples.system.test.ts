@@ -5,9 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { builtCommand } from "../controller/command.fixture.ts";
 import { freePort } from "../device/mqtt/free-port.fixture.ts";
 import { type Block, blocksOf, makeFolder, readDocument } from "./documents.ts";
-
-const hasClients = spawnSync("mosquitto_pub", ["--help"]).error === undefined;
-const isSkipped = !hasClients && process.env["CI"] === undefined;
+import { lacks } from "./parts.fixture.ts";
 
 /** In the document, pi-1 leads, and the first session has the number 2. */
 const blocks = blocksOf(readDocument("docs/reference/mqtt.md"));
@@ -23,120 +21,123 @@ const endedWithinMs = 10_000;
 const tries = 10;
 const answeredWithinMs = 2_000;
 
-describe.skipIf(isSkipped)("the examples in docs/reference/mqtt.md, with Debian's mosquitto-clients", () => {
-  const folder = makeFolder();
-  const children: ChildProcess[] = [];
-  /** The output lines of all subscriptions. */
-  const shown: string[] = [];
-  let port = 0;
-  let leader = writtenLeader;
-  let session = writtenSession;
+describe.skipIf(lacks("mosquitto_pub"))(
+  "the examples in docs/reference/mqtt.md, with Debian's mosquitto-clients",
+  () => {
+    const folder = makeFolder();
+    const children: ChildProcess[] = [];
+    /** The output lines of all subscriptions. */
+    const shown: string[] = [];
+    let port = 0;
+    let leader = writtenLeader;
+    let session = writtenSession;
 
-  beforeAll(async () => {
-    port = await freePort();
-    const args = [await builtCommand(), "up", "--port", String(port)];
-    const up = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });
-    children.push(up);
-    const found = await waitFor(startedWithinMs, () => {
-      const { stdout } = spawnSync("mosquitto_sub", clientArgs("-v", "-W", "1", "-t", "adrift/+/board/+/status"), {
-        encoding: "utf8",
+    beforeAll(async () => {
+      port = await freePort();
+      const args = [await builtCommand(), "up", "--port", String(port)];
+      const up = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });
+      children.push(up);
+      const found = await waitFor(startedWithinMs, () => {
+        const { stdout } = spawnSync("mosquitto_sub", clientArgs("-v", "-W", "1", "-t", "adrift/+/board/+/status"), {
+          encoding: "utf8",
+        });
+        return leads.exec(stdout)?.[1] ?? null;
       });
-      return leads.exec(stdout)?.[1] ?? null;
+      if (found === null) throw new Error(`No board leads after ${startedWithinMs} ms. Does "adrift up" still run?`);
+      leader = found;
+    }, 2 * startedWithinMs);
+
+    afterAll(async () => {
+      for (const child of children.reverse()) {
+        if (child.exitCode !== null || child.signalCode !== null) continue;
+        const ended = once(child, "exit");
+        child.kill("SIGINT");
+        const killer = setTimeout(() => child.kill("SIGKILL"), endedWithinMs);
+        await ended;
+        clearTimeout(killer);
+      }
+      rmSync(folder, { recursive: true, force: true });
     });
-    if (found === null) throw new Error(`No board leads after ${startedWithinMs} ms. Does "adrift up" still run?`);
-    leader = found;
-  }, 2 * startedWithinMs);
 
-  afterAll(async () => {
-    for (const child of children.reverse()) {
-      if (child.exitCode !== null || child.signalCode !== null) continue;
-      const ended = once(child, "exit");
-      child.kill("SIGINT");
-      const killer = setTimeout(() => child.kill("SIGKILL"), endedWithinMs);
-      await ended;
-      clearTimeout(killer);
+    for (const [place, block] of blocks.entries()) {
+      if (block.language !== "sh") continue;
+      const next = blocks[place + 1];
+      const answer = next?.language === "text" ? linesOf(next) : [];
+      // One command may cause output of two subscriptions.
+      const after = blocks[place + 2];
+      const more = answer.length > 0 && after?.language === "text" ? linesOf(after) : [];
+      for (const command of linesOf(block)) {
+        if (block.notes.includes("watch")) test(`${command} prints these lines`, () => watch(command, answer));
+        else test(`${command} causes these messages`, () => ask(command, [...answer, ...more]));
+      }
     }
-    rmSync(folder, { recursive: true, force: true });
-  });
 
-  for (const [place, block] of blocks.entries()) {
-    if (block.language !== "sh") continue;
-    const next = blocks[place + 1];
-    const answer = next?.language === "text" ? linesOf(next) : [];
-    // One command may cause output of two subscriptions.
-    const after = blocks[place + 2];
-    const more = answer.length > 0 && after?.language === "text" ? linesOf(after) : [];
-    for (const command of linesOf(block)) {
-      if (block.notes.includes("watch")) test(`${command} prints these lines`, () => watch(command, answer));
-      else test(`${command} causes these messages`, () => ask(command, [...answer, ...more]));
-    }
-  }
-
-  test("the document contains no other commands", () => {
-    const commands = blocks.filter(({ language }) => language === "sh").flatMap(linesOf);
-    expect(commands.filter((command) => !/^mosquitto_(?:pub|sub) /.test(command))).toEqual([]);
-    expect(commands.length).toBeGreaterThan(10);
-  });
-
-  async function watch(command: string, expected: readonly string[]): Promise<void> {
-    const child = spawn("sh", ["-c", `exec ${asHere(command)}`], { stdio: ["ignore", "pipe", "inherit"] });
-    children.push(child);
-    let rest = "";
-    child.stdout.on("data", (data: Buffer) => {
-      const lines = (rest + data.toString()).split("\n");
-      rest = lines.pop() ?? "";
-      shown.push(...lines);
+    test("the document contains no other commands", () => {
+      const commands = blocks.filter(({ language }) => language === "sh").flatMap(linesOf);
+      expect(commands.filter((command) => !/^mosquitto_(?:pub|sub) /.test(command))).toEqual([]);
+      expect(commands.length).toBeGreaterThan(10);
     });
-    await waitFor(startedWithinMs, () => {
-      followLeader();
-      return missing(0, expected).length === 0 ? true : null;
-    });
-    expect(missing(0, expected)).toEqual([]);
-  }
 
-  async function ask(command: string, expected: readonly string[]): Promise<void> {
-    const from = shown.length;
-    for (let attempt = 0; attempt < tries && missing(from, expected).length > 0; attempt += 1) {
-      followLeader();
-      expect(spawnSync("sh", ["-c", asHere(command)], { encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
-      await waitForLines(from, expected, answeredWithinMs);
+    async function watch(command: string, expected: readonly string[]): Promise<void> {
+      const child = spawn("sh", ["-c", `exec ${asHere(command)}`], { stdio: ["ignore", "pipe", "inherit"] });
+      children.push(child);
+      let rest = "";
+      child.stdout.on("data", (data: Buffer) => {
+        const lines = (rest + data.toString()).split("\n");
+        rest = lines.pop() ?? "";
+        shown.push(...lines);
+      });
+      await waitFor(startedWithinMs, () => {
+        followLeader();
+        return missing(0, expected).length === 0 ? true : null;
+      });
+      expect(missing(0, expected)).toEqual([]);
     }
-    expect(missing(from, expected)).toEqual([]);
-    if (command.includes('"register"')) session = sessionIn(shown.slice(from)) ?? session;
-  }
 
-  /** On a busy machine, boards may elect another leader at any time. The first subscription shows it. */
-  function followLeader(): void {
-    leader = shown.flatMap((line) => leads.exec(line)?.[1] ?? []).at(-1) ?? leader;
-  }
+    async function ask(command: string, expected: readonly string[]): Promise<void> {
+      const from = shown.length;
+      for (let attempt = 0; attempt < tries && missing(from, expected).length > 0; attempt += 1) {
+        followLeader();
+        expect(spawnSync("sh", ["-c", asHere(command)], { encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
+        await waitForLines(from, expected, answeredWithinMs);
+      }
+      expect(missing(from, expected)).toEqual([]);
+      if (command.includes('"register"')) session = sessionIn(shown.slice(from)) ?? session;
+    }
 
-  async function waitForLines(from: number, expected: readonly string[], deadlineMs: number): Promise<void> {
-    await waitFor(deadlineMs, () => (missing(from, expected).length === 0 ? true : null));
-  }
+    /** On a busy machine, boards may elect another leader at any time. The first subscription shows it. */
+    function followLeader(): void {
+      leader = shown.flatMap((line) => leads.exec(line)?.[1] ?? []).at(-1) ?? leader;
+    }
 
-  /** The lines of the document that no subscription has printed. */
-  function missing(from: number, expected: readonly string[]): readonly string[] {
-    const real = shown.slice(from).map(readLine);
-    return expected.map(asHere).filter((line) => !real.some((other) => isLike(readLine(line), other)));
-  }
+    async function waitForLines(from: number, expected: readonly string[], deadlineMs: number): Promise<void> {
+      await waitFor(deadlineMs, () => (missing(from, expected).length === 0 ? true : null));
+    }
 
-  /** Adapts a text of the document to this bench. */
-  function asHere(text: string): string {
-    // Swaps the leader and pi-1, except in lists of voters, which are sorted.
-    const hereFor = new Map([
-      [leader, writtenLeader],
-      [writtenLeader, leader],
-    ]);
-    return text
-      .replace(/^mosquitto_(pub|sub)/, (client) => `${client} ${clientArgs().join(" ")}`)
-      .replaceAll(`"session":${writtenSession},`, `"session":${session},`)
-      .replaceAll(/"voters":\[[^\]]*\]|\bpi-\d\b/g, (found) => hereFor.get(found) ?? found);
-  }
+    /** The lines of the document that no subscription has printed. */
+    function missing(from: number, expected: readonly string[]): readonly string[] {
+      const real = shown.slice(from).map(readLine);
+      return expected.map(asHere).filter((line) => !real.some((other) => isLike(readLine(line), other)));
+    }
 
-  function clientArgs(...args: readonly string[]): string[] {
-    return ["-h", "127.0.0.1", "-p", String(port), ...args];
-  }
-});
+    /** Adapts a text of the document to this bench. */
+    function asHere(text: string): string {
+      // Swaps the leader and pi-1, except in lists of voters, which are sorted.
+      const hereFor = new Map([
+        [leader, writtenLeader],
+        [writtenLeader, leader],
+      ]);
+      return text
+        .replace(/^mosquitto_(pub|sub)/, (client) => `${client} ${clientArgs().join(" ")}`)
+        .replaceAll(`"session":${writtenSession},`, `"session":${session},`)
+        .replaceAll(/"voters":\[[^\]]*\]|\bpi-\d\b/g, (found) => hereFor.get(found) ?? found);
+    }
+
+    function clientArgs(...args: readonly string[]): string[] {
+      return ["-h", "127.0.0.1", "-p", String(port), ...args];
+    }
+  },
+);
 
 type Line = { readonly topic: string; readonly content: unknown };
 

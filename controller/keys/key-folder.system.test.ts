@@ -4,14 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { keyFiles } from "../../device/mqtt/read-keys.ts";
+import { lacks } from "../../test/parts.fixture.ts";
 import { fillKeyFolder } from "./key-folder.ts";
 
 const folder = join(mkdtempSync(join(tmpdir(), "adrift-openssl-")), "keys");
 afterAll(() => rmSync(join(folder, ".."), { recursive: true, force: true }));
 
-const isMissing = spawnSync("openssl", ["version"]).status !== 0 && process.env["CI"] === undefined;
-
-describe.skipIf(isMissing)(isMissing ? "OpenSSL (not installed: skipped)" : "OpenSSL", () => {
+describe.skipIf(lacks("openssl"))("OpenSSL", () => {
   it("given a new folder of keys, then it accepts each certificate for its purpose only", async () => {
     const subjects = [
       { name: "broker", servesAt: ["localhost", "192.168.1.20"] },

@@ -1,10 +1,11 @@
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe } from "vitest";
+import { lacks } from "../../test/parts.fixture.ts";
 import { freePort } from "../mqtt/free-port.fixture.ts";
 import { keyFiles } from "../mqtt/read-keys.ts";
 import { eventually } from "../mqtt/test-client.fixture.ts";
@@ -12,12 +13,9 @@ import { describeBroker } from "./broker.suite.ts";
 import type { BrokerSettings, RunningBroker } from "./broker.ts";
 import { mosquittoFiles } from "./mosquitto.ts";
 
-const isInstalled = spawnSync("mosquitto", ["-h"]).error === undefined;
-if (!isInstalled && process.env["CI"] !== undefined) throw new Error("mosquitto is missing: apt install mosquitto");
-
 const processes = new WeakMap<RunningBroker, ChildProcess>();
 
-describe.skipIf(!isInstalled)("Debian's mosquitto, with the files that Adrift writes", () => {
+describe.skipIf(lacks("mosquitto"))("Debian's mosquitto, with the files that Adrift writes", () => {
   describeBroker({
     name: "mosquitto",
     start: startMosquitto,

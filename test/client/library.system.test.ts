@@ -1,9 +1,9 @@
-import { spawnSync } from "node:child_process";
 import { describe } from "vitest";
 import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
 import { readyBench } from "../../controller/ready.ts";
 import { connect } from "../../device/mqtt/client.ts";
 import { parseBench } from "../../hardware/bench.ts";
+import { lacks } from "../parts.fixture.ts";
 import { describeClientLibrary, type LibraryBench, patient } from "./library.suite.ts";
 import { createMosquittoBench, leaderOf } from "./mosquitto-bench.fixture.ts";
 
@@ -11,11 +11,7 @@ for (const name of ["five-boards", "inbox-per-board"]) {
   describeClientLibrary(`the local bench ${name}`, () => createLocalLibraryBench(name));
 }
 
-const isInstalled = spawnSync("mosquitto", ["-h"]).error === undefined;
-const isSkipped = !isInstalled && process.env["CI"] === undefined;
-if (isSkipped) console.log("The client library on Mosquitto is skipped: mosquitto is not installed.");
-
-describe.skipIf(isSkipped)("with Debian's broker", () => {
+describe.skipIf(lacks("mosquitto"))("with Debian's broker", () => {
   describeClientLibrary("Mosquitto", createMosquittoBench);
 });
 

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { EventEmitter, once } from "node:events";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -12,6 +12,7 @@ import { readSite } from "../../controller/page/site.ts";
 import type { RunDescription } from "../../controller/page/worker/protocol.ts";
 import { readyBench, readyExperiment } from "../../controller/ready.ts";
 import { parseBench } from "../../hardware/bench.ts";
+import { lacks } from "../parts.fixture.ts";
 
 /** Two browsers with different JavaScript engines. */
 const browsers = {
@@ -39,10 +40,7 @@ const page = `<!doctype html><script>
 </script>`;
 
 describe.each(Object.entries(browsers))("the simulator in %s", (program, argumentsFor) => {
-  const isMissing = !existsSync(program);
-  if (isMissing && process.env["CI"] !== undefined) throw new Error(`${program} is missing.`);
-
-  test.skipIf(isMissing)("gives the same run as in Node.js", async () => {
+  test.skipIf(lacks(program))("gives the same run as in Node.js", async () => {
     const session = new Session(run.experiment, run.bench, { seed: run.seed });
     session.to(untilUs);
     expect(await fingerprintIn(program, argumentsFor)).toBe(session.fingerprint);

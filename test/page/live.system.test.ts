@@ -8,9 +8,10 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { reservePort } from "../../controller/benches/local/ports.ts";
 import { namespaceFolder, parseNamespace } from "../../controller/benches/netns/names.ts";
-import { lacksNamespaces } from "../../controller/benches/netns/requirements.fixture.ts";
+import { netnsParts } from "../../controller/benches/netns/requirements.fixture.ts";
 import { builtCommand } from "../../controller/command.fixture.ts";
 import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import { lacks } from "../parts.fixture.ts";
 
 const execute = promisify(execFile);
 const command = await builtCommand();
@@ -109,7 +110,7 @@ describe.skipIf(lacksBrowser)("the page of a bench that runs now", () => {
     expect(await page.locator(".cable.cut").count()).toBe(1);
   });
 
-  test.skipIf(lacksNamespaces())(
+  test.skipIf(lacks(...netnsParts))(
     "given cables that a person pulls, then the page asks for it, and waits until the cable is out, or in again",
     async () => {
       writeFileSync(join(folder, "table.yaml"), "name: table\nboards: 3\ncutter: hand\n");

@@ -5,8 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import { etcdVersion } from "./etcd-cluster.ts";
-import { zookeeperVersion } from "./zookeeper-cluster.ts";
+import { lacks } from "../parts.fixture.ts";
 
 /** The script `speed` of package.json, from any folder. */
 const command = [
@@ -16,7 +15,6 @@ const command = [
 const folder = mkdtempSync(join(tmpdir(), "adrift-speed-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const etcdIsMissing = etcdVersion() === null && process.env["CI"] === undefined;
 const small = ["--warm-up", "0.01", "--seconds", "0.2", "--rounds", "1", "--faults", "1"];
 
 describe("npm run speed", () => {
@@ -53,7 +51,7 @@ describe("npm run speed", () => {
   });
 });
 
-describe.skipIf(etcdIsMissing)(etcdIsMissing ? "with etcd (not installed: skipped)" : "with etcd", () => {
+describe.skipIf(lacks("etcd"))("with etcd", () => {
   it("then each row has the ratio of both", async () => {
     const { status, out } = await measure([...small, "--layout", "one-broker", "--vs", "etcd", "--json"]);
     expect(status).toBe(0);
@@ -78,26 +76,21 @@ describe.skipIf(etcdIsMissing)(etcdIsMissing ? "with etcd (not installed: skippe
   });
 });
 
-const zookeeperIsMissing = zookeeperVersion() === null && process.env["CI"] === undefined;
+describe.skipIf(lacks("/usr/share/zookeeper/bin/zkServer.sh"))("with ZooKeeper", () => {
+  it("then clients of ZooKeeper use both, before and after the leader is killed", async () => {
+    const parts = ["--only", "writes", "reads", "kill", "--layout", "one-broker"];
+    const { status, out } = await measure([...small, ...parts, "--vs", "zookeeper", "--json"]);
+    expect(status).toBe(0);
+    const { peer, rows } = JSON.parse(out);
+    expect(peer).toMatch(/^ZooKeeper \d/);
+    expect(rows.map(({ what }: { what: string }) => what)).toContain("fail-over, leader killed");
+    expect(rows.every(({ ratio }: { ratio: number | null }) => ratio !== null && ratio > 0)).toBe(true);
+  });
 
-describe.skipIf(zookeeperIsMissing)(
-  zookeeperIsMissing ? "with ZooKeeper (not installed: skipped)" : "with ZooKeeper",
-  () => {
-    it("then clients of ZooKeeper use both, before and after the leader is killed", async () => {
-      const parts = ["--only", "writes", "reads", "kill", "--layout", "one-broker"];
-      const { status, out } = await measure([...small, ...parts, "--vs", "zookeeper", "--json"]);
-      expect(status).toBe(0);
-      const { peer, rows } = JSON.parse(out);
-      expect(peer).toMatch(/^ZooKeeper \d/);
-      expect(rows.map(({ what }: { what: string }) => what)).toContain("fail-over, leader killed");
-      expect(rows.every(({ ratio }: { ratio: number | null }) => ratio !== null && ratio > 0)).toBe(true);
-    });
-
-    it("given --check, then it says why that is not possible", async () => {
-      expect((await measure([...small, "--vs", "zookeeper", "--check"])).status).toBe(64);
-    });
-  },
-);
+  it("given --check, then it says why that is not possible", async () => {
+    expect((await measure([...small, "--vs", "zookeeper", "--check"])).status).toBe(64);
+  });
+});
 
 async function measure(args: readonly string[]): Promise<{ readonly status: unknown; readonly out: string }> {
   const child = spawn(process.execPath, [...command, ...args], { cwd: folder, stdio: ["ignore", "pipe", "ignore"] });

@@ -3,8 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { lacks } from "../parts.fixture.ts";
 import { startBoards, type TestBoards } from "./boards.fixture.ts";
-import { hasCurator, hasKazoo, hasZooKeeper, jars, linesOf } from "./programs.fixture.ts";
+import { jars, lacksKazoo, linesOf } from "./programs.fixture.ts";
 
 const folder = fileURLToPath(new URL("clients", import.meta.url));
 
@@ -31,7 +32,7 @@ test("given three boards, when node-zookeeper-client uses them, then its request
   ]);
 });
 
-test.skipIf(!hasKazoo)("given three boards, when kazoo uses them, then its recipes work", async () => {
+test.skipIf(lacksKazoo())("given three boards, when kazoo uses them, then its recipes work", async () => {
   expect(await run("/usr/bin/python3", [join(folder, "recipes.py")])).toEqual([
     "lock True",
     "election 2",
@@ -44,49 +45,62 @@ test.skipIf(!hasKazoo)("given three boards, when kazoo uses them, then its recip
   ]);
 });
 
-test.skipIf(!hasCurator)("given three boards, when Curator uses them, then its recipes work", async () => {
-  const libraries = readdirSync(jars).filter((name) =>
-    /^(?:curator|zookeeper|guava|slf4j-(?:api|nop)|netty|failure)/.test(name),
-  );
-  const path = [classes, ...libraries.map((name) => join(jars, name))].join(":");
-  expect(await run("javac", ["-cp", path, "-d", classes, join(folder, "Recipes.java")])).toEqual([]);
-  expect(await run("java", ["-Xmx256m", "-cp", path, "Recipes"])).toEqual([
-    "cache [/app NODE_CREATED, /app/x NODE_CREATED, /app/x NODE_CHANGED, /app/x NODE_DELETED]",
-    "mutex true",
-    "counter 10",
-    "leader latch true",
-    "semaphore true",
-    "read-write lock true",
-    "persistent node true",
-    "double barrier true",
-    "transaction 2",
-  ]);
-});
+test.skipIf(lacks(`${jars}/curator-recipes.jar`, "javac"))(
+  "given three boards, when Curator uses them, then its recipes work",
+  async () => {
+    const libraries = readdirSync(jars).filter((name) =>
+      /^(?:curator|zookeeper|guava|slf4j-(?:api|nop)|netty|failure)/.test(name),
+    );
+    const path = [classes, ...libraries.map((name) => join(jars, name))].join(":");
+    expect(await run("javac", ["-cp", path, "-d", classes, join(folder, "Recipes.java")])).toEqual([]);
+    expect(await run("java", ["-Xmx256m", "-cp", path, "Recipes"])).toEqual([
+      "cache [/app NODE_CREATED, /app/x NODE_CREATED, /app/x NODE_CHANGED, /app/x NODE_DELETED]",
+      "mutex true",
+      "counter 10",
+      "leader latch true",
+      "semaphore true",
+      "read-write lock true",
+      "persistent node true",
+      "double barrier true",
+      "transaction 2",
+    ]);
+  },
+);
 
-test.skipIf(!hasZooKeeper)("given three boards, when zkCli.sh uses them, then its commands work", async () => {
-  const commands = [
-    "create /cli one",
-    "set /cli two",
-    "get /cli",
-    "create -s -e /cli/n- x",
-    "ls /cli",
-    "setquota -n 5 /cli",
-    "listquota /cli",
-    "addauth digest alice:secret",
-    "setAcl /cli auth::cdrwa",
-    "getAcl /cli",
-    "deleteall /cli",
-    "ls /",
-    "quit",
-  ];
-  // It prints most of its answers as errors.
-  const shell = ["-c", 'exec "$@" 2>&1', "sh", "/usr/share/zookeeper/bin/zkCli.sh", "-server", boards.addresses.join()];
-  const lines = await run("sh", shell, commands);
-  for (const line of ["Created /cli", "two", "Created /cli/n-0000000000", "[n-0000000000]"]) {
-    expect(lines).toContain(line);
-  }
-  expect(lines.filter((line) => /^\[.*zookeeper.*\]$/.test(line)).at(-1)).not.toContain("cli");
-});
+test.skipIf(lacks("/usr/share/zookeeper/bin/zkServer.sh"))(
+  "given three boards, when zkCli.sh uses them, then its commands work",
+  async () => {
+    const commands = [
+      "create /cli one",
+      "set /cli two",
+      "get /cli",
+      "create -s -e /cli/n- x",
+      "ls /cli",
+      "setquota -n 5 /cli",
+      "listquota /cli",
+      "addauth digest alice:secret",
+      "setAcl /cli auth::cdrwa",
+      "getAcl /cli",
+      "deleteall /cli",
+      "ls /",
+      "quit",
+    ];
+    // It prints most of its answers as errors.
+    const shell = [
+      "-c",
+      'exec "$@" 2>&1',
+      "sh",
+      "/usr/share/zookeeper/bin/zkCli.sh",
+      "-server",
+      boards.addresses.join(),
+    ];
+    const lines = await run("sh", shell, commands);
+    for (const line of ["Created /cli", "two", "Created /cli/n-0000000000", "[n-0000000000]"]) {
+      expect(lines).toContain(line);
+    }
+    expect(lines.filter((line) => /^\[.*zookeeper.*\]$/.test(line)).at(-1)).not.toContain("cli");
+  },
+);
 
 /** Runs a program with the boards' addresses. Returns the lines that it prints. */
 function run(program: string, args: readonly string[], lines: readonly string[] = []): Promise<readonly string[]> {

@@ -7,12 +7,12 @@ import { fillKeyFolder } from "../../controller/keys/key-folder.ts";
 import { rosterOf } from "../../controller/keys/roster.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { startBoards } from "./boards.fixture.ts";
-import { hasKazoo, linesOf } from "./programs.fixture.ts";
+import { lacksKazoo, linesOf } from "./programs.fixture.ts";
 
 const keys = mkdtempSync(join(tmpdir(), "adrift-keys-"));
 afterAll(() => rmSync(keys, { recursive: true, force: true }));
 
-test.skipIf(!hasKazoo)(
+test.skipIf(lacksKazoo())(
   "given a board with keys, then it serves clients with a certificate, and no others",
   async () => {
     const bench = parseBench("boards: 1\nbrokers: [{ name: broker, board: pi-1 }]", "bench.yaml");

@@ -4,9 +4,9 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
 import { parseBench } from "../../hardware/bench.ts";
-import { askWord, hasKazoo } from "./programs.fixture.ts";
+import { askWord, lacksKazoo } from "./programs.fixture.ts";
 
-test.skipIf(!hasKazoo)(
+test.skipIf(lacksKazoo())(
   "given kazoo on three boards, when cables are cut and boards killed, then locks, writes and sessions keep their promises",
   async () => {
     const bench = parseBench("boards: 3\ntiming: sd-card", "bench.yaml");

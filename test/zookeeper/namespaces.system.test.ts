@@ -5,11 +5,12 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test, vi } from "vitest";
-import { lacksNamespaces } from "../../controller/benches/netns/requirements.fixture.ts";
+import { netnsParts } from "../../controller/benches/netns/requirements.fixture.ts";
 import { output, WatchedRun } from "../../controller/benches/netns/run.fixture.ts";
-import { hasKazoo } from "./programs.fixture.ts";
+import { lacks } from "../parts.fixture.ts";
+import { lacksKazoo } from "./programs.fixture.ts";
 
-const isSkipped = lacksNamespaces() || (!hasKazoo && process.env["CI"] === undefined);
+const isSkipped = lacks(...netnsParts) || lacksKazoo();
 
 const folder = mkdtempSync(join(tmpdir(), "netns-zookeeper-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,24 +1,16 @@
 /** Debian's ZooKeeper clients, and how tests run them. */
 
-import { spawn, spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { spawn } from "node:child_process";
 import { connect } from "node:net";
+import { lacks } from "../parts.fixture.ts";
 
 /** The folder of Debian's Java libraries. */
 export const jars = "/usr/share/java";
 
-// In CI, the tests must fail if a program is missing.
-const isCi = process.env["CI"] !== undefined;
-
-/** Whether to run the tests with kazoo, which belongs to Debian's own Python. */
-export const hasKazoo: boolean = isCi || spawnSync("/usr/bin/python3", ["-c", "import kazoo"]).status === 0;
-
-/** Whether to run the tests with Curator. */
-export const hasCurator: boolean =
-  isCi || (existsSync(`${jars}/curator-recipes.jar`) && spawnSync("javac", ["-version"]).status === 0);
-
-/** Whether to run the tests with Debian's package `zookeeper`. */
-export const hasZooKeeper: boolean = isCi || existsSync("/usr/share/zookeeper/bin/zkServer.sh");
+/** Whether the tests with kazoo are skipped. It belongs to Debian's own Python. */
+export function lacksKazoo(): boolean {
+  return lacks("/usr/lib/python3/dist-packages/kazoo");
+}
 
 /** What a program gets. */
 export type ProgramInput = {

@@ -2,14 +2,15 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { lacks } from "../../../test/parts.fixture.ts";
 import { type Person, TableInTerminal } from "./person.fixture.ts";
-import { lacksNamespaces } from "./requirements.fixture.ts";
+import { netnsParts } from "./requirements.fixture.ts";
 
 /**
  * Complete runs with a person who pulls the cables. `ADRIFT_HANDS=all` also runs every ready experiment that a person can carry
  * out, which takes about ten minutes.
  */
-const isSkipped = lacksNamespaces("script");
+const isSkipped = lacks(...netnsParts, "script");
 
 const files = {
   "table.yaml": "name: table\nboards: 3\ncutter: hand\n",

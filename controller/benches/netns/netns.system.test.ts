@@ -3,11 +3,12 @@ import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync,
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, test, vi } from "vitest";
+import { lacks } from "../../../test/parts.fixture.ts";
 import { readyExperiment, readyExperimentNames } from "../../ready.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
 import { limitConcurrency, runUntilValid } from "../runs.fixture.ts";
 import { netnsLeftovers, sweepNetnsLeftovers } from "./leftovers.ts";
-import { lacksNamespaces } from "./requirements.fixture.ts";
+import { netnsParts } from "./requirements.fixture.ts";
 import { type Document, output, WatchedRun } from "./run.fixture.ts";
 
 /**
@@ -15,7 +16,7 @@ import { type Document, output, WatchedRun } from "./run.fixture.ts";
  */
 const inTurn = limitConcurrency(3);
 
-const isSkipped = lacksNamespaces("snmpget");
+const isSkipped = lacks(...netnsParts, "snmpget");
 
 /**
  * The ready experiments that cut cables. The others affect machines, which netns benches share with local ones, where all ready

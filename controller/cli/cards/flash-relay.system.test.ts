@@ -3,12 +3,11 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { missingForSimavr, SimavrBoard } from "../../cutters/relay/avr-board.fixture.ts";
+import { lacks } from "../../../test/parts.fixture.ts";
+import { SimavrBoard, simavrParts } from "../../cutters/relay/avr-board.fixture.ts";
 import { relayHex } from "../../cutters/relay/relay-firmware.fixture.ts";
 import { exitStatus, type Shell, type Stream, UserError } from "../../shell.ts";
 import { type FlashRelayOptions, flashRelay } from "./flash-relay.ts";
-
-const missing = process.env["CI"] ? null : missingForSimavr();
 
 describe("adrift flash relay, with a fake avrdude", () => {
   let folder: string;
@@ -65,7 +64,7 @@ describe("adrift flash relay, with a fake avrdude", () => {
     await expect(run({ port: "/dev/null", yes: true })).rejects.toThrow(reason);
   });
 
-  test.skipIf(missing !== null)(
+  test.skipIf(lacks(...simavrParts))(
     "given a board, when the firmware is written, then it reports its identity",
     async () => {
       fakeAvrdude("exit 0");

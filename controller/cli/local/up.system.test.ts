@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { lacks } from "../../../test/parts.fixture.ts";
 import { askBench } from "../../benches/local/control-client.ts";
 import { reservePort } from "../../benches/local/ports.ts";
 import { builtCommand } from "../../command.fixture.ts";
@@ -10,7 +11,6 @@ import { readUpFile, type UpFile } from "./up-file.ts";
 
 const command = await builtCommand();
 const patience = { timeout: 60_000, interval: 20 };
-const hasMosquitto = process.env["CI"] !== undefined || spawnSync("mosquitto_sub", ["--help"]).error === undefined;
 
 // Every bench that starts removes dead benches from its temporary folder, also those of other tests.
 const temporary = realpathSync(mkdtempSync(join(tmpdir(), "adrift-up-")));
@@ -193,7 +193,7 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
     expect(second.stderr).toContain("two-switches already runs in");
   });
 
-  test.skipIf(!hasMosquitto)(
+  test.skipIf(lacks("mosquitto_sub"))(
     "given a stock MQTT client, then it receives the boards' statuses (mosquitto_sub)",
     async () => {
       const { file } = await up();

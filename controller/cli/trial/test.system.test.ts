@@ -1,8 +1,9 @@
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { chmodSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { lacks } from "../../../test/parts.fixture.ts";
 import { createTestShell } from "../../shell.fixture.ts";
 
 /** Speaks the protocol. `handle` returns the fields of the answer. */
@@ -40,7 +41,6 @@ const programs = {
 } as const;
 
 const guide = fileURLToPath(new URL("../../../docs/guide", import.meta.url));
-const hasGo = spawnSync("go", ["version"]).status === 0;
 const { folder, adrift, remove } = createTestShell();
 const run = (line: string) => adrift(["test", "--node-count", "2", "--time-limit", "3", ...line.split(" ")]);
 
@@ -71,7 +71,7 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
     expect(JSON.parse(out)).toMatchObject({ verdict: "valid", time: "virtual", difference: null });
   });
 
-  test.skipIf(!hasGo && process.env["CI"] === undefined)("so does a Go program, with the guide's example", async () => {
+  test.skipIf(lacks("go"))("so does a Go program, with the guide's example", async () => {
     const go = join(folder, "go");
     cpSync(join(guide, "own-node/adrift.go"), join(go, "adrift.go"));
     const [, example = ""] = /```go echo.go\n(.*?)```/s.exec(readFileSync(join(guide, "own-node.md"), "utf8")) ?? [];

@@ -13,13 +13,8 @@ import type { CutterContext, HostPlace } from "../cutter-context.ts";
 import { createHosts } from "../hosts/command-host.ts";
 import { absentPerson } from "../person.ts";
 
-/** The requirement for namespaces with a firewall that this machine lacks; `null` if it has all. */
-export const missingForNamespaces: string | null =
-  process.getuid?.() !== 0
-    ? "it needs root, to make network namespaces"
-    : ["/usr/sbin/nft", "/usr/sbin/ip"].every((path) => existsSync(path) || existsSync(path.replace("/usr", "")))
-      ? null
-      : "it needs nft and ip (apt-get install nftables iproute2)";
+/** What `Namespaces` needs. */
+export const firewallParts: readonly string[] = ["root", "ip", "nft"];
 
 /** Two boards. The cable `uplink` connects `pi-1` to a switch, and `trunk` connects both boards. */
 export const firewallBench: Bench = parseBench(

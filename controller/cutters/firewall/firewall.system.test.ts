@@ -1,27 +1,24 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test, vi } from "vitest";
 import type { Cable } from "../../../hardware/bench.ts";
+import { lacks } from "../../../test/parts.fixture.ts";
 import { type CutterPeer, describeCutter } from "../cutter.suite.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { HostPlace } from "../cutter-context.ts";
 import { openHost } from "../hosts/command-host.ts";
 import { openFirewallCutter } from "./firewall.ts";
-import { firewallBench, missingForNamespaces, Namespaces } from "./firewall-namespaces.fixture.ts";
+import { firewallBench, firewallParts, Namespaces } from "./firewall-namespaces.fixture.ts";
 
 /** Never aborted. */
 const { signal } = new AbortController();
 
-const missing = missingForNamespaces ?? (existsSync("/usr/sbin/sshd") ? null : "it needs sshd (openssh-server)");
-if (missing !== null) console.warn(`Tests of the firewall are skipped: ${missing}.`);
-const isSkipped = missing !== null && process.env["CI"] === undefined;
-
 const settings = { name: "firewall", driver: "firewall", user: null } as const;
 const cables = [cable("uplink"), cable("trunk")] as const;
 
-describe.skipIf(isSkipped)("the firewall of a board", () => {
+describe.skipIf(lacks(...firewallParts, "sshd"))("the firewall of a board", () => {
   describeCutter("a firewall cutter, on boards in network namespaces", async () => {
     const namespaces = await Namespaces.make();
     const cutter = await openFirewallCutter(settings, namespaces.context);

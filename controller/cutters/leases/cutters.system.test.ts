@@ -4,16 +4,14 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, u
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { lacks } from "../../../test/parts.fixture.ts";
 import { builtCommand, builtProgram } from "../../command.fixture.ts";
-import { firewallBench, missingForNamespaces, Namespaces } from "../firewall/firewall-namespaces.fixture.ts";
+import { firewallBench, firewallParts, Namespaces } from "../firewall/firewall-namespaces.fixture.ts";
 import { absentPerson } from "../person.ts";
 import { openCutters } from "./cutters.ts";
 import type { ControllerSettings, Step } from "./cutters-controller.fixture.ts";
 import { defaultLedgerFolder, Ledger } from "./ledger.ts";
 import { healLeftovers, leftoverCuts } from "./leftovers.ts";
-
-if (missingForNamespaces !== null) console.warn(`Tests of killed controllers are skipped: ${missingForNamespaces}.`);
-const isSkipped = missingForNamespaces !== null && process.env["CI"] === undefined;
 
 const controllerProgram = await builtProgram(new URL("./cutters-controller.fixture.ts", import.meta.url));
 const adrift = await builtCommand();
@@ -21,7 +19,7 @@ const adrift = await builtCommand();
 const longLeaseMs = 600_000;
 const healedMsMax = 10_000;
 
-describe.skipIf(isSkipped)("a controller that is killed or hangs", () => {
+describe.skipIf(lacks(...firewallParts))("a controller that is killed or hangs", () => {
   let namespaces: Namespaces;
   let stateHome = "";
   let ledgerFolder = "";

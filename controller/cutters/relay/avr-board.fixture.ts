@@ -2,7 +2,7 @@
 
 import { type ChildProcessWithoutNullStreams, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -11,11 +11,8 @@ import { cyclesPerMs, type PinLevel, type PinName } from "./avr-chip.fixture.ts"
 
 const slowMs = 250;
 
-/** The package that simavr boards need and this machine lacks; `null` if none is missing. */
-export function missingForSimavr(): string | null {
-  if (!existsSync("/usr/include/simavr/sim_avr.h")) return "libsimavr-dev";
-  return existsSync("/usr/bin/gcc") ? null : "gcc";
-}
+/** What a simulated board needs. */
+export const simavrParts: readonly string[] = ["/usr/include/simavr/sim_avr.h", "gcc"];
 
 /** A simavr process whose serial port is a pseudo-terminal. Unplugging kills the process; plugging in starts another. */
 export class SimavrBoard {

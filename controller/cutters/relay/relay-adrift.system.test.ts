@@ -2,10 +2,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { test as baseTest, describe, expect } from "vitest";
 import type { Cable } from "../../../hardware/bench.ts";
+import { lacks } from "../../../test/parts.fixture.ts";
 import { builtProgram } from "../../command.fixture.ts";
 import { type CutterPeer, describeCutter } from "../cutter.suite.ts";
 import type { OpenCutter } from "../cutter.ts";
-import { missingForSimavr, SimavrBoard } from "./avr-board.fixture.ts";
+import { SimavrBoard, simavrParts } from "./avr-board.fixture.ts";
 import type { PinName } from "./avr-chip.fixture.ts";
 import { openRelayCutter, type RelaySettings } from "./relay.ts";
 import { benchOf, cablesAt, openOn, peerOf } from "./relay-bench.fixture.ts";
@@ -16,11 +17,10 @@ import { connectSerial } from "./serial-port.ts";
 /** Never aborted. */
 const { signal } = new AbortController();
 
-const missing = process.env["CI"] ? null : missingForSimavr();
 const cables = cablesAt(2, 6);
 const [first] = cables;
 
-describe.skipIf(missing !== null)(`boards by simavr (missing here: ${missing ?? "nothing"})`, () => {
+describe.skipIf(lacks(...simavrParts))("boards by simavr", () => {
   describeCutter("the relay firmware", async () => {
     const board = await SimavrBoard.plugIn(relayHex);
     return { cutter: await openOn(board, () => open(board)), cables, peer: withButtons(board) };

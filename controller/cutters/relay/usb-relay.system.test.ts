@@ -1,5 +1,5 @@
-import { spawnSync } from "node:child_process";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { lacks } from "../../../test/parts.fixture.ts";
 import { describeCutter } from "../cutter.suite.ts";
 import { CutterFailure, type OpenCutter } from "../cutter.ts";
 import { openRelayCutter } from "./relay.ts";
@@ -9,11 +9,10 @@ import { UsbRelayPeer } from "./usb-relay-peer.fixture.ts";
 /** Never aborted. */
 const { signal } = new AbortController();
 
-const hasSocat = spawnSync("socat", ["-V"]).status === 0;
 const cables = cablesAt(1, 4);
 const [first] = cables;
 
-describe.skipIf(!hasSocat && !process.env["CI"])("boards behind a pair of pseudo-terminals (socat)", () => {
+describe.skipIf(lacks("socat"))("boards behind a pair of pseudo-terminals (socat)", () => {
   describeCutter("a USB relay board that reports the state of its relays", async () => {
     const peer = await UsbRelayPeer.plugIn({ answersStatus: true });
     return {

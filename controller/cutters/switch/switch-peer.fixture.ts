@@ -10,12 +10,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** The requirements that this machine lacks; `null` if it can run a `KernelSwitch`. */
-export function missingForKernelSwitch(): string | null {
-  if (process.getuid?.() !== 0) return "root";
-  const missing = ["ip", "snmpd", "snmpset"].filter((program) => spawnSync("which", [program]).status !== 0);
-  return missing.length === 0 ? null : missing.join(", ");
-}
+/** What a `KernelSwitch` needs. */
+export const kernelSwitchParts: readonly string[] = ["root", "ip", "snmpd", "snmpset"];
 
 export const community = "a-secret-community";
 export const user = "adrift";

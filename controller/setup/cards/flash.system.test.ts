@@ -21,14 +21,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { lacks } from "../../../test/parts.fixture.ts";
 import { builtCommand } from "../../command.fixture.ts";
 
 const adrift = await builtCommand();
 const images = fileURLToPath(new URL("../../../hardware/image/", import.meta.url));
 const env = { ...process.env, PATH: `${process.env["PATH"]}:/usr/sbin:/sbin`, MTOOLS_SKIP_CHECK: "1" };
-const tools = ["sfdisk", "mkfs.vfat", "mcopy", "mke2fs", "e2fsck", "fsck.vfat", "xz"];
-const missing = tools.filter((tool) => spawnSync("which", [tool], { env }).status !== 0);
-const isMissing = missing.length > 0 && process.env["CI"] === undefined;
+const isMissing = lacks("sfdisk", "mkfs.vfat", "mcopy", "mke2fs", "e2fsck", "fsck.vfat", "xz");
 
 const megabyte = 1 << 20;
 const bootAt = 4 * megabyte;
@@ -112,8 +111,6 @@ function allFiles(path: string, below = ""): readonly string[] {
     .flatMap((entry) => (entry.isDirectory() ? allFiles(path, join(below, entry.name)) : [join(below, entry.name)]))
     .sort();
 }
-
-if (isMissing) console.warn(`Cards are not tested: ${missing.join(", ")} missing.`);
 
 describe.skipIf(isMissing)("adrift flash --out, from an image packed by xz", () => {
   it("writes a valid card with the board's files, and leaves all others unchanged", () => {

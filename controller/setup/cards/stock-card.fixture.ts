@@ -1,10 +1,11 @@
 /** Small images of cards for tests. */
 
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { lacks } from "../../../test/parts.fixture.ts";
 
 export const bootStartBytes = 1 << 20;
 const bootBytes = 16 << 20;
@@ -34,9 +35,8 @@ export function makeStockImage(path: string, files: Readonly<Record<string, stri
   rmSync(folder, { recursive: true });
 }
 
-/** Whether tests that need mtools are skipped. In CI they fail instead. */
-export const skipsCards = spawnSync("mcopy", ["--version"]).status !== 0 && process.env["CI"] === undefined;
-if (skipsCards) console.warn("Cards are not written: mtools is missing.");
+/** Whether tests that need mtools are skipped. */
+export const skipsCards: boolean = lacks("mcopy");
 
 /** The text of a file on the boot partition of such an image; `null` if there is none. */
 export function textOn(image: string, path: string): string | null {

@@ -6,10 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { lacks } from "../../../test/parts.fixture.ts";
 
 const images = fileURLToPath(new URL("../../../hardware/image/", import.meta.url));
-const isMissing = spawnSync("systemd-analyze", ["--version"]).status !== 0 && process.env["CI"] === undefined;
-if (isMissing) console.warn("The units are not checked: systemd-analyze is missing.");
 
 let folder: string;
 beforeAll(() => {
@@ -27,7 +26,7 @@ function analyze(args: readonly string[]): { readonly status: number | null; rea
   return { status, text: stdout + stderr };
 }
 
-describe.skipIf(isMissing)("the units of a board", () => {
+describe.skipIf(lacks("systemd-analyze"))("the units of a board", () => {
   it.each(["adrift.service", "adrift-first-boot.service"])("%s is valid", (unit) => {
     expect(analyze(["verify", "--man=no", join(folder, unit)])).toEqual({ status: 0, text: "" });
   });

@@ -3,15 +3,12 @@ import { Readable } from "node:stream";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
+import { lacks } from "../../../test/parts.fixture.ts";
 import { checkHistory } from "../../check/index.ts";
 import { type DeployOptions, deployToRack } from "../../cli/rack/deploy.ts";
 import type { Shell, Stream } from "../../shell.ts";
 import { WorkingClients } from "./history.fixture.ts";
-import { missingForRack, RackOfProcesses } from "./rack-of-processes.fixture.ts";
-
-if (missingForRack.length > 0)
-  console.warn(`Updates of boards are not tried: ${missingForRack.join(", ")} is missing.`);
-const isLeftOut = missingForRack.length > 0 && process.env["CI"] === undefined;
+import { RackOfProcesses, rackParts } from "./rack-of-processes.fixture.ts";
 
 const names = ["pi-1", "pi-2", "pi-3"];
 
@@ -41,7 +38,7 @@ async function run(
   return { status, ...texts };
 }
 
-describe.skipIf(isLeftOut)("given three boards that are updated over SSH, under load", () => {
+describe.skipIf(lacks(...rackParts))("given three boards that are updated over SSH, under load", () => {
   let rack: RackOfProcesses;
   let clients: WorkingClients;
   const connected: ConnectedClient[] = [];

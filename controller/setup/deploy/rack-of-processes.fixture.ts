@@ -20,11 +20,8 @@ import { type RackAccess, rackAccess } from "../../cluster/access.ts";
 import { fillKeyFolder } from "../../keys/key-folder.ts";
 import { rosterOf } from "../../keys/roster.ts";
 
-/** What a rack needs of this machine. */
-export const missingForRack: readonly string[] = [
-  ...(process.getuid?.() === 0 ? [] : ["root, for an SSH server"]),
-  ...(existsSync("/usr/sbin/sshd") ? [] : ["sshd (openssh-server)"]),
-];
+/** What a `RackOfProcesses` needs. */
+export const rackParts: readonly string[] = ["root", "sshd"];
 
 const addresses = { "pi-1": "127.0.0.11", "pi-2": "127.0.0.12", "pi-3": "127.0.0.13" } as const;
 const startsWithinMs = 10_000;

@@ -1,4 +1,4 @@
-import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,117 +6,107 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { freePort } from "../../../device/mqtt/free-port.fixture.ts";
+import { lacks } from "../../../test/parts.fixture.ts";
 import { builtCommand } from "../../command.fixture.ts";
 import { takeDevices } from "../../cutters/leases/ledger-devices.ts";
-import { KernelSwitch, missingForKernelSwitch } from "../../cutters/switch/switch-peer.fixture.ts";
+import { KernelSwitch, kernelSwitchParts } from "../../cutters/switch/switch-peer.fixture.ts";
 import { probeBroker } from "./broker-probe.ts";
 import { judgeBroker } from "./brokers.ts";
 import type { Finding } from "./finding.ts";
 
-const inContinuousIntegration = process.env["CI"] !== undefined;
-const missing = missingForKernelSwitch();
-const isSwitchSkipped = missing !== null && !inContinuousIntegration;
+describe.skipIf(lacks(...kernelSwitchParts))("a rack in the kernel", () => {
+  let peer: KernelSwitch;
+  let file = "";
+  /** The findings for a rack without faults. */
+  let found: Awaited<ReturnType<typeof doctor>>;
+  const ledgerFolder = (): string => join(peer.folder, "state", "adrift", "cuts");
 
-describe.skipIf(isSwitchSkipped)(
-  isSwitchSkipped ? `a rack in the kernel (needs ${missing}: skipped)` : "a rack in the kernel",
-  () => {
-    let peer: KernelSwitch;
-    let file = "";
-    /** The findings for a rack without faults. */
-    let found: Awaited<ReturnType<typeof doctor>>;
-    const ledgerFolder = (): string => join(peer.folder, "state", "adrift", "cuts");
-
-    beforeAll(async () => {
-      peer = new KernelSwitch(["p1", "p2", "p3"]);
-      file = join(peer.folder, "rack.yaml");
-      writeFileSync(file, rackYaml(peer.address));
-      // The switch's SNMP agent may still be starting.
-      for (let attempt = 0; attempt < 5; attempt += 1) {
-        found = await doctor();
-        if (found.of("cutters", "ports")?.condition === "ok") break;
-      }
-      peer.disableCache();
-    });
-    afterAll(() => peer?.dispose());
-
-    it("given open ports, then the switch is ok, and a missing broker and a missing device are wrong", () => {
-      expect(found.of("cutters", "ports")).toMatchObject({
-        what: expect.stringContaining("kernel-switch at 10.88.0.1"),
-      });
-      expect(found.of("brokers", "broker (mqtt://10.88.0.1:1883)")).toMatchObject({ condition: "wrong" });
-      expect(found.of("cutters", "relays")).toMatchObject({
-        condition: "wrong",
-        what: expect.stringContaining("/dev/adrift-none"),
-      });
-      expect(found.status).toBe(1);
-    });
-
-    it("given a fast port with relays in its cable, then that is wrong, and the spanning tree is unchecked", () => {
-      expect(found.of("switches", "switch, port p3")).toMatchObject({
-        condition: "wrong",
-        what: expect.stringContaining("10000 Mb/s"),
-      });
-      expect(found.of("switches", "switch")).toMatchObject({
-        condition: "unchecked",
-        what: expect.stringContaining("BRIDGE-MIB"),
-      });
-    });
-
-    it("given a port that is disabled, then its cable is reported as cut, and stays cut", async () => {
-      peer.setPort("p2", false);
-      try {
-        await expect.poll(() => peer.hasCarrier("p2")).toBe(false);
-        expect((await doctor()).of("cutters", "ports, cable pi-2")).toMatchObject({ condition: "wrong" });
-        expect(peer.hasCarrier("p2")).toBe(false);
-      } finally {
-        peer.setPort("p2", true);
-      }
-    });
-
-    it("given another run that uses the switch, then it is unchecked", async () => {
-      const held = await takeDevices(ledgerFolder(), ["the switch at 10.88.0.1"], 0);
-      try {
-        expect((await doctor()).of("cutters", "ports")).toMatchObject({
-          condition: "unchecked",
-          what: expect.stringContaining(`in use by another run of Adrift (process ${process.pid})`),
-        });
-      } finally {
-        await held.release();
-      }
-    });
-
-    async function doctor() {
-      const program = await builtCommand();
-      const command = [
-        "netns",
-        "exec",
-        peer.controllerNamespace,
-        process.execPath,
-        program,
-        "doctor",
-        "--bench",
-        file,
-        "--json",
-      ];
-      const env = { ...process.env, XDG_STATE_HOME: join(peer.folder, "state") };
-      const { status, out } = await new Promise<{ readonly status: number | null; readonly out: string }>((resolve) => {
-        const child = execFile("ip", command, { env }, (_error, text) =>
-          resolve({ status: child.exitCode, out: text }),
-        );
-      });
-      const { groups }: { groups: { name: string; findings: Finding[] }[] } = JSON.parse(out);
-      return {
-        status,
-        of: (group: string, where: string) =>
-          groups.find(({ name }) => name === group)?.findings.find((finding) => finding.where === where),
-      };
+  beforeAll(async () => {
+    peer = new KernelSwitch(["p1", "p2", "p3"]);
+    file = join(peer.folder, "rack.yaml");
+    writeFileSync(file, rackYaml(peer.address));
+    // The switch's SNMP agent may still be starting.
+    for (let attempt = 0; attempt < 5; attempt += 1) {
+      found = await doctor();
+      if (found.of("cutters", "ports")?.condition === "ok") break;
     }
-  },
-);
+    peer.disableCache();
+  });
+  afterAll(() => peer?.dispose());
 
-const isMosquittoMissing = spawnSync("which", ["mosquitto"]).status !== 0 && !inContinuousIntegration;
+  it("given open ports, then the switch is ok, and a missing broker and a missing device are wrong", () => {
+    expect(found.of("cutters", "ports")).toMatchObject({
+      what: expect.stringContaining("kernel-switch at 10.88.0.1"),
+    });
+    expect(found.of("brokers", "broker (mqtt://10.88.0.1:1883)")).toMatchObject({ condition: "wrong" });
+    expect(found.of("cutters", "relays")).toMatchObject({
+      condition: "wrong",
+      what: expect.stringContaining("/dev/adrift-none"),
+    });
+    expect(found.status).toBe(1);
+  });
 
-describe.skipIf(isMosquittoMissing)(isMosquittoMissing ? "Mosquitto (not installed: skipped)" : "Mosquitto", () => {
+  it("given a fast port with relays in its cable, then that is wrong, and the spanning tree is unchecked", () => {
+    expect(found.of("switches", "switch, port p3")).toMatchObject({
+      condition: "wrong",
+      what: expect.stringContaining("10000 Mb/s"),
+    });
+    expect(found.of("switches", "switch")).toMatchObject({
+      condition: "unchecked",
+      what: expect.stringContaining("BRIDGE-MIB"),
+    });
+  });
+
+  it("given a port that is disabled, then its cable is reported as cut, and stays cut", async () => {
+    peer.setPort("p2", false);
+    try {
+      await expect.poll(() => peer.hasCarrier("p2")).toBe(false);
+      expect((await doctor()).of("cutters", "ports, cable pi-2")).toMatchObject({ condition: "wrong" });
+      expect(peer.hasCarrier("p2")).toBe(false);
+    } finally {
+      peer.setPort("p2", true);
+    }
+  });
+
+  it("given another run that uses the switch, then it is unchecked", async () => {
+    const held = await takeDevices(ledgerFolder(), ["the switch at 10.88.0.1"], 0);
+    try {
+      expect((await doctor()).of("cutters", "ports")).toMatchObject({
+        condition: "unchecked",
+        what: expect.stringContaining(`in use by another run of Adrift (process ${process.pid})`),
+      });
+    } finally {
+      await held.release();
+    }
+  });
+
+  async function doctor() {
+    const program = await builtCommand();
+    const command = [
+      "netns",
+      "exec",
+      peer.controllerNamespace,
+      process.execPath,
+      program,
+      "doctor",
+      "--bench",
+      file,
+      "--json",
+    ];
+    const env = { ...process.env, XDG_STATE_HOME: join(peer.folder, "state") };
+    const { status, out } = await new Promise<{ readonly status: number | null; readonly out: string }>((resolve) => {
+      const child = execFile("ip", command, { env }, (_error, text) => resolve({ status: child.exitCode, out: text }));
+    });
+    const { groups }: { groups: { name: string; findings: Finding[] }[] } = JSON.parse(out);
+    return {
+      status,
+      of: (group: string, where: string) =>
+        groups.find(({ name }) => name === group)?.findings.find((finding) => finding.where === where),
+    };
+  }
+});
+
+describe.skipIf(lacks("mosquitto"))("Mosquitto", () => {
   const folder = mkdtempSync(join(tmpdir(), "adrift-doctor-"));
   const children: ChildProcess[] = [];
   afterEach(async () => {
