@@ -12,7 +12,7 @@ export class Connection {
   /** The client's address, which is one of its identities. */
   readonly address: string;
   readonly frames: FrameBuffer;
-  /** What is to be sent to the client. */
+  /** The bytes that wait to be sent to the client. */
   readonly output = new RecordWriter();
   /** The requests without a response, in order. Those whose steps are in flight are no longer in it. */
   readonly requests = new Queue<ClientRequest>();
