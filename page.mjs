@@ -11,11 +11,14 @@ const root = fileURLToPath(new URL(".", import.meta.url));
 const font = "node_modules/@fontsource-variable/atkinson-hyperlegible-next";
 /** The range of weights in the style sheet. Without the others, the font is a third smaller. */
 const weights = { min: 420, max: 700 };
-/** ASCII, the letters of Western European names, and the signs that the page writes. For others, browsers use another font. */
+/**
+ * ASCII, the letters of Western European names, and the symbols that the page uses. For others, browsers use another
+ * font.
+ */
 const characters = `${codes(0x20, 0x7e)}${codes(0xc0, 0xff)}\u00a0§±µ·–—‘’“”…€−`;
 
 /**
- * Lets a script use the packages that the page has loaded.
+ * Makes a bundle reuse the packages that the page has already loaded.
  *
  * @type {import("esbuild").Plugin}
  */
@@ -31,8 +34,8 @@ const packagesOfPage = {
 };
 
 /**
- * Leaves out what only few runs need, and `whole-worker.js` contains: the broken rules, the planner of cuts with real cutters,
- * the clients of the coordination service, those with a lock, an election or a queue, and the observers of both.
+ * Leaves out the parts that few runs need: the mutants, the cut planner for real cutters, the coordination service's
+ * clients, the lock, election and queue clients, and their observers. `whole-worker.js` includes them.
  *
  * @type {import("esbuild").Plugin}
  */
@@ -61,7 +64,7 @@ const withoutRareParts = {
 };
 
 /**
- * Leaves out the checks of experiments, which are more than half of the judge: these labs need a terminal.
+ * Leaves out the experiment checks, which make up more than half of the judge. Labs that use them need a terminal.
  *
  * @type {import("esbuild").Plugin}
  */
@@ -81,7 +84,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
 }
 
 /**
- * Writes these files into a folder.
+ * Bundles the page and writes its files to a folder.
  *
  * @param {string} folder created if it does not exist
  * @returns {Promise<readonly { path: string; contents: Uint8Array }[]>} the files
@@ -139,7 +142,7 @@ async function bundle(folder, entryPoints, plugins = []) {
 /**
  * Returns the font with the weights and characters of the page.
  *
- * @param {string} earlier the file of an earlier bundle, which is used again if possible, since this takes a second
+ * @param {string} earlier the font file of an earlier bundle, reused if possible, since subsetting takes a second
  * @returns {Promise<Uint8Array>}
  */
 async function reduceFont(earlier) {

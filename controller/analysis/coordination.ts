@@ -1,4 +1,4 @@
-/** The coordination service at one moment: its tree and sessions, who has a lock, and who waits for which node. */
+/** The state of the coordination service at one moment: its tree, sessions, lock holders and watches. */
 
 import { type SessionState, sessionStateOf } from "../../device/client/coordination/session.ts";
 import type { LockEvent } from "../../sim/applications/application.ts";
@@ -7,19 +7,19 @@ import type { TreeLostEvent } from "../experiment/run-result.ts";
 
 export type CoordinationEvent = TreeEvent | TreeLostEvent | SessionEvent | LockEvent;
 
-/** A session, from the points of view of the leader and of its client. Each counts for how long the other was silent. */
+/** A session as the leader and its client see it. Each side measures how long the other has been silent. */
 export type SessionNow = Pick<Extract<SessionChange, { readonly type: "opened" }>, "client" | "board" | "timeoutUs"> & {
   readonly fromUs: number;
-  /** When the last report was sent that the client knows to be confirmed. */
+  /** The send time of the last report that the client knows was confirmed. */
   readonly confirmedUs: number;
-  /** When the leader began to count anew; `null` on real benches, whose boards do not record this. */
+  /** When the leader last restarted the timeout; `null` on real benches, whose boards do not record this. */
   readonly activeUs: number | null;
-  /** The least time that the leader has ever had left before it would have ended the session. */
+  /** The closest that the session has come to expiring: the least time ever left on the leader's timeout. */
   readonly leastLeftUs: number;
   readonly end: { readonly atUs: number; readonly type: "closed" | "expired" } | null;
 };
 
-/** A client that waits for the end of a node. */
+/** A client that waits for a node to be deleted. */
 export type TreeWatch = {
   readonly client: string;
   readonly path: string;
@@ -30,13 +30,13 @@ export type TreeWatch = {
 /** A watch whose client has learned that the node is gone. */
 export type FiredWatch = TreeWatch & { readonly noticedUs: number };
 
-/** Follows the service from event to event. */
+/** Tracks the state of the service, event by event. */
 export class CoordinationState {
   /** The nodes by path. */
   readonly nodes = new Map<string, ShownNode>();
-  /** The sessions by number, also those that have ended. */
+  /** The sessions by id, including those that have ended. */
   readonly sessions = new Map<number, SessionNow>();
-  /** The watches that have not reached their clients, by client. */
+  /** By client: the watch whose event has not reached it yet. */
   readonly watches = new Map<string, TreeWatch>();
   /** The nodes of the clients that rely on a lock, by client. */
   readonly holders = new Map<string, string>();
@@ -44,12 +44,12 @@ export class CoordinationState {
   readonly dead = new Set<string>();
   /** In the order of time. */
   fired: FiredWatch[] = [];
-  /** What was before is incomplete. */
+  /** The state before this time is incomplete. */
   fromUs = 0;
-  /** The time of the last event, and the last entry of the log that has changed the tree; 0: none, or the tree is unknown. */
+  /** The time of the last event, and the last log entry that changed the tree (0 if none, or the tree is unknown). */
   atUs = 0;
   index = 0;
-  /** The first entry whose effect on the tree was not recorded; 0: no entry was, `null`: all were. */
+  /** The first entry whose effect on the tree was not recorded; 0 if none was recorded, `null` if all were. */
   lost: number | null = null;
 
   add(event: CoordinationEvent): void {
@@ -84,7 +84,7 @@ export class CoordinationState {
     this.index = index;
     if (node === null) this.nodes.delete(path);
     else this.nodes.set(path, node);
-    // On a real bench, a client may wait for the end of a node before its creation is known.
+    // On a real bench, a client's watch on a node may be recorded before the node's creation.
     const firedUs = node === null ? atUs : null;
     for (const watch of this.watches.values()) {
       if (watch.path === path) this.watches.set(watch.client, { ...watch, firedUs });
@@ -154,19 +154,19 @@ export class CoordinationState {
     }
   }
 
-  /** Whether a client has given up its session. Then it also stops waiting, although no event has reached it. */
+  /** Whether a client has given up its session. Such a client stops waiting even though no watch event reached it. */
   #hasExpired(client: string): boolean {
     const session = [...this.sessions.values()].findLast((each) => each.client === client);
     return session !== undefined && (session.end !== null || beliefAt(session, this.atUs) === "expired");
   }
 }
 
-/** What the client of a session believes about it, if it looks at its clock. */
+/** The session's state as its client would judge it at `nowUs`. */
 export function beliefAt({ confirmedUs, timeoutUs }: SessionNow, nowUs: number): SessionState {
   return sessionStateOf(nowUs - confirmedUs, timeoutUs);
 }
 
-/** How long the leader still waits for a report. On real benches, this is the least that is certain. */
+/** How much longer the leader will wait for a report. On real benches, this is a lower bound. */
 export function timeLeftAt({ activeUs, confirmedUs, timeoutUs }: SessionNow, nowUs: number): number {
   return Math.max(0, timeoutUs - (nowUs - (activeUs ?? confirmedUs)));
 }

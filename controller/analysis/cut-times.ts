@@ -1,7 +1,7 @@
 /**
  * The five times of a cut: the command, the cutters' confirmation that the cables are open, the loss of link at the
  * boards, the first detection by Raft, and the next leader with a majority. On a real bench they differ, and only the
- * part after the third is Raft's own.
+ * time after the loss of link is due to Raft.
  */
 
 import {
@@ -31,7 +31,7 @@ export type CutTimes = {
   readonly ledAgainUs: number | null;
 };
 
-/** The times of all cuts of a run: for a flapping cable, of the first. On simulated benches, cables open immediately. */
+/** The times of all cuts of a run. A flapping cable counts only its first cut. Simulated cables open immediately. */
 export function cutTimes(chronicle: Chronicle, isSimulated: boolean): readonly CutTimes[] {
   return chronicle.faults
     .filter(({ fault }) => cutsCables.has(fault.kind))
@@ -57,7 +57,7 @@ function seenOpenUs(span: FaultSpan, { seenCuts }: Chronicle): number | null {
   return lastUs;
 }
 
-/** Allows for the uncertainty of board clocks, by which a board may seem to lose its link before the cut. */
+/** Allows for the uncertainty of board clocks, which can make a board appear to lose its link before the cut. */
 function carrierLost({ fromUs, toUs, targets }: FaultSpan, { bench, carriers }: Chronicle): CutTimes["carrierLost"] {
   const cables = bench.cables.filter(({ name }) => targets.includes(name));
   const ends = new Set(cables.flatMap((cable) => cable.ends.map(({ node }) => node)));

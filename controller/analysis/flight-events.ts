@@ -77,7 +77,7 @@ function placeIn(time: RunTime, board: string, record: FlightRecord): PlacedMome
   };
 }
 
-/** Keeps the order of a board's own records, whatever its clock shows. */
+/** Keeps a board's records in order, even if its clock went backwards. */
 function notBefore(earlier: PlacedMoment, placed: PlacedMoment): PlacedMoment {
   if (placed.atUs >= earlier.atUs) return placed;
   return { atUs: earlier.atUs, uncertaintyUs: Math.max(earlier.uncertaintyUs, placed.uncertaintyUs) };

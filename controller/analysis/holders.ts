@@ -1,4 +1,4 @@
-/** Who relied on a lock, and when. */
+/** Which clients relied on a lock, and when. */
 
 import type { LockEvent } from "../../sim/applications/application.ts";
 import { seconds } from "../words.ts";
@@ -14,10 +14,10 @@ export type HolderSpan = Pick<LockEvent, "lock" | "client" | "board"> & {
   readonly end: "doubts" | "sleeps" | "releases" | "loses" | "dies" | null;
 };
 
-/** The periods in the order of their begins. */
+/** The periods, sorted by start time. */
 export function holdersOf(events: readonly LockEvent[], endUs: number): readonly HolderSpan[] {
   const spans: HolderSpan[] = [];
-  /** The place of each client's current period. */
+  /** By client: the index of its open period in `spans`. */
   const open = new Map<string, number>();
   for (const { atUs, lock, client, board, change } of events) {
     switch (change.type) {

@@ -134,7 +134,7 @@ function rule({ invariant, board, atUs }: Violation): string {
   return `At ${seconds(atUs)} ${board} broke the invariant "${invariant}".`;
 }
 
-/** The result for one moment: how soon the promise was kept, too late, or the run ended before the deadline. */
+/** The result for one moment: how soon the promise was kept, `late`, or `undecided` if the run ended first. */
 type Followed = { readonly afterUs: number } | "late" | "undecided";
 type Timed = Extract<Promised, { readonly withinUs: number }>;
 

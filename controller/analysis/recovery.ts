@@ -14,7 +14,7 @@ export type Recovery = {
   readonly answeredAgainUs: number | null;
 };
 
-/** The recoveries of a run in the order of time. Faults that begin together have one. */
+/** The recoveries of a run in chronological order. Faults that begin together share one. */
 export function recoveriesOf(chronicle: Chronicle, service: Service): readonly Recovery[] {
   const beginsUs = new Set(chronicle.faults.map(({ fromUs }) => fromUs));
   return [...beginsUs].map((atUs) => ({

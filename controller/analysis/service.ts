@@ -28,7 +28,7 @@ export class Service {
   }
 
   /**
-   * When an operation first succeeded from `fromUs` on. With `begunFromThen`, only operations that began from then on
+   * The time of the first success at or after `fromUs`. With `begunFromThen`, operations invoked before `fromUs` do not
    * count.
    */
   firstAnswerUs(fromUs: number, begunFromThen: boolean): number | null {

@@ -6,11 +6,11 @@ import type { VerdictName } from "../check/check.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import type { Workload, WorkloadSettings } from "../workload/workload.ts";
 
-/** What a trial had to show. */
+/** The requirements that a trial must meet. */
 export type TrialDemands = {
   readonly workload: Workload;
   readonly workloadSettings: WorkloadSettings;
-  /** The part of requests that must succeed; `null` for any. */
+  /** The fraction of requests that must succeed; `null` for any. */
   readonly availability: number | null;
 };
 
@@ -20,7 +20,7 @@ export type JudgedTrial = {
   readonly promises: readonly Judged[];
   /** The messages that explain the first broken promise, in the order of time. */
   readonly story: readonly Flight[];
-  /** What became of the missing element on its way, if that is the problem. */
+  /** What happened to the missing element in transit, if an element is missing. */
   readonly advice: string | null;
 };
 
@@ -45,7 +45,7 @@ export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTr
   return { verdict, promises, ...explain(wrong, result) };
 }
 
-/** Checks that each type of request succeeded at least once. In a trial that was stopped early, it still might have. */
+/** Checks that each type of request succeeded at least once. If one did not, an interrupted trial is undecided. */
 function judgeAnswers(calls: readonly Call[], interrupted: boolean): Judged {
   const requested = new Set(calls.map(({ request }) => request.type ?? ""));
   for (const type of requested) {
@@ -74,7 +74,7 @@ function judgeAvailability(calls: readonly Call[], demanded: number): Judged {
 
 const storyLinesMax = 24;
 
-/** Finds the messages of the calls that contradict each other, and those that carried what is missing. */
+/** Finds the messages of the calls that contradict each other, and those that carried the missing element. */
 function explain({ calls, about }: Judged, { events, nodes }: TrialResult): Pick<JudgedTrial, "story" | "advice"> {
   const flights = events.filter((event) => event.kind === "message");
   const shown = new Set<Flight>();

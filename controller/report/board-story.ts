@@ -9,9 +9,9 @@ import type { StoryLine } from "./story-line.ts";
 
 type EventOf<Type extends ReplicaEvent["type"]> = Extract<ReplicaEvent, { readonly type: Type }>;
 
-/** An election won this soon after its start is one sentence. */
+/** An election that is won within this time gets a single sentence. */
 const promptUs = 300_000;
-/** The same event on several boards within this time is one sentence. */
+/** The same event on several boards within this time gets a single sentence. */
 const togetherUs = 100_000;
 /** A shorter time would be written as 0.00 s. */
 const shortUs = 5_000;
@@ -42,7 +42,7 @@ class BoardStory {
     const { boardEvents } = this.#chronicle;
     const electedBefore = boardEvents.findLast(({ atUs, event }) => atUs === 0 && isElection(event));
     boardEvents.forEach((event, at) => {
-      // Of the time before a real run began, mention only the election of its first leader.
+      // From before the start of a real run, mention only the election of the first leader.
       if (event.atUs === 0 && event !== electedBefore) return;
       const text = this.#sentence(event, at);
       if (text !== null) {
@@ -57,7 +57,7 @@ class BoardStory {
       case "role":
         return this.#role(atUs, board, event, at);
       case "leader":
-        // A board that asked for votes in vain, and now has a leader, has rejoined.
+        // A board that lost its elections and now has a leader has rejoined.
         if (event.leader === null || boardOf(event.leader) === board || !this.#asking.delete(board)) return null;
         return `${board} follows ${boardOf(event.leader)}, in term ${event.term}.`;
       case "opened":
@@ -118,8 +118,8 @@ class BoardStory {
   }
 
   /**
-   * Whether the board gave up this election: it follows, or starts another. An election open at the end of the run is
-   * neither.
+   * Whether the board lost this election: it became a follower or started another. `false` if the election was still
+   * open when the run ended.
    */
   #isRejected(board: string, at: number): boolean {
     const next = this.#chronicle.boardEvents
@@ -172,7 +172,7 @@ class BoardStory {
     return `${listed(names)} ${find} a half-written record at the end of ${logs}, and ${remove} it.`;
   }
 
-  /** Reports each change once, although every board records it, and again after restoring a snapshot. */
+  /** Reports each change only once. Every board records it, and records it again after restoring a snapshot. */
   #configuration({ index, configuration }: EventOf<"configuration">): string | null {
     if (index <= this.#configurationIndex) return null;
     this.#configurationIndex = index;

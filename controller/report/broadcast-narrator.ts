@@ -1,4 +1,4 @@
-/** The words for failures of broadcasts. */
+/** The wording of stories about failed broadcasts. */
 
 import type { Json } from "../../device/json.ts";
 import type { Body } from "../../device/node/index.ts";
@@ -24,7 +24,7 @@ function messagesOf({ messages = [] }: Body): readonly Json[] {
   return messages;
 }
 
-/** The client's message in one between nodes: each broadcast puts it into its own. */
+/** Unwraps the client's message from a message between nodes. Each broadcast layer adds a wrapper. */
 function contentOf(body: Body): Json {
   const inner = body["message"];
   return typeof inner === "object" && inner !== null ? contentOf(inner) : (inner ?? body.type);

@@ -8,7 +8,7 @@ export function caveats({ experiment, bench, run, cuts, chronicle }: ConcludedRu
   return [...limitations(experiment, run.kind), ...busyMachine(), ...ineffectiveCuts()];
 
   /**
-   * Detects cuts without an effect. A relay may switch although its cable bypasses it, the most likely wiring
+   * Detects cuts without an effect. A relay may switch while the cable bypasses it, which is the most likely wiring
    * mistake.
    */
   function ineffectiveCuts(): readonly string[] {

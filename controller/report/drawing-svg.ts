@@ -1,9 +1,9 @@
-/** Draws the picture of a small run as SVG. The story says the same in words, so screen readers skip the picture. */
+/** Draws the picture of a small run as SVG. Screen readers skip it, since the story has the same content. */
 
 import { type Markup, markup } from "./markup.ts";
 import type { Drawing, DrawnMark, DrawnMessage, DrawnRow } from "./surprise-drawing.ts";
 
-/** `drawing.css` has its style. */
+/** The styles are in `drawing.css`. */
 export function drawingSvg({ width, height, startX, rows, messages, marks }: Drawing): Markup {
   return markup`<svg class="drawing" viewBox="0 0 ${width} ${height}" width="${width}" aria-hidden="true">
 <defs><marker id="arrow" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="8" markerHeight="8" orient="auto"><path d="M0 0 8 4 0 8z"/></marker></defs>

@@ -169,7 +169,7 @@ function again(record: RunRecord, folder: string): Markup {
   const check = markup`<p>Check the clients' history again:</p><pre class="command">npx adrift check runs/${folder}/history.jsonl</pre>`;
   if (record.kind !== "simulated") {
     const files = `adrift run runs/${folder}/experiment.yaml --bench ${record.kind}:runs/${folder}/bench.yaml`;
-    // The keys of a rack are beside the original file of the bench.
+    // A rack's keys are stored next to the original bench file.
     const command = record.kind === "rack" ? record.commandLine : files;
     return markup`<p>Repeat the experiment; in real time, no two runs are the same:</p><pre class="command">npx ${command}</pre>
 ${check}`;

@@ -151,7 +151,7 @@ function answersOf(operations: readonly Operation[], cells: number, cellUs: numb
   return counts.map((count) => answerSigns[Math.ceil((count / most) * (answerSigns.length - 1))] ?? " ").join("");
 }
 
-/** The clients that rely on the lock, from the time at which each gets it. No row without a lock. */
+/** The row of lock holders, each drawn from when it gets the lock. Omitted if the run has no lock. */
 function holderRow({ lockEvents, endUs }: Chronicle, cells: number, cellUs: number): readonly string[] {
   const spans = holdersOf(lockEvents, endUs);
   if (spans.length === 0) return [];

@@ -1,6 +1,6 @@
 /**
- * The story of a lock: who had it, what a holder believed while it was cut off or paused, and how many clients woke up when it
- * was free. Clients that only take turns share a line.
+ * The story of a lock: which clients held it, what a holder believed while it was cut off or paused, and how many
+ * clients woke up when it was free. Clients that only take turns share a line.
  */
 
 import type { LockEvent } from "../../sim/applications/application.ts";
@@ -9,11 +9,11 @@ import { count, listed } from "../words.ts";
 import { sessionStoryOf } from "./session-story.ts";
 import type { StoryLine } from "./story-line.ts";
 
-/** The lines of all locks, and of the sessions with which they end. */
+/** The story lines for all locks, and for the sessions that they depend on. */
 export function lockStoryOf({ lockEvents, coordination }: Chronicle): readonly StoryLine[] {
   const story = new LockStory();
   for (const event of lockEvents) story.add(event);
-  // Of a forgotten past, the events only show who had the lock.
+  // Events before `fromUs` are incomplete, and only serve to identify the holder.
   const lines = story.finish().filter(({ atUs }) => atUs >= coordination.fromUs);
   return [...lines, ...sessionStoryOf(coordination)];
 }
@@ -62,7 +62,7 @@ class LockStory {
         this.#addLine(atUs, `the boards refuse a write of ${client}, since it names a lock that no longer exists.`);
         return;
       case "releases":
-        // If the beginning of its turn is forgotten, no other event has named this holder.
+        // If the start of its turn was discarded, this is the first event that names this holder.
         this.#handover = { from: client, isReleased: true };
         return;
       case "loses":
@@ -107,7 +107,7 @@ class LockStory {
       this.#addLine(atUs, `${how}, with the greater token ${token}: ${wakes}.`);
       this.#isExplained ||= before.isReleased;
     }
-    // Unless it ends properly, the next client gets the lock from one that is away.
+    // Until this holder releases the lock, assume that the next client takes over from an absent holder.
     this.#handover = { from: client, isReleased: false };
   }
 
@@ -123,7 +123,7 @@ class LockStory {
     this.#lines.push({ atUs, kind: "clients", text });
   }
 
-  /** Everything went as in the handover that was explained. */
+  /** Summarizes the turns that went like the handover already explained. */
   #addTurns(): void {
     const turns = this.#turns;
     const [first, last] = [turns[0], turns.at(-1)];

@@ -31,7 +31,7 @@ function textOf(insertion: Insertion): string {
   if (insertion instanceof Markup) return insertion.text;
   if (typeof insertion === "number") return String(insertion);
   if (typeof insertion === "string") return escaped(insertion);
-  // Each is checked again, since a browser worker can send anything.
+  // Check each item again, since a browser worker can send anything.
   return insertion.map(textOf).join("");
 }
 

@@ -1,11 +1,14 @@
-/** Shows the interactive page in a report, in place of the still timeline. Readers without scripts, and print, keep the timeline. */
+/**
+ * Embeds the interactive page in a report, in place of the static timeline. The timeline remains for printing and for
+ * browsers without scripts.
+ */
 
-/** The place in a report for the page. */
+/** The placeholder for the page in a report. */
 export const framePlace = "<!-- page -->";
 
 /** Inserts the page, a whole HTML document, into a report. */
 export function frameInReport(report: string, page: string): string {
-  // Without "<", the text cannot end its element.
+  // Escaping "<" keeps the text from closing its script element.
   const json = JSON.stringify(page).replaceAll("<", "\\u003c");
   return report.replace(
     framePlace,

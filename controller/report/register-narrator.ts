@@ -1,4 +1,4 @@
-/** The words for failures of registers. */
+/** The wording of stories about failed registers. */
 
 import type { Body } from "../../device/node/index.ts";
 import { readValue } from "../check/register-cases.ts";

@@ -1,16 +1,16 @@
-/** The story of sessions: those that the leader has ended, and clients that learned late of a change for which they waited. */
+/** The story of sessions: those that the leader expired, and clients that received a watch event late. */
 
 import type { CoordinationState } from "../analysis/coordination.ts";
 import { seconds } from "../words.ts";
 import type { StoryLine } from "./story-line.ts";
 
-/** A client looks every 0.1 s whether its watch has fired. */
+/** The delay from which a watch event counts as late. Clients poll their watches every 0.1 s. */
 const lateUs = 500_000;
 
 export function sessionStoryOf({ sessions, fired }: CoordinationState): readonly StoryLine[] {
   const lines: StoryLine[] = [];
   for (const { client, fromUs, activeUs, confirmedUs, end } of sessions.values()) {
-    // A client does not use a session if the answer to its request to open one came too late.
+    // A client never uses a session if the reply to its open request came too late.
     if (end?.type !== "expired" || activeUs === null || confirmedUs === fromUs) continue;
     const text = `the leader has had no report from ${client} for ${seconds(end.atUs - activeUs)}, and ends its session. Its nodes in the tree are deleted.`;
     lines.push({ atUs: end.atUs, kind: "clients", text });

@@ -104,7 +104,7 @@ function catchUpLines({ catchUps }: Chronicle): readonly StoryLine[] {
   return lines;
 }
 
-/** Clients repeat their requests after an outage, so late answers within this time belong to it. */
+/** Clients repeat their requests after an outage, so late answers within this time count as part of that outage. */
 const aftermathUs = 1_000_000;
 
 /** Omits shorter stalls that soon follow another. */

@@ -8,7 +8,7 @@ import { type Narrator, stepOf } from "./surprise-story.ts";
 export type Drawing = {
   readonly width: number;
   readonly height: number;
-  /** Where the rows begin, right of their names. */
+  /** Where the rows begin, to the right of their names. */
   readonly startX: number;
   readonly rows: readonly DrawnRow[];
   readonly messages: readonly DrawnMessage[];
@@ -45,16 +45,16 @@ const letterWidth = 7.5;
 /** The length of the rows in a short run. */
 const lengthMin = 300;
 
-/** More messages hide each other. */
+/** With more messages than this, the arrows overlap. */
 const messagesMax = 40;
 
-/** Returns `null` if there is too much to see. `moments` are those of the same run. */
+/** Returns `null` if there are too many messages to draw. `moments` must come from the same run. */
 export function surpriseDrawing(run: SmallRun, moments: readonly Moment[], narrator: Narrator): Drawing | null {
   const ids = [...run.views.keys()].sort();
   const steps = stepsOf(run, moments, narrator);
   const endUs = Math.max(0, ...steps.map(({ atUs }) => atUs));
   const isShown = ({ atUs, by, message: { dest }, lost }: Flight) => {
-    // Where a row has ended, nothing arrives.
+    // Messages to a dead node are not drawn, since its row has ended.
     return atUs <= endUs && by !== dest && ids.includes(by) && ids.includes(dest) && lost !== "dead receiver";
   };
   const flights = run.log.filter((event) => event.kind === "message").filter(isShown);
@@ -84,13 +84,13 @@ export function surpriseDrawing(run: SmallRun, moments: readonly Moment[], narra
   return { width, height, startX, rows, messages: [...messages.values()], marks };
 }
 
-/** A sentence of the story, before it has a place. */
+/** A sentence of the story, before it is positioned. */
 type TimedStep = {
   readonly atUs: number;
   readonly number: number;
   readonly label: string;
   readonly node: string;
-  /** The message that is late, or on a cable that is cut: the mark is on it. */
+  /** The delayed or cut message on which the mark is drawn, if any. */
   readonly flight: Flight | null;
 };
 
@@ -118,7 +118,7 @@ function timesOf(event: TimedStep | Flight): readonly number[] {
   return arrivedUs === null ? [event.atUs] : [event.atUs, arrivedUs];
 }
 
-/** Gives each moment its place, and enough room for its marks. A short run is stretched, so that its messages are apart. */
+/** Positions each moment, with enough room for its marks. Stretches a short run to keep its messages apart. */
 function layOutTime(startX: number, times: readonly number[], steps: readonly TimedStep[]) {
   const offsets = new Map<number, number>();
   let length = quietWidth;
@@ -149,11 +149,11 @@ function drawMessage(
   const from = { x: xOf(atUs), y: yOf(by) };
   const endY = yOf(message.dest);
   if (arrivedUs !== null) return { from, to: { x: xOf(arrivedUs), y: endY }, isLost: false };
-  // Right of the sender's label, and before the next row.
+  // A lost message ends to the right of the sender's label, before the next row.
   return { from, to: { x: from.x + 56, y: from.y + Math.sign(endY - from.y) * (rowHeight / 2) }, isLost: true };
 }
 
-/** The point of a message between the row of its sender and the next one. */
+/** The point on a message's arrow between its sender's row and the next row. */
 function besideSender({ from, to }: DrawnMessage): Point {
   const part = (rowHeight * 0.4) / Math.abs(to.y - from.y);
   return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };

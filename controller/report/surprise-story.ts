@@ -15,7 +15,7 @@ import type { Body, Message } from "../../device/node/index.ts";
 import type { Call, Moment, Place, Search, SmallRun } from "../../sim/surprises.ts";
 import { capitalized, count, listed, ordinal } from "../words.ts";
 
-/** The words for one kind of case. */
+/** The wording for one kind of case. */
 export type Narrator = {
   /** What a node has done if its clients see `now` instead of `before`. Example: `delivers "A"`. */
   readonly view: (before: Body, now: Body) => Deed | null;
@@ -36,7 +36,7 @@ export type SurpriseStory = { readonly rows: readonly string[]; readonly sentenc
 /** A moment in words. `mark` is for a row of text, and `label` for a picture. Both can be empty. */
 export type Step = { readonly node: string; readonly mark: string; readonly label: string; readonly text: string };
 
-/** Describes a run. `moments` are those of the same run. */
+/** Describes a run. `moments` must come from the same run. */
 export function surpriseStory(run: SmallRun, moments: readonly Moment[], narrator: Narrator): SurpriseStory {
   const steps = moments.flatMap((moment) => stepOf(moment, run, narrator) ?? []);
   const columns = steps.filter(({ mark }) => mark !== "");
@@ -64,7 +64,7 @@ export function stepOf(moment: Moment, run: SmallRun, narrator: Narrator): Step 
   const node = moment.kind === "answer" ? moment.call.node : moment.node;
   const deed = moment.kind === "answer" ? narrator.answer(moment.call) : narrator.view(moment.before, moment.now);
   if (deed === null) return null;
-  // A dead node's deeds count because a client saw them.
+  // What a dead node did still counts, because a client observed it.
   const witness = moment.kind === "view" && run.dead.has(node) ? ", and a client reads it" : "";
   return { node, mark: `● ${deed.label}`, label: deed.label, text: `${node} ${deed.text}${witness}.` };
 }

@@ -15,7 +15,7 @@ import type { StoryLine } from "./story-line.ts";
 export type Layout = {
   readonly columns: number;
   readonly paint: Paint;
-  /** The most lines of the story; the HTML report has all of it. */
+  /** The maximum number of story lines; the HTML report shows more. */
   readonly linesMax: number;
 };
 
@@ -95,7 +95,7 @@ function expectationLines(
   });
 }
 
-/** The most cuts shown; the HTML report has all of them. */
+/** The maximum number of cuts shown; the HTML report has all of them. */
 const cutsMax = 12;
 
 function cutLines(cuts: readonly CutTimes[], paint: Paint): readonly string[] {

@@ -1,4 +1,4 @@
-/** The figures of a trial, and what its result does not show. */
+/** The statistics of a trial, and the caveats about its result. */
 
 import type { Flight } from "../../sim/nodes.ts";
 import type { JudgedTrial } from "../analysis/trial.ts";
@@ -10,11 +10,14 @@ export type ReportedTrial = {
   readonly result: TrialResult;
   readonly judged: JudgedTrial;
   readonly seed: number;
-  /** How many runs there were, the repetition of the first one not included. */
+  /** The number of runs, not counting the repeat of the first one. */
   readonly runs: number;
   /** Why the run is not in virtual time; `null` if it is. */
   readonly realTime: string | null;
-  /** The first event, as JSON, in which two runs with the first seed differ; `null` in it if a run had ended. */
+  /**
+   * The first event, as JSON, that differs between two runs with the first seed. A side is `null` if its run had
+   * already ended.
+   */
   readonly difference: { readonly first: string | null; readonly second: string | null } | null;
 };
 
@@ -36,7 +39,7 @@ export function trialFigures({ calls, nodes, events }: TrialResult) {
 
 const cutKinds: ReadonlySet<string> = new Set(["partition", "one-way", "cut", "flap", "split", "isolate"]);
 
-/** What the result does not show, and what limits it. */
+/** The caveats that limit what the result proves. */
 export function trialCaveats({ result, realTime, difference }: ReportedTrial): readonly string[] {
   const { faults, failure, interrupted } = result;
   const caveats: string[] = [];

@@ -73,7 +73,7 @@ function messageLine({ by, message: { dest, body }, lost, meant }: Flight, colum
   return loss === "" ? text : paint("red", text);
 }
 
-/** The content of a message without its numbering, shortened: `broadcast message: 17`. */
+/** The content of a message without its ids, shortened: `broadcast message: 17`. */
 export function bodyText({ type = "", msg_id: _, in_reply_to: __, ...fields }: Body, lengthMax: number): string {
   const parts = Object.entries(fields).map(([field, value]) => `${field}: ${JSON.stringify(value)}`);
   const text = [type, ...parts].join("  ");

@@ -19,10 +19,10 @@ export type TrialRecord = {
   readonly format: 1;
   readonly kind: "program";
   readonly workload: string;
-  /** The command of the program or its file, and the options of `adrift test`; these are empty for an experiment's file. */
+  /** The program's command or file, and the options of `adrift test` (no options for an experiment file). */
   readonly words: readonly string[];
   readonly options: object;
-  /** The folder from which the program of an experiment's file was found; relative to that of `runs/`. */
+  /** The folder of the experiment file, where its program is looked up. Relative to the parent of `runs/`. */
   readonly programFolder?: string;
   readonly seed: number;
   /** `null` for a run in real time, which cannot be repeated. */
@@ -32,19 +32,19 @@ export type TrialRecord = {
   readonly versions: { readonly adrift: string; readonly node: string };
 };
 
-/** What a trial was made from, and the folder with its nodes' logs. */
+/** The inputs of a trial, and the folder with its nodes' logs. */
 export type TrialInputs = Pick<TrialRecord, "workload" | "words" | "options"> & {
-  /** The name of its folder, after the time. */
+  /** The part of the folder's name after the timestamp. */
   readonly name: string;
   readonly startedAt: Date;
   readonly logFolder: string;
-  /** The file of the experiment, and the folder from which its program was found. */
+  /** The experiment file, and the folder where its program was looked up. */
   readonly experiment?: { readonly file: TextFile; readonly folder: string };
   /** `null` for a cable between every two nodes. */
   readonly bench: TextFile | null;
 };
 
-/** Stores a trial. Returns its folder, or `null` after a message if that fails. */
+/** Stores a trial. Returns its folder, or prints the reason and returns `null` if that fails. */
 export function keepTrial(
   finished: ReportedTrial,
   { name, workload, words, options, startedAt, logFolder, experiment, bench }: TrialInputs,
@@ -95,7 +95,7 @@ export type StoredTrial = {
 /** Reads a stored trial. Returns `null` if the folder contains another kind of run. @throws {UserError} if a file is missing */
 export function readTrial(path: string): StoredTrial | null {
   const file = join(path, runFiles.record);
-  // Other mistakes are explained where all kinds of runs are read.
+  // `readRunFolder` reports all other problems.
   if (!existsSync(file) || !readFileSync(file, "utf8").includes('"kind": "program"')) return null;
   const record: TrialRecord = JSON.parse(readFileSync(file, "utf8"));
   const read = (name: keyof typeof runFiles) => readFrom(path, runFiles[name]);
@@ -112,7 +112,7 @@ export function readTrial(path: string): StoredTrial | null {
   };
 }
 
-/** The calls as a history. Only that of `lin-kv` has operations that `adrift check` knows. */
+/** The calls as a history. `adrift check` supports only the history of `lin-kv`. */
 function historyOf({ result: { calls } }: ReportedTrial, workload: string): readonly (HistoryEvent | object)[] {
   return workload === "lin-kv" ? registerHistory(calls).events : calls;
 }

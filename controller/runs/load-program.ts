@@ -8,7 +8,10 @@ import { messageOf } from "../../device/errors.ts";
 import type { Program } from "../../device/node/index.ts";
 import { UserError } from "../shell.ts";
 
-/** What learners import as `adrift-raft/node`: the instance of this process, so that it recognizes their errors. */
+/**
+ * The module that learners import as `adrift-raft/node`. It is this process's own instance, so that their errors are
+ * recognized.
+ */
 const nodeModule = new URL(
   import.meta.url.endsWith(".ts") ? "../../device/program/index.ts" : "../../device/program/index.js",
   import.meta.url,
@@ -24,11 +27,11 @@ let loaded = 0;
 /**
  * Loads the default export of a file, together with the files that it imports.
  *
- * @throws {UserError} if it has an error, with its place
+ * @throws {UserError} if it has an error, with the error's location
  */
 export async function loadProgram(path: string, name: string): Promise<Program> {
   const { build } = await import("esbuild");
-  // Beside the source, so that its packages are found. A new name each time, because Node.js keeps loaded modules.
+  // Write next to the source, so that its packages resolve. Use a new name each time, because Node.js caches modules.
   loaded += 1;
   const file = join(dirname(path), `.adrift-${process.pid}-${loaded}.mjs`);
   try {
@@ -56,7 +59,7 @@ export async function loadProgram(path: string, name: string): Promise<Program> 
   throw new UserError(`The default export of ${name} must be a function that takes a node and returns its handlers.`);
 }
 
-/** The first error of esbuild with its place, or any other error. */
+/** Describes esbuild's first error with its location, or any other error. */
 function problemIn(error: unknown): string {
   const [first] = error instanceof Error && "errors" in error ? (error.errors as readonly Message[]) : [];
   if (first === undefined) return messageOf(error);

@@ -33,13 +33,13 @@ function simulated(kept: KeptRun, { source, seed, fingerprint }: SimulatedRecord
   return { kind: "simulated", run: { ...inputs, seed, mutant, acts: [], name: nameOf(kept) }, fingerprint };
 }
 
-/** A run of a campaign is determined by its seed: its file cannot express everything. */
+/** Rebuilds a campaign run from its seed, since an experiment file cannot express all of its conditions. */
 function campaignInputs(seed: number, source: Extract<RunSource, { readonly kind: "fuzz" }>) {
   const scenario = keptScenario(seed, source);
   return { experiment: scenario.experiment, bench: scenario.bench, conditions: conditionsOf(scenario) };
 }
 
-/** Shows what was recorded of a simulated run. Its broken invariants are only in its verdict. */
+/** Shows a simulated run from its records. Broken invariants are stored only in its verdict. */
 function recordedSimulation(kept: KeptRun, record: SimulatedRecord): OpenedRun {
   const { virtualUs: durationUs } = record;
   const unrecorded = { ...noOutcome, network: createNetworkCounters(), situations: [] };
@@ -76,14 +76,14 @@ function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readon
   return { kind: "recorded", run, film: film.take(result, true) };
 }
 
-/** Of a board's log, only the commit index is stored. It determines the board's copy of the tree. */
+/** Runs store only the commit index of a board's log. That is enough to derive the board's copy of the tree. */
 const unknownLog = { lastIndex: 0, lastTerm: 0, snapshotIndex: 0, termAt: () => null };
 
 function historyIn(kept: KeptRun): readonly HistoryEvent[] {
   return parseLines(kept, "history");
 }
 
-/** The name of the run's folder, also if it was opened as `latest`. */
+/** The name of the run's folder, even if it was opened as `latest`. */
 function nameOf({ path }: KeptRun): string {
   return basename(realpathSync(path));
 }

@@ -48,7 +48,7 @@ export function openedTrialOf(trial: StoredTrial): Extract<OpenedRun, { readonly
   };
 }
 
-/** The page draws messages as arrows where this time is wide enough, so it must be longer than a message travels. */
+/** The page draws arrows only if a heartbeat interval is wide enough on screen, so it must exceed the latency. */
 const heartbeatMsMin = 50;
 const messageLengths = 4;
 
@@ -59,7 +59,7 @@ function meanTravelMs(events: readonly NodeEvent[]): number {
   return travelsUs.reduce((sum, us) => sum + us, 0) / Math.max(1, travelsUs.length) / 1_000;
 }
 
-/** The clients' operations. The history of `lin-kv` has the format of all stores. */
+/** The clients' operations. The history of `lin-kv` has the same format as that of any other store. */
 function operationsOf(trial: StoredTrial): readonly FilmOperation[] {
   if (trial.record.workload === "lin-kv") {
     return filmOperations(historyOf(parseLines<HistoryEvent>(trial, "history")).operations, null);

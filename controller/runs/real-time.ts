@@ -161,7 +161,7 @@ function stepLine({ atUs, step, fault, targets }: StepEvent): string | null {
   return `${seconds(atUs).padStart(8)}  ${capitalized(sentence)}`;
 }
 
-/** States only what was observed: whether a person or the experiment caused it is known at the end. */
+/** Reports only the link change. Whether a person or the experiment caused it is not known until the run ends. */
 function linkLine({ atUs, cable, up }: LinkEvent): string {
   return `${seconds(atUs).padStart(8)}  The port of cable ${cable} ${up ? "is up again" : "is down"}.`;
 }

@@ -70,7 +70,7 @@ export async function replayNode(
     printed.push(...turn.messages);
     ({ wakeMs } = turn);
   };
-  /** In real time: waits until the program has printed what it had printed before this time. */
+  /** In real time: waits until the program has printed `count` messages. */
   const waitFor = async (count: number) => {
     while (printed.length < count && failure === null) {
       await new Promise<void>((resolve) => {
@@ -106,7 +106,7 @@ function flightsBeforeFault(events: readonly NodeEvent[], node: string): readonl
   return events.slice(0, end === -1 ? undefined : end).filter((event) => event.kind === "message");
 }
 
-/** Compares as many messages as both have. */
+/** Compares the messages up to the end of the shorter list. */
 function firstDifference(expected: readonly Flight[], printed: readonly Message[]) {
   const contentOf = ({ dest, body }: Message) => keyOf([dest, body]);
   for (const [at, now] of printed.entries()) {

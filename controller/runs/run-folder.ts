@@ -96,7 +96,7 @@ export class RunFolder {
   }
 }
 
-/** The records of at most this time are lost if the process is killed. */
+/** If the process is killed, at most this much of the recording is lost. */
 const writeEveryMs = 250;
 
 /** Writes the records of a run during the run, several times a second, as far as the disk allows. */
@@ -162,7 +162,7 @@ function isTaken(error: unknown): boolean {
 
 const latestName = "latest";
 
-/** Lets `latest` name this run. It is a symbolic link or, where these are not allowed, a file with the folder's name. */
+/** Points `latest` to this run, with a symbolic link or, where links are not allowed, a file with its name. */
 export function pointToLatest(runs: string, path: string): void {
   const latest = join(runs, latestName);
   rmSync(latest, { force: true, recursive: true });
@@ -188,7 +188,7 @@ export type KeptRun<Record extends RunRecord = RunRecord> = {
  * Reads a stored run.
  *
  * @param given A folder, or `latest`.
- * @param base The folder to which relative paths refer, and whose `runs/` contains `latest`.
+ * @param base The base for relative paths. Its `runs/` contains `latest`.
  * @throws {UserError} if there is no run, or its format is unknown.
  */
 export function readRunFolder(given: string, base: string): KeptRun {
@@ -241,7 +241,7 @@ export function readFrom(path: string, file: string): string {
   }
 }
 
-/** Parses a file of a stored run. Its lines are used as they were written. @throws {UserError} if one is not JSON */
+/** Parses a file of a stored run. The lines are not validated. @throws {UserError} if a line is not JSON */
 export function parseLines<Line>(
   kept: Pick<KeptRun, "path" | "history" | "events">,
   file: "history" | "events",
@@ -264,7 +264,7 @@ function whyNot(file: string, error: unknown): string {
   return `its ${file} cannot be read (${messageOf(error)})`;
 }
 
-/** The outcome of a run in real time that has just begun. Old records contain none. */
+/** The initial outcome of a real-time run. Also the default for old records, which have none. */
 export const noOutcome = {
   violation: null,
   liveness: null,

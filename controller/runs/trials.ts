@@ -22,7 +22,7 @@ export type TrialPlan = {
   readonly isReal: boolean;
 };
 
-/** A program of which it is not yet known whether it acts in turns. */
+/** A program that has not yet been probed for whether it acts in turns. */
 export type NodeProgramGiven =
   | Omit<Extract<NodeProgram, { readonly kind: "command" }>, "keepsTurns">
   | Extract<NodeProgram, { readonly kind: "module" }>;
@@ -53,7 +53,7 @@ export async function runTrials(
   }
 }
 
-/** Uses virtual time if the program keeps it. */
+/** Uses virtual time if the program supports it. */
 async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools: TrialTools): Promise<ReportedTrial> {
   const { program } = plan;
   if (program.kind === "module") return runSeeds(plan, program, null, watcher, tools);

@@ -6,7 +6,7 @@ import { answered, readOnce, type Workload } from "./workload.ts";
 /** A counter that only grows. */
 export const growOnlyCounter: Workload = counter(0);
 
-/** A counter that also falls. */
+/** A counter that can also decrease. */
 export const counterWithDecrements: Workload = counter(-5);
 
 function counter(deltaMin: number): Workload {

@@ -1,4 +1,4 @@
-/** The workload `lock`: a lock that expires, and a value that only its present holder may write. */
+/** The workload `lock`: a lock that expires, and a value that only its current holder may write. */
 
 import { checkFencing } from "../check/fencing.ts";
 import { answered, readOnce, type Workload } from "./workload.ts";
@@ -29,7 +29,7 @@ export const fencedLock: Workload = {
         if (holder.writes >= 0) return write(token);
         holder.token = null;
         if (random.chance(2, 3)) return { type: "release", token };
-        // It sleeps for so long that another client gets the lock.
+        // The client keeps its token instead of releasing it, as if it slept until another client got the lock.
         holder.lost.push(token);
         return { type: "read" };
       },

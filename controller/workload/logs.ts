@@ -5,7 +5,7 @@ import { answered, type Workload } from "./workload.ts";
 
 type Offsets = { readonly [log: string]: number };
 
-/** Clients send records, poll from where they are, commit how far they came, and sometimes start again from there. */
+/** Clients send records, poll from their offsets, commit them, and sometimes resume from the committed offsets. */
 export const recordLogs: Workload = {
   promise: "no acknowledged record is lost, offsets increase, and none is skipped",
   answers: {

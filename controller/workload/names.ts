@@ -1,6 +1,6 @@
 /** The names of all workloads for learners' nodes, without their code. */
 
-/** In the order of lists. */
+/** In display order. */
 export const workloadNames = [
   "echo",
   "unique-ids",

@@ -74,7 +74,7 @@ export function registerHistory(calls: readonly Call[]): {
     };
     return [invocation, { event: { ...common, type, ...details, atUs: completedAtUs } as const, call }];
   });
-  // What begins when something else ends counts as concurrent with it.
+  // A call that starts at the instant when another ends counts as concurrent with it.
   const rank = ({ event }: { readonly event: HistoryEvent }) => (event.type === "invoke" ? 0 : 1);
   unordered.sort((one, other) => one.event.atUs - other.event.atUs || rank(one) - rank(other));
   return {

@@ -24,7 +24,7 @@ export const broadcast: Workload = {
   },
 };
 
-/** Checks the order in which nodes return messages: that in which they delivered them. */
+/** Checks the order of delivery, which is the order in which nodes return their messages. */
 function judgeOrder(calls: readonly Call[], promise: BroadcastPromise): Judged {
   const reads = answered(calls, "read");
   const last = [...lastFinalCalls(calls).values()];

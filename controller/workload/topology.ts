@@ -25,7 +25,7 @@ export type TopologyName = keyof typeof topologies;
 /** All names, for messages. */
 export const topologyNames = Object.keys(topologies) as readonly TopologyName[];
 
-/** Arranges nodes. */
+/** The neighbours of each node in the named topology. */
 export function neighboursOf(name: TopologyName, nodes: readonly string[]): Neighbours {
   return topologies[name](nodes);
 }

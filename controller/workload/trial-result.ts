@@ -11,9 +11,9 @@ export type NodeFaultKind = (typeof nodeFaultKinds)[number];
 
 /** A period in which a fault was active. */
 export type NodeFault = {
-  /** Of `--nemesis`, or of an experiment's file. */
+  /** A fault kind from `--nemesis` or from an experiment file. */
   readonly kind: string;
-  /** What happened, and what its end changed, as sentences. */
+  /** Sentences that describe the start and the end of the fault. */
   readonly text: string;
   readonly endText: string;
   readonly fromUs: number;

@@ -13,13 +13,13 @@ export type Workload = {
   readonly promise: string;
   /** The fields of the answer to each type of request. */
   readonly answers: { readonly [type: string]: AnswerFields };
-  /** A request to every node before all others. */
+  /** A request that is sent to every node before any other request. */
   readonly setup?: (nodes: readonly string[], settings: WorkloadSettings) => Body;
-  /** Errors that state a fact about the data, and so are answers rather than refusals: codes by type of request. */
+  /** By request type: the error codes that state a fact about the data, and so count as answers, not refusals. */
   readonly answeringErrors?: { readonly [type: string]: readonly number[] };
-  /** How long a client waits for an answer, if not the usual time. */
+  /** How long a client waits for an answer, if it differs from the default. */
   readonly patienceMs?: number;
-  /** Starts to draw the requests of a run. */
+  /** Creates the request generator for a run. */
   readonly start: (random: Random, settings: WorkloadSettings) => Requests;
   /** Judges all calls of a run. */
   readonly judge: (calls: readonly Call[], settings: WorkloadSettings) => Judged;
@@ -52,13 +52,13 @@ export type WorkloadSettings = {
 
 /** The requests of one run. They depend on the seed, and for some workloads on earlier answers. */
 export type Requests = {
-  /** The next request of a client, which is numbered from 0 and always asks the same node. */
+  /** The next request of a client. Clients are numbered from 0, and each always uses the same node. */
   next(client: number): Body;
-  /** Takes note of an answer. */
+  /** Called with each completed call. */
   completed?(client: number, call: Call): void;
   /**
-   * The requests to one node after all faults, one after the other. `previous` is the answer to the last one, `null` at
-   * first. Returns `null` if there is none.
+   * The next final request to a node, sent after all faults have ended; `null` if there are no more. `previous` is the
+   * preceding call, `null` at first.
    */
   final(previous: Call | null): Body | null;
 };

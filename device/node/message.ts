@@ -29,7 +29,7 @@ export const errorCodes = {
   transactionConflict: 30,
 } as const;
 
-/** Whether an error means that the operation had no effect. After all others, its outcome is unknown. */
+/** Whether an error means that the operation had no effect. After any other error, the outcome is unknown. */
 export function isDefinite(code: number): boolean {
   return code !== errorCodes.timeout && code !== errorCodes.crash && code < 1000;
 }
@@ -51,7 +51,7 @@ export class Refusal extends Error {
   }
 }
 
-/** Whether an error is a refusal, also one of another copy of the class: a bundled program contains its own. */
+/** Whether an error is a `Refusal`. Checks the name, since a bundled program has its own copy of the class. */
 export function isRefusal(error: unknown): error is Refusal {
   return typeof error === "object" && error !== null && "name" in error && error.name === "Refusal";
 }

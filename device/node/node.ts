@@ -1,7 +1,7 @@
 /**
  * A node: what a learner writes, and everything that it can do.
  *
- * A node gets time and randomness only from here, and acts only when it receives a message or one of its timers ends.
+ * A node gets time and randomness only from here, and acts only when it receives a message or one of its timers fires.
  * So a run can be repeated exactly, in the simulator, as a process, on a board and in a browser tab.
  */
 
@@ -14,19 +14,19 @@ export type Node = {
   readonly id: string;
   /** The names of all nodes, including this one, in the same order everywhere. */
   readonly ids: readonly string[];
-  /** This board's clock in ms, which may be wrong. Read it as `node.nowMs`: a destructured copy stands still. */
+  /** This board's clock in ms, which may be wrong. Read it as `node.nowMs`: a destructured copy does not advance. */
   readonly nowMs: number;
-  /** The state that `save` stored last, also after a crash; `null` at first. */
+  /** The state that `save` last stored. It survives a crash; `null` at first. */
   readonly saved: Json;
   /** Sends a message to a node, a client or a service. `body` needs a `type`. The message may be lost. */
   send(to: string, body: Body): void;
-  /** Answers a request later than by the handler's return value. Without a `type`, the answer is `<type>_ok`. */
+  /** Answers a request after its handler has returned. Without a `type`, the answer is `<type>_ok`. */
   reply(request: Request, body: Body): void;
-  /** Calls `then` after `ms` of this board's clock, at least 1. A crash ends all timers. */
+  /** Calls `then` after `ms` of this board's clock, at least 1. A crash cancels all timers. */
   after(ms: number, then: () => void): Timer;
   /** A random number from 0 up to, but not including, 1. */
   random(): number;
-  /** Stores a state that survives crashes. The messages of this turn leave once it is durable. */
+  /** Stores a state that survives crashes. This turn's messages are sent only once it is durable. */
   save(state: Json): void;
 };
 
@@ -35,7 +35,7 @@ export type Request = Message;
 
 /** A timer of `node.after`. */
 export type Timer = {
-  /** No effect after the timer has ended. */
+  /** Has no effect once the timer has fired. */
   cancel(): void;
 };
 

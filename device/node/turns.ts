@@ -1,9 +1,9 @@
 /**
  * Runs a program turn by turn.
  *
- * A turn begins with a message or at the time for which the node had asked, and ends with everything that the node
- * wants: messages to send, a state to save, the time of its next timer. Between two turns a node does nothing. The
- * simulator, a process and a browser tab run programs in this way.
+ * A turn begins when a message arrives or a timer is due. It returns the node's effects: messages to send, a state to
+ * save, and the time of its next timer. Between two turns a node does nothing. The simulator, a process and a browser
+ * tab run programs in this way.
  */
 
 import type { Json } from "../json.ts";
@@ -14,11 +14,11 @@ import type { Handlers, Node, Program, Timer } from "./node.ts";
 
 /** The effects of a turn. */
 export type Turn = {
-  /** Messages in the order of sending. They may leave only when `save` is durable. */
+  /** The outgoing messages, in order. They may be sent only once `save` is durable. */
   readonly messages: readonly Message[];
   /** The state to make durable, if the node saved one. */
   readonly save?: Json;
-  /** The time at which the next timer ends, or `null`. A later turn replaces it. */
+  /** The time at which the next timer is due, or `null`. A later turn replaces it. */
   readonly wakeMs: number | null;
 };
 
@@ -28,16 +28,16 @@ export type NodeStart = {
   readonly ids: readonly string[];
   /** The state that it saved before a crash; `null` at first. */
   readonly saved: Json;
-  /** Determines `node.random`. Use another one after each crash. */
+  /** Seeds `node.random`. Use a different seed after each crash. */
   readonly seed: string | number;
 };
 
 /** A running program. */
 export type Turns = {
   /**
-   * Runs one turn: first the timers that have ended at `atMs`, then the handler of `message`, if any. `atMs` never goes
-   * back. `clockMs` is the board's wall clock, which can. Throws what the program throws, except a `Refusal`; then the
-   * node has died.
+   * Runs one turn: first the timers that are due at `atMs`, then the handler of `message`, if any. `atMs` is monotonic;
+   * `clockMs`, the board's wall clock, is not. Rethrows any error of the program except a `Refusal`; the node is then
+   * dead.
    */
   turn(atMs: number, message: Message | null, clockMs?: number): Turn;
 };
@@ -97,7 +97,7 @@ export function startProgram(program: Program, { id, ids, saved, seed }: NodeSta
     return next;
   }
 
-  /** Calls the timers that have ended, in the order in which they did. */
+  /** Runs the timers that are due, earliest first. */
   function runTimers(): void {
     for (let timer = nextTimer(); timer !== null && timer.endMs <= now; timer = nextTimer()) {
       timers.delete(timer);
@@ -114,7 +114,7 @@ export function startProgram(program: Program, { id, ids, saved, seed }: NodeSta
         if (answer !== undefined && msg_id !== undefined) reply(message, answer);
       } else if (in_reply_to === undefined) {
         const text = `${id} has no handler for "${type}". It has ${Object.keys(available).join(", ") || "none"}.`;
-        // A client gets this as an answer. A node that does not wait for one would never notice it.
+        // Throw if the sender expects no reply, since it would never see the error. Otherwise send it as the reply.
         if (msg_id === undefined) throw new TypeError(`${text} The message came from ${message.src}.`);
         throw new Refusal(errorCodes.notSupported, text);
       }

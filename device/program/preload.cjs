@@ -3,7 +3,7 @@
 
 const { isMainThread } = require("node:worker_threads");
 
-/** Tools that start the program, such as npx, need real time. So do threads, of which one belongs to loaders such as tsx. */
+/** Launchers such as npx need real time. So do worker threads, since loaders such as tsx run in one. */
 const isTool = /[\\/]node_modules[\\/]/.test(process.argv[1] ?? "");
 
 if (isMainThread && !isTool) require("./virtual-time.cjs");

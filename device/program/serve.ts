@@ -8,7 +8,7 @@
 import { createInterface } from "node:readline";
 import { type Body, type Message, type Program, startProgram, type Turn, type Turns } from "../node/index.ts";
 
-/** What the module `virtual-time.cjs` offers: this process keeps turns by itself. */
+/** The hook of `virtual-time.cjs` through which a process declares that it handles turns itself. */
 const keepOwnTurns = Symbol.for("adrift.keepOwnTurns");
 
 /** Connects a program to standard input and output, until the input ends. */

@@ -27,7 +27,7 @@ class Timer {
   constructor(callback, delayMs, isRepeated, args) {
     if (typeof callback !== "function") throw new TypeError('The "callback" argument must be a function.');
     this.callback = callback;
-    // As in Node.js: at least 1 ms, and whole ones.
+    // As in Node.js: whole milliseconds, and at least 1.
     this.delayMs = delayMs >= 1 && delayMs <= 2_147_483_647 ? Math.trunc(delayMs) : 1;
     this.isRepeated = isRepeated;
     this.args = args;
@@ -261,7 +261,7 @@ function beginTurn(input, line) {
   });
 }
 
-/** Runs the timers that have ended, one after the other. All promises run in between, as usual. */
+/** Runs the timers that are due, one after the other. Promise callbacks run in between, as usual. */
 function runTimers(then) {
   const timer = nextTimer();
   if (timer === null || timer.endMs > nowMs) return then();
@@ -271,7 +271,7 @@ function runTimers(then) {
   timer.callback(...timer.args);
 }
 
-/** What a program may wait for within a turn: files, the file system, cryptography. It takes no time there. */
+/** Resources that do not hold up a turn. The turn waits for others, such as file I/O, which take no virtual time. */
 const idle = new Set(["PipeWrap", "TTYWrap", "Immediate", "Timeout", "FSEventWrap", "Worker", "MessagePort"]);
 const outside = [
   [/TCP|UDP|GetAddrInfo|QueryReq|HTTP/i, "the program uses the network"],
@@ -288,7 +288,7 @@ function endTurn(startedMs, quietRounds = 0) {
       return toBench({ type: "turns", obstacle: `the program waits for something outside (${busy[0]})` });
     }
     const isQuiet = busy.length === 0 && immediates === 0;
-    // One more round, because what has just ended may have started something.
+    // Wait one more round, because a callback that just ran may have started new work.
     if (isQuiet && quietRounds > 0) return toBench({ type: "turn", wake: nextTimer()?.endMs ?? null });
     if (busy.length > 0) real.setTimeout(endTurn, 1, startedMs);
     else endTurn(startedMs, isQuiet ? quietRounds + 1 : 0);

@@ -12,10 +12,10 @@ export type ApplicationClientSettings = SimClientSettings & {
   readonly note: (event: ApplicationEvent) => void;
 };
 
-/** One request to work with, and one to keep the session alive; the others are rare. */
+/** One request for the work and one to keep the session alive; further ones are rare. */
 const pendingMax = 4;
 
-/** The client's connections are those of any simulated client. */
+/** Runs an application over the connections of an ordinary simulated client. */
 export class ApplicationClient extends SimClient {
   readonly application: Application;
 
@@ -35,7 +35,7 @@ export class ApplicationClient extends SimClient {
     });
   }
 
-  /** How often it has reached its aim. */
+  /** How often the application has written a number or taken an item. */
   override get answered(): number {
     return this.application.successes;
   }

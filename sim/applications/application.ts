@@ -29,7 +29,7 @@ export type LockEvent = {
 /** What a client reports about itself. */
 export type ApplicationEvent = LockEvent | SessionEvent;
 
-/** The same before its time is known. */
+/** An `ApplicationEvent` without its timestamp. */
 export type ApplicationNote = Omit<LockEvent, "atUs"> | Omit<SessionEvent, "atUs">;
 
 /** The client library, clock and records of a client. */
@@ -90,12 +90,12 @@ export class Application {
     this.#isHurried = true;
   }
 
-  /** Completes the open operation, then leaves the lock to others. */
+  /** Completes the open operation, then releases the lock. */
   stop(): void {
     if (this.#state === "dead") this.#state = "idle";
     if (this.#state !== "working") return;
     this.#state = "stopping";
-    // A client that only waits for the lock does not notice by itself.
+    // A client that is only waiting for the lock does not check `isStopping`, so finish it here.
     if (this.#belief.fence === null && this.#operations.isIdle) this.#finish();
   }
 
@@ -104,7 +104,7 @@ export class Application {
     this.#runner.pause();
   }
 
-  /** Its library looks at the clock first. The recipe continues with its next line, which may be a write. */
+  /** The client library checks the session first. The recipe then runs its next line, which may be a write. */
   resume(): void {
     if (this.#session !== null) this.#belief.judged(this.#session.state);
     this.#runner.resume();
@@ -133,7 +133,7 @@ export class Application {
     else this.#useSession(context);
   }
 
-  /** Competes for the lock, with one session after the other. */
+  /** Competes for the lock, and opens a new session whenever the previous one ends. */
   #useSession(context: ApplicationContext): void {
     const { random, nowUs, settings } = context;
     const { sessionUs: timeoutUs } = settings;

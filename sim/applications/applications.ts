@@ -33,12 +33,12 @@ export class Applications {
     this.#all = clients.flatMap((client) => (client instanceof ApplicationClient ? [client.application] : []));
   }
 
-  /** The board beside which the holder of the lock runs or, while the lock is free, the latest one; `null`: none yet. */
+  /** The board of the current lock holder, or of the last one if the lock is free; `null` if there was none yet. */
   get holder(): NodeName | null {
     return holderAmong(this.#all);
   }
 
-  /** Asks all clients to be brief, so that each soon has its turn. */
+  /** Makes all clients release the lock early, so that each soon has its turn. */
   hurry(): void {
     for (const application of this.#all) application.hurry();
   }
@@ -49,7 +49,7 @@ export class Applications {
   }
 }
 
-/** The board of the client with the lock or, while the lock is free, of the latest one. */
+/** The board of the current lock holder, or of the last one if the lock is free. */
 export function holderAmong(applications: readonly Application[]): NodeName | null {
   const [latest] = applications
     .filter(({ latestToken }) => latestToken > 0)

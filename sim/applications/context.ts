@@ -16,9 +16,9 @@ export type ApplicationContext = {
   readonly operations: OperationRecorder;
   readonly belief: LockBelief;
   readonly note: (change: LockChange) => void;
-  /** It has written a number, or taken an item. */
+  /** Called when the client has written a number or taken an item. */
   readonly succeeded: () => void;
-  /** Whether it must leave the lock to others after each number, so that every client soon has its turn. */
+  /** Whether it must release the lock after each number, so that every client soon has its turn. */
   readonly isHurried: () => boolean;
   readonly isStopping: () => boolean;
 };

@@ -1,11 +1,12 @@
 /**
- * A client that takes turns with others. While it has the lock, it reads a number, works for a while, and writes the next one.
+ * A client that takes turns with others. While it has the lock, it reads a number, works for a while, and writes the
+ * next one.
  *
- * The lock is to make these two steps one. So the history contains the write as a compare-and-swap that has always
- * succeeded: if another client has written in between, no order explains the history.
+ * The lock should make the read and the write atomic. So the history records each successful write as a successful
+ * compare-and-swap: if another client wrote in between, the history is not linearizable.
  *
- * The client looks at its session before it begins, but not again before it writes. Otherwise the damage would be rarer, but
- * still possible: a process can be paused between any two lines.
+ * The client checks its session before it reads, but not again before it writes. A second check would make the damage
+ * rarer, but not impossible: a process can be paused between any two lines.
  */
 
 import type { CallOutcome } from "../../device/client/client.ts";
@@ -50,12 +51,12 @@ function* workWhileHeld(context: ApplicationContext, session: Session, fence: Fe
     }
     const outcome = yield* workOnce(context, fence);
     if (outcome === "done") context.succeeded();
-    // After an unknown outcome, the late write must not overwrite a later one: without the lock, it has no effect.
+    // Give up the lock after an unknown outcome: a delayed write is then fenced off and cannot overwrite a newer one.
     if (outcome === "over" || (outcome === "done" && isHurried())) return;
   }
 }
 
-/** Raises the number by one. `over`: the client must give up the lock. */
+/** Increments the number. `over`: the client must give up the lock. */
 function* workOnce(context: ApplicationContext, fence: Fence): Recipe<"done" | "again" | "over"> {
   const { operations, settings, workUs } = context;
   const key = applicationName;

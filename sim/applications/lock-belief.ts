@@ -5,7 +5,7 @@ import type { Fence } from "../../device/client/key-value-call.ts";
 
 /** A change of what a client believes about the lock, or of what it does with it. */
 export type LockChange =
-  /** It watches the node before its own, or that node is gone. Only then does it ask again who has the lock. */
+  /** It starts to watch the preceding node, or that node is gone. Only then does it check the lock again. */
   | { readonly type: "waits" | "wakes"; readonly path: string }
   /** It has the lock with this node, whose `czxid` is the fencing token. Repeated after a doubt or a pause. */
   | { readonly type: "holds"; readonly path: string; readonly token: number }
@@ -29,7 +29,7 @@ export class LockBelief {
     this.#emit = emit;
   }
 
-  /** The lock that it believes to have; `null`: none. */
+  /** The lock that the client believes it holds; `null` if none. */
   get fence(): Fence | null {
     return this.#fence;
   }
@@ -39,7 +39,7 @@ export class LockBelief {
     this.#rely(fence);
   }
 
-  /** The client has looked at its session. */
+  /** Called when the client has checked its session. */
   judged(state: SessionState): void {
     if (this.#fence === null) return;
     if (state === "expired") this.ended("loses");

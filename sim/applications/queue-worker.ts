@@ -1,8 +1,8 @@
 /**
- * A client that adds an item to a queue and takes the first one, in turns. The cluster numbers the items.
+ * A client that alternately adds an item to a queue and takes the first one. The cluster numbers the items.
  *
- * Each item must be taken once, and in order. So the number of items taken is a counter, and taking the item 7 raises it
- * from 6 to 7. The history contains it as such an `add`, and another one for the items added.
+ * Each item must be taken once, and in order. So the number of items taken is a counter, and taking item 7 raises it
+ * from 6 to 7. The history records that as an `add`. A second counter tracks the items added.
  */
 
 import type { CallOutcome } from "../../device/client/client.ts";

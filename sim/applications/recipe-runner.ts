@@ -16,7 +16,7 @@ export class RecipeRunner {
   /** Increases when the process ends, so that its recipes do not continue. */
   #life = 0;
   #isPaused = false;
-  /** What happened while the process was paused. */
+  /** The callbacks that became due while the process was paused. */
   #missed: (() => void)[] = [];
 
   constructor(port: RecipePort) {

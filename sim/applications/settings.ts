@@ -16,7 +16,7 @@ export type ApplicationSettings = {
   readonly holdUs: number;
   /** How long the cluster waits for a silent client before it gives its lock to the next one. */
   readonly sessionUs: number;
-  /** Whether each write names the lock under which it is made, so that the boards refuse it once that lock is lost. */
+  /** Whether each write carries a fencing token, so that the boards reject it once the lock is lost. */
   readonly tokens: boolean;
 };
 

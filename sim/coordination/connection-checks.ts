@@ -10,7 +10,7 @@ type WatchEvent = Extract<Message, { readonly kind: "event" }>;
 /** A watch of the client. It has seen all changes up to `sinceZxid`. */
 type Watched = { readonly kind: "data" | "child"; readonly path: string; readonly sinceZxid: number };
 
-/** Reports a broken invariant. `board`: the one to which the client is connected. */
+/** Reports a broken invariant. `board` is the board that the client is connected to. */
 export type Report = (invariant: string, board: string, detail: string) => void;
 
 /** The checks of one client. */

@@ -24,7 +24,7 @@ export type CoordinationSettings = {
   readonly timeoutMs: number;
 };
 
-/** The world as the coordination service needs it. */
+/** The parts of the world that the coordination service needs. */
 export type CoordinationWorld = Omit<StreamNetwork, "random" | "arrived"> & {
   readonly boards: readonly SimBoard[];
   readonly fingerprint: Fingerprint;

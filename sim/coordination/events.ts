@@ -17,11 +17,11 @@ export type TreeEvent = {
 export type ShownNode = {
   /** The beginning of the data as text. */
   readonly data: string;
-  /** The client whose session the node ends with; `null`: it remains. */
+  /** The client whose session owns the ephemeral node; `null` for other nodes. */
   readonly owner: string | null;
 };
 
-/** A session begins, ends, or is known to be alive. Only its begin and its end are in the log. */
+/** A session begins, ends, or is known to be alive. Only its start and end are in the log. */
 export type SessionEvent = {
   readonly atUs: number;
   readonly kind: "session";
@@ -39,9 +39,9 @@ export type SessionChange =
       readonly timeoutUs: number;
       readonly silentUs: number;
     }
-  /** The client has learned that the leader knows of it. */
+  /** The client has received the leader's confirmation of the session. */
   | { readonly type: "confirmed"; readonly silentUs: number }
-  /** The leader has received a report of the client, or is new and gives the session its whole timeout. */
+  /** The leader has received a report from the client, or a new leader has restarted the session's timeout. */
   | { readonly type: "heard"; readonly silentUs: number }
-  /** The cluster has ended it, at the client's request or because of its silence. */
+  /** The cluster has ended the session, at the client's request or after its timeout. */
   | { readonly type: "closed" | "expired" };

@@ -1,4 +1,4 @@
-/** The locks that simulated clients believe to hold, and the resources that the locks protect. */
+/** The locks that simulated clients believe they hold, and the resources that the locks protect. */
 
 import type { EventQueue } from "../queue.ts";
 import type { Report } from "./connection-checks.ts";
@@ -6,14 +6,14 @@ import type { Report } from "./connection-checks.ts";
 /** A client that may hold a lock. */
 export type Holder = {
   readonly name: string;
-  /** The board of its present or last connection. */
+  /** The board of its current or last connection. */
   readonly board: string;
   trustsSession(nowUs: number): boolean;
 };
 
 /** The rules of a protected resource, so that a mutant can replace one. */
 export const resourceRules = {
-  /** A resource refuses writes with an older token than it has seen: their client no longer holds the lock. */
+  /** A resource rejects a write whose token is older than one it has seen: that client no longer holds the lock. */
   acceptsToken(token: number, latest: number): boolean {
     return token >= latest;
   },

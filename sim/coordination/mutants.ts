@@ -6,7 +6,7 @@ import { type TreeRules, treeRules } from "../../device/machine/tree/index.ts";
 import { type UpkeepRules, upkeepRules } from "../../device/replica/upkeep.ts";
 import { type Laws, lawful, type Mutant } from "../laws.ts";
 
-/** Replaces rules of the boards' ports. */
+/** Replaces rules of the gateways. */
 function gateway(broken: Partial<GatewayRules>): Laws {
   return { ...lawful, gatewayRules: { ...gatewayRules, ...broken } };
 }
@@ -17,7 +17,7 @@ function tree(broken: Partial<TreeRules>): Laws {
   return { ...lawful, treeRules: () => all };
 }
 
-/** Replaces rules of the leader for silent sessions. */
+/** Replaces the leader's rules for expiring sessions. */
 function upkeep(broken: Partial<UpkeepRules>): Laws {
   return { ...lawful, upkeepRules: { ...upkeepRules, ...broken } };
 }

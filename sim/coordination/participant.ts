@@ -24,12 +24,12 @@ export class Participant implements Holder {
   readonly name: string;
   readonly recipe: RecipeName;
   readonly client: StockClient;
-  /** How often the recipe has reached its aim. */
+  /** How often the recipe has succeeded. */
   successes = 0;
-  /** Whether the process may stand still at any time. */
+  /** Whether the process may freeze at random. */
   mayFreeze = true;
   readonly #settings: ParticipantSettings;
-  /** The recipe on the present connection; `null` without one. */
+  /** The recipe on the current connection; `null` without one. */
   #running: Recipe | null = null;
   #isWorking = true;
   #isWaitingForEvent = false;

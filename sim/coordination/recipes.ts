@@ -15,10 +15,10 @@ import type { Answer } from "./stock-client.ts";
 export type Wish =
   /** The answers to all these requests, which are sent at once. */
   | { readonly kind: "answers"; readonly to: readonly Asked[] }
-  /** An event that has arrived since the last such wish. */
+  /** An event that has arrived since the recipe last waited for one. */
   | { readonly kind: "event" }
   | { readonly kind: "pause"; readonly us: number }
-  /** The process stands still. Afterwards the recipe continues before the client handles what it has received. */
+  /** The process freezes. Afterwards the recipe continues before the client handles what it has received. */
   | { readonly kind: "freeze"; readonly us: number };
 
 /** A running recipe. */
@@ -31,14 +31,14 @@ export type RecipeContext = {
   readonly session: number;
   /** Data that shows the order of this client's writes. */
   nextData(): string;
-  /** How long to stand still now; usually 0. */
+  /** How long to freeze now; usually 0. */
   freezeUs(): number;
   /** The client holds a lock. `token` increases with every holder. */
   acquired(lock: string, token: number): void;
   released(lock: string): void;
   /** Writes to a resource outside the tree that the lock protects. */
   writeToResource(lock: string, token: number): void;
-  /** The recipe has reached its aim once more. */
+  /** Called each time the recipe succeeds. */
   succeeded(): void;
 };
 
@@ -49,7 +49,7 @@ export const recipes = {
     yield* contend(context, "/lock", 150_000);
   },
 
-  /** Elects a leader, which remains one for longer. */
+  /** Elects a leader: like `lock`, but the holder keeps it for longer. */
   *election(context: RecipeContext): Recipe {
     yield* contend(context, "/election", 1_000_000);
   },
@@ -178,7 +178,7 @@ function* contend(context: RecipeContext, folder: string, holdUsMax: number): Re
   }
 }
 
-/** Returns the client's own node when it is the first, and its fencing token. */
+/** Waits until the client's own node is first in line. Returns its path and fencing token. */
 function* waitInLine(
   context: RecipeContext,
   folder: string,

@@ -1,8 +1,8 @@
 /**
  * A client of a board's port that behaves like ZooKeeper's own clients, byte for byte.
  *
- * It sends a ping after a third of its timeout without a request. After two thirds without a message it gives the
- * connection up, and continues its session on another board.
+ * It sends a ping after a third of its timeout without a request. After two thirds without a message it drops the
+ * connection, and resumes its session on another board.
  */
 
 import {
@@ -59,11 +59,11 @@ export class StockClient {
   #end: ClientEnd | null = null;
   #frames = new FrameBuffer(frameBytesMax);
   #pending: Pending[] = [];
-  /** When the client sent and received its last message, and when the board had sent that one. */
+  /** When the client last sent and last received a message, and when the board sent the one received. */
   #sentUs = 0;
   #receivedUs = 0;
   #boardSentUs = 0;
-  /** What the kernel has received while the process stands still; `null` while it runs. */
+  /** What the kernel has received while the process is frozen; `null` while it runs. */
   #backlog: (() => void)[] | null = null;
   #wake: Ticket = noTicket;
 
@@ -74,19 +74,19 @@ export class StockClient {
     this.#session = { timeoutMs: settings.timeoutMs, session: 0, password: new Uint8Array(16) };
   }
 
-  /** The number of the present session; 0 before the first. */
+  /** The id of the current session; 0 before the first. */
   get session(): number {
     return this.#session.session;
   }
 
-  /** The board of the present or last connection. */
+  /** The board of the current or last connection. */
   get board(): string {
     return this.#board;
   }
 
   /**
-   * Whether the client relies on its session. The time for which a message was under way counts as silence, although a
-   * stock client cannot know it: only fencing tokens protect from what the client does then.
+   * Whether the client relies on its session. A message's transit time counts as silence here, although a stock client
+   * cannot measure it. Only fencing tokens protect against what the client does during that time.
    */
   trustsSession(nowUs: number): boolean {
     return this.#phase === "connected" && nowUs < this.#boardSentUs + (2 * this.#timeoutUs) / 3;
@@ -104,7 +104,7 @@ export class StockClient {
     this.#send(encodeRequest(this.#xid, asked));
   }
 
-  /** The process stands still, as during a long garbage collection. */
+  /** Freezes the process, as a long garbage collection does. */
   freeze(): void {
     this.#backlog ??= [];
   }
@@ -144,7 +144,7 @@ export class StockClient {
     this.#board = board.name;
     this.#end = this.#createEnd();
     this.#stream = open(board, this.#end);
-    // An operator notices that a client of another cluster gets no connection, and starts it anew.
+    // Models an operator who restarts a client from another cluster because it cannot connect.
     if (this.#attempts === foreignAttempts && this.#lastZxid === seenZxid) this.#lastZxid = 0;
     this.#settings.checks.connects(board.name, this.#lastZxid);
     this.#send(encodeConnect({ ...this.#session, timeoutMs: this.#settings.timeoutMs, lastZxid: this.#lastZxid }));
@@ -243,7 +243,7 @@ export class StockClient {
 }
 
 const frameBytesMax = 1_048_575;
-/** The attempt at which a client of another cluster starts anew. */
+/** The connection attempt at which a client from another cluster is restarted. */
 const foreignAttempts = 4;
 const reconnectUsMin = 1_000;
 const reconnectUsMax = 200_000;

@@ -89,7 +89,7 @@ export class Stream {
     if (this.#isClientOpen) this.#toClient.send(bytes);
   }
 
-  /** The board's machine has lost its power, with all that was not sent yet. */
+  /** The board's machine has lost power, so the bytes that have not arrived yet are lost. */
   forget(): void {
     this.#toClient.clear();
   }

@@ -4,7 +4,7 @@ import type { AppliedStep, StepResult, Tree } from "../../device/machine/tree/in
 import type { Report } from "./connection-checks.ts";
 import type { TreeHistory } from "./tree-history.ts";
 
-/** The tag in the data of simulated clients: the number of the write among those of its client. */
+/** The tag that simulated clients put in their data: the client's sequence number for that write. */
 const tagPattern = /^write (\d+)$/;
 
 /** The data of a client's write. Each write of a client has a higher number than the one before. */
@@ -16,7 +16,7 @@ export function taggedData(number: number): string {
 export class TreeChecks {
   readonly #history: TreeHistory;
   readonly #report: Report;
-  /** All paths that exist, according to the changes that gateways compare with their watches. */
+  /** All paths that exist, according to the changes that gateways match against their watches. */
   readonly #present = new Set<string>();
   /** The paths of all sequential nodes so far. */
   readonly #numbered = new Set<string>();

@@ -1,4 +1,4 @@
-/** Records what happens in the tree and its sessions: what each entry of the log changes, and what the leader learns of sessions. */
+/** Records events of the tree and its sessions: what each log entry changes, and the activity that the leader sees. */
 
 import type { Applied, MachineHost } from "../../device/machine/host.ts";
 import { dataLengthOf, type NodeData, Tree } from "../../device/machine/tree/index.ts";
@@ -15,7 +15,7 @@ export class TreeRecorder {
   readonly #emit: ((event: TreeEvent | SessionEvent) => void) | undefined;
   #index = 0;
 
-  /** @param emit Left out: nothing is recorded. */
+  /** @param emit If `undefined`, nothing is recorded. */
   constructor(nowUs: () => number, emit: ((event: TreeEvent | SessionEvent) => void) | undefined) {
     this.#nowUs = nowUs;
     this.#emit = emit;

@@ -1,4 +1,4 @@
-/** The clients of a trial: they send requests to nodes, and judge the form of the answers. */
+/** The clients of a trial: they send requests to nodes, and validate the format of the answers. */
 
 import { type Body, isDefinite, type Message } from "../../../device/node/message.ts";
 import type { NodeWorld } from "../../../sim/nodes.ts";
@@ -51,7 +51,7 @@ export class Clients {
     const id = (this.#lastIds.get(client) ?? 0) + 1;
     if (id === 1) this.#world.attach(client, (message) => this.#receive(message), node);
     this.#lastIds.set(client, id);
-    // Only the bench asks again before an answer: after it has killed the node.
+    // Only the bench sends a new request while one is still open, and only after it has killed the node.
     queue.cancel(this.#open.get(client)?.timeout ?? noTicket);
     const invokedAtUs = queue.nowUs;
     const timeout = queue.at(invokedAtUs + timeoutUs, () => this.#complete(client, null, "info"));
@@ -60,7 +60,7 @@ export class Clients {
   }
 
   /**
-   * Receives a message of a node. Ignores late and repeated answers.
+   * Receives a message from a node. Ignores late and repeated answers.
    *
    * @throws {NodeFailure} if it is not an answer, or malformed
    */

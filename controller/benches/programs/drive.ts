@@ -1,4 +1,4 @@
-/** Lets the time of a trial pass: in virtual time from one event to the next, or in real time. */
+/** Advances the time of a trial: from event to event in virtual time, or in real time. */
 
 import { messageOf } from "../../../device/errors.ts";
 import type { NodeStart } from "../../../device/node/index.ts";
@@ -9,7 +9,7 @@ import { type HostListener, NodeFailure, OutsideWorld, type TrialSettings } from
 
 /** How the caller follows and stops a trial. */
 export type Watcher = {
-  /** Called several times a second, with the time for which clients have worked. */
+  /** Called several times a second, with the time since the clients started. */
   onProgress(doneUs: number): void;
   isInterrupted(): boolean;
 };
@@ -18,10 +18,10 @@ export type Watcher = {
 export type StartHost = (start: NodeStart, listener: HostListener) => Host;
 
 const watchEveryMs = 50;
-/** In virtual time, the driver looks at the trial this often. */
+/** The virtual time between two checks of the trial by the driver. */
 const sliceUs = 20_000;
 const guardedSliceUs = 200_000;
-/** How long a program in this process may take for such a time. */
+/** How much real time an in-process program may take for one such slice. */
 const turnMsMax = 10_000;
 
 /** Runs one trial. */
@@ -37,7 +37,7 @@ export class TrialDriver {
   /** How many events of the world were examined. */
   #examined = 0;
   #timer: NodeJS.Timeout | undefined;
-  /** Continues `run`. */
+  /** Resumes `run` when it is waiting. */
   #continue: () => void = () => undefined;
 
   /** @param isGuarded Whether the program runs in this process, and must be interrupted if it does not end. */
@@ -77,7 +77,7 @@ export class TrialDriver {
     }
   }
 
-  /** Runs the world for a while. A program in this process could keep it forever. */
+  /** Runs the world for one time slice, with a timeout for in-process programs, which might never return. */
   #runWorld(): boolean {
     const { world } = this.trial;
     const run = () => world.runUntil(this.#untilUs());
@@ -104,7 +104,7 @@ export class TrialDriver {
     return Math.max(queue.nextUs, nowUs + (this.#isGuarded ? guardedSliceUs : sliceUs));
   }
 
-  /** In real time, brings the world to the present before something happens to it. */
+  /** In real time, advances the world to the current time before it runs the action. */
   #act(action: () => void): void {
     try {
       if (this.#isRealTime) this.trial.world.runUntil(this.#untilUs());
@@ -115,7 +115,7 @@ export class TrialDriver {
     this.#continue();
   }
 
-  /** Waits for a program, or in real time also for the next event, but not long: the watcher may interrupt. */
+  /** Waits for a program or, in real time, for the next event. The wait is short, so that the watcher can interrupt. */
   async #wait(isForProgram: boolean): Promise<void> {
     await new Promise<void>((resolve) => {
       this.#continue = resolve;
@@ -153,7 +153,7 @@ export class TrialDriver {
   }
 }
 
-/** What a process reported, or what a program in this process threw. */
+/** Converts an error that a process reported, or that an in-process program threw. */
 function failureOf(node: string, error: unknown): Error {
   if (error instanceof NodeFailure || error instanceof OutsideWorld) return error;
   const stack = error instanceof Error ? (error.stack ?? "") : "";

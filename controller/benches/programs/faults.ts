@@ -8,7 +8,7 @@ import { lies } from "../../report/fault-words.ts";
 import { listed } from "../../words.ts";
 import type { NodeFaultKind } from "../../workload/trial-result.ts";
 
-/** A fault that was drawn: the cables to cut, or the nodes concerned. */
+/** A fault that was drawn: the cables to cut, or the affected nodes. */
 export type DrawnFault = {
   readonly kind: NodeFaultKind;
   readonly cuts: readonly { readonly cable: string; readonly direction: CutDirection }[];
@@ -82,7 +82,7 @@ function drawPartition({ boards, cables }: Bench, random: Random): Pick<DrawnFau
   return { cuts: separate((one, other) => group.includes(one) !== group.includes(other)), text };
 }
 
-/** On a bench with switches: the cables between these, or all cables of some nodes. */
+/** On a bench with switches: cuts the cables between switches, or all cables of some nodes. */
 function drawCuts(bench: Bench, random: Random): Pick<DrawnFault, "cuts" | "text"> {
   const isSwitch = ({ node }: { readonly node: string }) => bench.switches.some(({ name }) => name === node);
   const trunks = bench.cables.filter(({ ends }) => ends.every(isSwitch));

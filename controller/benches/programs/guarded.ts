@@ -1,4 +1,4 @@
-/** Interrupts code in this process that does not end, so that a learner's endless loop does not hang the command. */
+/** Interrupts in-process code that never returns, so that a learner's infinite loop does not hang the command. */
 
 import { Script } from "node:vm";
 import { errorCode } from "../../../device/errors.ts";

@@ -3,7 +3,7 @@
 import type { Random } from "../../../device/random.ts";
 import type { Latency } from "./trial-types.ts";
 
-/** In virtual time, a message travels at least this long, as on a fast network, so that messages can overtake others. */
+/** The base latency in virtual time, as on a fast network. It varies, so that messages can overtake each other. */
 const networkUs = { min: 100, max: 1_000 };
 
 /** Draws a travel time in microseconds. */
@@ -22,7 +22,10 @@ export function travelUs({ meanMs, distribution }: Latency, isRealTime: boolean,
   }
 }
 
-/** Draws from an exponential distribution with the mean 1 by comparisons only (von Neumann), so that all machines agree. */
+/**
+ * Samples an exponential distribution with mean 1. It uses only comparisons (von Neumann's method), so the result is
+ * the same on every machine.
+ */
 function exponential(random: Random): number {
   const precision = 1_000_000;
   for (let whole = 0; ; whole += 1) {

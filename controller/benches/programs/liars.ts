@@ -5,19 +5,19 @@ import type { Body } from "../../../device/node/message.ts";
 import type { Flight } from "../../../sim/nodes.ts";
 import type { Manner } from "../../bench-action.ts";
 
-/** A lie is this much larger than the truth, so that it is no value of a client. */
+/** Added to a true value to make a lie. It is large, so that a lie never equals a value that a client sent. */
 const lieBy = 1_000_000;
 
-/** Fields of requests that say what to change, rather than what is true. */
+/** Request fields that select the operation or its target, rather than carry a value. */
 const plainFields = new Set(["type", "msg_id", "key", "at", "from", "to"]);
 
 /** The liars of one run. They change the numbers that come from clients, and leave the protocol of the nodes alone. */
 export class Liars {
   readonly #manners = new Map<string, Manner>();
-  /** The names of fields with which clients send their values, such as `element`. */
+  /** The names of the fields in which clients send values, such as `element`. */
   readonly #names = new Set<string>();
   readonly #values = new Set<number>();
-  /** Whether nodes use the names of the clients, also as in `elements`. Otherwise, values are recognized by themselves. */
+  /** Whether nodes reuse the clients' field names, even as in `elements`. If not, numbers are matched by value. */
   #haveNames = false;
 
   /** @param manner `null`: the node is honest again. */
@@ -30,7 +30,7 @@ export class Liars {
     return this.#manners.has(node);
   }
 
-  /** Notes the names and values in a request of a client. */
+  /** Records the field names and values in a client's request. */
   noteRequest(request: Body): void {
     for (const [field, value] of Object.entries(request)) {
       if (plainFields.has(field)) continue;
@@ -42,7 +42,7 @@ export class Liars {
   /**
    * Changes a message if its sender lies. Returns false if it is not sent at all.
    *
-   * @param receiver The receiver's place among the nodes.
+   * @param receiver The receiver's index among the nodes.
    */
   falsify(flight: Flight, receiver: number): boolean {
     if (this.#manners.size === 0) return true;

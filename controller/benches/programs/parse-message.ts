@@ -32,7 +32,7 @@ function missingPart(message: unknown): string | null {
   return typeof body === "object" && body !== null && !Array.isArray(body) ? null : '"body", an object';
 }
 
-/** The usual way to print debug output in the program's language, judged by its command. */
+/** The usual way to print debug output in the program's language, guessed from its command. */
 function wayToDebug({ file, args }: ProgramCommand): string | null {
   const command = [file, ...args].join(" ");
   const ways: readonly (readonly [language: RegExp, way: string])[] = [

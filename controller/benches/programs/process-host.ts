@@ -8,19 +8,19 @@ import { parseMessage } from "./parse-message.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
 import { type HostListener, NodeFailure, OutsideWorld } from "./trial-types.ts";
 
-/** What a process needs from its surroundings. */
+/** The dependencies of a process host. */
 export type HostTools = {
   readonly log: LogFile;
   readonly warden: Warden;
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
-  /** Whether a turn may take any time, as in a debugger. */
+  /** Whether turns have no time limit, as needed for debugging. */
   readonly isPatient?: boolean;
 };
 
 /** The name under which the bench sends `init`. */
 export const initiator = "c0";
 
-/** The longest turn in real time. */
+/** The time limit of a turn, in real time. */
 const turnMsMax = 10_000;
 
 type OpenTurn = {
@@ -128,7 +128,7 @@ export class ProcessHost implements Host {
     try {
       turn?.done(outcome);
     } catch (error) {
-      // What the program sent ends the trial.
+      // Handling the program's output failed, which ends the trial.
       this.#listener.onFailure(error instanceof Error ? error : new Error(String(error)));
     }
     this.#listener.onAnswer();

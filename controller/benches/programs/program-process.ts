@@ -1,4 +1,4 @@
-/** A learner's program as a process: its lines, its errors, and its end. */
+/** Runs a learner's program as a process, and reports its output, errors and exit. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -20,7 +20,7 @@ export type ProcessListener = {
   onLine(line: string): void;
   /** A line on standard error. */
   onErrorLine?(line: string): void;
-  /** It ended by itself, printed too much, or uses too much memory. Called once; it has been killed. */
+  /** The process exited, printed too much, or used too much memory. Called once, after the process was killed. */
   onFailure(failure: NodeFailure): void;
 };
 
@@ -52,21 +52,21 @@ export class ProgramProcess {
     log.follow(null, child.stderr);
     createInterface({ input: child.stderr }).on("line", (line) => this.#noteError(line));
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
-    // The end of the process is reported below.
+    // The "close" handler below reports that the process has exited.
     child.stdin.on("error", () => undefined);
     child.once("error", (error) => this.#fail(`${name} could not be started: ${error.message}.`));
     child.once("close", (code, signal) => this.#fail(`${name} ended by itself${howItEnded(code, signal)}`));
     this.#memoryCheck = setInterval(() => this.#checkMemory(), memoryCheckMs).unref();
   }
 
-  /** Sends a line in a write of its own, because some programs read only one line at a time. */
+  /** Sends each line in a separate write, because some programs read only one line at a time. */
   send(line: string): void {
     this.#child.stdin?.write(`${line}\n`);
   }
 
-  /** Ends the process without a report. */
+  /** Kills the process without reporting a failure. */
   kill(): void {
-    // Later its process id may belong to others.
+    // Once the process has ended, its id may be reused.
     if (this.#isOver) return;
     this.#isOver = true;
     clearInterval(this.#memoryCheck);
@@ -100,7 +100,7 @@ export class ProgramProcess {
     this.#lastErrors = [...this.#lastErrors, line].slice(-lastErrorsMax);
   }
 
-  /** Only on Linux, which lists the memory of processes as files. */
+  /** Works only on Linux, where `/proc` shows the memory use of a process. */
   #checkMemory(): void {
     const mib = residentMib(this.#child.pid);
     if (mib > memoryMibMax) {

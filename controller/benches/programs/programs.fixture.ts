@@ -1,4 +1,4 @@
-/** Small programs for the workloads: right ones, and wrong ones with a mistake that people make. */
+/** Small programs for the workloads: correct ones, and ones with a common mistake. */
 
 import {
   type Body,
@@ -48,7 +48,7 @@ export const forgetfulSet: Program = ({ id, ids, send }) => {
   };
 };
 
-/** Counts each change that it receives, also a repeated one. */
+/** Counts every change that it receives, including duplicates. */
 export const repeatingCounter: Program = ({ id, ids, send, after }) => {
   let sum = 0;
   return {
@@ -173,7 +173,7 @@ export function startLogs(): (body: Body) => Body {
   };
 }
 
-/** A text in one place. */
+/** A text with a single copy. */
 export function startText(): (body: Body) => Body {
   let text = "";
   return ({ type, at, letter }) => {
@@ -233,7 +233,7 @@ export function startLock(checksTokens: boolean): (body: Body) => Body {
   };
 }
 
-/** Transactions on lists or registers. `isolated: false` answers with states from the middle of the others. */
+/** Transactions on lists or registers. */
 export function startDatabase(): (body: Body) => Body {
   const values = new Map<number, unknown>();
   return ({ txn }) => ({

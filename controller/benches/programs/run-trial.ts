@@ -19,7 +19,7 @@ export type NodeProgram =
   | { readonly kind: "command"; readonly command: ProgramCommand; readonly keepsTurns: boolean }
   | { readonly kind: "module"; readonly program: Program };
 
-/** What a trial needs from its surroundings. */
+/** The dependencies of a trial. */
 export type TrialTools = {
   readonly warden: Warden;
   /** Where each node's standard error goes: `n0.log` and so on. */

@@ -11,7 +11,7 @@ import { faultSentence, healSentence } from "../../report/fault-words.ts";
 import { capitalized, listed } from "../../words.ts";
 import type { NodeFault } from "../../workload/trial-result.ts";
 
-/** What a fault does besides its effect on the world. */
+/** Callbacks for the effects of a fault outside the simulated world. */
 export type FaultListener = {
   /** Called before a node's process is killed. */
   onKill(node: string): void;
@@ -22,7 +22,7 @@ export type FaultListener = {
 export class ScheduledFaults {
   /** All faults that have begun, with their planned ends. */
   readonly past: NodeFault[] = [];
-  /** What happens to messages between nodes now; `null` for nothing. */
+  /** The current noise on messages between nodes; `null` if there is none. */
   noise: NoiseSettings | null = null;
   readonly #bench: Bench;
   readonly #world: NodeWorld;
@@ -36,7 +36,7 @@ export class ScheduledFaults {
     this.#injector = createFaultInjector(bench, random);
   }
 
-  /** Plans all steps, whose times count from now. */
+  /** Schedules all steps. Their times are relative to now. */
   schedule(steps: readonly Step[]): void {
     const { nowUs, queue } = this.#world;
     for (const step of steps) queue.at(nowUs + step.atUs, () => this.#perform(step, nowUs));
@@ -49,7 +49,7 @@ export class ScheduledFaults {
     for (const action of actions) this.#carryOut(action);
     if (step.kind !== "begin") return;
     const { fault, beginUs, endUs } = step.occurrence;
-    // On a bench with many cables, their names would say little.
+    // Names the isolated nodes, since a long list of cables would be hard to read.
     const text = fault.kind === "isolate" ? this.#separation(targets) : capitalized(faultSentence(fault, targets));
     const endText =
       fault.kind === "isolate" ? "These cables are whole again." : capitalized(healSentence(fault, targets));

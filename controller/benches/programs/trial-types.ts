@@ -6,7 +6,7 @@ import type { Step } from "../../experiment/schedule.ts";
 import type { NodeFaultKind } from "../../workload/trial-result.ts";
 import type { Workload, WorkloadSettings } from "../../workload/workload.ts";
 
-/** What to try on how many nodes. */
+/** The workload, bench and faults of a trial. */
 export type TrialSettings = {
   readonly workload: Workload;
   readonly workloadSettings: WorkloadSettings;
@@ -16,16 +16,16 @@ export type TrialSettings = {
   readonly clientCount: number;
   /** How long clients send requests. */
   readonly durationUs: number;
-  /** Requests of all clients together; 0 for none. */
+  /** The total rate of all clients; 0 for no requests. */
   readonly requestsPerSecond: number;
   readonly latency: Latency;
   /** Faults that are drawn at random. */
   readonly faults: readonly NodeFaultKind[];
-  /** The faults of an experiment's file, by the time for which clients have worked. */
+  /** The faults from an experiment file. Their times count from when the clients start. */
   readonly steps: readonly Step[];
-  /** The time between the begin of a fault and its end, and until the next one. */
+  /** How long a fault lasts, and also the pause before the next one. */
   readonly faultIntervalUs: number;
-  /** In real time, final requests are repeated until the awaited state is there. */
+  /** In real time, the final requests are retried until the nodes reach the expected state. */
   readonly isRealTime: boolean;
 };
 

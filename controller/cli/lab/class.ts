@@ -1,4 +1,4 @@
-/** `adrift lab --grade`: a table of a class, with the checks that each learner sees, and new seeds. */
+/** `adrift lab --grade`: grades a whole class, with the same checks that learners see, plus new seeds. */
 
 import { existsSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
@@ -10,7 +10,7 @@ import { labsFolderName } from "../../labs/workspace.ts";
 import { painter } from "../../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 
-/** The larger random cases of each lab and learner. */
+/** The limits on the larger random cases, per lab and learner. */
 const seedsMax = 200;
 const secondsMax = 20;
 
@@ -26,7 +26,7 @@ export async function gradeClass(
   const labs = readLabs();
   const paint = painter(out.isColoured);
   const learners: { readonly folder: string; readonly labs: readonly Cell[] }[] = [];
-  // Grading takes minutes, so a wrong name must show before it begins.
+  // Grading takes minutes, so report a wrong folder name first.
   const folders = given.map((name) => ({ name, found: labsIn(resolve(folder, name), labs) }));
   const empty = folders.find(({ found }) => found.length === 0);
   if (empty !== undefined) throw new UserError(`${empty.name} contains no labs, such as ${labs[0]?.name}.`);

@@ -5,7 +5,7 @@ import type { Keyboard } from "../../labs/loop.ts";
 
 const ctrlC = "\u0003";
 
-/** Switches the terminal to single keys until `close`. Ctrl-C still interrupts the command. */
+/** Switches the terminal to raw mode until `close`. Ctrl-C still interrupts the command. */
 export function openKeyboard(input: ReadStream): Keyboard & { close(): void } {
   const keys: string[] = [];
   const onData = (data: Buffer): void => {

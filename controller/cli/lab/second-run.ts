@@ -1,4 +1,4 @@
-/** Notices runs of a lab's experiment on a real bench, so that the lab can compare them. */
+/** Detects runs of a lab's experiment on a real bench, so that the lab can compare them. */
 
 import { statSync } from "node:fs";
 import { join } from "node:path";
@@ -14,8 +14,8 @@ import { findRunFolder, parseLines, readRunFolder, runFiles } from "../../runs/r
 import { UserError } from "../../shell.ts";
 
 /**
- * Returns a function that looks at the latest run, and keeps its gap in the learner's folder if it is one of the lab's
- * experiment. Call it often: it reads only what has changed.
+ * Returns a function that checks the latest run. If that is a run of the lab's experiment, the function stores its gap
+ * in the learner's folder. Call it often: it reads only what has changed.
  *
  * @param folder The folder that contains `runs/`.
  */

@@ -9,7 +9,7 @@ import { chooseBench, findBench } from "../files.ts";
 
 const nodeCountDefault = 5;
 
-/** The file of a bench, or a ready one; `null` if none is given. @throws {UserError} for benches in real time */
+/** Finds a bench file or a built-in bench; `null` if none is given. @throws {UserError} for real-time benches */
 export function findNodeBench(given: string | null | undefined, folder: string): TextFile | null {
   if (given == null) return null;
   const { kind } = chooseBench(given);

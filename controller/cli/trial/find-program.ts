@@ -5,7 +5,7 @@ import { delimiter, extname, join, resolve } from "node:path";
 import type { ProgramCommand } from "../../benches/programs/program-process.ts";
 import { UserError } from "../../shell.ts";
 
-/** The languages that need a command before the file. */
+/** The interpreter command for each file extension. */
 const interpreters: { readonly [extension: string]: string } = {
   ".js": "node",
   ".cjs": "node",
@@ -21,7 +21,7 @@ const interpreters: { readonly [extension: string]: string } = {
  * The command that starts a node.
  *
  * @param bin The value of `--bin`; `undefined` if the command is in `words` alone.
- * @throws {UserError} if it cannot be started, with what to do about it
+ * @throws {UserError} if it cannot be started, with advice on how to fix that
  */
 export function findCommand(bin: string | undefined, words: readonly string[], folder: string): ProgramCommand {
   const [name, ...args] = bin === undefined ? words : [bin, ...words];
@@ -64,7 +64,7 @@ function checkedFile(path: string, name: string, args: readonly string[]): strin
   return path;
 }
 
-/** Without `#!`, the system would execute a text with the shell. */
+/** Without `#!`, the system would run a text file as a shell script. */
 function isScriptWithoutInterpreter(path: string): boolean {
   const start = Buffer.alloc(64);
   const file = openSync(path, "r");

@@ -38,7 +38,7 @@ export type TestOptions = {
   readonly json?: true;
 };
 
-/** At most this many: each node is a process. */
+/** Limited, because each node is a process. */
 const nodeCountMax = 100;
 
 /** Parses one of several names. */
@@ -56,7 +56,7 @@ export function faultsOption(text: string): readonly NodeFaultKind[] {
   return text.split(",").map((name) => oneOf(nodeFaultKinds)(name.trim()));
 }
 
-/** Parses a number of at least `min`. */
+/** Returns a parser for a number from `min` to `max`. */
 export function numberFrom(min: number, max: number): (text: string) => number {
   return (text) => {
     const number = /^\d{1,9}(\.\d{1,6})?$/.test(text) ? Number(text) : Number.NaN;
@@ -72,7 +72,7 @@ export function nodeCountOption(text: string): number {
   throw new InvalidArgumentError(`It must be a whole number from 1 to ${nodeCountMax}.`);
 }
 
-/** Parses the part of requests that must succeed: `total`, or a fraction. */
+/** Parses the share of requests that must succeed: `total`, or a fraction. */
 export function availabilityOption(text: string): number {
   if (text === "total") return 1;
   const part = /^[01](\.\d+)?$/.test(text) ? Number(text) : Number.NaN;

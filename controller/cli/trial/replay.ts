@@ -89,7 +89,7 @@ function textOf(
   return `${title}${places.join("")}Was the program changed since?\n`;
 }
 
-/** The plan by which a trial was run. */
+/** Rebuilds the plan of a stored trial. */
 async function planOfStored({ folder }: Shell, { record, experiment, bench }: StoredTrial): Promise<TrialPlan> {
   const { seed, words, programFolder = "" } = record;
   if (experiment !== null) {

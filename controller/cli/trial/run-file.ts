@@ -19,7 +19,7 @@ import { findProgram } from "./test.ts";
 
 const randomSeedMax = 1_000_000;
 
-/** Runs the experiment on a simulated bench. Its program is found from the folder of its file. */
+/** Runs the experiment on a simulated bench. The program's path is relative to the experiment file. */
 export async function runProgramFile(shell: Shell, file: TextFile, options: RunOptions): Promise<ExitStatus> {
   refuseOptions(options);
   const experiment = parseProgramExperiment(file.text, file.name);

@@ -39,7 +39,7 @@ export function settingsOf(
   };
 }
 
-/** The settings of a workload without options. */
+/** The default settings of a workload. */
 export function usualWorkloadSettings(workload: WorkloadName): WorkloadSettings {
   return {
     promise: null,

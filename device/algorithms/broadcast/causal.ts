@@ -9,7 +9,7 @@ import type { Node } from "../../node/index.ts";
 import type { Broadcast, Deliver } from "./broadcast.ts";
 import { reliable } from "./reliable.ts";
 
-/** By node: a number of messages that it has sent. */
+/** A message count for each sender. */
 type Counts = { [node: string]: number };
 
 /** Creates a broadcast that delivers a message only after those that its sender had delivered. */

@@ -16,7 +16,7 @@ type Copy<Message> = { from: string; number: number; message: Message };
 /** Creates a uniform broadcast, which delivers a message only when a majority has it. */
 export function uniform<Message extends Json>(node: Node, deliver: Deliver<Message>): Broadcast<Message> {
   const all = bestEffort<Copy<Message>>(node, receive);
-  /** By message: the nodes that have it, because they sent it. */
+  /** By message: the nodes known to have it, because this node received a copy from them. */
   const owners = new Map<string, Set<string>>();
   const delivered = new Set<string>();
   let count = 0;

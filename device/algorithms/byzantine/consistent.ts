@@ -1,8 +1,8 @@
 /**
  * Consistent broadcast among liars: no two honest nodes deliver different messages.
  *
- * Send all nodes an echo of what the sender sent you first; deliver at more than `(n + f) / 2` equal echoes. Any two such
- * groups have an honest node in common, and it echoes only one message.
+ * Echo the first version that you receive from the sender to all nodes; deliver at more than `(n + f) / 2` equal
+ * echoes. Any two such groups have an honest node in common, and it echoes only one message.
  */
 
 import type { Json } from "../../json.ts";
@@ -11,7 +11,7 @@ import { bestEffort } from "../broadcast/best-effort.ts";
 import type { Broadcast, Deliver } from "../broadcast/broadcast.ts";
 import { createOnce, createTally, liarsMax } from "./tally.ts";
 
-/** The sender's message, or an echo of it. `from` and `number` say which message it is. */
+/** The sender's message, or an echo of it. `from` and `number` identify the message. */
 type Note<Message> = { kind: "message" | "echo"; from: string; number: number; message: Message };
 
 /** Creates a consistent broadcast, which delivers a message when enough nodes have echoed it. */

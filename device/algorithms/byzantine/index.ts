@@ -1,4 +1,4 @@
-/** Broadcasts that tolerate nodes that lie, as long as they are fewer than a third, on links that show the true sender. */
+/** Broadcasts that tolerate liars, as long as fewer than a third of the nodes lie and no node can forge a sender. */
 
 export { bracha } from "./bracha.ts";
 export { consistent } from "./consistent.ts";

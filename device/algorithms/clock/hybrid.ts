@@ -1,8 +1,8 @@
 /**
- * A hybrid clock, after Kulkarni and others: like Lamport's, but it also shows the time of day. It is never further from
- * the true time than the worst clock among the nodes has been.
+ * A hybrid clock, after Kulkarni and others: like Lamport's, but it also shows the time of day. It is never further
+ * from the true time than the worst clock among the nodes has been.
  *
- * Use the wall clock. While it stands still, goes back or is behind what was received, keep the largest time and count
+ * Use the wall clock. While it stands still, goes back or is behind a received stamp, keep the largest time and count
  * the events instead.
  */
 

@@ -1,4 +1,4 @@
-/** Clocks that know what came first. */
+/** Clocks that order events. */
 
 export { asNode, type Clock } from "./clock.ts";
 export { type HybridStamp, hybridClock, isEarlier } from "./hybrid.ts";

@@ -12,7 +12,7 @@ import type { Replicated } from "./gossip.ts";
 export type Letter = {
   readonly number: number;
   readonly author: string;
-  /** The name of the letter behind which the author put it; empty at the beginning of the text. */
+  /** The name of the letter after which the author inserted it; empty at the beginning of the text. */
   readonly follows: string;
   readonly letter: string;
   readonly isRemoved: boolean;
@@ -36,7 +36,7 @@ export function replicatedText(id: string): ReplicatedText {
       let follows = before === undefined ? "" : nameOf(before);
       let number = [...letters.values()].reduce((highest, each) => Math.max(highest, each.number), 0);
       for (const letter of text) {
-        // Higher than every number that this author has seen, so that the letter comes right behind `follows`.
+        // Higher than every number that this author has seen, so that the letter comes right after `follows`.
         number += 1;
         const added = { number, author: id, follows, letter, isRemoved: false };
         follows = nameOf(added);
@@ -62,7 +62,7 @@ function nameOf({ number, author }: Letter): string {
   return `${number}/${author}`;
 }
 
-/** Puts each letter right behind the one that it follows, the oldest first. So of two at the same place, the newer leads. */
+/** Inserts each letter right after the one it follows, oldest first. Of two at one place, the newer ends up first. */
 function inOrder(letters: readonly Letter[]): readonly Letter[] {
   const oldestFirst = letters.toSorted(
     (one, other) => one.number - other.number || (one.author < other.author ? -1 : 1),

@@ -1,24 +1,24 @@
-/** Copies of values on all nodes, of which each read and each write uses a majority. */
+/** Copies of values on all nodes. Each read and each write uses a majority of them. */
 
 import type { Json } from "../../json.ts";
 import type { Handlers, Node } from "../../node/index.ts";
 import { createMajority } from "./majority.ts";
 
-/** A value with its version: the higher number is newer, and of equal numbers the one with the higher `writer`. */
+/** A value with its version. The higher number is newer; `writer` breaks ties. */
 export type Copy = { readonly number: number; readonly writer: string; readonly value: Json };
 
 /** One node's access to all copies. */
 export type Copies = {
   /** Asks a majority for the newest copy that it has. */
   readonly newest: (key: string, then: (copy: Copy) => void) => void;
-  /** Gives a majority this copy. Nodes that have a newer one keep it. */
+  /** Stores this copy on a majority. A node that has a newer copy keeps its own. */
   readonly store: (key: string, copy: Copy, then: () => void) => void;
-  /** Gives a majority this value with a new version. */
+  /** Stores this value on a majority, with a new version. */
   readonly write: (key: string, value: Json, then: () => void) => void;
   readonly handlers: Handlers;
 };
 
-/** Keeps this node's copies, also over a crash. */
+/** Stores this node's copies, so that they survive a crash. */
 export function createCopies(node: Node): Copies {
   const copies = new Map<string, Copy>((node.saved as readonly [string, Copy][] | null) ?? []);
   const { ask, handlers } = createMajority(node, ({ key, copy }: { key: string; copy: Copy | null }): Copy => {
@@ -38,7 +38,7 @@ export function createCopies(node: Node): Copies {
     newest,
     store,
     write(key, value, then) {
-      // Two writes of one node at the same time can get the same number, so the node's name alone is not unique.
+      // Concurrent writes on one node can get the same number, so the node's name alone cannot break the tie.
       const writer = `${node.id}/${node.random()}`;
       newest(key, ({ number }) => store(key, { number: number + 1, writer, value }, then));
     },

@@ -1,4 +1,4 @@
-/** Questions to all nodes, of which a majority must answer. Any two majorities have a node in common. */
+/** Asks all nodes a question and waits for a majority to answer. Any two majorities have a node in common. */
 
 import type { Json } from "../../json.ts";
 import type { Handlers, Node, Timer } from "../../node/index.ts";
@@ -16,7 +16,7 @@ export function createMajority<Question extends Json, Answer extends Json>(
   answer: (question: Question) => Answer,
 ): Majority<Question, Answer> {
   const open = new Map<number, (answer: Answer, from: string) => void>();
-  // A node that restarts must not take late answers for new ones.
+  // Start at random, so that a restarted node does not mistake late answers for answers to its new questions.
   let count = Math.floor(node.random() * 1e9);
 
   function ask(question: Question, then: (answers: readonly Answer[]) => void): void {

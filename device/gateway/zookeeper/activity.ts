@@ -1,7 +1,7 @@
 /**
  * Reports active sessions to the leader, which alone decides that a session has expired. Pings are not logged.
  *
- * One report is under way at a time. The leader confirms it only after a majority has confirmed the leader.
+ * One report is in flight at a time. The leader confirms it only after a majority has confirmed its leadership.
  */
 
 import type { Client, FinishedCall } from "../../client/client.ts";
@@ -11,7 +11,7 @@ import { isCount, isList } from "../../machine/json-shape.ts";
 export type ActiveSession = {
   readonly session: number;
   readonly timeoutUs: number;
-  /** When the last report with this session was sent that the leader has confirmed. */
+  /** The send time of the last confirmed report that included this session. */
   confirmedUs: number;
 };
 
@@ -44,7 +44,7 @@ export class Activity<Connection extends ActiveSession> {
     return this.#active.size === 0 || this.#report !== null ? Number.POSITIVE_INFINITY : this.#nextAtUs;
   }
 
-  /** When the report under way was sent; `null` if there is none. */
+  /** When the report in flight was sent; `null` if there is none. */
   get waitingSinceUs(): number | null {
     return this.#report?.sentUs ?? null;
   }
@@ -52,7 +52,7 @@ export class Activity<Connection extends ActiveSession> {
   /** Notes a message from a client. */
   record(connection: Connection, nowUs: number): void {
     this.#active.add(connection);
-    // Soon nothing may be sent to the client without a confirmation.
+    // Without a new confirmation, the gateway will soon have to stop serving this client.
     this.#isUrgent ||= nowUs - connection.confirmedUs > connection.timeoutUs / 4;
   }
 

@@ -43,7 +43,7 @@ export type Asked =
   | { readonly type: "auth"; readonly scheme: string; readonly credentials: string }
   | { readonly type: "ping" | "whoAmI" | "closeSession" | "reconfig" };
 
-/** A node's numbers. */
+/** A node's metadata: zxids, times, versions and sizes. */
 export type Stat = {
   readonly czxid: number;
   readonly mzxid: number;
@@ -119,7 +119,7 @@ export function decodeMessage(frame: Uint8Array): Message {
   return { kind: "event", type, path: record.string() };
 }
 
-/** Reads a node's numbers from a response. */
+/** Reads a node's `Stat` from a response. */
 export function readStat(reader: RecordReader): Stat {
   return {
     czxid: reader.long(),

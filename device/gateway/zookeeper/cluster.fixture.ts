@@ -41,7 +41,7 @@ export class TestCluster {
   hasLeader = true;
   /** While `false`, commands to the leader are lost. */
   answersCommands = true;
-  /** While `false`, queries to the leader are lost, and thus reports of active sessions. */
+  /** While `false`, queries to the leader are lost, including reports of active sessions. */
   answersQueries = true;
   readonly log: string[] = [];
   /** Executes the effects of the gateway on `a` for clients with sockets. */
@@ -78,7 +78,7 @@ export class TestCluster {
     return this.#board(board).gateway;
   }
 
-  /** A client that has a session, unless it continues one. */
+  /** Connects a client. It gets a new session, unless it resumes the given one. */
   connect(board = "a", session: Session = noSession, lastZxid = 0): TestClient {
     const client = new TestClient(this, this.#clients.size + 1, board);
     this.#clients.set(client.id, client);
@@ -87,13 +87,13 @@ export class TestCluster {
     return client;
   }
 
-  /** Lets a board apply the log late, or catch up. */
+  /** Makes a board stop applying the log, or catch up. */
   setBehind(board: string, isBehind: boolean): void {
     this.#board(board).isBehind = isBehind;
     this.settle();
   }
 
-  /** Lets time pass, in steps short enough for all timers. */
+  /** Advances time in steps short enough for all timers. */
   pass(us: number): void {
     for (const endUs = this.nowUs + us; this.nowUs < endUs; ) {
       this.nowUs = Math.min(endUs, this.nowUs + 10_000);
@@ -101,14 +101,14 @@ export class TestCluster {
     }
   }
 
-  /** Appends an entry, which all boards apply that are not behind. Returns the leader's outcome. */
+  /** Appends an entry, and applies it on every board that is not behind. Returns the leader's outcome. */
   append(command: LogCommand): Outcome {
     this.log.push(encodeCommand(command));
     for (const board of this.#boards.values()) if (!board.isBehind && board !== this.#leader) this.#apply(board);
     return this.#apply(this.#leader);
   }
 
-  /** Executes all that follows from earlier inputs. */
+  /** Processes the effects of earlier inputs until none are left. */
   settle(): void {
     for (let hasChanged = true; hasChanged; ) {
       hasChanged = false;

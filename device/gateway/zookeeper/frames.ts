@@ -60,7 +60,7 @@ export class FrameBuffer {
   }
 }
 
-/** As the length of a frame, four letters would be more than a billion. */
+/** Four letters cannot be mistaken for a frame length: as a number, they exceed a billion. */
 function isWord(bytes: Uint8Array): boolean {
   return bytes.subarray(0, 4).every((byte) => byte >= 0x61 && byte <= 0x7a);
 }

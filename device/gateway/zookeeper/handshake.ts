@@ -1,4 +1,4 @@
-/** The first frames of a connection: a client gets a new session, or continues the one that it had. */
+/** The first frames of a connection: a client gets a new session, or resumes its previous one. */
 
 import type { AppliedStep, Identity, Step } from "../../machine/tree/index.ts";
 import type { RecordWriter } from "./records.ts";
@@ -6,7 +6,7 @@ import type { ConnectRequest } from "./request.ts";
 import { writeConnected } from "./response.ts";
 import type { GatewayLimits } from "./settings.ts";
 
-/** A client's wish for a session, and the step that fulfils it. */
+/** A client's request for a session, and the log step that opens or moves it. */
 export type Handshake = {
   readonly request: ConnectRequest;
   readonly step: Step;

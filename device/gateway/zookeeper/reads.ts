@@ -23,7 +23,7 @@ export type ReadContext = {
   readonly connection: Connection;
 };
 
-/** The record of a response, written when its header is complete; or the error. */
+/** A function that writes the response's record after its header, or an error code. */
 export type Answer = ((writer: RecordWriter) => void) | TreeError;
 
 /** Reads the node and registers the watch in one step, so that no change between the two is missed. */
@@ -71,8 +71,8 @@ export function read(body: ReadBody, context: ReadContext): Answer {
 }
 
 /**
- * Registers the watches of a client's last connection again. Sends the events that it has missed since `zxid` instead.
- * A node that was created and deleted meanwhile causes none.
+ * Restores the watches of a client's previous connection. If a watch missed an event since `zxid`, sends that event
+ * instead. A node that was created and deleted in the meantime causes no event.
  */
 function restoreWatches(old: OldWatches, { tree, watches, connection }: ReadContext): void {
   const { zxid } = old;

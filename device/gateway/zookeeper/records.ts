@@ -6,8 +6,8 @@ import { dataOf, decodeUtf8, encodeUtf8, writeData } from "./text.ts";
 const two32 = 4_294_967_296;
 
 /**
- * Reads the fields of a record. A record that is too short yields default values and sets `isMalformed`, so that it is
- * read completely and checked once.
+ * Reads the fields of a record. A record that is too short yields default values and sets `isMalformed`, so that
+ * callers can read all fields and check once at the end.
  */
 export class RecordReader {
   readonly #bytes: Uint8Array;
@@ -35,7 +35,7 @@ export class RecordReader {
     return at === null ? 0 : this.#view.getInt32(at);
   }
 
-  /** A number of 64 bits. Beyond 2^53 it loses its lowest bits; no number of ours is that large. */
+  /** A 64-bit integer. Values above 2^53 lose their lowest bits, but Adrift's numbers are never that large. */
   long(): number {
     const at = this.#take(8);
     return at === null ? 0 : this.#view.getInt32(at) * two32 + this.#view.getUint32(at + 4);
@@ -73,7 +73,7 @@ export class RecordReader {
     return items;
   }
 
-  /** Advances by `length` bytes and returns where they start; `null` if there are not so many. */
+  /** Advances by `length` bytes and returns where they start; `null` if too few are left. */
   #take(length: number): number | null {
     if (length < 0 || length > this.left) this.#isMalformed = true;
     if (this.#isMalformed) return null;
@@ -98,7 +98,7 @@ export class RecordWriter {
   take(): Uint8Array {
     const bytes = this.#bytes.slice(0, this.#length);
     this.#length = 0;
-    // A single large response must not keep its memory.
+    // Shrink the buffer, so that one large response does not hold on to its memory.
     if (this.#bytes.length > keptBytesMax) this.#resize(keptBytesMax);
     return bytes;
   }

@@ -39,7 +39,7 @@ export const requestType = {
 export type ConnectRequest = {
   readonly lastZxid: number;
   readonly timeoutMs: number;
-  /** The session to continue; 0 for a new one. */
+  /** The session to resume; 0 for a new one. */
   readonly session: number;
   /** 16 bytes. */
   readonly password: Uint8Array;
@@ -50,7 +50,7 @@ export type ConnectRequest = {
 /** What a watch waits for: `child` for children, `data` for all else, `any` for both. */
 export type WatchKind = "child" | "data" | "any";
 
-/** The watches that a client had at its last connection. */
+/** The watches that a client had on its previous connection. */
 export type OldWatches = {
   readonly zxid: number;
   readonly data: readonly string[];
@@ -84,14 +84,14 @@ export type ReadBody =
   | { readonly kind: "setWatches"; readonly watches: OldWatches }
   | { readonly kind: "whoAmI" };
 
-/** What a request wants. */
+/** The content of a request. */
 export type RequestBody =
   | WriteBody
   | ReadBody
   | { readonly kind: "sync"; readonly path: string }
   | { readonly kind: "ping" | "reconfig" | "unknown" };
 
-/** A request, and the number by which the client knows it. */
+/** A request, and the id that the client assigned to it. */
 export type ClientRequest = { readonly xid: number; readonly body: RequestBody };
 
 /** Decodes the first frame; `null` if it is malformed. */
@@ -108,7 +108,7 @@ export function decodeConnect(frame: Uint8Array): ConnectRequest | null {
   return reader.isMalformed ? null : { lastZxid, timeoutMs, session, password, hasReadOnly };
 }
 
-/** Stands for all sessions of real ZooKeeper servers, whose numbers are larger than any here: they have expired. */
+/** Replaces the session ids of real ZooKeeper servers, which are larger than ours. They count as expired. */
 const foreignSession = Number.MAX_SAFE_INTEGER;
 
 /** Decodes any other frame; `null` if it is malformed. */
@@ -223,7 +223,7 @@ function readAcl(reader: RecordReader): Acl {
   return reader.list((entry): AclEntry => [entry.int(), entry.string(), entry.string()]);
 }
 
-/** Nearly all nodes permit everything to everyone. The log then needs no list. */
+/** Whether the ACL permits everything to everyone, as it does for nearly all nodes. The log omits such an ACL. */
 function isOpen([entry, ...others]: Acl): boolean {
   return entry?.[0] === 31 && entry[1] === "world" && entry[2] === "anyone" && others.length === 0;
 }

@@ -10,9 +10,9 @@ export const eventType = { created: 1, deleted: 2, dataChanged: 3, childrenChang
 /** One of `eventType`. */
 export type EventType = (typeof eventType)[keyof typeof eventType];
 
-/** The number of an event, which has no request. */
+/** The xid of a watch event, which has no request. */
 export const eventXid = -1;
-/** The number of all pings and their responses. */
+/** The xid of every ping and its response. */
 export const pingXid = -2;
 
 /** The session that a client gets. */
@@ -34,7 +34,7 @@ export function writeConnected(writer: RecordWriter, response: ConnectResponse):
   });
 }
 
-/** Writes a response. `error` 0 means success; only then has the response a record, which `write` adds. */
+/** Writes a response. `error` 0 means success; only then does the response have a record, which `write` adds. */
 export function writeResponse(
   writer: RecordWriter,
   { xid, zxid, error = 0 }: { readonly xid: number; readonly zxid: number; readonly error?: number },
@@ -61,14 +61,14 @@ export function writeEvent(writer: RecordWriter, type: EventType, path: string):
   });
 }
 
-/** Writes a node's numbers. */
+/** Writes a node's `Stat`. */
 export function writeStat(writer: RecordWriter, node: TreeNode, childCount: number): void {
   writer.long(node.czxid);
   writer.long(node.mzxid);
   writer.long(node.ctimeMs);
   writer.long(node.mtimeMs);
   writer.int(node.version);
-  // Each child that was ever created counts once, and each that was deleted counts once more.
+  // `cversion` counts every creation and every deletion of a child.
   writer.int(2 * node.childrenCreated - childCount);
   writer.int(node.aclVersion);
   // ZooKeeper shows no owner for containers and nodes with a time to live.

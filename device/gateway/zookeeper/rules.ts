@@ -4,14 +4,15 @@ import { Watches } from "./watches.ts";
 
 /** The correct rules. */
 export const gatewayRules = {
-  /** Steps of a session wait while a command with earlier ones is in flight, since commands may overtake each other. */
+  /** A session's steps wait while its previous command is in flight, since commands can overtake each other. */
   waitsForCommand(isInFlight: boolean): boolean {
     return isInFlight;
   },
 
   /**
-   * Whether a client may be sent anything. Clients give up a connection after two thirds of their timeout without a
-   * message. So a client has given up before the leader may end its session, whose timeout runs from the last report.
+   * Whether the gateway may send anything to a client. Clients drop a connection after two thirds of their timeout
+   * without a message. So the client gives up before the leader can expire the session, one timeout after the last
+   * report.
    */
   mayServe(nowUs: number, confirmedUs: number, timeoutUs: number): boolean {
     return nowUs - confirmedUs <= timeoutUs / 3;
@@ -32,7 +33,7 @@ export const gatewayRules = {
     return true;
   },
 
-  /** Creates the register of watches. It must contain a watch before the next change, or that change sends no event. */
+  /** Creates the watch registry. A watch must be registered before the next change, or that change sends no event. */
   createWatches<Watcher>(): Watches<Watcher> {
     return new Watches();
   },

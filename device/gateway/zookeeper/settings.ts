@@ -10,16 +10,16 @@ export type Standing = "leader" | "follower" | "none";
 
 /** Settings of a gateway. */
 export type GatewaySettings = {
-  /** The name by which the cluster knows this gateway. It must be different after each start. */
+  /** This gateway's client name in the cluster. It must be different after each start. */
   readonly name: string;
   /** The current tree of this board. */
   readonly tree: () => Tree;
   readonly random: Random;
-  /** Creates a secret of 32 hexadecimal digits, with which a client can continue its session. */
+  /** Creates a secret of 32 hexadecimal digits, with which a client can resume its session. */
   readonly createPassword: () => string;
   /** This board's role in the cluster, for the commands `srvr` and `mntr`. */
   readonly standing: () => Standing;
-  /** Whether each read waits until this board has all that was committed before. Default: only `sync` does. */
+  /** Whether each read waits until this board has applied all earlier commits. Default: only `sync` does. */
   readonly linearizableReads?: boolean;
   /**
    * Whether a connection would have too much unsent output with `furtherBytes` more. Its requests then wait for a later
@@ -33,7 +33,7 @@ export type GatewaySettings = {
 
 /** The limits of a gateway. */
 export type GatewayLimits = {
-  /** The maximum length of a client's frame. Of a real server, too, and clients rely on it. */
+  /** The maximum length of a client's frame. A real server has the same limit, and clients rely on it. */
   readonly frameBytesMax: number;
   /** The range of the timeouts that a client can get. */
   readonly sessionTimeoutMsMin: number;
@@ -45,11 +45,11 @@ export type GatewayLimits = {
   readonly commandBytesMax: number;
   /** The approximate size of all commands in flight. A single one may exceed it. */
   readonly inFlightBytesMax: number;
-  /** A connection is not read further while it has this many requests without a response. */
+  /** The gateway stops reading from a connection that has this many unanswered requests. */
   readonly requestsMax: number;
 };
 
-/** The default limits: timeouts as of a ZooKeeper server with ticks of two seconds. */
+/** The default limits: the timeouts match a ZooKeeper server with a tick time of 2 s. */
 export const gatewayLimits: GatewayLimits = {
   frameBytesMax: 1_048_575,
   sessionTimeoutMsMin: 4_000,

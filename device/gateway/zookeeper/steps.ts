@@ -31,8 +31,8 @@ export function stepOf(body: WriteBody, session: number): Step | null {
 }
 
 /**
- * The longest step. With the rest of its entry it stays below `entryBytesMax` of the core, which would refuse it at each
- * attempt. A frame with nothing but data never exceeds it.
+ * The maximum size of a step. It keeps the whole entry below the core's `entryBytesMax`; the core would reject a larger
+ * entry on every retry. A frame that contains only data never exceeds it.
  */
 const stepBytesMax = 1_400_000;
 
@@ -48,8 +48,8 @@ export function isTooLong(body: RequestBody, frameBytes: number): boolean {
 }
 
 /**
- * The longest paths that one step may create. A snapshot contains each in one piece, also as a part of the stored answer,
- * and a message between boards must have room for it.
+ * The maximum total size of the paths that one step may create. A snapshot never splits a path, or the stored answer
+ * that contains the paths, so they must fit in one message between boards.
  */
 const newPathsBytesMax = 1_000_000;
 

@@ -1,9 +1,9 @@
-/** The requests `sync`: a client waits until this board has applied all that was committed when it asked. */
+/** Handles `sync` requests: the client waits until this board has applied everything committed before the request. */
 
 import type { Client, FinishedCall } from "../../client/client.ts";
 import type { GatewayRules } from "./rules.ts";
 
-/** The clients that wait, which share questions to the leader. */
+/** The clients waiting in a `sync`. Several of them share one query to the leader. */
 export class Syncs<Connection> {
   readonly #client: Client;
   readonly #rules: GatewayRules;
@@ -22,7 +22,7 @@ export class Syncs<Connection> {
     else this.#answered.push({ zxid: 0, connections: [connection] });
   }
 
-  /** Asks the leader for its last change. A client that came after the previous question needs a new one. */
+  /** Queries the leader for its last change. A client that arrived after a query was sent needs a new one. */
   send(nowUs: number): void {
     if (this.#asked !== null || this.#waiting.length === 0) return;
     const connections = this.#waiting;

@@ -1,4 +1,4 @@
-/** Text and bytes: UTF-8, and the form in which data stands in the log. */
+/** Converts between text and bytes: UTF-8, and the encoding of node data in the log. */
 
 import type { NodeData } from "../../machine/tree/index.ts";
 
@@ -8,12 +8,12 @@ const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 const sextets = new Uint8Array(128);
 for (let value = 0; value < alphabet.length; value += 1) sextets[alphabet.charCodeAt(value)] = value;
 
-/** The most characters that one call creates, since each is an argument. */
+/** The maximum number of characters per `String.fromCharCode` call, since each one is an argument. */
 const chunk = 4_096;
 
 /**
- * Converts received data: printable ASCII to text, anything else to base64. So does text with many quotes, each of which
- * needs two characters in the log: no data grows there by more than a third.
+ * Converts received data: printable ASCII to text, anything else to base64. Text with many quotes also becomes base64,
+ * since each quote takes two characters in the log. So data never grows by more than a third.
  */
 export function dataOf(bytes: Uint8Array): NodeData {
   return isShortAsText(bytes) ? asciiOf(bytes) : { base64: encodeBase64(bytes) };

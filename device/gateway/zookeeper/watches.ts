@@ -1,17 +1,17 @@
-/** The watches of the clients of one board. They are not in the log: each board compares the changes with its own. */
+/** The watches of one board's clients. They are not in the log: each board matches changes against its own watches. */
 
 import { ancestorsOf, type NodeChange, parentOf } from "../../machine/tree/index.ts";
 import { type EventType, eventType } from "./response.ts";
 
 /**
- * The kinds of watches. `data` and `child` wait for one event. `persistent` receives all events of a node, `recursive`
- * also those of all nodes below it, but none for the children themselves.
+ * The kinds of watches. `data` and `child` fire once. `persistent` receives all events of a node. `recursive` receives
+ * the events of a node and all its descendants, except `childrenChanged`.
  */
 export type WatchType = "data" | "child" | "persistent" | "recursive";
 
 const types: readonly WatchType[] = ["data", "child", "persistent", "recursive"];
 
-/** Watches of clients, each of them known by an object. */
+/** The registered watches. A `Watcher` object identifies each client. */
 export class Watches<Watcher> {
   readonly #byType: Readonly<Record<WatchType, Map<string, Set<Watcher>>>> = {
     data: new Map(),
@@ -59,7 +59,7 @@ export class Watches<Watcher> {
     }
   }
 
-  /** Calls `notify` for each event of a change, once for each client, and removes the watches that wait for only one. */
+  /** Calls `notify` for each event of a change, once for each client, and removes the one-shot watches. */
   fire({ kind, path }: NodeChange, notify: (watcher: Watcher, type: EventType, path: string) => void): void {
     const own = new Set<Watcher>();
     this.#takeOnce("data", path, own);

@@ -1,4 +1,4 @@
-/** The commands of four letters that people, scripts and monitoring send instead of a frame. */
+/** The four-letter commands that people, scripts and monitoring tools send instead of a frame. */
 
 import type { Tree } from "../../machine/tree/index.ts";
 import type { Connection } from "./connection.ts";
@@ -8,10 +8,10 @@ import type { Watches } from "./watches.ts";
 /** The version that clients see. Some of them select features by it. */
 const version = "3.8.0-adrift";
 
-/** The messages since the start. */
+/** The number of messages since the gateway started. */
 export type GatewayCounters = { received: number; sent: number };
 
-/** What the answers report about. */
+/** The state that the commands report. */
 export type WordContext = {
   readonly tree: Tree;
   readonly connections: readonly Connection[];

@@ -1,5 +1,5 @@
 /**
- * Sends the steps of sessions to the leader, those of many sessions in one command.
+ * Sends the steps of sessions to the leader, batching many sessions into one command.
  *
  * At most one command in flight contains steps of a given session. So they keep their order, although commands may be
  * repeated and overtake each other when the leader changes.
@@ -24,7 +24,7 @@ export type Write = {
   readonly bytes: number;
 };
 
-/** Steps of one session; 0 if they open one. They are executed in order. */
+/** The steps of one session, executed in order. `session` is 0 if they open a new one. */
 export type SessionWrites = { readonly session: number; readonly writes: readonly Write[] };
 
 type Command = {
@@ -51,7 +51,7 @@ export class Writes {
   /** The commands without a local result, in the order of submission. */
   readonly #commands = new Set<Command>();
   readonly #byHandle = new Map<number, Command>();
-  /** By the command's object, until it is sent. */
+  /** The commands not sent yet, keyed by their JSON object. */
   readonly #unsent = new Map<Json, Command>();
   readonly #byKey = new Map<string, Command>();
 
@@ -92,7 +92,7 @@ export class Writes {
     }
   }
 
-  /** Notes the requests that the client has created, by which their entries are recognized. */
+  /** Records the session and number of each outgoing request, so that its log entry can be recognized later. */
   sending(requests: readonly Request[]): void {
     for (const request of requests) {
       const command = request.type === "command" ? this.#unsent.get(request.command) : undefined;
@@ -119,7 +119,7 @@ export class Writes {
     else this.#lose(command);
   }
 
-  /** Gives up the commands that were executed without this board seeing it: a snapshot contained them. */
+  /** Reports as lost the commands that this board will never apply, because it received their effect in a snapshot. */
   loseMissed(lastZxid: number): void {
     for (const command of this.#commands) {
       if (command.zxid !== null && command.zxid <= lastZxid) this.#lose(command);

@@ -1,4 +1,4 @@
-/** Permissions: who may do what with a node. */
+/** Access control lists: which clients may do what with a node. */
 
 import { type Acl, type AclEntry, type Identity, permission } from "./node.ts";
 
@@ -66,7 +66,7 @@ function matches(scheme: string, id: string, name: string): boolean {
   const range = rangeOf(id);
   const address = addressOf(name);
   if (range === null || address === null) return false;
-  // JavaScript shifts by the lowest five bits of a number, so no bits at all are a case of their own.
+  // JavaScript takes shift counts modulo 32, so a prefix of 0 bits needs a special case.
   return range.bits === 0 || (range.address ^ address) >>> (32 - range.bits) === 0;
 }
 

@@ -1,8 +1,8 @@
 /**
  * The commands of the machine `tree`.
  *
- * A command has steps, which are executed in order, each on its own: one command of a gateway contains the requests of
- * thousands of clients. Each step has a zxid of its own.
+ * A command has steps, which run in order and succeed or fail independently: one command of a gateway contains the
+ * requests of thousands of clients. Each step has a zxid of its own.
  */
 
 import type { Json } from "../../json.ts";
@@ -19,11 +19,11 @@ export type Operation =
       readonly op: "create";
       readonly path: string;
       readonly data: NodeData;
-      /** Left out: everything is permitted to everyone. */
+      /** If omitted, everything is permitted to everyone. */
       readonly acl?: Acl;
-      /** Left out: a persistent node. */
+      /** If omitted, the node is persistent. */
       readonly kind?: "ephemeral" | "container" | "ttl";
-      /** Appends the number of children that the parent ever had to the name. */
+      /** Appends a sequence number to the name: the number of children ever created under the parent. */
       readonly sequential?: true;
       /** For a node of the kind `ttl`. */
       readonly ttlMs?: number;
@@ -67,7 +67,7 @@ export type Step =
 /** The result of an operation: an error, or the path of a new node, or nothing. */
 export type OperationResult = { readonly error?: TreeError; readonly path?: string };
 
-/** The result of a step. A multi whose operations all fail together has only their results. */
+/** The result of a step. A failed multi has no error of its own, only the results of its operations. */
 export type StepResult =
   | OperationResult
   | { readonly session: number }
@@ -76,18 +76,18 @@ export type StepResult =
 /** The result of a command. `zxid` is that of the first step; each further step has the next one. */
 export type TreeCommandResult = { readonly zxid: number; readonly results: readonly StepResult[] };
 
-/** What the leader does when time has passed. All of it is checked again when it is applied. */
+/** The cleanup that the leader proposes as time passes. Each item is checked again when it is applied. */
 export type TreeUpkeep = {
   /** Sessions that have expired. */
   readonly expire: readonly number[];
-  /** Nodes that may have reached their end. */
+  /** Nodes whose lifetime may have ended. */
   readonly remove: readonly string[];
 };
 
 /** The longest lock-delay, as in Chubby and Consul. */
 export const lockDelayMsMax = 60_000;
 
-/** Returns what is wrong with a command, or `null`. Whether a path is valid is part of the result of its operation. */
+/** Returns what is wrong with a command, or `null`. Paths are checked later, by each operation. */
 export function checkTreeCommand(command: Json): string | null {
   const { steps } = isObject(command) ? command : {};
   if (!isList(steps) || steps.length === 0 || steps.length > stepsMax) {
@@ -164,7 +164,7 @@ function isVersion(value: Json | undefined): boolean {
 
 /** Whether a value is `NodeData`. */
 export function isData(value: Json | undefined): value is NodeData {
-  // The length of text is its number of bytes.
+  // Text must be ASCII, so that its length equals its size in bytes.
   if (value === null || typeof value === "string") return value === null || !/[\u0080-\uffff]/.test(value);
   const { base64, ...rest } = isObject(value) ? value : {};
   return isText(base64) && base64.length % 4 === 0 && Object.keys(rest).length === 0;

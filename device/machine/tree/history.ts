@@ -1,6 +1,6 @@
 /**
- * The latest changes of the nodes, for clients that watch from a known change on. They are kept only in memory and are no
- * part of the state, so boards may differ in how far back theirs reach.
+ * Recent node changes, for clients that watch from a known zxid. They are kept only in memory and are not part of the
+ * replicated state, so some boards may have a longer history than others.
  */
 
 import type { Json } from "../../json.ts";
@@ -17,7 +17,7 @@ type PastChange = NodeChange & { readonly zxid: number };
 /** The latest changes of one board's tree. */
 export class ChangeHistory {
   #changes: PastChange[] = [];
-  /** All changes after this one are here. */
+  /** The history is complete after this zxid. */
   #completeAfter = 0;
 
   add(zxid: number, changes: readonly NodeChange[]): void {
@@ -34,8 +34,9 @@ export class ChangeHistory {
   }
 
   /**
-   * Returns the changes after `after` of a node and all below it, and the zxid up to which they are complete. `last` is
-   * the zxid of the last change. Returns `oldest` if changes after `after` have been removed: those after it remain.
+   * Returns the changes to a node and its descendants after the zxid `after`, and the zxid up to which the list is
+   * complete. `last` is the zxid of the last change. If some were already discarded, returns `{ oldest }`, the zxid
+   * after which the history is complete.
    */
   since(after: number, path: string, last: number): Json {
     if (after < this.#completeAfter) return { oldest: this.#completeAfter };

@@ -1,4 +1,4 @@
-/** The tree as simple as it can be, to compare with the real one: plain copies, no indexes, no permissions. */
+/** A minimal model of the tree, to compare with the real one: plain copies, no indexes, no permissions. */
 
 import type { Operation, OperationResult, Step, StepResult } from "./command.ts";
 import type { NodeData } from "./node.ts";

@@ -1,9 +1,9 @@
 /** The nodes of the tree: their data, permissions and counters, as ZooKeeper's clients know them. */
 
-/** Data as it stands in the log: text of ASCII characters, or any other bytes in base64. `null` is not empty data. */
+/** Data as stored in the log: ASCII text, or base64 for any other bytes. `null` is distinct from empty data. */
 export type NodeData = null | string | { readonly base64: string };
 
-/** What determines the end of a node, apart from a client that deletes it. */
+/** When a node is deleted automatically, if at all. */
 export type Lifetime =
   | { readonly kind: "persistent" }
   /** Deleted with its session. */
@@ -15,10 +15,10 @@ export type Lifetime =
   /** Deleted when it has had no children and no new data for `ttlMs`. */
   | { readonly kind: "ttl"; readonly ttlMs: number };
 
-/** An identity of a client: a scheme, such as `digest`, and the name in it. */
+/** An identity of a client: a scheme, such as `digest`, and an id within that scheme. */
 export type Identity = readonly [scheme: string, id: string];
 
-/** One permission: a sum of `permission`, for one identity. */
+/** One ACL entry: a bit mask of `permission` values for one identity. */
 export type AclEntry = readonly [permissions: number, scheme: string, id: string];
 
 /** The permissions of a node. */
@@ -39,7 +39,7 @@ export type TreeNode = {
   /** Shared by all nodes with the same permissions. */
   readonly acl: Acl;
   readonly lifetime: Lifetime;
-  /** The change that created the node, the last one of its data, and the last that created or deleted a child. */
+  /** The zxids of the node's creation, of its last data change, and of the last creation or deletion of a child. */
   readonly czxid: number;
   readonly mzxid: number;
   readonly pzxid: number;

@@ -1,4 +1,4 @@
-/** The nodes by path, with indexes that follow from them. */
+/** The nodes by path, with indexes derived from them. */
 
 import { CopyOnWriteMap } from "../copy-on-write-map.ts";
 import type { TreeNode } from "./node.ts";
@@ -11,9 +11,9 @@ export class Nodes {
   readonly #byPath = new CopyOnWriteMap<TreeNode>();
   readonly #children = new Map<string, Set<string>>();
   readonly #ephemerals = new Map<number, Set<string>>();
-  /** The nodes that end by the cluster's time. */
+  /** The nodes that the leader's upkeep may delete. */
   readonly #ending = new Set<string>();
-  /** The previous nodes of the changes that can still be undone; `null` outside `atomically`. */
+  /** The undo log: each changed path with its previous node; `null` outside `atomically`. */
   #undo: (readonly [path: string, before: TreeNode | null])[] | null = null;
 
   get size(): number {

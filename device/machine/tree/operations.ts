@@ -1,4 +1,4 @@
-/** The operations on nodes, with the checks and their order as in ZooKeeper. */
+/** The operations on nodes. They run the same checks as ZooKeeper, in the same order. */
 
 import { isPermitted, storedAcl } from "./acl.ts";
 import type { Operation, OperationResult } from "./command.ts";
@@ -23,7 +23,7 @@ export type OperationContext = {
   readonly changes: NodeChange[];
 };
 
-/** The result of an operation, and for observers on the same board the node that it has created or changed. */
+/** The result of an operation, plus the created or changed node for observers on the same board. */
 export type AppliedOperation = {
   readonly result: OperationResult;
   readonly node: TreeNode | null;
@@ -38,7 +38,7 @@ export class Operations {
   readonly #nodes: Nodes;
   readonly #rules: TreeRules;
   readonly #quotas: Quotas;
-  /** The lists of permissions in use, by their text, so that nodes share them. */
+  /** The ACLs in use, keyed by their JSON, so that nodes can share them. */
   readonly #acls = new Map<string, Acl>([[JSON.stringify(openAcl), openAcl]]);
 
   constructor(nodes: Nodes, rules: TreeRules) {

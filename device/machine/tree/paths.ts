@@ -3,7 +3,7 @@
 /** The nodes that always exist. */
 export const permanentPaths: readonly string[] = ["/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config"];
 
-/** Control characters, private characters, and all that need more than 16 bits. */
+/** Control characters, private-use characters, and any that need more than 16 bits. */
 const forbidden = /[\p{Cc}\u{d800}-\u{f8ff}\u{fff0}-\u{10ffff}]/u;
 
 /** Whether a node may have this path. */

@@ -5,14 +5,14 @@ import { isCount, isList, isObject } from "../json-shape.ts";
 
 /** A query. */
 export type TreeQuery =
-  /** Returns a node's data and numbers; `null` if there is no such node. */
+  /** Returns a node's data and metadata; `null` if there is no such node. */
   | { readonly op: "get"; readonly path: string }
   /** Returns the names of a node's children, sorted; `null` if there is no such node. */
   | { readonly op: "list"; readonly path: string }
   /** Returns the zxid of the last change. */
   | { readonly op: "last" }
   /**
-   * Returns the changes after the zxid `after` of a node and of all below it, as `{ zxid, changes }`: they are complete
+   * Returns the changes to a node and its descendants after the zxid `after`, as `{ zxid, changes }`: they are complete
    * up to `zxid`. Returns `{ oldest }` if this board no longer has them all, but only those after `oldest`.
    */
   | { readonly op: "changes"; readonly path: string; readonly after: number }

@@ -1,6 +1,6 @@
 /**
- * Quotas, stored as ZooKeeper's clients do: `/zookeeper/quota/PATH/zookeeper_limits` has the limits for a node and all
- * below it, and `zookeeper_stats` beside it the present numbers. Exceeding a quota only causes a warning.
+ * Quotas, stored where ZooKeeper's clients expect them: `/zookeeper/quota/PATH/zookeeper_limits` has the limits for a
+ * subtree, and `zookeeper_stats` next to it has the current usage. Exceeding a quota only causes a warning.
  */
 
 import { dataLengthOf, type NodeData } from "./node.ts";
@@ -11,7 +11,7 @@ const root = "/zookeeper/quota";
 const limitsName = "/zookeeper_limits";
 const statsName = "/zookeeper_stats";
 
-/** Keeps the present numbers of all quotas. */
+/** Tracks the current usage of all quotas. */
 export class Quotas {
   readonly #nodes: Nodes;
 
@@ -69,7 +69,7 @@ export class Quotas {
     return data === undefined ? null : numbersOf(data);
   }
 
-  /** Changes only the data, since no client has made this change. */
+  /** Updates the data but not the version or zxid, since no client made this change. */
   #write(owner: string, { count, bytes }: Numbers): void {
     const path = root + owner + statsName;
     const node = this.#nodes.get(path);

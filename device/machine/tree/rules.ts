@@ -13,7 +13,7 @@ export const treeRules = {
     return session.owner === client;
   },
 
-  /** The number in the name of a sequential node. It is never used twice, whatever was deleted. */
+  /** The number in the name of a sequential node. It is never used twice, even after deletions. */
   nextNumber(parent: TreeNode, _childrenPresent: number): number {
     return parent.childrenCreated;
   },
@@ -23,12 +23,12 @@ export const treeRules = {
     return ephemerals;
   },
 
-  /** A session that the leader has named ends on every board. No board looks at its own clock. */
+  /** Every board ends a session when the leader's entry lists it as expired. No board checks its own clock. */
   endsWhenNamed(_session: TreeSession): boolean {
     return true;
   },
 
-  /** Whether the operations of a multi before the failed one are undone. */
+  /** Whether a failed multi undoes the operations before the one that failed. */
   undoesFailedMulti(): boolean {
     return true;
   },

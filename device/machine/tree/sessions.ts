@@ -6,7 +6,7 @@ import type { Identity } from "./node.ts";
 export type TreeSession = {
   /** The zxid of the step that opened it, hence unique and never 0. */
   readonly id: number;
-  /** The client whose steps may use the session: that of a gateway, or a client of ours. */
+  /** The client whose steps may use the session: a gateway, or a client of Adrift's own protocol. */
   readonly owner: string;
   /** The secret with which another client can take it over. */
   readonly password: string;

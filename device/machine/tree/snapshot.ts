@@ -1,6 +1,6 @@
 /**
- * The tree in a snapshot: a list for each session, each node and each further part of a node's data. Fields that have
- * their usual value are left out, since most nodes have no others.
+ * The snapshot format of the tree: one item for each session, each node, and each extra chunk of a node's data. Fields
+ * with their default value are omitted, since most nodes have only defaults.
  */
 
 import { type Json, toAsciiJson } from "../../json.ts";
@@ -18,10 +18,10 @@ export type TreeItem =
   /** Continues the data of the node before it. */
   | { readonly kind: "more"; readonly data: string };
 
-/** The most characters of data in one item. It must be a multiple of four, for base64. */
+/** The maximum number of data characters in one item. It must be a multiple of four, for base64. */
 const dataLengthMax = 48 * 1024;
 
-/** The items of a snapshot, created while they are read. */
+/** The items of a snapshot, generated lazily. */
 export function* itemsOf(
   lastZxid: number,
   sessions: readonly TreeSession[],
@@ -54,7 +54,7 @@ export function readItem(item: Json): TreeItem {
   throw new Error(`This is not an item of the tree's state: ${toAsciiJson(item).slice(0, 80)}.`);
 }
 
-/** A node's data with a further part. */
+/** Appends a chunk to a node's data. */
 export function withMore(data: NodeData, more: string): NodeData {
   return typeof data === "string" || data === null ? textOf(data) + more : { base64: data.base64 + more };
 }

@@ -1,8 +1,8 @@
 /**
  * The machine `tree`: nodes with data, sessions, and nodes that end with a session, as in ZooKeeper.
  *
- * The state changes only by log entries. What an entry has changed is kept until the next one, for watches on the same
- * board. It is no part of the state.
+ * The state changes only by log entries. The changes of the last entry are kept for watches on the same board, but are
+ * not part of the replicated state.
  */
 
 import type { Json } from "../../json.ts";
@@ -44,7 +44,7 @@ export type AppliedStep = {
   /** The operations: none, one, or those of a multi. */
   readonly operations: readonly AppliedOperation[];
   readonly changes: readonly NodeChange[];
-  /** A session that has begun, gone to another owner, or ended with this step. */
+  /** The session that this step opened, moved to another owner, or ended. */
   readonly sessionChange: { readonly kind: "opened" | "moved" | "ended"; readonly session: number } | null;
 };
 
@@ -60,7 +60,7 @@ export class Tree implements Machine {
   readonly #operations: Operations;
   readonly #rules: TreeRules;
   readonly #history = new ChangeHistory();
-  /** The nodes that the search for ended ones has not seen yet. Only the leader searches. */
+  /** The position of the scan for expired nodes. Only the leader scans. */
   #scan: Iterator<string> = this.#nodes.ending.values();
   #lastZxid = 0;
   #latest: AppliedSteps = { index: 0, steps: [] };
@@ -296,7 +296,7 @@ export class Tree implements Machine {
     };
   }
 
-  /** The paths of nodes that have reached their end. Looks at some nodes in each call, since there may be a million. */
+  /** The paths of expired nodes. Each call scans only a batch of nodes, since there may be a million. */
   #findEnded(timeMs: number): readonly string[] {
     const ended: string[] = [];
     let bytes = 0;
@@ -333,7 +333,7 @@ export class Tree implements Machine {
     this.#finish(index, steps);
   }
 
-  /** Keeps the nodes of an expired session whose parents have a lock-delay, for that time. */
+  /** Postpones the deletion of an expired session's nodes by their parent's lock-delay, if it has one. */
   #delayRemovals(session: number, timeMs: number): void {
     for (const path of [...this.#nodes.ephemeralsOf(session)]) {
       const node = this.#nodes.get(path);
@@ -343,7 +343,7 @@ export class Tree implements Machine {
     }
   }
 
-  /** Whether a node has reached its end by the cluster's time. */
+  /** Whether a node's lifetime has ended, according to the cluster's time. */
   #hasEnded(path: string, timeMs: number): boolean {
     const node = this.#nodes.get(path);
     if (node === undefined || this.#nodes.childrenOf(path).size > 0) return false;
@@ -368,7 +368,7 @@ const noIdentities: readonly Identity[] = [];
 /** The approximate size of the paths in one command of the upkeep. */
 const removalBytesMax = 64 * 1_024;
 
-/** How many nodes one search for ended ones looks at: less than a millisecond's work. */
+/** How many nodes one scan examines: less than a millisecond's work. */
 const nodesPerScan = 4_096;
 
 const nothing = { result: done, operations: [], changes: [], sessionChange: null } as const;
@@ -389,7 +389,7 @@ const permanentNode: TreeNode = {
   lockDelayMs: 0,
 };
 
-/** The members of the cluster are not changed here. */
+/** `/zookeeper/config` is read-only, since cluster membership cannot be changed through the tree. */
 const readOnlyAcl: Acl = [[permission.read, "world", "anyone"]];
 
 function failed({ zxid }: StepContext, session: number, error: TreeError): AppliedStep {
