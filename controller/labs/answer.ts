@@ -1,10 +1,10 @@
-/** Does a judge's jobs, in a process or in a browser's worker. */
+/** Runs the judge's jobs, in a child process or in a web worker. */
 
 import { stackOf } from "../../device/errors.ts";
 import { grade, trySeeds } from "./grade.ts";
 import type { Job, JudgeMessage } from "./jobs.ts";
 
-/** Never throws: an error in Adrift is an answer too. */
+/** Never throws: an internal error in Adrift is returned as a `fault` message. */
 export function answerTo(job: Job): JudgeMessage {
   try {
     return { kind: "answer", answer: run(job) };

@@ -1,4 +1,4 @@
-/** Checks of a function that sends every node what a client has sent to one of them. */
+/** Checks for a broadcast function: a client sends a message to one node, which must pass it on to all nodes. */
 
 import type { Json } from "../../device/json.ts";
 import type { Handlers, Node } from "../../device/node/index.ts";

@@ -1,11 +1,11 @@
-/** Translates a learner's TypeScript into one script, with a map back to the learner's lines. */
+/** Compiles a learner's TypeScript into one script, with a source map. */
 
 import { join } from "node:path";
 import type { BuildFailure, BuildResult } from "esbuild";
 import { bundleExperiment, isExperiment } from "./experiment-bundle.ts";
 import type { Bundle, Mistake } from "./learner.ts";
 
-/** Bundles a file and what it imports from its folder. Packages stay imports. Takes about 10 ms. */
+/** Bundles a file with its local imports. Packages stay external. Takes about 10 ms. */
 export async function bundle(folder: string, file: string): Promise<Bundle | Mistake> {
   if (isExperiment(file)) return bundleExperiment(folder, file);
   const { build } = await import("esbuild");

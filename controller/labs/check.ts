@@ -20,25 +20,25 @@ export type Check = {
 export type Outcome = {
   /** Example: `holds in all 183 runs with up to 3 surprises`. */
   readonly summary: string;
-  /** Lines of a picture of what holds, if there is something to see. */
+  /** A text diagram of the passing result, if there is anything to show. */
   readonly picture?: readonly string[];
   readonly failure: Failure | null;
 };
 
-/** A failure, for people. */
+/** A failure, as shown to the learner. */
 export type Failure = {
   /** What is wrong, in one sentence. */
   readonly problem: string;
   /** How it was found. Example: `1 surprise, found in the 4th run`. */
   readonly found: string;
-  /** Lines of a picture. */
+  /** The lines of a text diagram. */
   readonly picture: readonly string[];
-  /** The same with messages, where the page can draw it. */
+  /** The same diagram with the messages added, if the page can draw it. */
   readonly drawing?: Drawing;
   readonly story: readonly Sentence[];
   /** What the code printed in this run. */
   readonly prints: readonly string[];
-  /** Repeats this case, together with the check. */
+  /** The data that the check needs to repeat this case. */
   readonly again: Json;
 };
 

@@ -1,4 +1,4 @@
-/** All checks of labs. `lab.yaml` refers to them by name. */
+/** All lab checks. `lab.yaml` refers to them by name. */
 
 import { broadcastCheck } from "./broadcast-checks.ts";
 import type { Check } from "./check.ts";
@@ -56,7 +56,7 @@ export const checks = {
   agreement: lieCheck(true),
 } satisfies Record<string, Check>;
 
-/** Whether some of these checks can also draw larger random cases. */
+/** Whether any of these checks can also generate larger random cases. */
 export function haveLargerCases(names: readonly CheckName[]): boolean {
   return names.some((name) => checks[name].trySeed !== undefined);
 }

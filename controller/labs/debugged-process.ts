@@ -1,4 +1,4 @@
-/** The process that repeats a failing run for a debugger. No watchdog ends it: a person may look at a line for an hour. */
+/** The process that replays a failing run for a debugger. It has no watchdog: the user may pause for an hour. */
 
 import { readFileSync } from "node:fs";
 import { open, Session, waitForDebugger } from "node:inspector";
@@ -25,7 +25,7 @@ process.once("message", ({ bundle, folder, failure, places }: DebuggedCase) => {
   try {
     runAgain(learner, failure.again);
   } finally {
-    // An ordinary end would wait until the debugger disconnects.
+    // A normal exit would block until the debugger disconnects.
     process.kill(process.pid, "SIGKILL");
   }
 });
@@ -40,7 +40,7 @@ function stopAt(url: string, positions: readonly Position[]): void {
   }
 }
 
-/** Where the functions that the learner exports begin: inside the parentheses, so that the next statement is theirs. */
+/** The start of each exported function: just inside its parentheses, so that the breakpoint lands in its body. */
 function beginningsOf({ exports }: Learner, code: string): readonly Position[] {
   return Object.values(exports).flatMap((exported) => {
     const text = String(exported);
@@ -51,7 +51,7 @@ function beginningsOf({ exports }: Learner, code: string): readonly Position[] {
   });
 }
 
-/** The source map as a URL. Editors need the paths of the learner's files, and browsers their texts. */
+/** The source map as a data URL. Editors need the paths of the learner's files; browsers need their contents. */
 function mapForDebuggers(map: string, folder: string): string {
   const content = JSON.parse(map);
   const paths: readonly string[] = content.sources.map((source: string) => join(folder, source));

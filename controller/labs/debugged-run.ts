@@ -12,11 +12,11 @@ export type DebuggedCase = {
   /** The learner's folder. */
   readonly folder: string;
   readonly failure: EarlierFailure;
-  /** The lines at which the run stops, such as `tell.ts:12`. If there are none, it stops where the learner's functions begin. */
+  /** Breakpoints, such as `tell.ts:12`. If empty, the run stops at the start of each of the learner's functions. */
   readonly places: readonly string[];
 };
 
-/** Debuggers look here first. */
+/** Node's default inspector port, which debuggers try first. */
 const usualPort = 9_229;
 
 /** A run that waits for a debugger, and then stops at the learner's lines. */
@@ -49,7 +49,7 @@ export class DebuggedRun {
     return this.#hasEnded;
   }
 
-  /** Ends the run, also if a debugger has stopped it. */
+  /** Ends the run, even if it is paused in a debugger. */
   end(): void {
     endProcess(this.#child);
   }

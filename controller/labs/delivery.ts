@@ -1,4 +1,4 @@
-/** What people at a node see, with the learner's lines that showed it to them. */
+/** The messages shown to a node's users, and the learner's lines that delivered them. */
 
 import type { Json } from "../../device/json.ts";
 import type { Body } from "../../device/node/index.ts";
@@ -12,7 +12,7 @@ export class Delivery {
   readonly #learner: Learner;
   readonly #isShown: boolean;
 
-  /** @param isShown Notes the learner's lines. */
+  /** @param isShown Whether to record the learner's line for each delivery. */
   constructor(learner: Learner, isShown: boolean) {
     this.#learner = learner;
     this.#isShown = isShown;

@@ -15,7 +15,7 @@ import type { Entries } from "./types.ts";
 /** Between two deaths, the others have time to elect a new leader. */
 const pauseMs = 10_000;
 
-/** Creates a check of five candidates of which these die, one after the other. */
+/** Creates a check with five candidates, in which those in `deaths` die one after the other. */
 export function electionCheck(judge: Judge, deaths: readonly string[]): Check {
   return surpriseCheck({
     program: (learner, isShown) =>
@@ -57,7 +57,7 @@ function namesOf(candidates: number): string[] {
   return Array.from({ length: candidates }, (_, place) => `n${place + 1}`);
 }
 
-/** At no time do two candidates lead, and in the end one of the survivors does. */
+/** Two candidates never lead at the same time, and one of the survivors leads in the end. */
 export const judgeLeaders: Judge = ({ log, views }) => {
   const alive = new Set([...views.keys()].filter((node) => node !== serviceName));
   let leader: string | null = null;
@@ -90,7 +90,7 @@ export const judgeWaking: Judge = ({ log }) => {
   return null;
 };
 
-/** Gives the learner's function the service, and notes what the candidate does. */
+/** Passes the service to the learner's function, and records what the candidate does. */
 function startCandidate(learner: Learner, node: Node, isShown: boolean): Handlers {
   const callbacks: ((answer: ServiceAnswer) => void)[] = [];
   let isDead = false;

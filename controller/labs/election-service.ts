@@ -1,4 +1,4 @@
-/** The coordination service of lab 10: the tree that the boards store in their log, behind messages. */
+/** The coordination service of lab 10: the tree that the boards store in their log, with a message interface. */
 
 import { type NodeChange, type Step, type StepResult, Tree } from "../../device/machine/tree/index.ts";
 import type { Body, Handlers, Node } from "../../device/node/index.ts";
@@ -14,7 +14,7 @@ export type ServiceAnswer = {
   readonly name?: string;
   readonly isNew?: boolean;
   readonly names?: readonly string[];
-  /** If this is a notice: the candidate whose end has caused it. */
+  /** For a watch notification: the candidate whose death triggered it. */
   readonly cause?: string;
 };
 

@@ -1,4 +1,4 @@
-/** Makes a script of a learner's experiment, which the judge runs like one made of code. */
+/** Wraps a learner's experiment in a script, so that the judge can run it like code. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -15,7 +15,7 @@ import type { LearnersExperiment, SecondRun } from "./learners-experiment.ts";
 /** The name of the file with a `SecondRun`. */
 export const secondRunFile = "second-run.json";
 
-/** Each save is answered soon only if the experiment is short. */
+/** Keeps the experiment short, so that each save gets quick feedback. */
 const durationUsMax = 30_000_000;
 
 /** Whether a learner's file is an experiment, and not code. */
@@ -49,7 +49,7 @@ export function bundleExperiment(folder: string, file: string): Bundle | Mistake
   }
 }
 
-/** The script has no code that could fail at a line. */
+/** An empty source map: the script has no code that could throw. */
 const withoutLines = JSON.stringify({ version: 3, sources: [], names: [], mappings: "" });
 
 /** A run of an earlier version of the experiment does not count. */

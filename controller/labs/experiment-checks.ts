@@ -16,7 +16,7 @@ import type { Learner } from "./learner.ts";
 import type { LearnersExperiment } from "./learners-experiment.ts";
 import { beat } from "./pulse.ts";
 
-/** Different boards lead in these runs. */
+/** Each of these seeds elects a different leader. */
 const seeds = [1, 2, 3];
 
 /** With its margin, the picture fits into 80 columns. */

@@ -1,4 +1,4 @@
-/** Checks of a store whose clients have a lock, but may sleep until another one has it. */
+/** Checks for a store whose clients hold a lock, but may stall until another client has acquired it. */
 
 import type { Handlers, Message, Node, Request } from "../../device/node/index.ts";
 import type { Random } from "../../device/random.ts";
@@ -13,7 +13,7 @@ import type { Store } from "./types.ts";
 /** The clients, in the order in which they get the lock, and their tokens. */
 const tokens: Readonly<Record<string, number>> = { Anna: 33, Ben: 34 };
 
-/** A client that is silent for this time loses the lock to the next one. */
+/** A client that is silent this long loses the lock to the next one. */
 const silenceMaxMs = 20_000;
 
 /** The store's answer to a client. */
@@ -92,7 +92,7 @@ function startClient(node: Node): Handlers {
   };
 }
 
-/** Puts the learner's store behind messages, and notes what it does. */
+/** Wraps the learner's store in message handlers, and records what it does. */
 function startStore(learner: Learner, node: Node, isShown: boolean): Handlers {
   const store = functionOf<(node: Node) => Store>(learner, "default")(node);
   for (const name of ["read", "write"] as const) {
@@ -136,7 +136,7 @@ function startStore(learner: Learner, node: Node, isShown: boolean): Handlers {
   };
 }
 
-/** Goes through the store's answers in order, also those that were lost. */
+/** Checks the store's answers in order, including those that were lost. */
 function judge({ log }: SmallRun, isSumChecked: boolean): string | null {
   let balance = 0;
   let newestToken = 0;

@@ -30,10 +30,10 @@ export function waitOf({ answeredAgainUs }: Gap): string {
 
 const cellsBefore = 10;
 const cellsAfter = 30;
-/** Stands for the length of a gap without an end. */
+/** The length assumed for a gap that never ends. */
 const endlessUs = 5_000_000;
 
-/** Draws gaps by the names of their benches, one below the other: a mark for each short time with an answer. */
+/** Draws one row per gap, labelled with its bench. Each time slot that has an answer gets a mark. */
 export function drawGaps(gaps: readonly (readonly [bench: string, gap: Gap])[]): readonly string[] {
   const longestUs = Math.max(...gaps.map(([, { answeredAgainUs }]) => answeredAgainUs ?? endlessUs));
   const cellUs = (longestUs * 3) / cellsAfter;

@@ -19,7 +19,7 @@ export type CheckResult = {
   readonly check: CheckName;
   readonly isPassed: boolean;
   readonly summary: string;
-  /** Lines of a picture of what holds; missing for most checks. */
+  /** A text diagram of the passing result; most checks have none. */
   readonly picture?: readonly string[];
 };
 
@@ -29,7 +29,7 @@ export type LabFailure = Failure & { readonly check: CheckName };
 /** A failure of an earlier version of the code. */
 export type EarlierFailure = { readonly check: CheckName; readonly again: Json };
 
-/** Grades code. `earlier` is repeated first, because it probably still fails: then its check need not search again. */
+/** Grades code. Replays `earlier` first: if it still fails, as is likely, its check can skip the search. */
 export function grade(bundle: Bundle, names: readonly CheckName[], earlier: EarlierFailure | null): Grade | Mistake {
   return withLearner(bundle, (learner) => runChecks(learner, names, earlier));
 }
@@ -43,7 +43,7 @@ function withLearner<Result>(bundle: Bundle, run: (learner: Learner) => Result):
     return run(learner);
   } catch (error) {
     const place = placeOfError(error, createPlaceFinder(bundle.map));
-    // An error without a place is one in Adrift, except for mistakes that it has found, and those of syntax.
+    // An error with no learner's line is a bug in Adrift, unless it is a detected mistake or a syntax error.
     const isLearners = error instanceof LearnerMistake || error instanceof SyntaxError || !(error instanceof Error);
     if (place === null && !isLearners) throw error;
     return { problem: learner === null ? `The file cannot be loaded: ${String(error)}` : problemOf(error), place };

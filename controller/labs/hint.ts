@@ -3,7 +3,7 @@
 import type { LabFailure } from "./grade.ts";
 import type { LabDescription } from "./lab.ts";
 
-/** A hint, and its name: that of a mistake, or a number from 1. */
+/** A hint. Its name is the name of a common mistake, or a number starting at 1. */
 export type Hint = { readonly name: string; readonly text: string };
 
 /** The hints for a failure of the code `source`, in the order in which to show them. */

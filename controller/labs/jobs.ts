@@ -24,7 +24,7 @@ export type SeedsJob = {
 
 export type Job = GradeJob | SeedsJob;
 
-/** The answer to a job. A mistake ends the code before it has a result. */
+/** The answer to a job: its result, or the mistake that stopped the code early. */
 export type AnswerTo<Given extends Job> = (Given extends GradeJob ? Grade : Trials) | Mistake;
 
 /** What the judge's process sends. `fault` is an error in Adrift. */

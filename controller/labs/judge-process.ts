@@ -14,7 +14,7 @@ watchPulse(() => Atomics.add(pulse, 0, 1));
 new Worker(new URL("./watchdog.mjs", import.meta.url), { workerData: { pulse, scriptName, ...limits } }).unref();
 
 process.on("disconnect", () => process.exit());
-// A promise in the learner's code is reported when a handler returns it.
+// Ignore rejections in the learner's code: a handler that returns a promise is reported as a mistake.
 process.on("unhandledRejection", () => undefined);
 process.on("message", (job: Job) => {
   const answer = answerTo(job);

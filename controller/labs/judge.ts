@@ -9,13 +9,13 @@ import { endProcess, startProcess } from "./processes.ts";
 /** The watchdog acts earlier, so that it can report the line. */
 const heapMaxMb = 1_500;
 
-/** Judges code, one job at a time. Starting a process takes seconds, so another one waits for the next crash. */
+/** Judges code, one job at a time. A process takes seconds to start, so a spare can stand by in case of a crash. */
 export class Judge {
   #process = new JudgeProcess();
   #spare: JudgeProcess | null = null;
   readonly #hasSpare: boolean;
 
-  /** @param hasSpare for a learner who waits for each answer */
+  /** @param hasSpare Whether to keep a spare process ready, for interactive use. */
   constructor(hasSpare: boolean) {
     this.#hasSpare = hasSpare;
   }
@@ -31,7 +31,7 @@ export class Judge {
     return answer as AnswerTo<Given>;
   }
 
-  /** Ends all processes, also those that the learner's code started. */
+  /** Ends all processes, including those that the learner's code started. */
   close(): void {
     this.#process.end();
     this.#spare?.end();
@@ -57,7 +57,7 @@ class JudgeProcess {
     });
     this.#child.on("message", (message: JudgeMessage) => this.#onAnswer(message));
     this.#child.on("error", () => this.#onAnswer(null));
-    // "close" comes after the last data of the watchdog.
+    // "close" fires only after the watchdog's report has been read.
     this.#child.on("close", () => {
       this.hasEnded = true;
       this.end();

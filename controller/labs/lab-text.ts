@@ -88,12 +88,12 @@ export function paragraphs(text: string, columns: number): string {
 
 function pictureOf({ picture }: Pick<LabFailure, "picture">, { columns }: Page): string {
   const lines = picture.map((line) => `    ${line}`);
-  // A broken picture is worse than none: the story says the same.
+  // A wrapped picture is worse than none, and the story has the same information.
   if (lines.length === 0 || lines.some((line) => line.length > columns)) return "";
   return `${lines.join("\n")}\n\n`;
 }
 
-/** More than a person reads. */
+/** Longer stories are truncated. */
 const sentencesMax = 12;
 
 function storyOf({ story, prints }: LabFailure, { columns, paint, lineAt }: Page): string {

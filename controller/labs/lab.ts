@@ -28,7 +28,7 @@ export const labSchema = z.strictObject({
     choices: z.record(z.string().regex(/^[a-e]$/), text),
     /** The run that answers the question: the first failure of a program in the lab's folder. */
     run: z.strictObject({ program: text, check: z.enum(checkNames) }),
-    /** What to see in that run. */
+    /** Explains what that run shows. */
     answer: text,
   }),
   checks: z
@@ -37,7 +37,7 @@ export const labSchema = z.strictObject({
         check: z.enum(checkNames),
         name: text,
         promise: text,
-        /** From a question to the idea of the answer. */
+        /** Ordered from a leading question to the idea behind the solution. */
         hints: z.array(text).min(2),
         mistakes: z.record(text, mistakeSchema).default({}),
       }),

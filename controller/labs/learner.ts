@@ -7,7 +7,7 @@ import * as nodeInterface from "../../device/node/index.ts";
 import { createPlaceFinder, placeOfError, scriptName } from "./places.ts";
 import { printed } from "./printed.ts";
 
-/** A script made of the learner's file. */
+/** The script compiled from the learner's file. */
 export type Bundle = {
   readonly code: string;
   /** The source map, as JSON. */
@@ -25,11 +25,11 @@ export type Mistake = {
 export type Learner = {
   readonly exports: Readonly<Record<string, unknown>>;
   /**
-   * The learner's line that runs now, or that threw `error`, such as `tell.ts:12`; `null` if there is none. It takes a
-   * thousand times as long as a call, so only runs that are shown use it.
+   * The learner's line that is running, or that threw `error`, such as `tell.ts:12`; `null` if there is none. About a
+   * thousand times slower than a plain call, so it is used only in runs that are shown.
    */
   lineOf(error?: unknown): string | null;
-  /** What the code prints, since this was last emptied. */
+  /** The code's console output since this list was last cleared. */
   readonly prints: string[];
   /** What `Math.random` returns. `null`: the code must not use it. */
   random: (() => number) | null;
@@ -42,7 +42,7 @@ export class LearnerMistake extends Error {
 
 const printsMax = 20;
 
-/** Called by this name, it sees global variables only. A browser has no other way to run text with the lines of its errors. */
+/** Indirect eval, which sees only globals. In a browser, only eval runs text with usable line numbers in errors. */
 // biome-ignore lint/security/noGlobalEval: running the learner's text is the purpose, in a process or worker of its own.
 const evaluate = eval;
 
@@ -58,7 +58,7 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
     Math: Object.create(Math, { random: { value: random } }),
     console: { log: print, info: print, warn: print, error: print, debug: print },
   };
-  // Two functions, so that the script can declare the same names. The first line of a bundle has no learner's code.
+  // Nested functions let the script redeclare these names. The first line of a bundle has no learner's code.
   const script = evaluate(
     `(function (${Object.keys(globals)}) { return function (module, exports, require) {${code}\n}; })\n//# sourceURL=${url}`,
   )(...Object.values(globals));
@@ -76,7 +76,7 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
   return learner;
 }
 
-/** Copies a value as the wire and the disk do, so that the learner's machines and nodes share no memory. */
+/** Copies a value as the network or disk would, so that the learner's machines and nodes share no memory. */
 export function copyFromLearner(value: unknown, name: string): Json {
   try {
     return copyOf(value, name);
@@ -110,14 +110,14 @@ const useAfter = "Use after(ms, then) of the node: only then can a run be repeat
 const useTurns = "A node acts when a message arrives or a timer of after(ms, then) ends.";
 const useNowMs = "Use nowMs of the node: only then can a run be repeated.";
 
-/** What would make runs unrepeatable, or would never happen in virtual time. */
+/** Stubs for globals that would make runs non-deterministic, or would never fire in virtual time. */
 const missingGlobals = {
   setTimeout: missing("setTimeout", useAfter),
   setInterval: missing("setInterval", useAfter),
   setImmediate: missing("setImmediate", useAfter),
   queueMicrotask: missing("queueMicrotask", useTurns),
   fetch: missing("fetch", "Use send(to, message) of the node."),
-  // A function, so that `new Date()` is also explained.
+  // A function, so that `new Date()` throws the same helpful error.
   Date: Object.assign(
     function date() {
       missing("Date", useNowMs)();

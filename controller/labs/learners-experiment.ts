@@ -5,7 +5,7 @@ import type { RealKind } from "../bench.ts";
 import type { Experiment } from "../experiment/model.ts";
 import type { Gap } from "./gap.ts";
 
-/** What the judge gets of it: the exports of a script. */
+/** The experiment as the judge receives it: the exports of a script. */
 export type LearnersExperiment = {
   /** The name of the learner's file. */
   readonly file: string;
@@ -15,7 +15,7 @@ export type LearnersExperiment = {
   readonly secondRun: SecondRun | null;
 };
 
-/** A run of the learner's experiment on a real bench. A file beside the experiment keeps it. */
+/** A run of the learner's experiment on a real bench, stored in a file next to the experiment. */
 export type SecondRun = {
   /** The text of the experiment. */
   readonly text: string;

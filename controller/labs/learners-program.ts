@@ -11,7 +11,7 @@ const lineField = "learner's line";
  * The program of a node that the learner wrote.
  *
  * @param start Calls the learner's function, and returns its handlers through `handlersFrom`.
- * @param isShown Notes the learner's line in each message, for `lineOfMessage`.
+ * @param isShown Records the learner's line in each message, for `lineOfMessage`.
  */
 export function learnersProgram(learner: Learner, start: Program, isShown = false): Program {
   return (node) => {
@@ -45,7 +45,7 @@ export function lineOfMessage({ [lineField]: line }: Body): string | null {
   return typeof line === "string" ? line : null;
 }
 
-/** Notes the learner's line in a message, for `lineOfMessage`. */
+/** Records the learner's line in a message, for `lineOfMessage`. */
 export function withLine(body: Body, learner: Learner): Body {
   return { ...body, [lineField]: learner.lineOf() };
 }

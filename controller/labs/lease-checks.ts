@@ -1,4 +1,4 @@
-/** Checks of a leader's lease: the time for which it may answer reads alone, although clocks run at different speeds. */
+/** Checks for a leader's lease: how long it may answer reads on its own, given that clocks drift. */
 
 import type { Json } from "../../device/json.ts";
 import { createRandom } from "../../device/random.ts";
@@ -7,10 +7,10 @@ import type { Check, Failure } from "./check.ts";
 import { functionOf, type Learner, LearnerMistake } from "./learner.ts";
 import { beat } from "./pulse.ts";
 
-/** The worst case for these settings: the leader's clock is as slow as it can be, and the others' are as fast. */
+/** A worst case: the leader's clock runs as slow as `drift` allows, and the other clocks run as fast as it allows. */
 type LeaseCase = {
   readonly timeoutMs: number;
-  /** The part by which a clock can be too fast or too slow. */
+  /** The fraction by which a clock may run fast or slow. */
   readonly drift: number;
   /** The time until the leader has the others' answers. */
   readonly answerMs: number;

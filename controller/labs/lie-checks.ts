@@ -11,7 +11,7 @@ import { functionOf, type Learner } from "./learner.ts";
 import { learnersProgram } from "./learners-program.ts";
 import type { Note, Teller } from "./types.ts";
 
-/** Each entry is a message that the liar can send to a node, or not: with one of two contents. */
+/** One entry per message that the liar may send to a node, listing its two possible contents. */
 function notesOf(kinds: readonly Note["kind"][]): readonly (readonly Json[])[] {
   return kinds.map((kind) => ["A", "B"].map((message) => ({ kind, message })));
 }
@@ -25,7 +25,7 @@ const honestSender: LyingCase = {
   request: { node: "n1", body: { type: "broadcast", message: "A" } },
 };
 
-/** The check that honest nodes never deliver different messages. `all`: and that either all deliver, or none. */
+/** Checks that honest nodes never deliver different messages and, with `all`, that either all deliver or none. */
 export function lieCheck(all: boolean): Check {
   // The first promise needs no third kind of note, and is tested twenty times faster without it.
   const kinds: readonly Note["kind"][] = all ? ["message", "echo", "ready"] : ["message", "echo"];
@@ -58,7 +58,7 @@ export function lieCheck(all: boolean): Check {
       }
       return { summary: `holds against all ${count(lies, "lie")}`, failure: null };
     },
-    // The search begins with the smallest lies, so it finds the same one as soon as a repetition.
+    // The search starts with the smallest lies, so it finds the same lie as quickly as a replay would.
     repeat: () => null,
     runAgain(learner, again) {
       const { lying, lie } = again as Again;
@@ -67,7 +67,7 @@ export function lieCheck(all: boolean): Check {
   };
 }
 
-/** What repeats a lie. */
+/** The data needed to replay a lie. */
 type Again = { readonly lying: LyingCase; readonly lie: readonly (readonly [node: string, notes: readonly Json[]])[] };
 
 function programOf(learner: Learner): Program {

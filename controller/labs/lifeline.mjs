@@ -1,4 +1,4 @@
-// A thread that ends its process as soon as the command has ended, also while the main thread stands in a debugger.
+// A thread that kills its process when the command exits, even while the main thread is paused in a debugger.
 import { Socket } from "node:net";
 
 // File descriptor 3 is a pipe to the command, on which nothing is sent.

@@ -1,4 +1,4 @@
-/** The loop: asks the lab's question, then answers each save with the smallest failure. */
+/** The interactive loop: asks the lab's question, then shows the smallest failure after each save. */
 
 import { join, relative } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -41,13 +41,13 @@ export type LoopSetting = {
   readonly interruption: Interruption;
   /** The folder in which the command runs, for paths in messages. */
   readonly folder: string;
-  /** Keeps what the learner has run elsewhere since the last call. */
+  /** Picks up the runs that the learner has made in another terminal since the last call. */
   readonly noteRuns: () => void;
   /** Opens a file in the browser, if there is a desktop. */
   readonly showFile: (path: string) => void;
 };
 
-/** Reading a few small files costs little, and unlike notifications of the operating system it never stops unnoticed. */
+/** Polling a few small files is cheap and, unlike file system notifications, never stops silently. */
 const pollEveryMs = 50;
 
 /** Larger cases run in steps, so that a save interrupts them soon. */
@@ -71,13 +71,13 @@ class Loop {
   /** The failure that a debugger can show; `null` without one, and for experiments, which have no code. */
   #failure: LabFailure | null = null;
   #hints: readonly Hint[] = [];
-  /** The page with the picture of the present failure, or `null`. */
+  /** The HTML page with the picture of the current failure, or `null`. */
   #picture: string | null = null;
-  /** The failing run that waits for a debugger, or is in one. */
+  /** The failing run that is waiting for a debugger or being debugged. */
   #debugged: DebuggedRun | null = null;
   #hintsShown = 0;
   #isPassed = false;
-  /** Larger cases that the present code has passed, and the time that they took; `null` if none run. */
+  /** How many larger cases the current code has passed, and how long they took; `null` if none are running. */
   #trials: { readonly seeds: number; readonly ms: number } | null = null;
 
   constructor(setting: LoopSetting) {
@@ -104,7 +104,7 @@ class Loop {
     return (await this.#nextKey()) !== null;
   }
 
-  /** Answers each save. */
+  /** Grades the code after each save. */
   async watch(): Promise<void> {
     while (!this.#isEnded) {
       this.#setting.noteRuns();

@@ -1,4 +1,4 @@
-/** Checks of a state machine: boards that apply the same commands must have the same state, also after a snapshot. */
+/** Checks for a state machine: boards that apply the same commands must end in the same state, even via a snapshot. */
 
 import type { Json } from "../../device/json.ts";
 import type { Machine, MachineResult } from "../../device/machine/machine.ts";
@@ -29,10 +29,10 @@ type Start =
   /** The same, but the snapshot is read only after the first board has applied the others. */
   | "late snapshot";
 
-/** The places of payments in `payments`, and the number of those before the snapshot. */
+/** Indexes into `payments`, and how many of them are applied before the snapshot. */
 type Again = { readonly places: readonly number[]; readonly before: number };
 
-/** The check of a bank, whose boards start in this way. */
+/** Creates the check of a bank whose second board gets its state as `start` specifies. */
 export function machineCheck(start: Start): Check {
   function failureOf(learner: Learner, again: Again, found: string): Failure | null {
     const { problem, story, picture } = runBank(learner, start, again);
@@ -76,7 +76,7 @@ function runBank(learner: Learner, start: Start, { places, before }: Again): Run
   const first = new Board("n1", learner);
   let second = new Board("n2", learner);
 
-  /** Lets a board apply a payment. Returns its answer. */
+  /** Applies a payment on a board, and returns the board's answer. */
   function apply(board: Board, place: number): string {
     const payment = payments[places[place] ?? 0];
     if (payment === undefined) throw new RangeError(`There is no payment ${place}.`);
@@ -182,7 +182,7 @@ class Board {
 const methods = ["apply", "query", "snapshot", "restore"];
 const randomMax = 1_000_000;
 
-/** What is right. */
+/** The reference model: a correct bank. */
 class Bank {
   readonly #balances = new Map<string, number>();
   readonly #receipts = new Set<string>();

@@ -20,12 +20,12 @@ type Action = readonly [method: string, ...given: (string | number)[]];
 type Value = number | string | readonly string[];
 type Copy = Mergeable & { readonly value: () => Value };
 
-/** What learners write, and what is right. */
+/** A data type that learners implement, with its reference model. */
 type DataType = {
   readonly methods: readonly string[];
-  /** A correct copy. It takes the same steps as the learner's, and also gets what the node showed before. */
+  /** Creates a correct copy. It takes the same steps as the learner's, with the node's previous value appended. */
   readonly create: (id: string) => Copy;
-  /** What a person can do at a node that shows `value`. `number` is that of the step. */
+  /** The actions possible at a node that shows `value`. `number` is the step's number. */
   readonly actionsAt: (value: Value, number: number) => readonly Action[];
   readonly describe: (step: Step) => string;
 };
@@ -59,7 +59,7 @@ const types: Record<TypeName, DataType> = {
   },
   text: {
     methods: ["insert", "remove"],
-    // Its letters are a set: the order of letters that two people type at the same place is free.
+    // The model is a set of letters: letters that two people type at the same position may end up in either order.
     create(id) {
       const letters = observedRemoveSet(id);
       return {
@@ -87,7 +87,7 @@ const larger = { nodes: 3, steps: 8 };
 
 type Again = { readonly nodes: number; readonly steps: readonly Step[] };
 
-/** The check that all copies of one data type show the same, and what people did. The learner exports it as `name`. */
+/** Checks that all copies of the data type exported as `name` converge and reflect every edit. */
 export function mergeCheck(name: TypeName): Check {
   const type = types[name];
 
@@ -149,8 +149,8 @@ type Run = {
 type Pair = { readonly node: Node; readonly copy: Copy; readonly model: Copy; value: Value };
 
 /**
- * Takes the steps that `choose` returns, up to `undefined`. Then the cables are whole, and each node receives the copies
- * of all others twice. Ends at the first step after which a node shows something wrong.
+ * Takes the steps that `choose` returns, until it returns `undefined`. Then the cables are healed, and each node
+ * receives every other node's copy twice. Stops at the first step after which a node shows a wrong value.
  */
 function runSteps(
   learner: Learner,
@@ -254,7 +254,7 @@ function shownBy(copy: Copy): Value {
   throw new LearnerMistake(`"value" returns ${value}, which people cannot read.`);
 }
 
-/** What is wrong at a node after a step. `before` is what it showed, and `sender` the one whose copy it has received. */
+/** What is wrong at a node after a step. `before` is its previous value; `sender` sent the copy that it merged. */
 function problemOf(
   { node: { id }, model, value }: Pair,
   before: Value,
@@ -287,7 +287,7 @@ function isSameOrder(one: string, other: string): boolean {
   return common(one, other) === common(other, one);
 }
 
-/** What is in a value, in whatever order. */
+/** A value's contents, ignoring order. */
 function contentOf(value: Value): string {
   return typeof value === "number" ? String(value) : [...value].sort().join();
 }

@@ -1,4 +1,4 @@
-/** Checks of clocks, and of messages that must not arrive before those that they answer. */
+/** Checks for logical clocks, and for causal delivery: a reply must not arrive before the message it answers. */
 
 import { reliable } from "../../device/algorithms/broadcast/index.ts";
 import { isBefore, type Vector } from "../../device/algorithms/clock/index.ts";
@@ -29,7 +29,7 @@ const messagesMax = 4;
 const slowMs = { n1: 0, n2: 2_000, n3: 0 };
 const startMs = 10_000;
 
-/** The check of one kind of clock, whose function the learner exports as `name`: all runs with up to four messages. */
+/** Checks the clock that the learner exports as `name`, in all runs with up to four messages. */
 export function clockCheck(name: string, promise: ClockPromise, isSmaller: (one: Json, other: Json) => boolean): Check {
   function repeat(learner: Learner, again: Json): Failure | null {
     const run = runEvents(learner, name, again as Sending[]);
@@ -92,7 +92,7 @@ function runEvents(learner: Learner, name: string, list: readonly Sending[]) {
     const event = { node, message: null, past: new Set(causes.flatMap((each) => [each, ...each.past])) };
     latest.set(node, event);
     if (stamp === undefined) throw new LearnerMistake(`The clock "${name}" returns no timestamp.`);
-    // The learner may return the same object each time, and change it.
+    // Copy the stamp: the learner's code may return the same object each time and mutate it.
     stamped.push({ event, stamp: copyFromLearner(stamp, "timestamp") });
     rows.add(node, `${mark} ${textOf(stamp)}`);
     return event;

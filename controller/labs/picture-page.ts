@@ -19,7 +19,7 @@ svg { zoom: 1.5; }
 code { color: var(--ink-2); }
 `;
 
-/** `null` if there is no more to see than in the terminal. `lineAt` returns the text of a line such as `tell.ts:12`. */
+/** `null` if the page would show no more than the terminal. `lineAt` returns the text of a line like `tell.ts:12`. */
 export function picturePage(
   { title }: Lab,
   { drawing, problem, story }: LabFailure,

@@ -1,6 +1,6 @@
-/** Finds the learner's lines for positions in the script that was made of them. */
+/** Maps positions in the compiled script to the learner's source lines. */
 
-/** Translates a position in the script, from 1, to a place such as `tell.ts:12`; `null` if no line was there. */
+/** Maps a 1-based position in the script to a place such as `tell.ts:12`; `null` if it has no source line. */
 export type PlaceFinder = (line: number, column: number) => string | null;
 
 /** The name of the script in stack traces. */
@@ -15,7 +15,7 @@ export function createPlaceFinder(map: string): PlaceFinder {
   };
 }
 
-/** A position in the script, from 1. */
+/** A 1-based position in the script. */
 export type Position = { readonly line: number; readonly column: number };
 
 /** Where a place such as `tell.ts:12` begins in the script; `null` if it has no code. */
@@ -32,7 +32,7 @@ export function placeOfError(error: unknown, placeAt: PlaceFinder): string | nul
 
 type Entry = Position & { readonly place: string };
 
-/** The positions of a source map in their order. Its numbers are differences to the ones before. */
+/** Decodes the entries of a source map, in order. Each number in the map is a delta from the previous entry. */
 function entriesOf({ sources, mappings }: { readonly sources: readonly string[]; readonly mappings: string }): Entry[] {
   const entries: Entry[] = [];
   let [source, sourceLine] = [0, 0];
@@ -52,7 +52,7 @@ function entriesOf({ sources, mappings }: { readonly sources: readonly string[];
 
 const digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-/** Each digit has five bits, the lowest first, and one that says whether others follow. The first bit is the sign. */
+/** Decodes Base64 VLQ: five bits per digit, low bits first, plus a continuation bit. The lowest bit is the sign. */
 function numbersOf(segment: string): readonly number[] {
   const numbers: number[] = [];
   let [value, bits] = [0, 0];

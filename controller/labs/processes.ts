@@ -11,7 +11,7 @@ export function startProcess(module: string, nodeOptions: readonly string[]): Ch
   return fork(entry, [module], {
     detached: true,
     execArgv: [...nodeOptions],
-    // An editor's terminal can have options that attach a debugger to every process.
+    // An editor's terminal may set NODE_OPTIONS to attach a debugger to every process.
     env: { ...process.env, NODE_OPTIONS: "" },
     stdio: ["ignore", "ignore", "ignore", "pipe", "ipc"],
   });

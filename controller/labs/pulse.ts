@@ -1,8 +1,8 @@
-/** Shows a watchdog that the learner's code makes progress. */
+/** Signals to a watchdog that the learner's code is making progress. */
 
 let listener = (): void => undefined;
 
-/** Call this at the start of each small run: it may take as long as a program may. */
+/** Call this at the start of each small run: it resets the watchdog's time limit. */
 export function beat(): void {
   listener();
 }

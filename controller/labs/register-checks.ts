@@ -23,13 +23,13 @@ export function registerCheck(promise: RegisterPromise): Check {
   });
 }
 
-/** In words for this case, which has one write and two reads. */
+/** Worded for this case, which has one write and two reads. */
 const problems: Record<RegisterPromise, string> = {
   majority: "A client read the old value, although the write had finished.",
   atomic: 'The value went back in time: a client read "new", and a later read found the old value.',
 };
 
-/** Answers, and the writer's own question: what the reads find depends on the copies. */
+/** Answers and the writer's own query are routine: what the reads return depends on the stored copies. */
 function isRoutine({ src, body }: Message): boolean {
   return body.type === "answer" || (src === "n1" && body["question"]?.copy === null);
 }

@@ -9,7 +9,7 @@ import { functionOf, type Learner } from "./learner.ts";
 import { handlersFrom, learnersProgram } from "./learners-program.ts";
 import { surpriseCheck } from "./surprise-check.ts";
 
-/** The check that all orders count, if only these surprises happen. `mayRepeat`: they may count several times. */
+/** Checks that every order is counted despite these surprises. `mayRepeat` allows counting an order twice or more. */
 export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = false): Check {
   return surpriseCheck({
     program: (learner, isShown) => learnersProgram(learner, (node) => startNode(learner, node), isShown),
@@ -46,7 +46,7 @@ function startNode(learner: Learner, node: Node): Handlers {
   };
 }
 
-/** An order that the phone has not confirmed, because it restarted in that moment, may be lost. */
+/** An order may be lost if the phone restarted before confirming it. */
 function judge({ calls, views }: SmallRun, mayRepeat: boolean): string | null {
   const total = totalOf(views.get("shop") ?? {});
   const confirmed = calls.filter(({ answer }) => answer !== null).length;

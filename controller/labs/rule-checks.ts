@@ -1,4 +1,4 @@
-/** Checks of five rules of Raft, which the learner has in a file: small scenarios first, then random runs. */
+/** Checks for the five Raft rules in the learner's file: small scenarios first, then random runs. */
 
 import { type Rules, rules } from "../../device/raft/index.ts";
 import { count, listed, ordinal } from "../words.ts";
@@ -107,7 +107,7 @@ export const campaignCheck: Check = {
   trySeed: (learner, seed) => failureOfSeed(learner, rulesOf(learner), `${seed}`),
 };
 
-/** Raft's rules, with the learner's. A board may overwrite what it has executed, so that the consequence can be seen. */
+/** Raft's rules, overridden by the learner's. Boards may overwrite executed entries, so that the damage shows. */
 function rulesOf(learner: Learner): Rules {
   const own = names.map((name) => {
     const rule = functionOf<(...given: unknown[]) => unknown>(learner, name);

@@ -67,14 +67,14 @@ export class Scene {
     this.note("All cables are healed.");
   }
 
-  /** Lets all messages arrive, also those by which followers learn what is committed. */
+  /** Delivers all messages, including the heartbeats that carry the commit index to followers. */
   settle(): void {
     this.#deliverAll();
     for (const id of this.ids) if (this.cluster.raft(id).role === "leader") this.cluster.heartbeat(id);
     this.#deliverAll();
   }
 
-  /** Lets the messages between two boards arrive, until `isOver`. */
+  /** Delivers the messages between two boards until `isOver` returns true. */
   exchange(one: string, other: string, isOver: () => boolean): void {
     for (let round = 0; round < roundsMax && !isOver(); round += 1) {
       this.cluster.deliver({ from: one, to: other });
@@ -115,10 +115,10 @@ export class Scene {
   }
 }
 
-/** Boards that agree need far fewer rounds of messages. */
+/** An upper bound: boards that converge need far fewer rounds of messages. */
 const roundsMax = 100;
 
-/** Returns the problem that `action` finds. With broken rules, Raft itself can also stop. */
+/** Returns the problem that `action` finds. With broken rules, Raft itself may throw, which also counts. */
 export function play(learner: Learner, scene: Scene, action: () => string | null): string | null {
   beat();
   try {
@@ -144,7 +144,7 @@ export function failureOfScene(
 
 const stepsOfRun = 300;
 
-/** Runs five boards whose messages are lost and late, and which crash. */
+/** Runs five boards with random crashes, message loss and delays. */
 export function failureOfSeed(learner: Learner, testedRules: Rules, seed: string): Failure | null {
   const random = createRandom(seed);
   const scene = new Scene(testedRules, [[], [], [], [], []], seed);
@@ -158,7 +158,7 @@ export function failureOfSeed(learner: Learner, testedRules: Rules, seed: string
   return failureOfScene(scene, problem, `a random run, seed ${seed}`, seed);
 }
 
-/** Lets one thing happen. Most of the time, messages arrive. */
+/** Performs one random step, usually the delivery of messages. */
 function disturb(cluster: Cluster, random: Random, id: string): void {
   const dice = random.between(0, 100);
   const place = random.between(0, Math.max(1, cluster.queue.length));
@@ -173,7 +173,7 @@ function disturb(cluster: Cluster, random: Random, id: string): void {
   else cluster.crash(id);
 }
 
-/** The names of so many boards: n1, n2 and so on. */
+/** The names of `size` boards: n1, n2 and so on. */
 export function boardsOf(size: number): string[] {
   return Array.from({ length: size }, (_, place) => `n${place + 1}`);
 }

@@ -13,7 +13,7 @@ const faultsMax = 6;
 const correct: Rules = { ...rules, mayOverwrite: () => true };
 const broken: Rules = { ...correct, mayCommitByCounting: () => true };
 
-/** The check that a schedule finds the broken rule, and only that. */
+/** Checks that a schedule exposes the broken rule, and does no damage under the correct rules. */
 export const figure8Check: Check = {
   search(learner) {
     const failure = figure8Check.repeat(learner, null);
@@ -36,7 +36,7 @@ export const figure8Check: Check = {
 
 type Run = { readonly scene: Scene; readonly faults: number; readonly problem: string | null };
 
-/** Runs the learner's schedule. In the end all cables are whole, and all messages arrive. */
+/** Runs the learner's schedule, then heals all cables and delivers all messages. */
 function runSchedule(learner: Learner, tested: Rules): Run {
   const scene = new Scene(tested, [[], [], [], [], []]);
   const { cluster } = scene;

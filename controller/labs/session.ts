@@ -11,9 +11,9 @@ export type Desk = {
   /** The learner's code, or `null` if the file is missing. */
   readonly source: string | null;
   progress: Progress;
-  /** Translates the learner's file. */
+  /** Compiles the learner's file. */
   bundle(): Promise<Bundle | Mistake>;
-  /** Translates the program that answers the lab's question. */
+  /** Compiles the program that answers the lab's question. */
   bundleExample(): Promise<Bundle | Mistake>;
 };
 

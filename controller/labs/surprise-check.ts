@@ -23,19 +23,19 @@ import { lineOfMessage } from "./learners-program.ts";
 export type SurpriseSetting = {
   readonly program: (learner: Learner, isShown: boolean) => Program;
   readonly small: SmallCase;
-  /** Draws a larger case. Default: none. */
+  /** Generates a larger random case. Default: none. */
   readonly draw?: (random: Random) => SmallCase;
   readonly judge: Judge;
   readonly narrator: Narrator;
-  /** The learner's line behind a moment at which clients see something new. Default: unknown. */
+  /** The learner's line that caused a change in what clients see. Default: unknown. */
   readonly placeOfView?: (moment: Extract<Moment, { kind: "view" }>) => string | null;
   readonly surprisesMax?: number;
 };
 
-/** What repeats a failure: a seed for a larger case, and the places of the surprises. */
+/** The data needed to replay a failure: the seed of a larger case, and where the surprises happen. */
 type Again = { readonly seed: number | null; readonly surprises: readonly number[] };
 
-/** More than a person reads. */
+/** A run with more moments is too long to read, and gets no story. */
 const momentsMax = 40;
 
 /** Creates the check of a promise. */

@@ -7,9 +7,9 @@ import { functionOf, type Learner, LearnerMistake } from "./learner.ts";
 import { beat } from "./pulse.ts";
 import type { Memory, Step, Thread } from "./types.ts";
 
-/** More steps than a thread needs for an addition. A thread that only waits for another one takes them all. */
+/** More steps than an addition needs. A thread that busy-waits for the other one uses them all up. */
 const stepsMax = 30;
-/** With two threads of three steps each, these are all 20 orders. */
+/** Enough switches to cover all 20 interleavings of two threads with three steps each. */
 const switchesMax = 5;
 const runsMax = 5_000;
 
@@ -27,9 +27,9 @@ type Run = {
 };
 
 type RunOptions = {
-  /** The steps after which the first thread stops and never continues. Default: it does not stop. */
+  /** The number of steps after which the first thread stops for good. Default: it does not stop. */
   readonly stop?: number | null;
-  /** Notes the learner's lines. */
+  /** Whether to record the learner's lines. */
   readonly isShown?: boolean;
 };
 
@@ -49,7 +49,7 @@ export const allOrdersCheck: Check = {
           const failure = allOrdersCheck.repeat(learner, switches as Json);
           return { summary: found, failure: failure && { ...failure, found } };
         }
-        // Up to its last switch, a longer run is the same.
+        // A run with one more switch is identical up to the last switch, so only later places are new.
         const first = (switches.at(-1) ?? -1) + 1;
         for (const place of run.places) if (place >= first) longer.push([...switches, place]);
       }
@@ -91,7 +91,7 @@ class Processor implements Memory {
   readonly #placeOf: () => string | null;
   #owner: number | null = null;
 
-  /** @param placeOf returns the learner's line that runs now */
+  /** @param placeOf returns the learner's line that is running */
   constructor(placeOf: () => string | null) {
     this.#placeOf = placeOf;
   }
@@ -164,7 +164,7 @@ function needNumbers(...values: readonly unknown[]): void {
   throw new LearnerMistake("This step needs numbers. Is `yield` missing before the step that returns them?");
 }
 
-/** A thread on its way. */
+/** A thread that has been started. */
 class RunningThread {
   readonly number: number;
   readonly #code: Thread;
@@ -206,7 +206,7 @@ class RunningThread {
   }
 }
 
-/** Runs both threads. If `stop` is given, the first one ends after so many steps, and the second one then runs alone. */
+/** Runs both threads. With `stop`, the first one stops after that many steps, and the second one then runs alone. */
 function runThreads(
   learner: Learner,
   switches: readonly number[],

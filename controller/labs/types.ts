@@ -45,7 +45,7 @@ export type Bench = {
   write(id: string, value: string): void;
   /** The leader sends a board the next entry that it lacks, and receives the answer. */
   copy(leader: string, id: string): void;
-  /** Cuts a board's cable. What is on its way is lost. */
+  /** Cuts a board's cable. Messages in flight are lost. */
   cut(id: string): void;
   /** Heals all cables. */
   heal(): void;
@@ -53,7 +53,7 @@ export type Bench = {
 
 // Lab 9: locks
 
-/** A balance that several clients change. Each has a lock while it does, and sends the token of its lock. */
+/** A balance that several clients change. A client holds the lock while doing so, and sends the lock's token. */
 export type Store = {
   /** Returns the balance, or `false` to refuse. */
   read(token: number): number | false;
@@ -63,7 +63,7 @@ export type Store = {
 
 // Lab 10: elections
 
-/** A coordination service: a list of entries that all candidates see. Answers come later, so each call has a function. */
+/** A coordination service: a list of entries that all candidates see. Answers come later, through callbacks. */
 export type Entries = {
   /**
    * Creates an entry, unless there is one with this name, and calls `then` with its name and whether it is new.
@@ -99,7 +99,7 @@ export type Letter = { message: string; after?: Counts };
 
 // Lab 16: registers
 
-/** A value with its version. Of two copies, the one with the higher number is newer, then the one of the higher writer. */
+/** A value with its version. The copy with the higher number is newer; on a tie, the higher writer wins. */
 export type Copy = { readonly number: number; readonly writer: string; readonly value: string | null };
 
 /** A node's access to the copies on all nodes. Each call ends when two of three nodes have answered. */
@@ -136,7 +136,7 @@ export type List = Mergeable & { add(item: string): void; remove(item: string): 
 
 /** A text. The first letter is at position 0. */
 export type Text = Mergeable & {
-  /** Inserts a letter, which is at this position afterwards. */
+  /** Inserts a letter so that it ends up at this position. */
   insert(position: number, letter: string): void;
   remove(position: number): void;
   value(): string;
@@ -144,10 +144,10 @@ export type Text = Mergeable & {
 
 // Lab 18: liars
 
-/** What nodes send each other: n1's message, an echo of it, or that a node is ready to deliver it. */
+/** What nodes send each other: n1's message, an echo of it, or a notice that a node is ready to deliver it. */
 export type Note = { kind: "message" | "echo" | "ready"; message: string };
 
-/** A node's part. `tellAll` gives a note to `receive` on all nodes, also on this one. */
+/** One node's side of the protocol. `tellAll` passes a note to `receive` on all nodes, including this one. */
 export type Teller = (
   node: Node,
   tellAll: (note: Note) => void,

@@ -1,4 +1,4 @@
-/** Checks of three rules for votes, which replace those of Raft in small elections and in random runs. */
+/** Checks for three voting rules, which replace Raft's own in small elections and in random runs. */
 
 import type { Json } from "../../device/json.ts";
 import { type Rules, rules, simpleConfiguration } from "../../device/raft/index.ts";
@@ -10,7 +10,7 @@ import { functionOf, type Learner, LearnerMistake } from "./learner.ts";
 import { beat } from "./pulse.ts";
 import { boardsOf, failureOfSeed, logText } from "./scene.ts";
 
-/** Boards of which some become candidates in the same term. */
+/** An election in which some boards become candidates in the same term. */
 export type Election = {
   /** By board, from n1: the terms of the entries in its log. `null`: the board is dead. */
   readonly logs: readonly (readonly number[] | null)[];
@@ -24,7 +24,7 @@ export type Election = {
 /**
  * The check that these elections end as they must.
  *
- * @param isComplete Uses the learner's `isLogUpToDate`, too. Then all rules are the learner's, and random runs must hold.
+ * @param isComplete Whether to use the learner's `isLogUpToDate` as well. If so, random runs must pass too.
  */
 export function voteCheck(elections: readonly Election[], isComplete: boolean): Check {
   const rulesFor = (learner: Learner) => rulesOf(learner, isComplete);
@@ -47,7 +47,7 @@ export function voteCheck(elections: readonly Election[], isComplete: boolean): 
   };
 }
 
-/** One candidate, if as many boards as possible are dead; and two, whose requests reach the others in every order. */
+/** One candidate with as many dead boards as Raft tolerates; and two whose requests arrive in every order. */
 export const singleLeaderElections: readonly Election[] = [3, 4, 5].flatMap((size): Election[] => {
   const deadMax = Math.ceil(size / 2) - 1;
   const logs = Array.from({ length: size }, () => []);
@@ -57,7 +57,7 @@ export const singleLeaderElections: readonly Election[] = [3, 4, 5].flatMap((siz
   ];
 });
 
-/** Elections after entries were stored by a majority. Without them, a leader would overwrite what clients rely on. */
+/** Elections after a majority has stored some entries. A leader that lacks them would overwrite committed data. */
 export const completeLogElections: readonly Election[] = [
   { logs: [[1, 1], [1, 1], [1]], candidates: ["n3"], winner: null },
   { logs: [[1, 1], [1, 1], null], candidates: ["n1"], winner: "n1" },
@@ -83,7 +83,7 @@ export const completeLogElections: readonly Election[] = [
   },
 ];
 
-/** Raft's rules, with those of the learner. */
+/** Raft's rules, overridden by the learner's. */
 function rulesOf(learner: Learner, isComplete: boolean): Rules {
   const isVoteFree = functionOf<Rules["isVoteFree"]>(learner, "isVoteFree");
   const { isLogUpToDate } = isComplete
@@ -130,7 +130,7 @@ function failureOf(testedRules: Rules, election: Election, again: Json): Failure
   });
   const logsBefore = pictureOf(cluster, ids);
   for (const id of candidates) {
-    // A request of the former leader starts an election at once, without a pre-vote.
+    // A `timeoutNow` from the former leader starts an election at once, without a pre-vote.
     const from = ids.findLast((other) => other !== id) ?? id;
     cluster.inject({ type: "timeoutNow", from, to: id, term: lastTerm });
   }

@@ -1,12 +1,12 @@
-// A thread that watches the judge's main thread. If the learner's code does not end or needs too much memory, it finds the
-// line that runs, reports it on file descriptor 3, and ends the process. It uses CPU time, so a busy machine is no reason.
+// A thread that watches the judge's main thread. If the learner's code hangs or uses too much memory, it reports the
+// running line on file descriptor 3 and kills the process. It measures CPU time, so a busy machine does not trigger it.
 import { writeSync } from "node:fs";
 import { Session } from "node:inspector";
 import { workerData } from "node:worker_threads";
 
 const { pulse, scriptName, cpuMsMax, memoryMax } = workerData;
 const checkEveryMs = 50;
-/** If the main thread does not stop by then, it runs no JavaScript. */
+/** If the main thread has not paused after this long, it is not running JavaScript. */
 const pauseMsMax = 3_000;
 
 let run = 0;

@@ -11,7 +11,7 @@ import type { Bundle, Mistake } from "./learner.ts";
 import type { SecondRun } from "./learners-experiment.ts";
 import type { Desk, Progress } from "./session.ts";
 
-/** The folder with a learner's labs, in the one in which the command runs. */
+/** The folder for a learner's labs, inside the working directory. */
 export const labsFolderName = "my-labs";
 
 /** The learner's folder of a lab. */
@@ -24,7 +24,7 @@ export class Workspace implements Desk {
     this.path = path;
   }
 
-  /** Whether the learner has begun with the lab. */
+  /** Whether the learner has started the lab. */
   get exists(): boolean {
     return existsSync(this.path);
   }
@@ -75,7 +75,7 @@ export class Workspace implements Desk {
     return bundle(this.#lab.path, this.#lab.question.run.program);
   }
 
-  /** All that the judge gets from the folder as one text, which changes with each save. */
+  /** The contents of all files that the judge reads, as one string. Used to detect saves. */
   get version(): string {
     if (!this.exists) return "";
     const names = readdirSync(this.path).filter(
@@ -102,7 +102,7 @@ export class Workspace implements Desk {
     if (this.exists) writeFileSync(this.#progress, `${JSON.stringify(progress)}\n`);
   }
 
-  /** Keeps a run of the learner's experiment on a real bench, which the judge compares with simulated ones. */
+  /** Stores a run of the learner's experiment on a real bench, which the judge compares with simulated ones. */
   keepSecondRun(run: SecondRun): void {
     writeFileSync(join(this.path, secondRunFile), `${JSON.stringify(run)}\n`);
   }

@@ -16,7 +16,7 @@ export function readTabLabs(): readonly TabLab[] {
       task: textOf("README.md"),
       start: textOf(`start/${lab.file}`),
       answer: textOf(`answer/${lab.file}`),
-      // A tab has no files to import, and the run of a question does not call what is imported.
+      // Drop local re-exports: a tab cannot import files, and the question's run does not call them.
       example: textOf(lab.question.run.program).replace(/^export .* from "\..*\n/gm, ""),
       hasLargerCases: haveLargerCases(lab.checks.map(({ check }) => check)),
       needsTerminal: isExperiment(lab.file),

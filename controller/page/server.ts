@@ -24,8 +24,8 @@ const policy = [
 ].join("; ");
 
 /**
- * The worker of the labs turns learners' text into code, which the policy of the page forbids. A worker has the policy of its
- * own file: this one may do that, but load nothing and reach nothing.
+ * The labs' worker evaluates learners' code, which the page's policy forbids. A worker gets the policy that its own
+ * script is served with: this one allows `eval`, but no loading and no network access.
  */
 const judgeName = "labs-judge.js";
 const judgePolicy = "default-src 'none'; script-src 'unsafe-eval'";
@@ -41,7 +41,7 @@ const headers = {
 /**
  * Starts the server. Rejects if the port cannot be used.
  *
- * @param live The bench that the page shows and on which it acts; `null` without one.
+ * @param live The live bench that the page shows and controls; `null` without one.
  */
 export function servePage(site: Site, place: ListeningPlace, live: LiveFeed | null = null): Promise<LoopbackServer> {
   const respond = (path: string): HttpResponse => {

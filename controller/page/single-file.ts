@@ -10,9 +10,9 @@ export async function readSingleFile(opened: OpenedRun): Promise<string> {
   const font = `data:font/woff2;base64,${base64Of(site.get("font.woff2"))}`;
   const style = `<style>${text("page.css").replace(/font\.woff2/, font)}</style>`;
   const programs = [
-    // The worker's program is text until the page starts it.
+    // The worker's script is embedded as plain text, until the page starts it.
     `<script type="text/plain" id="worker">${asScript(text("whole-worker.js"))}</script>`,
-    // The page would load the extras later.
+    // Inline the extras too, which a served page loads on demand.
     ...["tab.js", "extras.js"].map((name) => `<script>${asScript(text(name))}</script>`),
   ].join("\n");
   return text("index.html")
@@ -21,7 +21,7 @@ export async function readSingleFile(opened: OpenedRun): Promise<string> {
     .replace('<script src="tab.js"></script>', () => programs);
 }
 
-/** In a program, the escaped text means the same. */
+/** Escapes sequences that would break a `<script>` element, without changing what the script does. */
 function asScript(program: string): string {
   return program.replaceAll("</script", "<\\/script").replaceAll("<!--", "<\\!--");
 }

@@ -42,11 +42,11 @@ const bundledTypes = {
 /**
  * Reads all files.
  *
- * @param opened The run with which the page opens; `null`: a new, quiet one.
- * @param beside The run with which that one is compared.
+ * @param opened The run that the page opens with; `null` for a new run without faults.
+ * @param beside The run to compare it with.
  */
 export async function readSite(opened: OpenedRun | null, beside: OpenedRun | null = null): Promise<Site> {
-  // The checks of the labs take a moment to load, and reports do without them.
+  // Imported lazily: the lab checks are slow to load, and reports do not need them.
   const { readTabLabs } = await import("./lab-files.ts");
   const labs = { type: "application/json; charset=utf-8", content: JSON.stringify(readTabLabs()) };
   return new Map([

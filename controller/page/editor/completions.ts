@@ -1,4 +1,4 @@
-/** Completes the keys and values of an experiment's file, with the descriptions in its JSON schema. */
+/** Autocompletes the keys and values of an experiment file, with the descriptions from its JSON schema. */
 
 import type { Completion, CompletionContext, CompletionResult } from "@codemirror/autocomplete";
 import schema from "../../experiment/experiment.schema.json" with { type: "json" };

@@ -29,7 +29,7 @@ const program: EditorProgram = {
       if (docChanged) report(state.doc.toString());
     });
     report(text);
-    // A shadow root gets its styles by script, which the content security policy allows.
+    // In a shadow root, styles are added by script, which the content security policy allows.
     const root = parent.shadowRoot ?? parent.attachShadow({ mode: "open" });
     const name = EditorView.contentAttributes.of({ "aria-label": "The experiment" });
     const completion = autocompletion({ override: [complete] });

@@ -17,7 +17,7 @@ import { type LogEnd, LogRecorder } from "./log-recorder.ts";
 import { Outages } from "./outages.ts";
 import { filmOperations, summaryOf } from "./summary.ts";
 
-/** When a message was sent, and what became of it when. */
+/** When a message was sent, when its flight ended, and how. */
 export type Flight = { readonly sentUs: number; readonly endUs: number; readonly fate: Fate };
 
 export class FilmBuilder {
@@ -30,9 +30,9 @@ export class FilmBuilder {
   readonly #entries = new ClientEntries();
   #coordination: CoordinationEvent[] = [];
   readonly #places: ReadonlyMap<string, number>;
-  /** The next part begins then: the page has what was before. */
+  /** The start of the next part. The page already has everything before it. */
   #sinceUs = 0;
-  /** The number of operations in earlier histories, and in the present one up to the last part. */
+  /** The number of operations in earlier histories, and in the current one up to the last part. */
   #operationsBefore = 0;
   #operations = 0;
 
@@ -44,7 +44,7 @@ export class FilmBuilder {
     this.#places = new Map(bench.boards.map(({ name }, place) => [name, place]));
   }
 
-  /** The place of a member's board in the bench; `null` if the bench has no such board. */
+  /** The index of a member's board in the bench; `null` if the bench has no such board. */
   placeOf(member: string): number | null {
     return this.#places.get(boardOf(member)) ?? null;
   }
@@ -55,7 +55,7 @@ export class FilmBuilder {
     if (kind === "tree" || kind === "treeLost" || kind === "session" || kind === "lock") this.#coordination.push(event);
   }
 
-  /** @param leaseEndsUs When a cut ends by itself; `null` if it does not. */
+  /** @param leaseEndsUs When a cut expires; `null` if it does not. */
   addAction(action: BenchAction, atUs: number, leaseEndsUs: number | null = null): void {
     this.#outages.add(action, atUs, leaseEndsUs);
   }
@@ -80,7 +80,7 @@ export class FilmBuilder {
     if (message.type === "append") this.#entries.add(message, endUs);
   }
 
-  /** Records the present end of a board's log. */
+  /** Records the current end of a board's log. */
   readLog(member: string, log: LogEnd, atUs: number): void {
     this.#logOf(member)?.read(log, atUs);
   }
@@ -95,7 +95,7 @@ export class FilmBuilder {
     this.#messages.take();
     for (const { rows } of this.#logs) rows.take();
     this.#coordination = [];
-    // An older entry belongs to no open operation.
+    // Older entries cannot belong to an operation that is still open.
     this.#entries.forgetBefore(atUs - this.#experiment.workload.timeoutUs);
     this.#sinceUs = atUs;
   }
@@ -104,7 +104,7 @@ export class FilmBuilder {
    * The film since the last part. `run` is the run so far.
    *
    * @param isOver Whether its expectations are decided.
-   * @param shown The operations to show, if they are not only those by which the run is judged.
+   * @param shown The operations to show, if they include some that are not checked.
    */
   take(run: RunResult, isOver: boolean, shown = run.history): FilmPart {
     const concluded = concludeRun(this.#experiment, this.#bench, run, this.#chronicler);
@@ -124,7 +124,7 @@ export class FilmBuilder {
     return part;
   }
 
-  /** The next part has a new history. In the last part, no operation was open. */
+  /** Starts a new history with the next part. No operation may be open in the last part. */
   beginHistory(): void {
     this.#operationsBefore += this.#operations;
     this.#operations = 0;

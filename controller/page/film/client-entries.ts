@@ -1,4 +1,4 @@
-/** Finds the log entry of a client's operation. Messages between boards contain the entries with their clients. */
+/** Finds the log entry of a client's operation, from the client names in the entries that boards send each other. */
 
 import { decodeCommand } from "../../../device/machine/log-command.ts";
 import type { Append } from "../../../device/raft/types.ts";
@@ -26,8 +26,8 @@ export class ClientEntries {
   }
 
   /**
-   * The index of a client's entry that was first seen during an operation; `null` without one, as for reads. A client repeats
-   * a request that is not answered, and the last entry gets the answer.
+   * The index of a client's entry that was first seen during an operation; `null` if there is none, as for reads. A
+   * client retries unanswered requests, so the last entry is the one that was answered.
    */
   find(client: string, fromUs: number, toUs: number): number | null {
     for (let at = countUntil(this.#seenUs, toUs) - 1; (this.#seenUs[at] ?? -1) >= fromUs; at -= 1) {
@@ -37,7 +37,7 @@ export class ClientEntries {
     return null;
   }
 
-  /** Frees the memory of entries that were seen before. */
+  /** Frees the entries that were seen before `atUs`. */
   forgetBefore(atUs: number): void {
     const first = countUntil(this.#seenUs, atUs - 1);
     this.#entries = this.#entries.slice(first);

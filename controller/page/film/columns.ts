@@ -12,7 +12,7 @@ export type Rows<Types extends ColumnTypes> = { readonly [Name in keyof Types]: 
 type ColumnArray = InstanceType<(typeof arrays)[keyof typeof arrays]>;
 
 const firstCapacity = 256;
-/** A large table should have little room that it does not need. */
+/** Grow slowly, so that a large table wastes little memory. */
 const growth = 1.25;
 const roomMax = 65_536;
 
@@ -62,7 +62,7 @@ export class Columns<Types extends ColumnTypes> {
   take(): Rows<Types> {
     const rows = this.slice(0, this.#length);
     this.#length = 0;
-    // After a long part, the arrays would keep their memory.
+    // Reallocate, or the arrays would stay large after a long part.
     this.#arrays = this.#allocate(firstCapacity);
     return rows;
   }
@@ -72,7 +72,7 @@ export class Columns<Types extends ColumnTypes> {
     this.#length = this.countBefore(atUs);
   }
 
-  /** A copy of the rows from place `from` up to, but not including, `to`. */
+  /** A copy of the rows from index `from` up to, but not including, `to`. */
   slice(from: number, to: number): Rows<Types> {
     const slices = this.#names.map((name) => [name, this.#arrays[name]?.slice(from, to)]);
     return Object.fromEntries(slices) as Rows<Types>;
@@ -84,7 +84,7 @@ export class Columns<Types extends ColumnTypes> {
     this.#length -= count;
   }
 
-  /** The number of rows with a time before `atUs`: the place of the first row at or after it. */
+  /** The number of rows with a time before `atUs`, which is also the index of the first row at or after it. */
   countBefore(atUs: number): number {
     const times = this.column(this.#time);
     let low = 0;

@@ -3,12 +3,12 @@
 import { type Fate, type Film, fates, type MessageKind, messageKinds } from "./film.ts";
 
 export type FilmMessage = {
-  /** Its place in the film. */
+  /** Its row in the film's message table. */
   readonly row: number;
   readonly sentUs: number;
   /** When it arrived or was lost. */
   readonly endUs: number;
-  /** The boards, by their places in the bench. */
+  /** The boards, by their indexes in the bench. */
   readonly from: number;
   readonly to: number;
   readonly kind: MessageKind;

@@ -1,8 +1,8 @@
 /**
- * A film: everything that the page draws of a run, whatever produced it: the simulator in the tab, a stored run, or a live
- * bench. The page can therefore show any moment of a run without asking its source.
+ * A film: everything that the page draws of a run, whatever produced it: the simulator in the tab, a stored run, or a
+ * live bench. The page can therefore show any moment of a run without asking its source.
  *
- * Times are microseconds since the start of the run. In tables, boards are numbered by their place in the bench.
+ * Times are microseconds since the start of the run. Tables refer to boards by their index in the bench.
  */
 
 import type { Bench } from "../../../hardware/model.ts";
@@ -20,9 +20,9 @@ export const fates = ["arrived", "lost", "unobserved"] as const;
 export type Fate = (typeof fates)[number];
 
 /**
- * Messages in the order in which they arrived or were lost, `flightUs` after they were sent. `isReply` is 0 or 1; `granted` is 1
- * for a vote. `number` links messages: it is the last entry that an append contains or an answer acknowledges, and the round of
- * heartbeats.
+ * Messages in the order in which they arrived or were lost, `flightUs` after they were sent. `isReply` is 0 or 1;
+ * `granted` is 1 for a granted vote. `number` links requests and replies: the last entry that an append contains or a
+ * reply acknowledges, or the round of a heartbeat.
  */
 export const messageColumns = {
   endUs: "f64",
@@ -68,13 +68,13 @@ export type FilmOutage = {
   readonly toUs: number | null;
   /** The direction in which data is lost: `both`, or from this end of the cable only. */
   readonly loses: "both" | "fromFirstEnd" | "fromSecondEnd";
-  /** When the cut ends by itself, if it does. */
+  /** When the cut expires, if it does. */
   readonly leaseEndsUs: number | null;
 };
 
 /**
- * The facts about a cable of a bench in real time, from `fromUs` until the next entry of this cable. They may disagree: a relay
- * can fail, and a person needs time to pull a cable.
+ * The requested and observed state of a cable on a real bench, from `fromUs` until this cable's next entry. The two may
+ * differ: a relay can fail, and a person needs time to pull a cable.
  */
 export type FilmCable = {
   readonly cable: string;
@@ -88,7 +88,7 @@ export type FilmCable = {
 
 export type CableState = "whole" | "cut";
 
-/** Boards report every second, and most cables are observed as often, so a longer silence means something. */
+/** Boards report every second, and most cables are observed as often, so a longer silence indicates a problem. */
 export const silentAfterUs = 3_000_000;
 
 /** A sentence of the story. */
@@ -106,15 +106,15 @@ export type FilmContradiction = {
   /** When the client received the wrong answer. Until then, the run was valid. */
   readonly atUs: number;
   readonly reason: string;
-  /** In the order of their begins. */
+  /** Ordered by start time. */
   readonly operations: readonly FilmOperation[];
   /** What they break, as a sentence. */
   readonly text: string;
-  /** The messages that explain it, by their places in the film. Only for learners' nodes. */
+  /** The messages that explain it, by their rows in the film. Only for learners' nodes. */
   readonly messages?: readonly number[];
 };
 
-/** A failure that no client need have observed, such as a broken invariant. */
+/** A failure that clients may not have noticed, such as a broken invariant. */
 export type FilmFailure = { readonly atUs: number; readonly text: string };
 
 /** An expectation of the experiment, after its end. */
@@ -125,14 +125,14 @@ export type FilmExpectation = {
   readonly detail: string;
 };
 
-/** What later events can change: it is replaced as a whole. */
+/** The part of a film that later events can change. Each update replaces it as a whole. */
 export type FilmSummary = {
   /** The film is complete up to this time. */
   readonly endUs: number;
   /** The states of each board, in the order of the bench, without gaps. */
   readonly boards: readonly (readonly FilmSpan[])[];
   readonly outages: readonly FilmOutage[];
-  /** In the order of time. Empty for simulated and stored runs. */
+  /** In chronological order. Empty for simulated and stored runs. */
   readonly cables: readonly FilmCable[];
   readonly holders: readonly FilmHolder[];
   readonly story: readonly FilmSentence[];
@@ -142,7 +142,7 @@ export type FilmSummary = {
   readonly failure: FilmFailure | null;
   /** Empty before the end of the experiment. */
   readonly expectations: readonly FilmExpectation[];
-  /** Only for learners' nodes: what their messages contain, by the column `number`. */
+  /** Only for learners' nodes: the contents of their messages, indexed by the column `number`. */
   readonly messageTexts?: readonly string[];
 };
 
@@ -155,7 +155,7 @@ export type FilmPart = {
   /** The operations from number `firstOperation` on; some of them may replace earlier, open ones. */
   readonly firstOperation: number;
   readonly operations: readonly FilmOperation[];
-  /** What happened in the coordination service, in the order of time. */
+  /** The events of the coordination service, in chronological order. */
   readonly coordination: readonly CoordinationEvent[];
 };
 
@@ -175,13 +175,13 @@ const noSummary: FilmSummary = {
 /** All that the page draws of one run, from `fromUs` to `summary.endUs`. */
 export class Film {
   readonly bench: Bench;
-  /** What was before is incomplete. */
+  /** The film is incomplete before this time. */
   fromUs = 0;
   readonly messages = new Columns(messageColumns);
   /** By board. */
   readonly logs: readonly Columns<typeof logColumns>[];
   readonly operations = new OperationList();
-  /** All events up to a moment give the service's state then. Appended to, and replaced when events are removed. */
+  /** Replaying these up to a moment gives the service's state. Append-only: removing events replaces the array. */
   coordination: CoordinationEvent[] = [];
   summary = noSummary;
 
@@ -208,14 +208,14 @@ export class Film {
   }
 
   /**
-   * What a copy of this film lacks that is complete up to `afterUs`. With more than `messagesMax` messages, it ends earlier than
-   * this film.
+   * The part that a copy of this film is missing if it is complete up to `afterUs`. If that is more than `messagesMax`
+   * messages, the part ends earlier than this film.
    */
   since(afterUs: number, messagesMax: number): FilmPart {
     const { messages, logs, summary } = this;
     const first = messages.countBefore(afterUs + 1);
     const limitUs = messages.length - first <= messagesMax ? null : messages.column("endUs")[first + messagesMax];
-    // The limit's own microsecond may have more messages before it.
+    // Stop a microsecond early, so that messages with the same time stay in one part.
     const endUs = limitUs == null ? summary.endUs : limitUs - 1;
     const { first: firstOperation, operations } = this.operations.since(afterUs);
     return {
@@ -224,7 +224,7 @@ export class Film {
       logs: logs.map((log) => log.slice(log.countBefore(afterUs + 1), log.countBefore(endUs + 1))),
       firstOperation,
       operations: operations.filter(({ fromUs }) => fromUs <= endUs),
-      // Without the beginning, a copy also needs the events that show what existed then.
+      // A copy that lacks the start of the film also needs the events that describe the state at that point.
       coordination: this.coordination.filter(({ atUs }) => (atUs > afterUs || afterUs < this.fromUs) && atUs <= endUs),
     };
   }
@@ -234,7 +234,7 @@ export class Film {
     if (atUs <= this.fromUs) return;
     this.fromUs = atUs;
     this.messages.forget(this.messages.countBefore(atUs));
-    // The last change before shows the log at that time.
+    // Keep the last earlier row: it describes the log at `atUs`.
     for (const log of this.logs) log.forget(Math.max(0, log.countBefore(atUs) - 1));
     this.operations.forgetBefore(atUs);
     this.coordination = withoutPast(this.coordination, atUs);

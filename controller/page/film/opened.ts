@@ -1,4 +1,4 @@
-/** A run with which the page opens, written into it as JSON. */
+/** The run that the page opens with, embedded in it as JSON. */
 
 import type { Bench } from "../../../hardware/model.ts";
 import type { ActName } from "../../experiment/acts.ts";
@@ -7,14 +7,14 @@ import type { RunDescription } from "../worker/protocol.ts";
 import type { FilmPart } from "./film.ts";
 
 export type OpenedRun =
-  /** A simulated run. The page repeats a stored one, which must come to the same fingerprint; `null` for a new run. */
+  /** A simulated run. The page replays a stored one, which must yield the same fingerprint; `null` for a new run. */
   | { readonly kind: "simulated"; readonly run: RunDescription; readonly fingerprint: string | null }
   /** A run of a real bench. It cannot be repeated, so the page gets its whole film. */
   | { readonly kind: "recorded"; readonly run: RunDescription; readonly film: FilmPart }
-  /** A bench that runs now. */
+  /** A live bench. */
   | ({ readonly kind: "live" } & OpenedBench);
 
-/** A bench whose film the page gets from its server, to which it sends the user's acts. */
+/** A live bench. The page fetches its film from the server, and sends the user's acts there. */
 export type OpenedBench = {
   readonly bench: Bench;
   readonly experiment: Experiment;
@@ -24,7 +24,7 @@ export type OpenedBench = {
   readonly pulledByHand: readonly string[];
   /** Why the page cannot act at all, as a sentence; `null` if it can. */
   readonly refusal: string | null;
-  /** The single acts that the bench does not support. */
+  /** The individual acts that the bench does not support. */
   readonly refusals: readonly Refusal[];
 };
 
@@ -33,17 +33,17 @@ export type Refusal = { readonly name: ActName; readonly target: string; readonl
 
 /** The answer of the page's server to a request for the film. */
 export type LivePart = {
-  /** What the page lacks. */
+  /** The part of the film that the page is missing. */
   readonly part: FilmPart;
-  /** Whether the page lacks more, and should ask again at once. */
+  /** Whether there is more to fetch, so that the page should ask again at once. */
   readonly hasMore: boolean;
-  /** The server has forgotten what was before. If the page's film ends earlier, `part` begins a new one. */
+  /** The server has dropped everything before this time. If the page's film ends earlier, `part` starts a new one. */
   readonly fromUs: number;
-  /** What a person shall do now, such as to pull a cable. */
+  /** What a person should do now, such as pull a cable. */
   readonly request: PersonRequest | null;
   /** Why the latest act failed. */
   readonly notice: string | null;
-  /** A sentence if the bench has ended, so that this is the last part. */
+  /** If the bench has ended, a message for the user. This is then the last part. */
   readonly ended: string | null;
 };
 

@@ -1,4 +1,4 @@
-/** The operations of a film in the order of their begins, with fast access by time. */
+/** The operations of a film, ordered by start time, with fast access by time. */
 
 import { countUntil, insert } from "./sorted.ts";
 
@@ -23,7 +23,7 @@ export class OperationList {
   readonly #clients = new Set<string>();
   readonly #outcomes = new Map<FilmOperation["outcome"], FilmOperation["outcome"]>();
   readonly #boards = new Map<FilmOperation["board"], FilmOperation["board"]>();
-  /** For each operation, the latest end of it and all before it. Open operations never end. */
+  /** For each operation, the latest end time among it and all earlier ones. Open operations end at infinity. */
   readonly #endUs: number[] = [];
   /** The times of the answers to the first `#settled` operations, which will not change any more. */
   readonly #answersUs: number[] = [];
@@ -66,7 +66,7 @@ export class OperationList {
     }
   }
 
-  /** Prepares for another course of events after the first operations. */
+  /** Resets the derived data, because a new branch replaces the operations from index `first` on. */
   #unsettle(first: number): void {
     this.#settled = 0;
     this.#answersUs.length = 0;
@@ -115,7 +115,7 @@ export class OperationList {
   }
 }
 
-/** Saves memory: each operation from the worker has copies of its names. */
+/** Interns a name to save memory: each operation from the worker arrives with its own copies of the strings. */
 function firstCopy<Name>(copies: Map<Name, Name>, name: Name): Name {
   const first = copies.get(name) ?? name;
   copies.set(first, first);

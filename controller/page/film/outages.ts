@@ -13,7 +13,7 @@ export class Outages {
     return this.#all;
   }
 
-  /** @param leaseEndsUs When a cut ends by itself; `null` if it does not. */
+  /** @param leaseEndsUs When a cut expires; `null` if it does not. */
   add(action: BenchAction, atUs: number, leaseEndsUs: number | null): void {
     switch (action.kind) {
       case "cut":

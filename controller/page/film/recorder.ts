@@ -64,12 +64,12 @@ export class Recorder {
     return this.#builder.take(this.#finished ?? this.session.interrupt(), !this.session.isRunning);
   }
 
-  /** Begins the next part of the film now, without what was before. */
+  /** Starts the next part of the film now, and discards what was recorded so far. */
   beginPart(): void {
     this.#builder.beginPart(this.session.nowUs);
   }
 
-  /** Saves memory: uses the history of a recorder of the same run that is further ahead. */
+  /** Saves memory by sharing history events with a recorder that is further ahead in the same run. */
   shareHistory(ahead: Recorder): void {
     const { history } = this.session;
     for (; this.#shared < history.length; this.#shared += 1) {

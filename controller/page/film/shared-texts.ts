@@ -6,14 +6,14 @@ import type { HistoryEvent } from "../../../sim/history.ts";
 const lengthMin = 100;
 
 /**
- * Clients that append to a text get all of it with each answer: after an hour, these answers would need half of the worker's
- * memory. Browsers store a slice of a text as a reference to that text, so the answers can share its letters.
+ * Each answer to an append contains the whole string: after an hour, these answers would take half of the worker's
+ * memory. Browsers store a slice as a reference to the original string, so the answers can share its characters.
  */
 export class SharedTexts {
   /** How many events were processed. */
   #done = 0;
 
-  /** Replaces each new answer that a later one begins with by a slice of the later one. */
+  /** Replaces each new answer that is a prefix of a later one with a slice of that later one. */
   share(history: HistoryEvent[]): void {
     const later = new Map<string, string>();
     for (let at = history.length - 1; at >= this.#done; at -= 1) {

@@ -1,6 +1,6 @@
 /** Sorted lists of numbers. */
 
-/** Inserts a number into a sorted list. It belongs near the end. */
+/** Inserts a number into a sorted list. Fast if it belongs near the end. */
 export function insert(sorted: number[], value: number): void {
   let at = sorted.length;
   while (at > 0 && (sorted[at - 1] ?? 0) > value) at -= 1;

@@ -68,7 +68,7 @@ function spansOf(lane: readonly BoardSpan[], endUs: number): readonly FilmSpan[]
   });
 }
 
-/** The cables that a person pulled without being asked, so that no action cut them. */
+/** The cables that a person pulled unprompted. No action records these cuts. */
 function pulledCables({ faults, endUs }: Chronicle): readonly FilmOutage[] {
   const pulls = faults.filter(({ fault }) => fault.kind === "hand");
   return pulls.flatMap(({ targets, fromUs, toUs }) =>

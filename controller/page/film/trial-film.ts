@@ -1,6 +1,6 @@
 /**
- * Builds the film of a trial: a run of a learner's own nodes. They have no roles. If their messages have a number `term`, as in
- * Raft, its colour shows which term each node has reached.
+ * Builds the film of a trial: a run of a learner's own nodes, which have no roles. If their messages have a numeric
+ * `term`, as in Raft, each node is coloured by the term that it has reached.
  */
 
 import { reachability } from "../../../hardware/graph.ts";
@@ -30,12 +30,12 @@ export type TrialRecording = {
   /** The names of its boards are those of the nodes. */
   readonly bench: Bench;
   readonly events: readonly NodeEvent[];
-  /** In the order of their begins. */
+  /** Ordered by start time. */
   readonly operations: readonly FilmOperation[];
   readonly verdict: Pick<ReturnType<typeof trialDocument>, "promises" | "failure" | "story" | "faults">;
 };
 
-/** Of more messages, the film has only the last ones up to the contradiction. */
+/** Beyond this limit, the film keeps only the last messages before the contradiction. */
 const messagesMax = 60_000;
 const textLengthMax = 60;
 const headlineLengthMax = 140;
@@ -89,7 +89,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
       contradiction: contradiction && { ...contradiction, messages: explaining },
       failure:
         failure === null ? null : { atUs: lastUs, text: [failure.message, failure.lastErrors.at(-1)].join(" ").trim() },
-      // A failure is the only broken promise.
+      // After a failure, show only that, and no verdicts on the promises.
       expectations: (failure === null ? verdict.promises : []).map(({ name, verdict: each, reason }) => {
         return { expects: name, met: each === "unknown" ? null : each === "valid", detail: reason };
       }),
@@ -107,7 +107,7 @@ function keyOf({ atUs, by, message }: Flight): string {
   return JSON.stringify([atUs, by, message]);
 }
 
-/** Numbers texts. Most messages are sent to several nodes. */
+/** Assigns a number to each distinct text. Most messages are sent to several nodes. */
 class Texts {
   readonly all: string[] = [];
   readonly #numbers = new Map<string, number>();
@@ -120,7 +120,7 @@ class Texts {
   }
 }
 
-/** A spread of this many numbers would exceed the stack. */
+/** The latest time. Spreading this many numbers into `Math.max` would overflow the stack. */
 function endOfAll(times: readonly number[]): number {
   return times.reduce((last, atUs) => Math.max(last, atUs), 0);
 }
@@ -136,7 +136,7 @@ function flightsBetween({ boards }: Bench, events: readonly NodeEvent[], endUs: 
     .flatMap((event) => {
       if (event.kind !== "message" || event.by === event.message.dest) return [];
       if (!nodes.has(event.by) || !nodes.has(event.message.dest)) return [];
-      // When a message was lost on its way is not recorded.
+      // The time at which a message was lost is not recorded.
       return [{ flight: event, endUs: event.arrivedUs ?? (event.lost === null ? endUs : event.atUs) }];
     })
     .sort((one, other) => one.endUs - other.endUs);
@@ -147,14 +147,14 @@ function termOf({ message: { body } }: Flight): number {
   return typeof term === "number" && Number.isSafeInteger(term) && term > 0 ? term : 0;
 }
 
-/** By node, in the order of the bench: its states. Its term is the highest that it has sent. */
+/** The states of each node, in bench order. A node's term is the highest that it has sent. */
 function spansOf({ bench, events }: TrialRecording): readonly (readonly FilmSpan[])[] {
   const lanes = new Map(bench.boards.map(({ name }) => [name, new Lane()]));
   const cutCables = new Set<string>();
   let changedUs: number | null = null;
   for (const event of events) {
     if (changedUs !== null && event.atUs > changedUs) {
-      // Several cables are cut at the same moment.
+      // Several cables may be cut at the same moment, so this waits until time has advanced.
       const { receiversOf } = reachability(bench, { cutCables, downNodes: new Set() });
       for (const [name, lane] of lanes) {
         lane.change(changedUs, { isCutOff: lanes.size > 1 && receiversOf(name).length === 0 });
@@ -169,7 +169,7 @@ function spansOf({ bench, events }: TrialRecording): readonly (readonly FilmSpan
     } else {
       changedUs = event.atUs;
       if (event.kind === "heal") cutCables.delete(event.cable);
-      // Otherwise, messages still pass in the other direction.
+      // A one-way cut does not count: messages still pass in the other direction.
       else if (event.direction === undefined) cutCables.add(event.cable);
     }
   }
@@ -209,7 +209,7 @@ function outagesOf(events: readonly NodeEvent[]): readonly FilmOutage[] {
   return [...ended, ...open.values()].sort((one, other) => one.fromUs - other.fromUs);
 }
 
-/** The calls that break the first promise. */
+/** The calls that violate the first broken promise. */
 function contradictionOf(
   promises: readonly Pick<Judged, "name" | "verdict" | "reason" | "calls">[],
   operations: readonly FilmOperation[],
@@ -240,10 +240,10 @@ function storyOf(
   }
   for (const { text, endText, fromUs, toUs } of verdict.faults) {
     sentences.push({ atUs: fromUs, kind: "fault", text });
-    // The run may have ended before.
+    // The run may have ended before the fault did.
     if (toUs <= endUs) sentences.push({ atUs: toUs, kind: "heal", text: endText });
   }
-  // Of messages to several nodes, the last one is the headline.
+  // Sort lost messages last: among messages sent at the same moment, the last one becomes the headline.
   const flights = verdict.story.toSorted((one, other) => Number(one.lost !== null) - Number(other.lost !== null));
   for (const { atUs, by, message, lost, meant } of flights) {
     if (!nodes.includes(by) || !nodes.includes(message.dest)) continue;

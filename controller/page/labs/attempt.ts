@@ -1,4 +1,4 @@
-/** A learner's attempt at a lab: the question first, then an answer to each change of the code. */
+/** A learner's attempt at a lab: the question first, then feedback on each change to the code. */
 
 import { signal } from "@preact/signals-core";
 import { messageOf } from "../../../device/errors.ts";
@@ -9,7 +9,7 @@ import { TabJudge } from "./tab-judge.ts";
 import type { TabLab } from "./tab-lab.ts";
 import type { LabTools } from "./tools.ts";
 
-/** A pause in which the learner types nothing. */
+/** The code is checked once the learner has stopped typing for this long. */
 const pauseMs = 300;
 /** Larger random cases run in steps, so that a change interrupts them soon. */
 const seedsStepMs = 100;
@@ -25,10 +25,10 @@ export class Attempt {
   readonly isCoding = signal(false);
   readonly result = signal<Result | null>(null);
   readonly isChecking = signal(false);
-  /** The larger random cases in which the present code holds as well. */
+  /** How many larger random cases the current code has passed. */
   readonly seeds = signal(0);
   readonly hintsShown = signal(0);
-  /** Why nothing more happens: an error in Adrift. */
+  /** The internal error that stopped the lab, if any. */
   readonly fault = signal<string | null>(null);
   readonly #desk: TabDesk;
   readonly #judge = new TabJudge();
@@ -57,7 +57,7 @@ export class Attempt {
     return result !== null && "results" in result && result.failure === null;
   }
 
-  /** The hints for the present failure, the one for a common mistake first. */
+  /** The hints for the current failure, starting with the one for a common mistake. */
   get hints(): readonly string[] {
     const result = this.result.value;
     if (result === null || "problem" in result || result.failure === null) return [];
@@ -84,7 +84,7 @@ export class Attempt {
     if (this.result.value === null) this.#checkAfter(0);
   }
 
-  /** Keeps the learner's code, and checks it when no other change follows. */
+  /** Saves the learner's code, and checks it once the typing pauses. */
   change(source: string): void {
     this.#desk.source = source;
     this.#checkAfter(pauseMs);

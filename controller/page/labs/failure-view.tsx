@@ -9,13 +9,13 @@ type FailureViewProps = {
   readonly onPlace: ((line: number) => void) | null;
 };
 
-/** More than a person reads. */
+/** Longer stories are truncated. */
 const sentencesMax = 12;
 
 export function FailureView({ failure: { picture, drawing, story, prints }, onPlace }: FailureViewProps) {
   return (
     <>
-      {/* A picture can be wider than its place, and the keyboard can scroll only what has the focus. */}
+      {/* A picture can overflow its container, and only a focusable element can be scrolled by keyboard. */}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: see above. */}
       <div class="picture" role="group" aria-label="Picture" tabIndex={0}>
         {drawing === undefined ? (

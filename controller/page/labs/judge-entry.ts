@@ -1,6 +1,6 @@
 /**
- * The program of the worker that runs learners' code. The server lets only this worker turn text into code, and lets it
- * load nothing. The page ends it if the code does not.
+ * The entry point of the worker that runs learners' code. Its content security policy allows `eval`, which no other
+ * script may use, and forbids loading anything. The page terminates the worker if the code hangs.
  */
 
 import { answerTo } from "../../labs/answer.ts";
@@ -10,10 +10,10 @@ import { watchPulse } from "../../labs/pulse.ts";
 import { loopGuard } from "./loop-guard.ts";
 import type { FromJudge } from "./tab-judge.ts";
 
-/** In real time, since a worker does not know its CPU time. A run that ends takes at most a twentieth of it. */
+/** Wall-clock time, since a worker cannot measure CPU time. A normal run takes at most a twentieth of this. */
 const loopMsMax = 1_000;
 const beatEveryMs = 200;
-/** Looking at the clock takes longer than a turn. */
+/** Reading the clock takes longer than a loop iteration. */
 const turnsPerLook = 16;
 
 let map = "";
@@ -38,7 +38,7 @@ Object.assign(globalThis, {
   },
 });
 
-// A promise in the learner's code is reported when a handler returns it.
+// Ignore rejections in the learner's code: a handler that returns a promise is reported as a mistake.
 addEventListener("unhandledrejection", (event) => event.preventDefault());
 addEventListener("message", ({ data }: MessageEvent<Job>) => {
   ({ map } = data.bundle);

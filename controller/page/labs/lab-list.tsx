@@ -1,4 +1,4 @@
-/** All labs, and how far the learner is. */
+/** The list of labs, with the learner's progress. */
 
 import { Navigation } from "./navigation.tsx";
 import { stateOf } from "./tab-desk.ts";

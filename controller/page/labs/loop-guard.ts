@@ -1,2 +1,2 @@
-/** The function that a learner's loops call at each turn, so that the worker can stop those that never end. */
+/** The function that a learner's loops call on each iteration, so that the worker can stop endless ones. */
 export const loopGuard = "adriftLoop";

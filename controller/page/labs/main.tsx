@@ -1,4 +1,4 @@
-/** Starts the page of the labs. Its address names a lab: `labs.html#14-tell-everybody`. */
+/** The entry point of the labs page. The URL selects a lab: `labs.html#14-tell-everybody`. */
 
 import { effect, signal } from "@preact/signals-core";
 import { render } from "preact";
@@ -35,7 +35,7 @@ async function start(): Promise<void> {
   await toolsLoaded;
 }
 
-/** Opens the lab in the address, or the list. */
+/** Opens the lab named in the URL, or the list. */
 async function open(): Promise<void> {
   const name = location.hash.slice(1);
   const lab = shown.value.labs.find(
@@ -47,7 +47,7 @@ async function open(): Promise<void> {
   shown.value = { ...shown.value, attempt: lab === undefined ? null : new Attempt(lab, adriftLabTools) };
 }
 
-/** Draws the page, and again after something that it shows has changed. */
+/** Renders the page, and re-renders it whenever a signal that it reads changes. */
 function draw(): void {
   let isDrawn = false;
   effect(() => {

@@ -10,6 +10,6 @@ type MarkdownProps = {
 
 export function Markdown({ text, withoutTitle }: MarkdownProps) {
   const shown = withoutTitle ? text.replace(/^# .*\n/, "") : text;
-  // The text is part of Adrift.
+  // The text ships with Adrift, so it is trusted.
   return <div class="text" dangerouslySetInnerHTML={{ __html: marked.parse(shown, { async: false }) }} />;
 }

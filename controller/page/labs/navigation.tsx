@@ -1,4 +1,4 @@
-/** The way back to the list, and to the bench. */
+/** Links back to the list of labs and to the bench. */
 
 import type { TabLab } from "./tab-lab.ts";
 

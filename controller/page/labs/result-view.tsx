@@ -1,4 +1,4 @@
-/** The answer to the present code: what holds, or the smallest failure with its hints. */
+/** The result for the current code: the checks that pass, or the smallest failure with its hints. */
 
 import type { Grade } from "../../labs/grade.ts";
 import { count } from "../../words.ts";

@@ -54,13 +54,13 @@ export class TabDesk implements Desk {
   }
 }
 
-/** Whether the learner has passed a lab, or has begun with it. */
+/** Whether the learner has started or passed a lab. */
 export function stateOf(lab: TabLab): "new" | "begun" | "passed" {
   const { prediction, progress } = read(lab);
   return progress?.isPassed === true ? "passed" : prediction === undefined ? "new" : "begun";
 }
 
-/** Without the browser's storage, a lab lasts as long as the page. */
+/** The fallback if `localStorage` is unavailable: the work then lasts only until the page is closed. */
 const unkept = new Map<string, string>();
 
 function read({ name }: TabLab): Kept {

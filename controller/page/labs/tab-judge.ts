@@ -4,7 +4,7 @@ import type { AnswerTo, Job, JudgeMessage } from "../../labs/jobs.ts";
 import type { Mistake } from "../../labs/learner.ts";
 import type { Judge } from "../../labs/session.ts";
 
-/** What the worker sends. `endless`: a loop does not end, and the worker is of no use any more. */
+/** What the worker sends. `endless`: a loop did not terminate, and the worker must be replaced. */
 export type FromJudge =
   | JudgeMessage
   | { readonly kind: "beat" }

@@ -5,7 +5,7 @@ import type { Lab } from "../../labs/lab.ts";
 export type TabLab = Omit<Lab, "path"> & {
   /** The task, as Markdown. */
   readonly task: string;
-  /** The learner's file at first, and in the model answer. */
+  /** The learner's file: the starting version, and the model answer. */
   readonly start: string;
   readonly answer: string;
   /** The program whose run answers the question. */

@@ -1,4 +1,4 @@
-/** The program of the script with the editor and the translator. */
+/** The entry point of the script that contains the editor and the compiler. */
 
 import { javascript } from "@codemirror/lang-javascript";
 import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
@@ -12,7 +12,7 @@ import { translate } from "./translate.ts";
 const tools: LabTools = {
   bundle: translate,
   openEditor(parent, { label, source, onChange }) {
-    // A shadow root gets its styles by script, which the content security policy allows.
+    // In a shadow root, styles are added by script, which the content security policy allows.
     const root = parent.shadowRoot ?? parent.attachShadow({ mode: "open" });
     const extensions = [
       stepMarks,
@@ -40,7 +40,7 @@ const tools: LabTools = {
   },
 };
 
-// The numbers of steps, left of the lines that did them
+// Step numbers in the gutter, next to the lines that caused them
 
 const setSteps = StateEffect.define<readonly MarkedLine[]>();
 
@@ -71,7 +71,7 @@ const steps = StateField.define<RangeSet<GutterMarker>>({
 
 const stepMarks = [steps, gutter({ class: "steps", markers: (view) => view.state.field(steps) })];
 
-// On this page, colour has a meaning of its own. So code differs in weight and lightness.
+// Colour is reserved for other meanings on this page, so syntax highlighting uses weight and lightness.
 const highlighting = HighlightStyle.define([
   { tag: [tags.keyword, tags.operatorKeyword, tags.controlKeyword, tags.definitionKeyword], fontWeight: "700" },
   { tag: [tags.comment, tags.typeName, tags.typeOperator], color: "var(--ink-2)" },

@@ -1,11 +1,11 @@
-/** Translates a learner's TypeScript in the tab. */
+/** Compiles a learner's TypeScript in the browser. */
 
 import { javascriptLanguage } from "@codemirror/lang-javascript";
 import { transform } from "sucrase";
 import type { Bundle, Mistake } from "../../labs/learner.ts";
 import { loopGuard } from "./loop-guard.ts";
 
-/** Removes the types, and replaces imports and exports by those of CommonJS. Lines stay where they are. */
+/** Strips the types, and converts imports and exports to CommonJS. Preserves line numbers. */
 export function translate(file: string, source: string): Bundle | Mistake {
   try {
     const { code } = transform(source, { transforms: ["typescript", "imports"], disableESTransforms: true });
@@ -19,7 +19,7 @@ export function translate(file: string, source: string): Bundle | Mistake {
   }
 }
 
-/** Lets each turn of a loop call the guard. */
+/** Inserts a call to the guard into the body of every loop. */
 function guardLoops(code: string): string {
   const added: { readonly at: number; readonly text: string }[] = [];
   javascriptLanguage.parser.parse(code).iterate({
@@ -32,7 +32,7 @@ function guardLoops(code: string): string {
   });
   const pieces: string[] = [];
   let end = 0;
-  // Sorting keeps the order of equal places, in which an outer loop begins before an inner one.
+  // The sort is stable: at equal offsets, an outer loop's text stays ahead of an inner loop's.
   for (const { at, text } of added.sort((a, b) => a.at - b.at)) {
     pieces.push(code.slice(end, at), text);
     end = at;
@@ -40,7 +40,7 @@ function guardLoops(code: string): string {
   return [...pieces, code.slice(end)].join("");
 }
 
-/** A source map in which each line is made of the same line. */
+/** A source map that maps each line to itself. */
 function sameLines(file: string, code: string): string {
   const mappings = `AAAA${";AACA".repeat(code.split("\n").length - 1)}`;
   return JSON.stringify({ version: 3, sources: [file], names: [], mappings });

@@ -1,4 +1,4 @@
-/** The learner's code, and beside it the answer to each change. */
+/** The learner's code, next to the result of the latest check. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Attempt } from "./attempt.ts";
@@ -75,7 +75,7 @@ function headlineOf({ lab, result: { value: result }, isPassed }: Attempt): stri
   return result.failure?.problem ?? "";
 }
 
-/** The numbers of the steps that each line did. */
+/** For each line, the numbers of the steps that it caused. */
 function markedLines({ result: { value: result } }: Attempt): readonly MarkedLine[] {
   if (result === null) return [];
   if ("problem" in result) return result.place === null ? [] : [{ line: lineOf(result.place), label: "✕" }];
@@ -98,7 +98,7 @@ type CodeProps = {
   readonly label: string;
   readonly source: string;
   readonly isHidden?: boolean;
-  /** Receives the editor of the learner's code. Without it, the code can only be read. */
+  /** Receives the editor for the learner's code. Without it, the code is read-only. */
   readonly editor?: { current: LabEditor | null };
 };
 

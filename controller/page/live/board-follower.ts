@@ -1,6 +1,6 @@
 /**
- * Follows the boards of a live bench by their events. Their statuses, at least one each second, show the state from before the
- * first event, and what lost events would have reported.
+ * Tracks the boards of a live bench through their events. Their status reports, sent at least once a second, supply the
+ * initial state and make up for lost events.
  */
 
 import type { ReplicaEvent } from "../../../device/replica/host.ts";

@@ -3,11 +3,11 @@
 import { type CableState, type FilmCable, silentAfterUs } from "../film/film.ts";
 
 type Known = {
-  /** The present entry. */
+  /** The current entry. */
   entry: FilmCable;
   /** The latest observation. */
   seenUs: number;
-  /** Until when a confirmed change may not show in the observations. */
+  /** Until this time, observations may still lag behind a confirmed change. */
   settlesUs: number;
 };
 
@@ -24,7 +24,7 @@ export class LiveCables {
     this.#known = new Map(cables.map(({ name }) => [name, this.#begin(name)]));
   }
 
-  /** All entries, in the order of time. */
+  /** All entries, in chronological order. */
   get all(): readonly FilmCable[] {
     return this.#all;
   }
@@ -39,7 +39,7 @@ export class LiveCables {
     this.#change(cable, { requested }, atUs);
   }
 
-  /** The cable has this state, as its cutter confirms. */
+  /** Records a state that the cable's cutter has confirmed. */
   confirm(cable: string, observed: CableState, atUs: number): void {
     const known = this.#known.get(cable);
     if (known === undefined) return;

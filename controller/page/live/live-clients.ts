@@ -1,4 +1,4 @@
-/** The clients of a live bench: some work quietly all the time, and one does what the user wants. */
+/** The clients of a live bench: several run a background workload, and one runs the user's operations. */
 
 import type { KeyValueOperation } from "../../../device/client/key-value-call.ts";
 import { createRandom } from "../../../device/random.ts";
@@ -37,7 +37,7 @@ export class LiveClients {
         await clients.#connect(`c${number}`);
       }
     } catch (error) {
-      // The connected ones would keep this process alive.
+      // Otherwise, the clients that did connect would keep this process alive.
       await clients.close();
       throw error;
     }
@@ -76,7 +76,7 @@ export class LiveClients {
     return client;
   }
 
-  /** Lets the clients work on new keys. */
+  /** Starts the clients on a fresh set of keys. */
   #startWork(): void {
     const { experiment, time } = this.#settings;
     this.#histories += 1;
@@ -99,7 +99,7 @@ export class LiveClients {
     const { recorder, time } = this.#settings;
     recorder.addOperation(event, isChecked);
     if (time.nowUs() - this.#beganUs < sameKeysUs) return;
-    // Even clients that always have an operation open come to an end.
+    // Stop the clients first: if they are always busy, there would never be a moment with no open operation.
     for (const client of this.#working) client.stopWork();
     if (!recorder.isQuiet) return;
     recorder.beginHistory();

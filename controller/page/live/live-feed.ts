@@ -1,4 +1,4 @@
-/** Gives the page the film of a live bench in parts, and takes the user's acts. */
+/** Serves the film of a live bench to the page in parts, and receives the user's acts. */
 
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -10,7 +10,7 @@ import { toPlainJson } from "../json.ts";
 import type { LiveRecorder } from "./live-recorder.ts";
 import { type PagePerson, pageAnswers } from "./page-person.ts";
 
-/** What a feed shows, and on what it acts. */
+/** The run that a feed shows and acts on. */
 export type LiveSource = {
   readonly recorder: Pick<LiveRecorder, "film" | "update" | "nowUs">;
   /** Why the latest act failed. */
@@ -19,9 +19,9 @@ export type LiveSource = {
   act(act: Omit<Act, "atUs">): void;
 };
 
-/** A page that has slept gets what it has missed in several parts, so that no answer takes long. */
+/** A page that was suspended catches up in several parts, so that no response takes long. */
 const messagesMax = 50_000;
-/** A page that has not asked for this long counts as closed. A hidden one asks once a second. */
+/** A page that has not polled for this long counts as closed. A hidden tab still polls once a second. */
 const closedAfterMs = 3_000;
 const pollEveryMs = 20;
 const actSchema = z.strictObject({ name: z.enum(actNames), target: z.string().max(1_000) });
@@ -36,7 +36,7 @@ export class LiveFeed {
   readonly token = randomBytes(16).toString("hex");
   readonly #source: LiveSource;
   readonly #person: PagePerson | null;
-  /** The open pages that have not received the end, and when each of them last asked. */
+  /** The open pages that have not yet received the last part, and when each of them last polled. */
   readonly #askedMs = new Map<string, number>();
   #ended: string | null = null;
 
@@ -47,8 +47,8 @@ export class LiveFeed {
   }
 
   /**
-   * Answers `/film/TOKEN/PAGE/US` with what a page lacks whose film ends at this microsecond; `null` for other paths. `PAGE` is a
-   * number that each page chooses for itself.
+   * Answers `/film/TOKEN/PAGE/US` with the film after microsecond `US`; `null` for other paths. `PAGE` is an ID that
+   * each page picks for itself.
    */
   respond(path: string): HttpResponse | null {
     const [, token, page = "", endUs] = /^\/film\/(\w+)\/(\d{1,15})\/(\d{1,15})$/.exec(path) ?? [];
@@ -73,8 +73,8 @@ export class LiveFeed {
   }
 
   /**
-   * Begins the act in a request to `/acts`, and answers when, in the time of the film. Passes the person's answer in a request to
-   * `/answer` on to the cutter that has asked.
+   * `/acts` starts an act, and responds with its start time in film time. `/answer` forwards the person's answer to the
+   * cutter that asked.
    */
   receive({ path, headers, body }: HttpOrder): HttpResponse {
     if (!this.#isPermitted(String(headers["x-adrift-token"]))) return refused;
@@ -88,7 +88,7 @@ export class LiveFeed {
     if (path !== "/answer") return { status: 404, content: "Acts go to /acts, and answers to /answer.\n" };
     const answer = answerSchema.safeParse(json);
     if (!answer.success) return { status: 400, content: `This is no answer: ${z.prettifyError(answer.error)}\n` };
-    // Another tab may have answered it, and a person at the bench has not yet seen the next one.
+    // Ignore stale answers: another tab may have answered already, and the person has not seen the next request yet.
     if (this.#person?.request?.text === answer.data.request) this.#person.answer(answer.data.answer);
     return done;
   }

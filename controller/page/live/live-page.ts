@@ -1,4 +1,4 @@
-/** Serves the page of a bench that runs. */
+/** Serves the page of a live bench. */
 
 import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
 import type { ExperimentBench } from "../../bench.ts";
@@ -14,7 +14,7 @@ import { refusalsOf } from "./refusals.ts";
 /** A served page. */
 export type LivePage = {
   readonly port: number;
-  /** Shows on the open pages why nothing more happens, and ends the server. */
+  /** Shows `sentence` on the open pages as the reason for the end, and stops the server. */
   close(sentence: string): Promise<void>;
 };
 

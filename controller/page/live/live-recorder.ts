@@ -1,8 +1,8 @@
 /**
- * Records a running bench as a film of its latest hour.
+ * Records the last hour of a running bench as a film.
  *
- * The clients' answers are checked while they work. So that this takes the same time after an hour as after a minute, their
- * operations are divided into short histories, and each is checked by itself: see `beginHistory`.
+ * The clients' answers are checked during the run. To keep the cost of that constant, the operations are split into
+ * short histories that are checked separately: see `beginHistory`.
  */
 
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
@@ -21,7 +21,7 @@ import { LiveCables } from "./live-cables.ts";
 import { SeenLogs } from "./seen-logs.ts";
 import { Unseen } from "./unseen.ts";
 
-/** An event without its time, which is the present. */
+/** An event without a timestamp. The recorder adds the current time. */
 export type PresentEvent = RunEvent extends infer Event
   ? Event extends RunEvent
     ? Omit<Event, "atUs">
@@ -102,13 +102,13 @@ export class LiveRecorder {
     this.#builder.addEvent({ ...event, atUs: this.nowUs });
   }
 
-  /** An action will be carried out. */
+  /** Records that an action has been requested. */
   request(action: BenchAction): void {
     if (action.kind === "cut") this.cables.request(action.cable, "cut", this.nowUs);
     else if (action.kind === "heal") this.cables.request(action.cable, "whole", this.nowUs);
   }
 
-  /** An action was carried out. @param leaseUs After this time, a cut ends by itself; `null` if it does not. */
+  /** Records a completed action. @param leaseUs How long until a cut expires; `null` if it does not. */
   addAction(action: BenchAction, leaseUs: number | null = null): void {
     const { nowUs } = this;
     this.#builder.addAction(action, nowUs, leaseUs === null ? null : nowUs + leaseUs);
@@ -125,8 +125,8 @@ export class LiveRecorder {
   }
 
   /**
-   * Begins a new history. Its operations must use other keys than all before, because the checker assumes that keys are absent
-   * at first. No operation may be open.
+   * Starts a new history. Its operations must use fresh keys, because the checker assumes that keys are initially
+   * absent. No operation may be open.
    */
   beginHistory(): void {
     this.#update();
@@ -138,7 +138,7 @@ export class LiveRecorder {
     this.#builder.beginHistory();
   }
 
-  /** Extends the film to the present, unless that was just done. Takes at most a tenth of the time, however slow it is. */
+  /** Extends the film up to now. Throttled, so that updates take at most a tenth of the time, however slow they are. */
   update(): void {
     if (this.nowUs - this.film.summary.endUs >= Math.max(updateEveryUs, 10 * this.#updateUs)) this.#update();
   }
@@ -166,8 +166,8 @@ export class LiveRecorder {
   }
 
   /**
-   * Records cables that a person has pulled without a request, or plugged in again. Only on cables that people pull: elsewhere,
-   * a lost connection may have other reasons.
+   * Records cables that a person has pulled unprompted, or plugged back in. Only for cables that are pulled by hand: on
+   * others, a lost connection may have a different cause.
    */
   #lookAtCables(): void {
     for (const { cable, requested, observed } of this.cables.look(this.nowUs)) {

@@ -1,4 +1,4 @@
-/** A run without an end on a real bench, for the page: the user acts, clients work, and everything is recorded as a film. */
+/** An open-ended run on a real bench: the user acts on the page, clients work, and a film records everything. */
 
 import { messageOf } from "../../../device/errors.ts";
 import { createRandom } from "../../../device/random.ts";
@@ -19,11 +19,11 @@ type OpenFault = {
   readonly target: string;
   readonly action: BenchAction;
   readonly undo: BenchAction;
-  /** When a cut ends by itself (wall clock, so that it also ends while this computer sleeps); `null` if it does not. */
+  /** When a cut expires (wall clock, so that time asleep counts too); `null` if it does not. */
   readonly leaseEndsUs: number | null;
 };
 
-/** Enough for a class to discuss a cut. One that is forgotten does not spoil the next lesson. */
+/** Long enough for a class to discuss a cut, and short enough that a forgotten one does not spoil the next lesson. */
 const leaseUs = 300_000_000;
 const lookEveryUs = 250_000;
 /** How often the film is extended while no page asks for it. */
@@ -43,7 +43,7 @@ export class LiveRun {
   /** By the affected part, such as `cable pi-3`. */
   readonly #open = new Map<string, OpenFault>();
   #notice: { readonly text: string; readonly atUs: number } | null = null;
-  /** Whether the bench is changed by this run at the moment. */
+  /** Whether this run is changing the bench right now. */
   #isActing = false;
   #isClosed = false;
 
@@ -82,7 +82,7 @@ export class LiveRun {
     }
   }
 
-  /** Records a change of a cable that another program made. @param leaseMs After this time, a cut ends by itself. */
+  /** Records a cable change that another program made. @param leaseMs How long until a cut expires. */
   note(action: CableAction, leaseMs: number | null = null): void {
     if (this.#isActing) return;
     const { cable } = action;
@@ -117,7 +117,7 @@ export class LiveRun {
       times: 0,
     });
     if (effects.length === 0) throw new UserError(`This is not on the bench ${bench.name}.`);
-    // Each target of an act is affected in one way.
+    // An act has exactly one effect per target, so the indexes match.
     const begins = effects.map((effect, at) => this.#beginOn(effect, fault, targets[at] ?? ""));
     await Promise.all(begins);
   }

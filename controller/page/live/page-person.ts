@@ -1,4 +1,4 @@
-/** The person at the page, who pulls cables like the person at the terminal. */
+/** The user of the page, who is asked to pull cables just like a user at the terminal. */
 
 import type { Person, PersonAnswer, PersonTask } from "../../cutters/cutter-context.ts";
 import type { PersonRequest } from "../film/opened.ts";
@@ -49,7 +49,7 @@ export class PagePerson implements Person {
     });
   }
 
-  /** Answers the present request, if there is one. */
+  /** Answers the current request, if there is one. */
   answer(answer: PersonAnswer): void {
     this.#open?.answer(answer);
   }

@@ -5,7 +5,7 @@ import type { FilmBuilder } from "../film/builder.ts";
 
 type SeenLog = { last: number; term: number; committed: number };
 
-/** The terms of this many latest entries are remembered. */
+/** How many recent entries have their terms remembered. */
 const termsMax = 1_000;
 
 export class SeenLogs {

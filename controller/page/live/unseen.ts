@@ -15,7 +15,7 @@ export class Unseen {
     this.#seenUs.set(board, atUs);
   }
 
-  /** Replaces what a board's history only assumes by `unobserved`. */
+  /** Marks a board's silent periods as `unobserved`, since its state during them is only assumed. */
   apply(board: string, spans: readonly FilmSpan[], nowUs: number): readonly FilmSpan[] {
     const present = this.#silenceOf(board, nowUs);
     const periods = [...(this.#periods.get(board) ?? []), ...(present === null ? [] : [present])];

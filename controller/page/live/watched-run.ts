@@ -11,7 +11,7 @@ import type { PagePerson } from "./page-person.ts";
 
 const refusal = "An experiment runs on this bench, and causes the faults itself.";
 
-/** A served page, and the journal from which it learns what the run does. */
+/** A served page, and the journal through which the run reports to it. */
 export type WatchedRun = LivePage & { readonly journal: Journal };
 
 /** Serves the page of an experiment. Call it before the run begins. */

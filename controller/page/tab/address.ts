@@ -1,7 +1,7 @@
 /**
- * The address of the page contains the whole view, so that anyone who opens it sees the same:
- * `#five-boards/cut-leader?seed=6&do=4.2:cut:pi-3&at=5.25&for=3.2`. Times are in seconds. A stored run, which the page
- * contains, is named by its folder: `#runs/2026-03-04T05-06-07-cut-leader?at=5.25`. A run beside the first one comes last:
+ * The page's URL encodes the whole view, so that a shared link shows the same thing:
+ * `#five-boards/cut-leader?seed=6&do=4.2:cut:pi-3&at=5.25&for=3.2`. Times are in seconds. A stored run that is embedded
+ * in the page is named by its folder: `#runs/2026-03-04T05-06-07-cut-leader?at=5.25`. A run to compare with comes last:
  * `&beside=five-boards/cut-leader?seed=7`.
  */
 
@@ -20,7 +20,7 @@ export type RunAddress = {
   readonly acts: readonly Act[];
 };
 
-/** What an address says. */
+/** A parsed address. */
 export type Address = RunAddress & {
   readonly atUs: number;
   readonly spanUs: number | null;
@@ -37,7 +37,7 @@ export function formatAddress({ atUs, spanUs, beside, ...run }: Address): string
   return `#${formatRun(run, [`at=${seconds(atUs)}`, ...span])}${other}`;
 }
 
-/** @param view What follows the run's own words. */
+/** @param view Query parameters to append after those of the run. */
 function formatRun(run: RunAddress, view: readonly string[]): string {
   const { stored, bench, experiment, seed, electionMs, mutant, acts } = run;
   const isNew = stored === null;

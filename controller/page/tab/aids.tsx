@@ -1,4 +1,4 @@
-/** The buttons that are always there: large type, and the legend. */
+/** The buttons that are always visible: large type, and the legend. */
 
 import type { Player } from "./player.ts";
 

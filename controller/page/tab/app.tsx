@@ -18,7 +18,7 @@ export function App({ player, ready, onOpen }: AppProps) {
   const failure = player.failure.value;
   const { Dialogs, Comparison } = extras.value ?? {};
   const beside = player.beside.value;
-  // The film grows without a new object.
+  // Subscribe to `revision`: the film is mutated in place as it grows.
   void player.revision.value;
   return (
     <main class={beside === null ? "page" : "page comparison"}>

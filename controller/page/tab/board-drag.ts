@@ -5,23 +5,23 @@ import { withExtras } from "./extras.ts";
 import type { Player } from "./player.ts";
 import type { SidePlan } from "./sides.ts";
 
-/** A pointer that moves less than this clicks, and a board dropped closer than this to its place stays there. In pixels. */
+/** In pixels. Moving less than `drag` is a click; dropping a board within `home` of its place does nothing. */
 const distances = { drag: 6, home: 40 } as const;
 
 type Drag = {
   readonly board: NodeName;
   readonly element: SVGElement;
   readonly from: { readonly x: number; readonly y: number };
-  /** What moves with the pointer; `null` before the board does. */
+  /** The copy that follows the pointer; `null` until the drag starts. */
   copy: SVGElement | null;
-  /** The board over which it is; `null` over free space, and `undefined` at its own place. */
+  /** The board under the pointer; `null` over free space, and `undefined` near the starting position. */
   over: NodeName | null | undefined;
 };
 
 /**
- * Shows which cables must be cut so that a board has a side of its own, or joins that of another board.
+ * Previews the cable changes that would isolate a board, or move it to the side of `companion`.
  *
- * @param isWanted Whether the user still wants to see it after the planner was loaded.
+ * @param isWanted Whether the preview is still wanted once the planner has loaded.
  */
 export function showSidePlan(
   player: Player,
@@ -34,7 +34,7 @@ export function showSidePlan(
   });
 }
 
-/** Changes a board's side. A finger taps without pointing first, so the plan need not be shown. */
+/** Moves a board to another side. Touch screens have no hover, so the plan may not have been previewed. */
 export function changeSide(player: Player, board: NodeName, companion: NodeName | null): void {
   withSidePlan(player, board, companion, (plan) => player.carryOut(plan));
 }
@@ -53,7 +53,7 @@ function withSidePlan(
 /** Returns the handlers for each board. */
 export function dragBoards(player: Player) {
   let drag: Drag | null = null;
-  /** Whether the pointer has dragged a board since it was pressed, so that its release is no click. */
+  /** Whether a board was dragged since the pointer went down. If so, the release is not a click. */
   let wasDragged = false;
   const end = (): void => {
     if (drag === null) return;
@@ -103,7 +103,7 @@ export function dragBoards(player: Player) {
     },
     onPointerCancel: end,
     onClickCapture(event: MouseEvent) {
-      // Clicks by keyboard have no detail.
+      // Keyboard clicks have `detail` 0.
       if (wasDragged && event.detail > 0) event.stopPropagation();
     },
   });

@@ -90,7 +90,7 @@ export function BoardMenu({ player, rows }: BoardMenuProps) {
 
 type SideChoice = { readonly label: string; readonly companion: NodeName | null };
 
-/** The sides of the table to which a board can change. */
+/** The sides of the table that a board can move to. */
 function sideChoices(bench: Bench, cutCables: ReadonlySet<string>, board: NodeName): readonly SideChoice[] {
   const [largest, ...others] = groupsOf(bench, cutCables);
   const joins = [largest, ...others].flatMap((group): readonly SideChoice[] => {

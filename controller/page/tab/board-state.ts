@@ -18,7 +18,7 @@ export function spanAt(spans: readonly FilmSpan[], atUs: number): FilmSpan {
   return spans.findLast(({ fromUs }) => fromUs <= atUs) ?? unknown;
 }
 
-/** @param board Its place in the bench. */
+/** @param board Its index in the bench. */
 export function boardAt({ bench, summary }: Film, board: number, atUs: number): BoardNow {
   const span = spanAt(summary.boards[board] ?? [], atUs);
   const { state, term, isCutOff } = span;

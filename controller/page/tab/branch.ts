@@ -1,12 +1,12 @@
-/** Branches: the courses of events of one run that differ by the user's acts. */
+/** Branches: alternative timelines of one run, which differ in the user's acts. */
 
 import { Film } from "../film/film.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 
-/** One course of events. */
+/** One timeline of a run. */
 export type Branch = { readonly run: RunDescription; readonly film: Film };
 
-/** When two branches part: at the first act that only one of them has. */
+/** When two branches diverge: at the first act that only one of them has. */
 export function partedUs({ run: one }: Pick<Branch, "run">, { run: other }: Pick<Branch, "run">): number {
   const [first, second] = [one.acts, other.acts];
   const same = first.findIndex((act, at) => JSON.stringify(act) !== JSON.stringify(second[at]));
@@ -14,22 +14,22 @@ export function partedUs({ run: one }: Pick<Branch, "run">, { run: other }: Pick
   return Math.min(first[at]?.atUs ?? Number.POSITIVE_INFINITY, second[at]?.atUs ?? Number.POSITIVE_INFINITY);
 }
 
-/** What determines a run before its first act. After an exchange, a branch can belong to another run. */
+/** Identifies a run regardless of its acts. After A and B are swapped, a branch may belong to a different run. */
 export function beginOf(run: RunDescription): string {
   return JSON.stringify({ ...run, acts: [] });
 }
 
-/** A branch that is not shown. When the user chooses it, its film is simulated again. */
+/** Strips a hidden branch down to its summary. Its film is simulated again when the user selects it. */
 export function withSummaryOnly({ run, film }: Branch): Branch {
   const { summary } = film;
   return { run, film: Object.assign(new Film(run.bench), { summary }) };
 }
 
-/** How long after a fault its consequences are visible, and after a wrong answer its mark. */
+/** How long it takes for a fault's consequences, and for a wrong answer's mark, to become visible. */
 const consequencesUs = 1_500_000;
 const markUs = 200_000;
 
-/** The moment at which a finished run is best opened: the wrong answer or another failure or, without one, the first fault. */
+/** The best moment to open a finished run at: just after the wrong answer or failure, or else the first fault. */
 export function tellingUs({ summary: { contradiction, failure, story, endUs } }: Film): number {
   const wrong = contradiction ?? failure;
   const faultUs = story.find(({ kind }) => kind === "fault")?.atUs ?? 0;

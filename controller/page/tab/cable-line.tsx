@@ -16,7 +16,7 @@ type CableLineProps = {
   /** Whether a plan would change its state. */
   readonly isPlanned: boolean;
   readonly onCable: (cable: string) => void;
-  /** Called with the cable at which the user points; `null` when the pointer leaves it. */
+  /** Called with the cable under the pointer; `null` when the pointer leaves it. */
   readonly onPoint: (cable: string | null) => void;
 };
 
@@ -57,7 +57,7 @@ const leaseRim = 2 * Math.PI * leaseRadius;
 
 type CableShapeProps = Pick<CableNow, "look" | "leaseLeft"> & { readonly plugs: readonly [Plug, Plug] };
 
-/** The state of a cable. A cut's lease runs out around the first loose end. */
+/** Draws a cable in its current state. A ring around the first loose end counts down the cut's lease. */
 export function CableShape({ plugs, look, leaseLeft }: CableShapeProps) {
   const whole = curveBetween(plugs);
   const halves = isOut(look) ? looseEnds(plugs) : halvesOf(whole);
@@ -87,7 +87,7 @@ function isOut(look: CableNow["look"]): boolean {
   return look === "cut" || look === "pulled";
 }
 
-/** One half of the cable, from its plug. Where browsers can, the style sheet lets it move when its place changes. */
+/** One half of the cable, starting at its plug. CSS animates changes to its path in browsers that support it. */
 function Half({ curve }: { readonly curve: Curve }) {
   const d = pathOf(curve);
   const [, , , end] = curve;
@@ -109,7 +109,7 @@ function pathOf(curve: Curve): string {
 }
 
 function curveBetween([one, other]: readonly [Plug, Plug]): Curve {
-  // A cable between two switches leaves both to the left, and one between two boards to the right.
+  // A cable between two switches curves to the left, and one between two boards to the right.
   const bow = one.isSwitch ? -60 : other.isSwitch ? 0 : (other.y - one.y) / 2;
   const x = (one.x + other.x) / 2 + bow;
   return [one, { x, y: one.y }, { x, y: other.y }, other];

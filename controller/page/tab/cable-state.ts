@@ -6,8 +6,8 @@ import type { LiveBench } from "./live.ts";
 /** How a cable is drawn, and the words beside it. */
 export type CableNow = {
   /**
-   * `opening`: it shall be cut, but is still whole. `pulled`: it is out until a person plugs it in. `unobserved`: nothing shows its
-   * state any more.
+   * `opening`: a cut was requested, but the cable is still connected. `pulled`: it is unplugged until a person plugs it
+   * in. `unobserved`: its state is no longer reported.
    */
   readonly look: "whole" | "cut" | "opening" | "pulled" | "unobserved";
   readonly words: string;
@@ -15,7 +15,7 @@ export type CableNow = {
   readonly leaseLeft: number | null;
 };
 
-/** @param isCut Whether it is or shall be cut, including what the user has just asked for. */
+/** @param isCut Whether the cable is cut or about to be, including by a request that the user has just made. */
 export function cableAt(
   { summary }: Film,
   name: string,

@@ -1,4 +1,4 @@
-/** Marks the moments at which a leader learned that a majority has an entry, where time is wide enough to see them. */
+/** Marks the moments when a leader learned that a majority has an entry, if the strip is zoomed in far enough. */
 
 import { type Drawing, font, type PlacedView } from "./drawing.ts";
 import { isClose } from "./messages.ts";

@@ -1,4 +1,4 @@
-/** Play, pause, speed, and an operation of the user's own. */
+/** The playback controls: play, pause, step, speed, and switching branches. */
 
 import type { Player } from "./player.ts";
 import { formatSpeed } from "./time.ts";

@@ -1,4 +1,4 @@
-/** Moves and zooms through time by pointer and wheel, and chooses events. */
+/** Pans and zooms the time axis with the pointer and the wheel, and selects events. */
 
 import type { Branch } from "./branch.ts";
 import type { FilmEvent } from "./cause/film-event.ts";
@@ -7,12 +7,12 @@ import type { StripView } from "./drawing.ts";
 import { withExtras } from "./extras.ts";
 import type { Player } from "./player.ts";
 
-/** A pointer that moves further than this drags. Otherwise, it clicks. In pixels. */
+/** A pointer movement of more than this many pixels is a drag, not a click. */
 const dragFromPx = 4;
 /** How far from an event a user may click, in pixels. */
 const reachPx = { mouse: 10, finger: 24 } as const;
 
-/** The handlers of a strip that dragging moves through time. `hasMoved`: whether the last press was a drag. */
+/** Handlers that pan the strip on drag. `hasMoved`: whether the last press was a drag. */
 function dragTime(player: Player) {
   let first = 0;
   let last: number | null = null;
@@ -46,11 +46,11 @@ function dragTime(player: Player) {
 export type ShownStrip = {
   readonly view: StripView;
   readonly branch: Branch;
-  /** How far the player's time is ahead of the run's. Only the lower of two compared runs has a time of its own. */
+  /** How far the player's time is ahead of the run's. Non-zero only for the lower of two compared runs. */
   readonly aheadUs: number;
 };
 
-/** The handlers of a strip: dragging moves it through time, and a click explains an event. @param shown what it shows now */
+/** The strip's handlers: a drag pans, and a click explains an event. @param shown what the strip currently shows */
 export function handleStrip(player: Player, shown: { readonly current: ShownStrip }) {
   const { hasMoved, handlers } = dragTime(player);
   const eventAt = ({ currentTarget, clientX, clientY }: MouseEvent): FilmEvent | null => {
@@ -96,7 +96,7 @@ export function pickTime(player: Player, { fromUs, toUs }: { readonly fromUs: nu
   };
 }
 
-/** Lets the wheel zoom, or move through time with shift. Returns a function that ends it. */
+/** Makes the wheel zoom, or pan with Shift. Returns a function that removes the listener. */
 export function zoomByWheel(element: HTMLElement | null, player: Player): (() => void) | undefined {
   const onWheel = (event: WheelEvent): void => {
     event.preventDefault();

@@ -16,7 +16,7 @@ export type StripView = {
   readonly rows: readonly Row[];
   readonly slits: readonly Slit[];
   readonly theme: Theme;
-  /** Whether an explanation will be drawn above it. */
+  /** Whether an explanation will be drawn on top of it. */
   readonly isExplained: boolean;
   /** The moment from which the time axis counts, and its name. Default: the start of the run. */
   readonly zero?: { readonly us: number; readonly name: string };
@@ -24,7 +24,7 @@ export type StripView = {
   readonly fontSize: number;
 };
 
-/** A view with the places of its parts. */
+/** A view with its board rows and its mapping from time to x. */
 export type PlacedView = StripView & {
   readonly boards: readonly Row[];
   x(atUs: number): number;

@@ -1,4 +1,4 @@
-/** Edits the present experiment. The same file runs with `adrift run` on every bench. */
+/** Edits the current experiment. `adrift run` runs the same file on any bench. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../../../device/errors.ts";
@@ -13,7 +13,7 @@ declare const adriftEditor: EditorProgram;
 
 /** What the user has written. */
 type Draft = {
-  /** The experiment of the run that was shown meanwhile. The text is kept as long as that is shown. */
+  /** The experiment that was shown while this was written. The draft is kept as long as that one is shown. */
   readonly shown: Experiment | null;
   readonly text: string;
   /** `null` while the text has problems. */
@@ -74,9 +74,9 @@ export function Editor({ player, branch }: { readonly player: Player; readonly b
 }
 
 /**
- * Loads the editor's program when it is first needed, and opens a text. Rejects if the server does not answer.
+ * Loads the editor's script on first use, and opens a text. Rejects if the server does not answer.
  *
- * @param text `null`: that of the ready experiment with this name
+ * @param text `null` opens the ready experiment called `name`
  */
 async function openEditor(
   parent: HTMLElement | null,

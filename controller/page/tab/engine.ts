@@ -13,7 +13,7 @@ export type EngineRun = {
   forget(): void;
 };
 
-/** The scripts of workers. The whole one has parts that few runs need (see `page.mjs`). */
+/** The worker scripts. `whole-worker.js` adds the parts that few runs need (see `page.mjs`). */
 export type WorkerScript = "worker.js" | "whole-worker.js";
 
 export class Engine {
@@ -27,11 +27,11 @@ export class Engine {
   #runs = 0;
 
   /**
-   * Starts the usual worker.
+   * Starts the default worker.
    *
    * @param onFailure Called with the reason if a run fails, or if a worker cannot start.
-   * @param afterPaint Calls a function when what has just changed is painted. Only then are runs continued: on a busy machine,
-   *   the simulator would otherwise delay the first picture.
+   * @param afterPaint Calls a function after the next paint. Runs are extended only then: otherwise, on a busy machine,
+   *   the simulator would delay the first paint.
    */
   constructor(
     start: (script: WorkerScript) => Worker,
@@ -77,7 +77,7 @@ export class Engine {
     return () => this.#forget(id);
   }
 
-  /** Returns a new number, and passes on all messages with it except failures. */
+  /** Allocates an ID, and forwards all messages with that ID to `listener`, except failures. */
   #listen(listener: (message: FromWorker) => void): number {
     this.#runs += 1;
     this.#listeners.set(this.#runs, (message) => {

@@ -1,4 +1,4 @@
-/** The program of the script that `extras.ts` loads. */
+/** The entry point of the script that `extras.ts` loads. */
 
 import { drawExplanation } from "./cause/draw.ts";
 import { explain } from "./cause/explanation.ts";

@@ -49,7 +49,7 @@ export const extras = signals.signal<Extras | null>(null);
 /** Calls a function with the extras, which are loaded if need be. Reports a failure on the page, and opens no dialog then. */
 export async function withExtras(player: Player, use: (loaded: Extras) => void): Promise<void> {
   try {
-    // A page in a single file contains the script after this one.
+    // In a single-file page, the extras script comes after this one.
     if (document.readyState === "loading") await new Promise((resolve) => addEventListener("load", resolve));
     if (!("adriftExtras" in globalThis)) await loadScript("extras.js");
     extras.value = adriftExtras;
@@ -60,7 +60,7 @@ export async function withExtras(player: Player, use: (loaded: Extras) => void):
   }
 }
 
-// The script uses these packages of the page (see `page.mjs`). With copies of its own, it would not notice changed signals.
+// Share these packages with the extras (see `page.mjs`). With its own copies, that script would miss signal changes.
 Object.assign(globalThis, {
   adriftPackages: { preact, "preact/hooks": hooks, "@preact/signals-core": signals },
 });

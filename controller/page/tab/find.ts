@@ -5,7 +5,7 @@ import { fates, messageKinds } from "../film/film.ts";
 
 /** A message that was found. */
 export type FoundMessage = {
-  /** Its place in the film. */
+  /** Its row in the film's message table. */
   readonly row: number;
   readonly atUs: number;
   readonly text: string;
@@ -19,13 +19,13 @@ type Query = {
   readonly term: number | null;
   readonly from: number | null;
   readonly to: number | null;
-  /** What the content of a message between learners' nodes contains. */
+  /** Words that the message's content must contain. Only for learners' nodes. */
   readonly words: readonly string[];
 };
 
 const foundMax = 100;
 
-/** The first messages that match, from `fromUs` on; or why the text is not a search. */
+/** The first matching messages from `fromUs` on, or an error message if the text is not a valid query. */
 export function findMessages(film: Film, text: string, fromUs: number): readonly FoundMessage[] | string {
   const query = parseQuery(text, film);
   if (typeof query === "string") return query;

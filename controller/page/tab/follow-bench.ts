@@ -1,10 +1,10 @@
-/** Opens the page of a bench that runs now. Only such pages load this and `live.ts`. */
+/** Opens the page for a live bench. Only such pages load this and `live.ts`. */
 
 import type { OpenedBench } from "../film/opened.ts";
 import { LiveBench } from "./live.ts";
 import type { Player } from "./player.ts";
 
-/** Shows a bench that runs now, and follows it. */
+/** Shows a live bench, and keeps the page up to date with it. */
 export function followBench(player: Player, opened: OpenedBench): void {
   const { bench, experiment } = opened;
   const run = { bench, experiment, seed: 0, mutant: null, acts: [] };
@@ -18,7 +18,7 @@ export function followBench(player: Player, opened: OpenedBench): void {
       player.nowUs.value = film.summary.endUs;
     }
     if (film.fromUs > fromUs) {
-      // The shown moment may be forgotten, and the explained messages have other places in the film.
+      // The film's start was dropped: the shown moment may be gone, and the explained messages have new row numbers.
       player.endExplanation();
       player.pan(0);
       fromUs = film.fromUs;

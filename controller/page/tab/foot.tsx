@@ -1,4 +1,4 @@
-/** The foot of the page: the controls, and the whole run in miniature. A click there shows another moment. */
+/** The page footer: the controls, and an overview of the whole run. Clicking the overview seeks to that moment. */
 
 import { Canvas } from "./canvas.tsx";
 import { Controls } from "./controls.tsx";

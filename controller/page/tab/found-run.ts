@@ -1,4 +1,4 @@
-/** Finds the runs that addresses name, and the addresses of runs. */
+/** Converts between addresses and runs. */
 
 import type { RunDescription } from "../worker/protocol.ts";
 import type { RunAddress } from "./address.ts";
@@ -10,7 +10,7 @@ export function hasRunOf({ stored }: RunAddress, { contained }: Ready): boolean 
   return stored === null || contained.some(({ run }) => run.name === stored);
 }
 
-/** Finds the run of an address. Unknown names give the first bench and experiment, and no broken rule. */
+/** Finds the run for an address. Unknown names fall back to the first bench, the first experiment and no mutant. */
 export function findRun(address: RunAddress, { benches, experiments, mutants, contained }: Ready): FoundRun {
   const { seed, electionMs, acts } = address;
   const mutant = mutants.find(({ name }) => name === address.mutant)?.name ?? null;

@@ -1,4 +1,4 @@
-/** The head of the page: what is shown, and a sentence about what happened last. */
+/** The page header: what is shown, and a sentence about the latest event. */
 
 import { useState } from "preact/hooks";
 import { Aids } from "./aids.tsx";
@@ -54,7 +54,7 @@ export function Head({ player, branch, ready, onOpen }: HeadProps) {
   );
 }
 
-/** What a person shall do at the bench now. The terminal shows the same request, and either can answer it. */
+/** What a person should do at the bench now. The terminal shows the same request, and it can be answered in either. */
 function Task({ live }: { readonly live: LiveBench }) {
   const request = live.request.value;
   if (request === null) return null;
@@ -98,7 +98,7 @@ function Choice({ label, value, options, onChoose }: ChoiceProps) {
 /** A page in a single file contains neither the editor nor the labs. */
 const isServed = document.getElementById("worker") === null;
 
-/** What can be chosen of simulated runs. */
+/** The options for simulated runs. */
 function Choices({ player, branch: { run }, ready, onOpen }: HeadProps) {
   return (
     <>
@@ -132,7 +132,7 @@ function Choices({ player, branch: { run }, ready, onOpen }: HeadProps) {
 
 type StoryProps = { readonly player: Player; readonly branch: Branch; readonly onClose: () => void };
 
-/** The whole story so far. Each line leads to its moment. */
+/** The whole story so far. Clicking a line seeks to its moment. */
 function Story({ player, branch, onClose }: StoryProps) {
   return (
     <ol class="story">

@@ -1,4 +1,4 @@
-/** What single keys do while no field has the focus. */
+/** Keyboard shortcuts, active while no input field has the focus. */
 
 import { showSidePlan } from "./board-drag.ts";
 import { withExtras } from "./extras.ts";
@@ -9,10 +9,10 @@ type PressedKey = Pick<KeyboardEvent, "key" | "shiftKey"> & {
   readonly repeat?: boolean;
 };
 
-/** Steps through time, and changes of the speed. All other keys act once, however long they are held down. */
+/** The keys that auto-repeat: stepping and changing the speed. All others act once, however long they are held. */
 const repeatable = /^(?:Arrow.*|[-=+])$/;
 
-/** Carries out what a key means. Returns whether it means anything. */
+/** Runs the action for a key. Returns whether the key has one. */
 export function pressKey({ key, shiftKey, repeat = false }: PressedKey, player: Player): boolean {
   const board = player.selected.value;
   const boards = player.branch.value?.run.bench.boards ?? [];

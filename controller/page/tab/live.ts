@@ -1,4 +1,4 @@
-/** The bench that the page shows as it runs. The page's own server observes it, and passes the user's acts on. */
+/** The page's connection to a live bench. The server observes the bench, and forwards the user's acts to it. */
 
 import { signal } from "@preact/signals-core";
 import type { ActName } from "../../experiment/acts.ts";
@@ -17,15 +17,15 @@ export class LiveBench {
   film: Film;
   /** Whether the page shows the present, and not an earlier moment. */
   readonly isPresent = signal(true);
-  /** What the person at the bench shall do now. */
+  /** What the person at the bench should do now. */
   readonly request = signal<PersonRequest | null>(null);
-  /** Why the latest act failed, or why nothing more happens. */
+  /** Why the latest act failed, or why the updates have stopped. */
   readonly notice = signal<string | null>(null);
   /** Distinguishes this page from other tabs, so that the server can announce its end to each of them. */
   readonly #id = Math.floor(Math.random() * 1e12);
   /** Whether the server has announced that this was the last part. */
   #hasEnded = false;
-  /** Acts for the server, which gets one after the other, so that they keep their order. */
+  /** Queued acts. They are sent one at a time to preserve their order. */
   #unsent: Unsent[] = [];
 
   /** @param onFilm Called when `film` has grown, or was replaced. */
@@ -41,7 +41,7 @@ export class LiveBench {
     return refusal ?? refusals.find((each) => each.name === name && each.target === target)?.why ?? null;
   }
 
-  /** Sends an act. Returns when it begins, in the time of the film; `null` if it did not reach the bench. */
+  /** Sends an act. Resolves with its start time in film time, or `null` if it did not reach the bench. */
   act(name: ActName, target: string): Promise<number | null> {
     return new Promise((onSent) => {
       this.#unsent.push({ name, target, onSent });
@@ -49,7 +49,7 @@ export class LiveBench {
     });
   }
 
-  /** Answers the present request. */
+  /** Answers the current request. */
   answer(answer: "entered" | "declined"): void {
     const request = this.request.value?.text;
     this.request.value = null;
@@ -62,7 +62,7 @@ export class LiveBench {
       const response = await this.#post("acts", { name, target });
       onSent(response?.isOk === true ? Number(response.text) : null);
       this.#unsent.shift();
-      // Later, the others would surprise the user.
+      // Drop the queued acts: running them later would surprise the user.
       if (response === null) for (const late of this.#unsent.splice(0)) late.onSent(null);
     }
   }
@@ -95,7 +95,7 @@ export class LiveBench {
     if (fromUs > this.film.summary.endUs) this.film = new Film(this.opened.bench);
     this.film.append(part);
     this.film.forgetBefore(fromUs);
-    // The same request is a new object each time.
+    // Compare by value: each response contains a new object, even for the same request.
     if (JSON.stringify(request) !== JSON.stringify(this.request.value)) this.request.value = request;
     this.#hasEnded = ended !== null;
     this.notice.value = ended ?? notice;
@@ -110,7 +110,7 @@ export class LiveBench {
 
 type Answer = { readonly isOk: boolean; readonly text: string };
 
-/** `null` without a whole answer in time. */
+/** Fetches a path; `null` if no complete response arrives in time. */
 async function ask(path: string, options: RequestInit = {}): Promise<Answer | null> {
   try {
     const response = await fetch(path, { ...options, signal: AbortSignal.timeout(answerWithinMs) });

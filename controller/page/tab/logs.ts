@@ -23,7 +23,7 @@ export function logAt({ logs }: Film, board: number, atUs: number, countMax: num
   const termsOf = rows.column("term");
   const last = lasts[count - 1] ?? 0;
   const terms: number[] = [];
-  // The latest row that reached an index has its term. Rows above `left` were removed from the log later.
+  // An entry's term comes from the latest row that added it. Entries above `left` were truncated later.
   let left = last;
   const first = Math.max(0, last - countMax);
   for (let row = count - 1; row >= 0 && left > first; row -= 1) {

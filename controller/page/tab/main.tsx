@@ -23,7 +23,7 @@ const engine = new Engine(
 );
 const player = new Player(engine);
 
-// Otherwise the first picture would need another font, and a browser that has just started searches long for one.
+// Load the font early: otherwise the first paint needs a fallback font, which a cold browser is slow to find.
 void document.fonts.load(font(16, 420));
 
 const renewAfterMs = 400;
@@ -42,7 +42,7 @@ const usual: Address = {
   spanUs: null,
 };
 
-/** Starts the simulator: from its file or, where the page is a single file, from the text in it, which is the whole one. */
+/** Starts the simulator's worker from its file or, in a single-file page, from the embedded `whole-worker.js`. */
 function startWorker(script: WorkerScript): Worker {
   const text = document.getElementById("worker")?.textContent;
   if (text == null) return new Worker(script);
@@ -74,7 +74,7 @@ function presentAddress(): Address {
 }
 
 effect(() => {
-  // The film grows without a new branch.
+  // Subscribe to `revision`: the film is mutated in place as it grows.
   void player.revision.value;
   const { run, film } = player.branch.value ?? {};
   const hasPanel = film !== undefined && film.coordination.length > 0;
@@ -82,11 +82,11 @@ effect(() => {
   if (isNeeded || player.shownDialog.value !== null) void withExtras(player, () => undefined);
 });
 
-// Browsers limit how often an address may change, so it is renewed only when the run has stood still for a moment.
+// Browsers rate-limit URL changes, so update the URL only after the run has been paused for a moment.
 let renewal = 0;
 effect(() => {
   clearTimeout(renewal);
-  // In a report, the address belongs to the report.
+  // Inside a report, leave the URL alone: it belongs to the report.
   if (!location.protocol.startsWith("http")) return;
   if (player.isPlaying.value || player.live !== null || player.branch.value === null) return;
   const address = formatAddress(presentAddress());
@@ -109,7 +109,7 @@ addEventListener("keydown", (event) => {
   const { target, key } = event;
   if (!(target instanceof Element) || event.ctrlKey || event.metaKey || event.altKey) return;
   const presses = key === "Enter" || key === " ";
-  // Browsers press only their own buttons. A key that is held down presses once.
+  // Browsers activate only native buttons by keyboard. Holding a key down clicks once.
   if (presses && target.matches("[role=button]")) {
     if (!event.repeat) target.dispatchEvent(new MouseEvent("click", { bubbles: true }));
   } else if (presses && target.matches("button")) return;
@@ -130,7 +130,7 @@ matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => {
   player.theme.value += 1;
 });
 
-// The style sheet must know this before the picture is drawn, since the picture reads its colours there.
+// Set the class before drawing, since the canvas reads its colours from the style sheet.
 effect(() => {
   document.documentElement.classList.toggle("projected", player.isProjected.value);
   player.theme.value = player.theme.peek() + 1;
@@ -138,14 +138,14 @@ effect(() => {
 
 let lastMs = performance.now();
 function onFrame(nowMs: number): void {
-  // After a pause of the tab, the run continues where it was.
+  // Cap the step, so that the run resumes where it was after the tab was suspended.
   player.tick(Math.min(100, nowMs - lastMs));
   lastMs = nowMs;
   requestAnimationFrame(onFrame);
 }
 requestAnimationFrame(onFrame);
 const onOpen: ComponentProps<typeof App>["onOpen"] = (choice) => {
-  // The user may have edited the present experiment.
+  // The user may have edited the current experiment.
   const edited = player.run === null ? [] : [player.run.experiment];
   const offered = { ...ready, experiments: [...edited, ...ready.experiments] };
   open({ ...presentAddress(), stored: null, acts: [], atUs: usual.atUs, beside: null, ...choice }, offered);
@@ -153,9 +153,9 @@ const onOpen: ComponentProps<typeof App>["onOpen"] = (choice) => {
 };
 draw();
 
-/** Draws the page, and again in the next frame after something that it shows has changed. */
+/** Renders the page, and re-renders it in the next frame whenever a signal that it reads changes. */
 function draw(): void {
-  // In a browser that has just started, the first frame comes late. Until then, the first picture can be ready.
+  // A cold browser is slow to deliver its first frame, so render the first picture without waiting for it.
   const later = player.branch.peek() === null ? queueMicrotask : requestAnimationFrame;
   let isDrawn = false;
   effect(() => {

@@ -1,11 +1,11 @@
-/** Draws what only films of learners' nodes have: the contents of messages, and those that explain a contradiction. */
+/** For learners' nodes only: draws the contents of messages, and highlights those that explain a contradiction. */
 
 import { messageAt } from "../film/film-message.ts";
 import { type Drawing, font, placeView, type StripView } from "./drawing.ts";
 import { drawChosenMessages, isClose } from "./messages.ts";
 
 const chosenWidth = 2.5;
-/** In lower rows, texts would cover the rows above. */
+/** In rows shorter than this, texts would cover the row above. */
 const rowHeightMin = 40;
 /** The distance between two texts on a row, and from a row to its texts, in pixels. */
 const gaps = { between: 12, above: 12 } as const;
@@ -39,7 +39,7 @@ export function drawMessageTexts(canvas: CanvasRenderingContext2D, view: StripVi
   }
 }
 
-/** Writes above the sender's row what it sends, once for all receivers, as far as there is room. */
+/** Writes each message's text above its sender's row, once for all receivers, where there is room. */
 function drawTexts(drawing: Drawing, texts: readonly string[], rows: readonly number[]): void {
   const { canvas, film, boards, theme, x, fontSize } = drawing;
   canvas.font = font(fontSize - 3, 560);

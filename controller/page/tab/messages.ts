@@ -11,7 +11,7 @@ const arrowsFromPx = 100;
 const lineAlphaMax = 0.75;
 
 type Message = {
-  /** Its place in the film. */
+  /** Its row in the film's message table. */
   readonly row: number;
   readonly from: number;
   readonly to: number;
@@ -21,11 +21,11 @@ type Message = {
   readonly isReply: boolean;
   readonly isLost: boolean;
   readonly term: number;
-  /** Whether the sender had asked the same shortly before. */
+  /** Whether the sender sent the same request shortly before. */
   readonly isRepeated: boolean;
 };
 
-/** A message can take this long; longer ones that began before the visible period are left out. */
+/** The longest flight time allowed for. A slower message that is still in flight may be left out. */
 const flightUsMax = 1_000_000;
 /** Candidates repeat their requests at this interval or faster. */
 const repeatedWithinUs = 200_000;
@@ -40,14 +40,14 @@ export function drawMessages(drawing: Drawing): void {
   drawEach(drawing, messagesOf(drawing, first, end), { alpha, widthOf: () => 1 });
 }
 
-/** Draws only some messages, and more clearly than among others. @param widths By their places in the film. */
+/** Draws only the given messages, highlighted. @param widths Line widths, by row in the film. */
 export function drawChosenMessages(drawing: Drawing, widths: ReadonlyMap<number, number>): void {
   const { first, end } = visibleRows(drawing);
   const chosen = messagesOf(drawing, first, end).filter(({ row }) => widths.has(row));
   drawEach(drawing, chosen, { alpha: 1, widthOf: ({ row }) => widths.get(row) ?? 1 });
 }
 
-/** How clearly messages are drawn. Votes are always clear. */
+/** The opacity and line width of messages. Votes are always opaque. */
 type Clarity = { readonly alpha: number; readonly widthOf: (message: Message) => number };
 
 function drawEach(drawing: Drawing, messages: readonly Message[], { alpha, widthOf }: Clarity): void {
@@ -58,7 +58,7 @@ function drawEach(drawing: Drawing, messages: readonly Message[], { alpha, width
   if (isClose(drawing)) drawWords(drawing, messages);
 }
 
-/** The place in the film of the message that is drawn closest to a point; `null` if none is within `distanceMax` pixels. */
+/** The film row of the message drawn closest to a point; `null` if none is within `distanceMax` pixels. */
 export function messageNear(view: PlacedView, point: Point, distanceMax: number): number | null {
   const { first, end } = visibleRows(view);
   if (end - first > drawnMax) return null;
@@ -127,7 +127,7 @@ function lineOf(view: PlacedView, message: Message): Line {
   ];
 }
 
-/** A line with its true slope. A message on its way is drawn as far as it has come. */
+/** A line with its true slope. A message in flight is drawn as far as it has travelled. */
 function arrowOf(view: PlacedView, message: Message): Line {
   const { boards, x, nowUs } = view;
   const from = { x: x(message.sentUs), y: boards[message.from]?.y ?? 0 };
@@ -197,7 +197,7 @@ const words: { readonly [Kind in MessageKind]?: string } = {
   vote: "Vote for me in term",
 };
 
-/** Writes at the sender what it asks, once for all receivers. */
+/** Writes each vote request next to its sender, once for all receivers. */
 function drawWords({ canvas, theme, boards, x, fontSize }: Drawing, messages: readonly Message[]): void {
   canvas.font = font(fontSize - 1, 560);
   canvas.fillStyle = theme.ink;
@@ -224,7 +224,7 @@ function drawTint({ canvas, film, boards, slits, theme, x, nowUs, spanUs }: Draw
       const endUs = Math.min(toUs ?? nowUs, nowUs);
       if (state !== "leader" || isCutOff || endUs < nowUs - spanUs || fromUs > nowUs) continue;
       canvas.fillStyle = colourOf(term, theme);
-      // One rectangle for each gap between rows that was not slit.
+      // One rectangle for each gap between rows that has no slit.
       for (let after = 0; after + 1 < boards.length; after += 1) {
         const isSlit = slits.some(
           (slit) => slit.after === after && slit.fromUs < endUs && (slit.toUs ?? nowUs) > fromUs,

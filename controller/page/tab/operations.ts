@@ -61,7 +61,7 @@ function drawOperation(drawing: Drawing, operation: FilmOperation, { y, gap, tex
   const width = canvas.measureText(text).width;
   if (isOpen) {
     if (width + 12 > to - from) return;
-    // An open operation reaches the right edge, so its text stands on the bar.
+    // An open operation reaches the right edge, so its text is drawn on the bar.
     canvas.fillStyle = theme.paper;
     canvas.fillRect(from, y - fontSize * 0.5, width + 12, fontSize);
   } else if (to + 7 + width > textEnd) {

@@ -1,4 +1,4 @@
-/** Says what cuts would do, before the user makes them. */
+/** Describes what cuts would do, before the user makes them. */
 
 import { reachability } from "../../../hardware/graph.ts";
 import type { Bench, NodeName } from "../../../hardware/model.ts";
@@ -9,7 +9,7 @@ export function previewCut(bench: Bench, cutCables: ReadonlySet<string>, cable: 
   return previewCuts(bench, cutCables, new Set([...cutCables, cable]));
 }
 
-/** One sentence about the boards if `after` were the cut cables, and no longer `before`. */
+/** One sentence about the effect on the boards if the set of cut cables changed from `before` to `after`. */
 export function previewCuts(bench: Bench, before: ReadonlySet<string>, after: ReadonlySet<string>): string {
   const majority = Math.floor(bench.boards.length / 2) + 1;
   const [large = [], ...parted] = groupsOf(bench, after);
@@ -18,7 +18,7 @@ export function previewCuts(bench: Bench, before: ReadonlySet<string>, after: Re
     return `All boards could ${before.size > after.size ? "reach each other again" : "still reach each other"}.`;
   const [, ...partedBefore] = groupsOf(bench, before).map((group) => group.join(" "));
   const changed = parted.filter((group) => !partedBefore.includes(group.join(" ")));
-  // Without a new side, the others only get some boards back.
+  // If no new group splits off, the majority only regains boards, so name those that stay cut off.
   const names = (changed.length === 0 ? parted : changed).flat();
   const subject = `${listed(names)} would be ${names.length === 1 ? "alone" : "cut off"}`;
   return `${subject}; the other ${count(large.length, "board")} would carry on.`;

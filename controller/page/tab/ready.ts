@@ -1,4 +1,4 @@
-/** What the page contains as JSON: the ready benches and experiments, and the run with which it opens. */
+/** The JSON embedded in the page: the ready benches and experiments, and the run that it opens with. */
 
 import type { Bench } from "../../../hardware/model.ts";
 import type { Experiment } from "../../experiment/model.ts";
@@ -41,7 +41,7 @@ export function readReady(): Ready {
   };
 }
 
-/** Of several with the same name, only the first. */
+/** Removes duplicates by name, keeping the first. */
 function unique<Named extends { readonly name: string }>(all: readonly Named[]): readonly Named[] {
   return all.filter(({ name }, at) => all.findIndex((other) => other.name === name) === at);
 }

@@ -1,11 +1,11 @@
-/** Plans how a board changes its side of the table: which cables must be cut for it, and which plugged in. */
+/** Plans a board's move to another side of the table: which cables to cut, and which to plug in. */
 
 import type { Bench, NodeName } from "../../../hardware/model.ts";
 import { solve } from "../../planner/solve.ts";
 import { capitalized, listed } from "../../words.ts";
 import { groupsOf, previewCuts } from "./preview.ts";
 
-/** The changes of cables, and a sentence about their effect. Without any changes, the sentence says why. */
+/** The cable changes, and a sentence about their effect. If there are no changes, the sentence explains why. */
 export type SidePlan = {
   readonly cut: readonly string[];
   readonly plugIn: readonly string[];

@@ -6,12 +6,12 @@ import type { FilmOutage } from "../film/film.ts";
 
 /** A period in which no message passed between two neighbouring boards. */
 export type Slit = {
-  /** The number of the board above, among the boards in the order of rows. */
+  /** The index of the board above the slit, in row order. */
   readonly after: number;
   readonly fromUs: number;
   /** `null` while it lasts. */
   readonly toUs: number | null;
-  /** What began it: `cable pi-3 is cut`. */
+  /** What caused it: `cable pi-3 is cut`. */
   readonly cause: string;
 };
 

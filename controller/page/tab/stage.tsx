@@ -93,7 +93,7 @@ export function Stage({ player, branch }: StageProps) {
 
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
-/** For users who prefer less motion: paper that stands still while it is filled, and then jumps by half its width. */
+/** For reduced motion: the strip stands still while it fills up, then jumps by half its width. */
 function stillPaper<View extends Period>(view: View, { width, height }: Size): View & Size {
   const { nowUs, spanUs } = view;
   const emptyUs = spanUs / 2 - (nowUs % (spanUs / 2));

@@ -1,4 +1,4 @@
-/** A hint that events can be clicked, shown once; afterwards it shows how to end an explanation. */
+/** A hint that events can be clicked, until the first click. During an explanation, a button that ends it. */
 
 import type { Row } from "./layout.ts";
 import type { Player } from "./player.ts";
@@ -11,7 +11,7 @@ export function StripNote({ player, rows }: { readonly player: Player; readonly 
       {player.explained.value === null ? (
         "click a message or a bar to see what led to it"
       ) : (
-        // The strip would take this click.
+        // Stop propagation, or the strip would handle this click.
         <button
           type="button"
           class="quiet"

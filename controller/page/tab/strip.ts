@@ -14,7 +14,7 @@ import { colourOf, textColourOn } from "./theme.ts";
 import { ticksOf } from "./time.ts";
 
 const lineWidth = 4;
-/** The largest heights, and their parts of a row. */
+/** Maximum heights, in pixels and as a fraction of the row. */
 const bar = { max: 30, part: 0.6 } as const;
 const slitBand = { max: 13, part: 0.3 } as const;
 
@@ -49,7 +49,7 @@ function drawGrid({ canvas, theme, nowUs, spanUs, zero, x, height, rows, fontSiz
     canvas.fillStyle = name === undefined ? theme.grid : theme["ink-3"];
     canvas.fillRect(Math.round(at), top - 8, 1, height - top);
     canvas.fillStyle = theme["ink-2"];
-    // The next frames will show the whole label.
+    // Skip a label that would be clipped at the right edge: it scrolls into view soon.
     if (at + canvas.measureText(label).width / 2 <= width) canvas.fillText(name ?? label, at, top - 16);
   }
   canvas.textAlign = "left";
@@ -99,7 +99,7 @@ function drawBoard(drawing: Drawing, { y, height }: Row, spans: readonly FilmSpa
   }
 }
 
-/** Marks the begin of each campaign, even if its term grows later. Drawn above the bars, since a campaign may be short. */
+/** Marks the start of each campaign once, even if it spans several terms. Drawn over the bars, as it may be short. */
 function drawQuestions(drawing: Drawing, { y }: Row, spans: readonly FilmSpan[]): void {
   for (const [at, { state, term, fromUs }] of spans.entries()) {
     const x = drawing.x(fromUs);
@@ -108,7 +108,7 @@ function drawQuestions(drawing: Drawing, { y }: Row, spans: readonly FilmSpan[])
   }
 }
 
-/** A bar from one place to another, around `y`. */
+/** A bar between two x coordinates, centred on `y`. */
 type Bar = { readonly from: number; readonly to: number; readonly y: number; readonly barHeight: number };
 
 /** A leader's bar, hatched while it only believes that it leads. */
@@ -182,7 +182,7 @@ function drawCross({ canvas, theme }: Drawing, x: number, y: number): void {
   canvas.stroke();
 }
 
-/** An opening in the paper between two rows, pointed where the cut began and where it was healed. */
+/** Draws a slit between two rows, tapering to a point where the cut began and where it was healed. */
 function drawSlit(drawing: Drawing, slit: Slit): void {
   const { canvas, theme, x, width, nowUs, boards, fontSize } = drawing;
   if (slit.fromUs > nowUs) return;

@@ -17,9 +17,9 @@ type TableProps = {
   readonly layout: Layout;
   readonly width: number;
   readonly height: number;
-  /** The cables that are cut or shall be, including those that the simulator or the bench has not processed yet. */
+  /** The cables that are cut or about to be, including cuts that the simulator or bench has not processed yet. */
   readonly cutCables: ReadonlySet<string>;
-  /** The bench that the page shows as it runs; `null` for other runs. */
+  /** The live bench; `null` for other runs. */
   readonly live: LiveBench | null;
   readonly selected: string | null;
   /** The cables whose state a plan would change. */
@@ -27,7 +27,7 @@ type TableProps = {
   /** Whether the run is over and cannot be changed. */
   readonly isFixed: boolean;
   readonly onCable: (cable: string) => void;
-  /** Called with the cable at which the user points; `null` when the pointer leaves it. */
+  /** Called with the cable under the pointer; `null` when the pointer leaves it. */
   readonly onPoint: (cable: string | null) => void;
   readonly onBoard: (board: string) => void;
   /** The handlers that let the user drag a board. */
@@ -39,9 +39,9 @@ const circleRadiusMax = 29;
 const plugMin = 216;
 /** Brokers with longer names have no room for a description. */
 const namesMax = 6;
-/** Lower boards have no room for their logs. */
+/** Boards shorter than this have no room for their logs. */
 const logHeightMin = 40;
-/** More cables, as between every two of many nodes, would cover each other. */
+/** With more cables than this, as in a large full mesh, none are drawn: they would cover each other. */
 const cablesMax = 60;
 /** The number of log entries shown at each board. */
 const entries = 12;
@@ -236,7 +236,7 @@ function TermCircle({ now, row: { y, height }, timer }: { now: BoardNow; row: Ro
 
 type LogProps = { log: ShownLog | undefined; last: number; x: number; y: number; width: number };
 
-/** The latest entries of the cluster's logs, as far as this board has them. Entries that are not committed are hollow. */
+/** This board's copies of the cluster's latest log entries. Uncommitted entries are hollow. */
 function Log({ log, last, x, y, width }: LogProps) {
   if (log === undefined) return null;
   const step = Math.min(17, width / entries);

@@ -10,7 +10,7 @@ export type Theme = { readonly [Name in (typeof names)[number]]: string } & {
 
 const termColours = 4;
 
-/** The place of a term's colour. Terms start at 1; before the first election, boards have no colour. */
+/** The colour of a term. Terms start at 1; before the first election, boards are grey. */
 export function colourOf(term: number, { terms, ...theme }: Theme): string {
   return term === 0 ? theme["ink-3"] : (terms[(term - 1) % termColours] ?? theme.ink);
 }
@@ -19,7 +19,7 @@ export function textColourOn(term: number, { onTerms, ink }: Theme): string {
   return onTerms[(term - 1) % termColours] ?? ink;
 }
 
-/** Reads the theme from the style sheet, which knows whether the user prefers dark pages. */
+/** Reads the theme from the style sheet, which follows the user's light or dark preference. */
 export function readTheme(element: Element): Theme {
   const style = getComputedStyle(element);
   const colour = (name: string): string => style.getPropertyValue(`--${name}`).trim();

@@ -11,7 +11,7 @@ const labelEvery = 130;
 
 export type Tick = { readonly atUs: number; readonly label: string };
 
-/** Round moments of a period from `firstUs` on, with labels that are as short as possible. */
+/** Axis ticks at round times in a period, none before `firstUs`, with labels that are as short as possible. */
 export function ticksOf(fromUs: number, toUs: number, width: number, firstUs = 0): readonly Tick[] {
   const wished = ((toUs - fromUs) / width) * labelEvery;
   const power = 10 ** Math.floor(Math.log10(Math.max(wished, 1)));

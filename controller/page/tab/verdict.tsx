@@ -10,7 +10,7 @@ type VerdictProps = { readonly player: Player; readonly branch: Branch };
 /** What is written about a run. */
 type Words = { readonly isInvalid: boolean; readonly title: string; readonly text: ComponentChildren };
 
-/** While only the user reads and writes. */
+/** Shown when the user is the only client. */
 const unchecked: Words = {
   isInvalid: false,
   title: "No verdict",

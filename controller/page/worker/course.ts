@@ -5,13 +5,13 @@ import { mutants } from "../../../sim/mutants.ts";
 import { Recorder } from "../film/recorder.ts";
 import type { RunDescription } from "./protocol.ts";
 
-/** How much of a run is simulated before the worker receives other messages. */
+/** How much of a run is simulated before the worker yields to other messages. */
 export const sliceUs = 20_000_000;
 
 export class Course {
   readonly recorder: Recorder;
   #run: RunDescription;
-  /** The film begins then: the page has what was before. */
+  /** The start of the film. The page already has everything before it. */
   #sinceUs: number;
   /** How many acts were carried out. */
   #done = 0;
@@ -40,7 +40,7 @@ export class Course {
     this.#advance(untilUs);
   }
 
-  /** Continues as another run, with a film from `sinceUs` on. Returns `false` if that is over, or their pasts differ. */
+  /** Continues as another run, filmed from `sinceUs`. Returns `false` if that time has passed or the pasts differ. */
   become(run: RunDescription, sinceUs: number): boolean {
     const pastOf = ({ bench, experiment, seed, mutant, conditions, acts }: RunDescription): string =>
       JSON.stringify([bench, experiment, seed, mutant, conditions, acts.slice(0, this.#done)]);

@@ -1,4 +1,4 @@
-/** The worker's program. */
+/** The worker's entry point. */
 
 import type { ToWorker } from "./protocol.ts";
 import { Runs } from "./runs.ts";

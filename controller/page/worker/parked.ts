@@ -1,14 +1,14 @@
 /**
- * Courses of a run that wait at earlier moments. A world cannot be copied, so an act in the past repeats the run from its start.
- * After an hour, that takes seconds; from a parked course, it takes milliseconds.
+ * Spare simulations of a run, parked at earlier moments. A world cannot be copied, so an act in the past means
+ * replaying the run from its start. After an hour, that takes seconds; from a parked course, it takes milliseconds.
  */
 
 import { Course, sliceUs } from "./course.ts";
 import type { RunDescription } from "./protocol.ts";
 
 /**
- * How far the courses stay behind the run, which is ahead of the page: 10 to 20 s, or 2 min if it plays fast. The one further
- * behind serves rewinds, and replaces the nearer one when that was taken.
+ * How far the parked courses lag behind the run, which is itself 10 to 20 s ahead of the page, or 2 min at high speed.
+ * The one further behind serves rewinds, and replaces the nearer one once that has been taken.
  */
 const lagsUs = [30_000_000, 150_000_000] as const;
 
@@ -20,7 +20,7 @@ export class Parked {
   #leader: Course | null = null;
   #isWorking = false;
 
-  /** @param later Calls a function after the messages that have arrived meanwhile. */
+  /** @param later Defers a function until the pending messages have been handled. */
   constructor(later: (callback: () => void) => void) {
     this.#later = later;
   }
@@ -33,7 +33,7 @@ export class Parked {
     return latest;
   }
 
-  /** Lets the parked courses follow this one. */
+  /** Makes the parked courses follow this one. */
   follow(leader: Course): void {
     this.#leader = leader;
     if (this.#isWorking) return;
@@ -41,18 +41,18 @@ export class Parked {
     this.#later(() => this.#work());
   }
 
-  /** Advances each course by as much as their leader has just advanced, so that a run that plays fast does not lose them. */
+  /** Advances each course as far as the leader just did, so that they keep up during fast playback. */
   keepPace(): void {
     for (const place of lagsUs.keys()) this.#advance(place);
   }
 
-  /** Advances one course a little, and continues later until all are in their places. */
+  /** Advances one course a little, and reschedules itself until all have caught up. */
   #work(): void {
     this.#isWorking = lagsUs.some((_, place) => this.#advance(place));
     if (this.#isWorking) this.#later(() => this.#work());
   }
 
-  /** Advances a course by at most a slice. Returns `false` if it is in its place. */
+  /** Advances a course by at most one slice. Returns `false` if it has already caught up. */
   #advance(place: number): boolean {
     const leader = this.#leader;
     const atUs = leader === null ? 0 : leader.nowUs - (lagsUs[place] ?? 0);

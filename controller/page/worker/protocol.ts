@@ -14,7 +14,7 @@ export type RunDescription = {
   readonly seed: number;
   /** The rule that the boards break; `null` if none. */
   readonly mutant: string | null;
-  /** What the user does during the run, in the order of time. */
+  /** What the user does during the run, in chronological order. */
   readonly acts: readonly Act[];
   /** The folder of the stored run that this one repeats; missing for a new run. */
   readonly name?: string;
@@ -23,7 +23,7 @@ export type RunDescription = {
    * simulates.
    */
   readonly recordedOn?: BenchKind | "program";
-  /** Only for a run of a campaign, which ends with the demand that the healed bench serves its clients. */
+  /** Only for a campaign's run, which ends by checking that the healed bench serves its clients. */
   readonly conditions?: Conditions;
 };
 
@@ -37,7 +37,7 @@ export type ToWorker =
       readonly type: "run";
       readonly id: number;
       readonly run: RunDescription;
-      /** The film begins then: the page has what was before. `null` for a run in which the user cannot act, and for its whole film. */
+      /** The start of the film; the page has everything before it. `null`: the whole film of a read-only run. */
       readonly sinceUs: number | null;
       readonly untilUs: number;
     }

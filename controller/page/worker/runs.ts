@@ -10,13 +10,13 @@ import { Course, lawsOf, sliceUs } from "./course.ts";
 import { Parked } from "./parked.ts";
 import type { FromWorker, RunDescription, ToWorker } from "./protocol.ts";
 
-/** How many seeds are tried before the next message, so that the worker can receive others meanwhile. */
+/** How many seeds are tried in one batch before the worker yields to other messages. */
 const seedsAtOnce = 5;
 
 /** The runs and searches of one page. */
 export class Runs {
   readonly #reply: (message: FromWorker) => void;
-  /** Calls a function after the messages that have arrived meanwhile. */
+  /** Defers a function until the pending messages have been handled. */
   readonly #later: (callback: () => void) => void;
   /** By the number of the run; `null` for one that has not started yet. */
   readonly #courses = new Map<number, Course | null>();
@@ -49,7 +49,7 @@ export class Runs {
     switch (message.type) {
       case "run":
         this.#courses.set(id, null);
-        // A user can act several times at once, and the page then needs only the last run.
+        // Deferred: if the user acts several times in quick succession, the page needs only the last run.
         this.#later(() => this.#attempt(id, () => this.#begin(message)));
         return;
       case "extend":

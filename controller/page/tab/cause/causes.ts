@@ -1,6 +1,6 @@
 /**
- * What led to an event, by the rules of Raft: a reply to its request, a leader to the votes that it got, an answer to the
- * boards that confirmed it. This is less than all that happened before, which would be nearly everything.
+ * Finds the causes of an event by the rules of Raft: links a reply to its request, a leader to its votes, and an answer
+ * to the boards that confirmed it. This is narrower than happens-before, which would include nearly everything.
  */
 
 import type { Film } from "../../film/film.ts";
@@ -9,7 +9,7 @@ import type { FilmOperation } from "../../film/operation-list.ts";
 import { campaignOf, commitOf, electionOf, type FilmEvent, requestOf, sending } from "./film-event.ts";
 import { causesInTurns } from "./turns.ts";
 
-/** A cause. `isFar`: it explains the event, but what led to it is another story. */
+/** A cause. `isFar`: it explains the event, but its own causes are not followed. */
 export type Cause = { readonly event: FilmEvent; readonly isFar: boolean };
 
 /** Events further apart than this are not linked, except a board's silence with the last message before it. */
@@ -42,7 +42,7 @@ export function lastFromLeader(film: Film, board: number, atUs: number): FilmEve
   });
 }
 
-/** The operations for which a leader sends a message: those whose entries it contains, or the reads for which it asks. */
+/** The operations that a leader's message serves: writes whose entries it carries, or reads that it confirms. */
 export function operationsIn(film: Film, { kind, from, number, entries, sentUs }: FilmMessage) {
   const leader = film.bench.boards[from]?.name;
   return film.operations.between(sentUs, sentUs).filter((operation) => {
@@ -99,14 +99,14 @@ function requestFor(film: Film, { kind, from, to, number, sentUs }: FilmMessage)
   });
 }
 
-/** The votes for a candidate that arrived in time, one of each board. */
+/** The votes for a candidate that arrived in time, one per board. */
 function votesFor(film: Film, kind: "vote" | "preVote", board: number, term: number, untilUs: number) {
   return firstOfEach(film, untilUs, (each) => {
     return each.kind === kind && each.isReply && each.isGranted && each.to === board && each.term === term;
   });
 }
 
-/** The first message of each board that confirmed in time that it has an entry. */
+/** Each board's first acknowledgement of an entry, if it arrived in time. */
 function acknowledgementsOf(film: Film, leader: number, entry: number, untilUs: number): readonly FilmEvent[] {
   return firstOfEach(film, untilUs, (each) => {
     return each.kind === "append" && each.isReply && each.to === leader && each.number >= entry;
@@ -140,7 +140,7 @@ function confirmationsOf(film: Film, operation: FilmOperation): readonly FilmMes
   return found;
 }
 
-/** Each heartbeat is compared with all reads of its time, and the film of a past operation does not change. */
+/** A cache: every heartbeat is compared with all concurrent reads, and the result for a past operation is fixed. */
 const confirmations = new WeakMap<FilmOperation, readonly FilmMessage[]>();
 
 function findConfirmations(film: Film, { board, fromUs, toUs, entry }: FilmOperation): readonly FilmMessage[] {

@@ -8,7 +8,7 @@ import { campaignOf, commitOf, electionOf, type FilmEvent, keyOf, requestOf, sen
 export type Chain = {
   readonly event: FilmEvent;
   readonly before: readonly Cause[];
-  /** In the order of time. */
+  /** In chronological order. */
   readonly after: readonly FilmEvent[];
 };
 
@@ -38,7 +38,7 @@ function eventsAfter(film: Film, event: FilmEvent): readonly FilmEvent[] {
     const cause = causesOf(film, later)
       .filter((each) => followed.has(keyOf(each.event)))
       .toSorted((one, other) => Number(one.isFar) - Number(other.isFar))[0];
-    // Many answers waited for a new leader. Each has its own story.
+    // Skip the many answers that only waited for the new leader. Each has its own chain.
     if (cause === undefined || (cause.isFar && later.kind === "answer")) continue;
     found.push(later);
     if (!cause.isFar) followed.add(keyOf(later));
@@ -46,7 +46,7 @@ function eventsAfter(film: Film, event: FilmEvent): readonly FilmEvent[] {
   return found;
 }
 
-/** All events soon after one, in the order of time. */
+/** All events shortly after the given one, in chronological order. */
 function laterThan(film: Film, { atUs }: FilmEvent): readonly FilmEvent[] {
   const untilUs = atUs + linkedWithinUs;
   const found: (FilmEvent | null)[] = [];

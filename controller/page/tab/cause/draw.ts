@@ -1,4 +1,4 @@
-/** Draws an event with its causes and effects above the strip, and fades everything else. */
+/** Draws an event with its causes and effects on top of the strip, and fades everything else. */
 
 import type { FilmOperation } from "../../film/operation-list.ts";
 import {
@@ -66,16 +66,16 @@ function drawOperation(drawing: Drawing, operation: FilmOperation, events: reado
   if (boardY === undefined || work.length === 0) return;
   const firstUs = Math.min(...work.map(({ atUs }) => atUs));
   const lastUs = Math.max(...work.map((event) => (event.kind === "message" ? event.message.endUs : event.atUs)));
-  // A client repeats its request until it gets an answer. Only the last one led to it.
+  // A client retries its request until it gets an answer. Only the last attempt caused that answer.
   const askedUs = firstUs - fromUs > requestUsMax ? firstUs : fromUs;
   arrow({ x: x(askedUs), y }, { x: x(firstUs), y: boardY });
   if (toUs !== null && toUs <= nowUs && lastUs <= toUs) arrow({ x: x(lastUs), y: boardY }, { x: endX, y });
 }
 
-/** A request that takes longer was repeated. */
+/** A request that takes longer than this to reach the board is assumed to be a retry. */
 const requestUsMax = 5_000;
 
-/** Notes on a leader's row are beside its bar: above it, as long as there is only one. */
+/** Notes on a leader's row go above its bar. If there is an election note too, the commit note goes below. */
 function offsetOf({ kind }: FilmEvent, { before }: Chain): number {
   if (kind !== "elected" && kind !== "commit") return 0;
   return kind === "commit" && before.some(({ event }) => event.kind === "elected") ? 27 : -27;

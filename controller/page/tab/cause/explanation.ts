@@ -13,7 +13,7 @@ export type Explanation = {
   readonly text: string;
   /** What is written beside some of the events. */
   readonly notes: readonly { readonly event: FilmEvent; readonly text: string }[];
-  /** The period of the chain. Distant causes may be earlier. */
+  /** The time range of the chain. Far causes may lie before it. */
   readonly fromUs: number;
   readonly toUs: number;
 };

@@ -4,7 +4,7 @@ import type { Film } from "../../film/film.ts";
 import type { FilmMessage } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 
-/** Boards are numbered by their places in the bench. `atUs` is when the event happens; a message is sent then. */
+/** Boards are given by their index in the bench. `atUs` is the time of the event; for a message, when it was sent. */
 export type FilmEvent = { readonly atUs: number } & (
   | { readonly kind: "message"; readonly message: FilmMessage }
   /** A board has received no message from a leader for too long, and asks for votes. */
@@ -47,7 +47,7 @@ export function electionOf({ summary }: Film, board: number, term: number): Film
   return span === undefined ? null : { kind: "elected", atUs: span.fromUs, board, term };
 }
 
-/** The begin of the campaign in which a board was at `atUs`; `null` if it did not ask for votes then. */
+/** The start of the campaign that a board was running at `atUs`; `null` if it was not campaigning. */
 export function campaignOf({ summary }: Film, board: number, atUs: number): FilmEvent | null {
   const spans = summary.boards[board] ?? [];
   let at = spans.findLastIndex(({ fromUs }) => fromUs <= atUs);

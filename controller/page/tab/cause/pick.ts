@@ -24,7 +24,7 @@ export function pickEvent(view: StripView, point: Point, reach: number): FilmEve
   return row === null ? null : sending(messageAt(view.film, row));
 }
 
-/** The end of an operation, or its begin while it is open. */
+/** The end of an operation, or its start while it is open. */
 export function answerOf(operation: FilmOperation): FilmEvent {
   const { toUs } = operation;
   return toUs === null ? requestOf(operation) : { kind: "answer", atUs: toUs, operation };

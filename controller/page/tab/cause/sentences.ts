@@ -34,7 +34,7 @@ export function sentenceOf(film: Film, chain: Chain): string {
   }
 }
 
-/** Points out that too few boards took part in a decision; empty otherwise. Only true while no board has left the cluster. */
+/** A warning if too few boards took part in a decision, otherwise empty. Assumes that no board has left the cluster. */
 export function warningOf(film: Film, event: FilmEvent): string {
   const isDecision =
     event.kind === "elected" ||
@@ -120,7 +120,7 @@ function milliseconds(us: number): string {
   return `${(us / 1_000).toFixed(1)} ms`;
 }
 
-/** Whether the film contains each message, as those of simulated runs do. */
+/** Whether the film contains every message, as films of simulated runs do. */
 function hasAllMessages(film: Film): boolean {
   return film.messages.length > 0 && messageAt(film, 0).fate !== "unobserved";
 }
@@ -128,7 +128,7 @@ function hasAllMessages(film: Film): boolean {
 function messageSentence(film: Film, message: FilmMessage): string {
   const isOwn = film.summary.messageTexts !== undefined;
   const text = message.isReply && !isOwn ? replySentence(film, message) : requestSentence(film, message);
-  // The rest would be about an effect that it did not have.
+  // For a lost message, drop the rest of the text, which describes an effect that never happened.
   return message.fate === "lost" ? `${text.replace(/[.:] .*/, ".")} ${lossSentence(film, message)}` : text;
 }
 

@@ -1,6 +1,6 @@
 /**
- * What led to an event of a learner's node. Nodes act in turns: each message leaves when another message or a request has
- * arrived, or when a timer has ended. In real time, the film does not show which of them it was.
+ * Finds the causes of an event on a learner's node. Nodes act in turns: a message is sent when another message or a
+ * request arrives, or when a timer fires. For runs in real time, the film does not show which one it was.
  */
 
 import type { Film } from "../../film/film.ts";
@@ -8,7 +8,7 @@ import { type FilmMessage, messageAt } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import { type FilmEvent, requestOf, sending } from "./film-event.ts";
 
-/** The time of a message between a client and its node. */
+/** The latency between a client and its node. */
 const besideUs = 100;
 
 export function causesInTurns(film: Film, event: FilmEvent): readonly FilmEvent[] {

@@ -3,19 +3,19 @@
 import type { Recovery } from "../../../analysis/recovery.ts";
 import { type Branch, partedUs } from "../branch.ts";
 
-/** Something of each of two runs, A and B. */
+/** A pair of values, one for run A and one for run B. */
 export type Both<Value> = readonly [Value, Value];
 
 /** How two runs are compared. */
 export type Alignment = {
-  /** The moments that are drawn at the same place, as zero of the axis. */
+  /** The moment in each run that is drawn at zero on the axis. */
   readonly zeroUs: Both<number>;
   readonly zeroName: "first fault" | "start";
   /** What followed the first fault in which the runs can differ; `null` without such a fault. */
   readonly recoveries: Both<Recovery | null>;
 };
 
-/** Aligns two runs at their first faults. Two courses of the same run keep their common past in the same place. */
+/** Aligns two runs at their first faults. Two branches of the same run stay aligned on their common past. */
 export function align(runs: Both<Branch>): Alignment {
   const [one, other] = runs;
   const isSameRun = beginIsSame(one, other);

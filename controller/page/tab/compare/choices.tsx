@@ -1,4 +1,4 @@
-/** The runs with which the present one can be compared. */
+/** The runs that the current one can be compared with. */
 
 import type { RunDescription } from "../../worker/protocol.ts";
 import type { Branch } from "../branch.ts";

@@ -1,4 +1,4 @@
-/** Says in words how two runs differ, and in figures how each recovered from its fault. */
+/** Describes how two runs differ, and gives figures for how each recovered from its fault. */
 
 import type { Recovery } from "../../../analysis/recovery.ts";
 import { seconds } from "../../../words.ts";
@@ -33,7 +33,7 @@ function describeWaits(a: Recovery | null, b: Recovery | null): string | null {
   if (a === null) return `Only B has a fault: its clients ${describeWait(waitOf(b))}.`;
   if (b === null) return `Only A has a fault: its clients ${describeWait(waitOf(a))}.`;
   const laterUs = waitOf(a) - waitOf(b);
-  // Two infinite waits have no difference.
+  // The difference of two infinite waits is NaN.
   if (Number.isNaN(laterUs) || Math.abs(laterUs) < notableUs) return null;
   return `In ${laterUs > 0 ? "A" : "B"}, clients ${describeWait(Math.abs(laterUs), "longer ")}.`;
 }

@@ -75,7 +75,7 @@ export function Half({ player, name, title, branch, view }: HalfProps) {
   );
 }
 
-/** The other run can be longer: the strip of an ended one moves to the left, out of the picture. */
+/** The other run may be longer: once this one has ended, its strip scrolls out of view to the left. */
 function until<View extends Size & Pick<StripView, "nowUs" | "spanUs">>(endUs: number, view: View): View {
   const { nowUs, spanUs, width } = view;
   const share = Math.max(0, 1 - Math.max(0, nowUs - endUs) / spanUs);

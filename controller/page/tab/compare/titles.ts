@@ -34,7 +34,7 @@ export function titlesOf([one, other]: Both<RunDescription>): Both<string> {
   return [one.experiment.name, other.experiment.name];
 }
 
-/** When a stored run began. The name of its folder, `2026-03-04T05-06-07-cuts`, contains that. */
+/** When a stored run started, taken from its folder name, such as `2026-03-04T05-06-07-cuts`. */
 function startOf(name: string): string {
   const [, day, hours, minutes] = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)/.exec(name) ?? [];
   return day === undefined ? name : `${day} ${hours}:${minutes}`;

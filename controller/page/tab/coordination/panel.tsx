@@ -44,7 +44,7 @@ function Panel({ player, film }: ServiceProps) {
   );
 }
 
-/** @param lost the first entry whose effect was not recorded; 0: no entry was */
+/** @param lost the first entry whose effect was not recorded; 0 if none were recorded */
 function whyNoTree(lost: number): string {
   return lost === 0
     ? "This run was stored without its tree: earlier versions of Adrift recorded only simulated ones."

@@ -1,8 +1,8 @@
-/** Repeats the events of the coordination service up to any moment, and remembers the last one, from which time usually continues. */
+/** Replays the coordination service's events up to any moment. Resumes from the previous call where it can. */
 
 import { type CoordinationEvent, CoordinationState } from "../../../analysis/coordination.ts";
 
-/** The longest timeout of a session. Older reports of clients no longer matter, and they are most of the events. */
+/** The longest session timeout. Client reports older than this are skipped: they make up most of the events. */
 const reportsUs = 60_000_000;
 
 export class Replay {

@@ -4,7 +4,7 @@ import type { ShownNode } from "../../../../sim/coordination/events.ts";
 
 export type TreeRow = ShownNode & {
   readonly path: string;
-  /** The path after that of its parent's row. */
+  /** The path relative to the parent row. */
   readonly name: string;
   readonly depth: number;
 };
@@ -36,7 +36,7 @@ export function treeRows(nodes: ReadonlyMap<string, ShownNode>): readonly TreeRo
   return rows;
 }
 
-/** Shortens names with a number of ten digits: `item-…0012`. Those of contenders begin with a long identity: `…0012`. */
+/** Shortens names that end in ten digits: `item-…0012`. Long prefixes, as of lock contenders, are dropped: `…0012`. */
 export function shortName(name: string): string {
   const [, kind = "", number] = /^(.*?)(\d{10})$/.exec(name) ?? [];
   if (number === undefined) return name;

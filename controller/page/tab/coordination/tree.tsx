@@ -1,4 +1,4 @@
-/** The nodes of the tree, with the clients whose sessions they end with, and those that wait for their end. */
+/** The nodes of the tree, with the client that owns each ephemeral node and the clients that watch it. */
 
 import { useMemo } from "preact/hooks";
 import type { ShownNode } from "../../../../sim/coordination/events.ts";
