@@ -1,0 +1,15 @@
+/** For the parts of a chronicle that still change while its run continues. */
+
+/** A value whose fields may be changed. */
+export type Draft<Value> = { -readonly [Field in keyof Value]: Value[Field] };
+
+/** Removes items in place, so that a chronicle that was returned earlier keeps the same list. */
+export function removeWhere<Item>(items: Item[], isOver: (item: Item) => boolean): void {
+  let kept = 0;
+  for (const item of items) {
+    if (isOver(item)) continue;
+    items[kept] = item;
+    kept += 1;
+  }
+  items.length = kept;
+}

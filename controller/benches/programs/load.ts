@@ -1,0 +1,155 @@
+/** The load of a trial: requests at random times while faults happen, and final requests to all nodes afterwards. */
+
+import type { Random } from "../../../device/random.ts";
+import type { NodeWorld } from "../../../sim/nodes.ts";
+import type { Call } from "../../check/calls.ts";
+import type { Requests } from "../../workload/workload.ts";
+import type { Clients } from "./clients.ts";
+import type { Liars } from "./liars.ts";
+import type { TrialSettings } from "./trial-types.ts";
+
+/** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
+const patienceMs = 5_000;
+const patienceLatencies = 10;
+/** After the faults: the quiet time before the final requests or, in real time, how long these are repeated. */
+const settleUs = 10_000_000;
+const finalEveryUs = 500_000;
+/** At the end, the interval between checks whether all requests are answered. */
+const pollEveryUs = 10_000;
+
+/** The parts of a trial that its load uses. */
+export type LoadParts = {
+  readonly world: NodeWorld;
+  readonly clients: Clients;
+  readonly requests: Requests;
+  readonly liars: Liars;
+  readonly random: Random;
+};
+
+/** A client always asks the same node. After an unknown outcome, it continues under a new name. */
+type ClientState = { readonly index: number; readonly node: string; name: string; isBusy: boolean };
+
+/** Decides when which client sends a request, and records the calls. */
+export class Load {
+  readonly calls: Call[] = [];
+  /** Whether the final requests are answered. */
+  isOver = false;
+  readonly #settings: TrialSettings;
+  readonly #parts: LoadParts;
+  readonly #nodes: readonly string[];
+  readonly #clientStates: readonly ClientState[];
+  #clientCount = 0;
+  /** Requests that were due while all clients waited. */
+  #owed = 0;
+
+  constructor(settings: TrialSettings, parts: LoadParts) {
+    this.#settings = settings;
+    this.#parts = parts;
+    this.#nodes = settings.bench.boards.map(({ name }) => name);
+    this.#clientStates = Array.from({ length: settings.clientCount }, (_, index) => ({
+      index,
+      node: this.#nodes[index % this.#nodes.length] ?? "",
+      name: this.#newClient(),
+      isBusy: false,
+    }));
+  }
+
+  /** Sends requests from now until `endUs`. */
+  schedule(endUs: number): void {
+    const { requestsPerSecond } = this.#settings;
+    if (requestsPerSecond <= 0) return;
+    const { world, random } = this.#parts;
+    // A quarter of the requests come right after another one, since many errors need two at the same time.
+    const meanUs = 1_000_000 / requestsPerSecond;
+    const gapUs = random.chance(1, 4)
+      ? random.between(1, 200)
+      : random.between(1, Math.max(2, Math.round((8 / 3) * meanUs)));
+    const atUs = world.nowUs + gapUs;
+    if (atUs >= endUs) return;
+    world.queue.at(atUs, () => {
+      this.#owed += 1;
+      this.#request();
+      this.schedule(endUs);
+    });
+  }
+
+  /** Waits for the open requests, and then sends the final ones. */
+  finish(): void {
+    const { world, clients, requests } = this.#parts;
+    const { queue, nowUs } = world;
+    this.#owed = 0;
+    if (clients.openCount > 0) queue.at(nowUs + pollEveryUs, () => this.finish());
+    else if (requests.final(null) === null) this.isOver = true;
+    else if (this.#settings.isRealTime) this.#askFinally(nowUs + settleUs);
+    else queue.at(nowUs + settleUs, () => this.#askFinally(queue.nowUs));
+  }
+
+  /** Lets a free client send a request, if one is due. */
+  #request(): void {
+    const { world, clients, requests, liars, random } = this.#parts;
+    // Answers of a liar would mean nothing.
+    const free = this.#clientStates.filter(({ isBusy, node }) => !isBusy && !liars.has(node));
+    if (this.#owed === 0 || free.length === 0) return;
+    this.#owed -= 1;
+    const client = random.pick(free);
+    const { name, node, index } = client;
+    client.isBusy = true;
+    const question = { client: name, node, body: requests.next(index), timeoutUs: this.#patienceUs() };
+    liars.noteRequest(question.body);
+    clients.ask(question, false, (call) => {
+      this.calls.push(call);
+      requests.completed?.(index, call);
+      if (call.outcome === "info") client.name = this.#newClient();
+      // The next request begins later than this answer, so that the order of the two is known.
+      world.queue.at(world.nowUs + 1, () => {
+        client.isBusy = false;
+        this.#request();
+      });
+    });
+  }
+
+  /** Sends the final requests to all nodes, and repeats them until the history is valid or the time is over. */
+  #askFinally(untilUs: number): void {
+    const { queue } = this.#parts.world;
+    const round: Call[] = [];
+    let open = this.#nodes.length;
+    for (const node of this.#nodes) {
+      this.#askNode(node, this.#newClient(), null, round, () => {
+        open -= 1;
+        if (open > 0) return;
+        const { workload, workloadSettings } = this.#settings;
+        const calls = [...this.calls, ...round];
+        if (queue.nowUs < untilUs && workload.judge(calls, workloadSettings).verdict !== "valid") {
+          queue.at(queue.nowUs + finalEveryUs, () => this.#askFinally(untilUs));
+          return;
+        }
+        this.calls.push(...round);
+        this.isOver = true;
+      });
+    }
+  }
+
+  #askNode(node: string, client: string, previous: Call | null, round: Call[], then: () => void): void {
+    const { world, clients, requests } = this.#parts;
+    const body = requests.final(previous);
+    if (body === null) {
+      then();
+      return;
+    }
+    clients.ask({ client, node, body, timeoutUs: this.#patienceUs() }, true, (call) => {
+      round.push(call);
+      if (call.outcome === "info") then();
+      else world.queue.at(world.nowUs + 1, () => this.#askNode(node, client, call, round, then));
+    });
+  }
+
+  #newClient(): string {
+    this.#clientCount += 1;
+    return `c${this.#clientCount}`;
+  }
+
+  #patienceUs(): number {
+    const { workload, latency } = this.#settings;
+    return 1_000 * Math.max(workload.patienceMs ?? patienceMs, patienceLatencies * latency.meanMs);
+  }
+}
