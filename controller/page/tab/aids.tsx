@@ -9,14 +9,14 @@ export function Aids({ player }: { readonly player: Player }) {
         type="button"
         title="Large type for a projector: key p"
         aria-label="Large type for a projector"
-        aria-pressed={player.isProjected.value}
+        aria-pressed={player.ui.isProjected.value}
         onClick={() => {
-          player.isProjected.value = !player.isProjected.value;
+          player.ui.isProjected.value = !player.ui.isProjected.value;
         }}
       >
-        A<sup>{player.isProjected.value ? "−" : "+"}</sup>
+        A<sup>{player.ui.isProjected.value ? "−" : "+"}</sup>
       </button>
-      <button type="button" aria-label="Legend and keys" onClick={() => player.dialog("legend")}>
+      <button type="button" aria-label="Legend and keys" onClick={() => player.ui.dialog("legend")}>
         ?
       </button>
     </p>

@@ -30,13 +30,13 @@ export function showSidePlan(
   isWanted: () => boolean = () => true,
 ): void {
   withSidePlan(player, board, companion, (plan) => {
-    if (isWanted()) player.showPlan(plan);
+    if (isWanted()) player.ui.showPlan(plan);
   });
 }
 
 /** Moves a board to another side. Touch screens have no hover, so the plan may not have been previewed. */
 export function changeSide(player: Player, board: NodeName, companion: NodeName | null): void {
-  withSidePlan(player, board, companion, (plan) => player.carryOut(plan));
+  withSidePlan(player, board, companion, (plan) => player.acts.carryOut(plan));
 }
 
 function withSidePlan(
@@ -47,7 +47,7 @@ function withSidePlan(
 ): void {
   const bench = player.branch.value?.run.bench;
   if (bench === undefined) return;
-  void withExtras(player, ({ planSide }) => use(planSide(bench, player.cutCables.value, board, companion)));
+  void withExtras(player, ({ planSide }) => use(planSide(bench, player.acts.cutCables.value, board, companion)));
 }
 
 /** Returns the handlers for each board. */
@@ -60,7 +60,7 @@ export function dragBoards(player: Player) {
     drag.copy?.remove();
     removeEventListener("keydown", cancel, true);
     drag = null;
-    player.showPlan(null);
+    player.ui.showPlan(null);
   };
   const cancel = (event: KeyboardEvent): void => {
     if (event.key !== "Escape") return;
@@ -74,7 +74,7 @@ export function dragBoards(player: Player) {
       if (distance < distances.drag) return;
       moved.copy = copyOf(moved.element);
       wasDragged = true;
-      player.selected.value = null;
+      player.ui.selected.value = null;
       addEventListener("keydown", cancel, true);
     }
     const zoom = moved.element.currentCSSZoom ?? 1;
@@ -82,7 +82,7 @@ export function dragBoards(player: Player) {
     const over = distance < distances.home ? undefined : boardAt(clientX, clientY, moved.board);
     if (over === moved.over) return;
     moved.over = over;
-    if (over === undefined) player.showPlan(null);
+    if (over === undefined) player.ui.showPlan(null);
     else showSidePlan(player, moved.board, over, () => drag === moved && moved.over === over);
   };
   return (board: NodeName) => ({
@@ -97,9 +97,9 @@ export function dragBoards(player: Player) {
       if (drag !== null && event.buttons !== 0) move(drag, event);
     },
     onPointerUp() {
-      const plan = player.planned.value;
+      const plan = player.ui.planned.value;
       end();
-      if (wasDragged && plan !== null) player.carryOut(plan);
+      if (wasDragged && plan !== null) player.acts.carryOut(plan);
     },
     onPointerCancel: end,
     onClickCapture(event: MouseEvent) {

@@ -25,7 +25,7 @@ const choices: { readonly [State in "running" | "down" | "paused"]: readonly Cho
 };
 
 export function BoardMenu({ player, rows }: BoardMenuProps) {
-  const name = player.selected.value;
+  const name = player.ui.selected.value;
   const row = rows.find((each) => each.kind === "board" && each.name === name);
   const film = player.branch.value?.film;
   if (name === null || row === undefined || film === undefined) return null;
@@ -46,27 +46,27 @@ export function BoardMenu({ player, rows }: BoardMenuProps) {
               title={refusal ?? `Key ${key}`}
               aria-disabled={refusal !== null}
               onPointerEnter={() => {
-                player.hint.value = refusal;
+                player.ui.hint.value = refusal;
               }}
               onPointerLeave={() => {
-                player.hint.value = null;
+                player.ui.hint.value = null;
               }}
-              onClick={() => player.act(act, name)}
+              onClick={() => player.acts.perform(act, name)}
             >
               {label}
             </button>
           </li>
         );
       })}
-      {sideChoices(film.bench, player.cutCables.value, name).map(({ label, companion }) => (
+      {sideChoices(film.bench, player.acts.cutCables.value, name).map(({ label, companion }) => (
         <li key={label}>
           <button
             type="button"
             {...(companion === null ? { title: "Key s" } : {})}
             onPointerEnter={() => showSidePlan(player, name, companion)}
-            onPointerLeave={() => player.showPlan(null)}
+            onPointerLeave={() => player.ui.showPlan(null)}
             onFocus={() => showSidePlan(player, name, companion)}
-            onBlur={() => player.showPlan(null)}
+            onBlur={() => player.ui.showPlan(null)}
             onClick={() => changeSide(player, name, companion)}
           >
             {label}
@@ -78,7 +78,7 @@ export function BoardMenu({ player, rows }: BoardMenuProps) {
           type="button"
           aria-label="Close"
           onClick={() => {
-            player.selected.value = null;
+            player.ui.selected.value = null;
           }}
         >
           ×

@@ -2,7 +2,8 @@
 
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { DialogName, Player } from "./player.ts";
+import type { Player } from "./player.ts";
+import type { DialogName } from "./ui-state.ts";
 
 type DialogProps = {
   readonly player: Player;
@@ -13,14 +14,14 @@ type DialogProps = {
 
 export function Dialog({ player, name, title, children }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null);
-  const isOpen = player.shownDialog.value === name;
+  const isOpen = player.ui.shownDialog.value === name;
   useEffect(() => {
     if (!isOpen) return element.current?.close();
     element.current?.showModal();
     element.current?.querySelector("input")?.focus();
   }, [isOpen]);
   return (
-    <dialog ref={element} onClose={() => player.dialog(null)} aria-label={title}>
+    <dialog ref={element} onClose={() => player.ui.dialog(null)} aria-label={title}>
       <form method="dialog">
         <h2>{title}</h2>
         <button type="submit" aria-label="Close">

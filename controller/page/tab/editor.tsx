@@ -26,7 +26,7 @@ export function Editor({ player, branch }: { readonly player: Player; readonly b
   const element = useRef<HTMLDivElement>(null);
   const [draft, setDraft] = useState(noDraft);
   const [failure, setFailure] = useState<string | null>(null);
-  const isOpen = player.shownDialog.value === "editor";
+  const isOpen = player.ui.shownDialog.value === "editor";
   const shown = branch.run.experiment;
   const { text, experiment } = draft.shown === shown ? draft : noDraft;
   useEffect(() => {
@@ -57,7 +57,7 @@ export function Editor({ player, branch }: { readonly player: Player; readonly b
           disabled={experiment === null}
           onClick={() => {
             if (experiment === null) return;
-            player.dialog(null);
+            player.ui.dialog(null);
             setDraft({ ...draft, shown: experiment });
             player.open({ ...branch.run, experiment, acts: [] }, null);
           }}

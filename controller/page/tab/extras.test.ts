@@ -11,8 +11,8 @@ test("given a server that has ended, when a dialog needs another script, then th
   vi.stubGlobal("document", { readyState: "complete", createElement: () => script, head });
   const worker = { addEventListener: () => undefined } as unknown as Worker;
   const player = new Player(new Engine(() => worker, expect.unreachable, expect.unreachable));
-  player.dialog("legend");
+  player.ui.dialog("legend");
   await withExtras(player, expect.unreachable);
-  expect(player.hint.value).toBe("extras.js could not be loaded.");
-  expect(player.shownDialog.value).toBeNull();
+  expect(player.ui.hint.value).toBe("extras.js could not be loaded.");
+  expect(player.ui.shownDialog.value).toBeNull();
 });

@@ -55,8 +55,8 @@ export async function withExtras(player: Player, use: (loaded: Extras) => void):
     extras.value = adriftExtras;
     use(adriftExtras);
   } catch (error) {
-    player.dialog(null);
-    player.hint.value = messageOf(error);
+    player.ui.dialog(null);
+    player.ui.hint.value = messageOf(error);
   }
 }
 

@@ -19,7 +19,7 @@ export function Head({ player, branch, ready, onOpen }: HeadProps) {
   const [isStoryOpen, setStoryOpen] = useState(false);
   const { run, film } = branch;
   const nowUs = player.nowUs.value;
-  const hint = player.hint.value;
+  const hint = player.ui.hint.value;
   const sentence = film.summary.story.findLast(({ atUs }) => atUs <= nowUs);
   return (
     <header class="head">
@@ -112,18 +112,18 @@ function Choices({ player, branch: { run }, ready, onOpen }: HeadProps) {
       <button type="button" class="quiet" onClick={() => onOpen({ seed: (player.run ?? run).seed + 1 })}>
         another run
       </button>
-      <button type="button" class="quiet" onClick={() => player.dialog("compare")}>
+      <button type="button" class="quiet" onClick={() => player.ui.dialog("compare")}>
         compare
       </button>
       {isServed && (
-        <button type="button" class="quiet" onClick={() => player.dialog("editor")}>
+        <button type="button" class="quiet" onClick={() => player.ui.dialog("editor")}>
           edit
         </button>
       )}
-      <button type="button" class="quiet" onClick={() => player.dialog("seeds")}>
+      <button type="button" class="quiet" onClick={() => player.ui.dialog("seeds")}>
         a hundred runs
       </button>
-      <button type="button" class="quiet" onClick={() => player.dialog("rules")}>
+      <button type="button" class="quiet" onClick={() => player.ui.dialog("rules")}>
         break a rule
       </button>
     </>

@@ -14,11 +14,11 @@ const repeatable = /^(?:Arrow.*|[-=+])$/;
 
 /** Runs the action for a key. Returns whether the key has one. */
 export function pressKey({ key, shiftKey, repeat = false }: PressedKey, player: Player): boolean {
-  const board = player.selected.value;
+  const board = player.ui.selected.value;
   const boards = player.branch.value?.run.bench.boards ?? [];
   const numbered = boards[Number(key) - 1];
   if (numbered !== undefined) {
-    player.selected.value = numbered.name;
+    player.ui.selected.value = numbered.name;
     return true;
   }
   const isImportant = ({ kind }: { readonly kind: string }): boolean =>
@@ -32,30 +32,32 @@ export function pressKey({ key, shiftKey, repeat = false }: PressedKey, player: 
     "-": () => player.faster(1 / 2),
     "=": () => player.faster(2),
     "+": () => player.faster(2),
-    "/": () => player.dialog("search"),
-    w: () => player.dialog("write"),
-    p: () => (player.isProjected.value = !player.isProjected.value),
-    "?": () => player.dialog("legend"),
-    h: () => player.act("healAll", ""),
+    "/": () => player.ui.dialog("search"),
+    w: () => player.ui.dialog("write"),
+    p: () => (player.ui.isProjected.value = !player.ui.isProjected.value),
+    "?": () => player.ui.dialog("legend"),
+    h: () => player.acts.perform("healAll", ""),
     ...(player.live?.request.value == null ? {} : { Enter: () => player.live?.answer("entered") }),
     b: () => player.nextBranch(),
     e: () => void withExtras(player, ({ explainLast }) => explainLast(player, false)),
     E: () => void withExtras(player, ({ explainLast }) => explainLast(player, true)),
     Escape: () => {
-      player.showPlan(null);
+      player.ui.showPlan(null);
       player.endExplanation();
     },
     ...(board === null
       ? {}
       : {
-          c: () => player.toggleCableOf(board),
-          k: () => player.toggleBoard(board, "kill", "start"),
-          z: () => player.toggleBoard(board, "pause", "resume"),
-          d: () => player.act("slow", board),
+          c: () => player.acts.toggleCableOf(board),
+          k: () => player.acts.toggleBoard(board, "kill", "start"),
+          z: () => player.acts.toggleBoard(board, "pause", "resume"),
+          d: () => player.acts.perform("slow", board),
           // First shows the plan, then carries it out.
           s: () =>
-            player.planned.value === null ? showSidePlan(player, board, null) : player.carryOut(player.planned.value),
-          o: () => player.toggleBoard(board, "off", "start"),
+            player.ui.planned.value === null
+              ? showSidePlan(player, board, null)
+              : player.acts.carryOut(player.ui.planned.value),
+          o: () => player.acts.toggleBoard(board, "off", "start"),
         }),
   };
   const action = actions[key];

@@ -79,7 +79,7 @@ effect(() => {
   const { run, film } = player.branch.value ?? {};
   const hasPanel = film !== undefined && film.coordination.length > 0;
   const isNeeded = hasPanel || run?.recordedOn === "program" || player.beside.value !== null;
-  if (isNeeded || player.shownDialog.value !== null) void withExtras(player, () => undefined);
+  if (isNeeded || player.ui.shownDialog.value !== null) void withExtras(player, () => undefined);
 });
 
 // Browsers rate-limit URL changes, so update the URL only after the run has been paused for a moment.
@@ -113,7 +113,7 @@ addEventListener("keydown", (event) => {
   if (presses && target.matches("[role=button]")) {
     if (!event.repeat) target.dispatchEvent(new MouseEvent("click", { bubbles: true }));
   } else if (presses && target.matches("button")) return;
-  else if (target.matches("input, select") || player.shownDialog.value !== null || !pressKey(event, player)) return;
+  else if (target.matches("input, select") || player.ui.shownDialog.value !== null || !pressKey(event, player)) return;
   event.preventDefault();
 });
 // A click leaves the focus where it is, so that the space bar still plays and pauses.
@@ -127,13 +127,13 @@ const noteMotion = (): void => {
 reducedMotion.addEventListener("change", noteMotion);
 noteMotion();
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => {
-  player.theme.value += 1;
+  player.ui.theme.value += 1;
 });
 
 // Set the class before drawing, since the canvas reads its colours from the style sheet.
 effect(() => {
-  document.documentElement.classList.toggle("projected", player.isProjected.value);
-  player.theme.value = player.theme.peek() + 1;
+  document.documentElement.classList.toggle("projected", player.ui.isProjected.value);
+  player.ui.theme.value = player.ui.theme.peek() + 1;
 });
 
 let lastMs = performance.now();

@@ -44,10 +44,10 @@ const run: RunDescription = {
 
 test("given a cut at the present, then the cable is open at once, and the future is another", () => {
   const { player, deliver } = startPlayer();
-  player.toggleCable("pi-3");
-  expect([...player.cutCables.value], "before the simulator has answered").toEqual(["pi-3"]);
+  player.acts.toggleCable("pi-3");
+  expect([...player.acts.cutCables.value], "before the simulator has answered").toEqual(["pi-3"]);
   deliver();
-  expect([...player.cutCables.value]).toEqual(["pi-3"]);
+  expect([...player.acts.cutCables.value]).toEqual(["pi-3"]);
   expect(player.branches.value).toHaveLength(1);
   expect(player.branch.value?.film.summary.story.some(({ text }) => text.includes("Cable pi-3 is cut"))).toBe(true);
 });
@@ -56,7 +56,7 @@ test("given an act in the past, then the future that was seen remains as a branc
   const { player, deliver } = startPlayer();
   player.seek(6_000_000);
   player.seek(3_000_000);
-  player.toggleCable("pi-1");
+  player.acts.toggleCable("pi-1");
   deliver();
   const [old, current] = player.branches.value;
   expect(player.branches.value).toHaveLength(2);
@@ -64,7 +64,7 @@ test("given an act in the past, then the future that was seen remains as a branc
   expect(player.nowUs.value).toBe(3_000_000);
   pressKey({ key: "b", shiftKey: false }, player);
   deliver();
-  expect([...player.cutCables.value]).toEqual([]);
+  expect([...player.acts.cutCables.value]).toEqual([]);
 });
 
 test("given a running tab, then the film is extended before its end is reached", () => {
@@ -97,11 +97,11 @@ test("given two compared runs that were exchanged, when both are extended, then 
 test("given a recorded run that opens while another one starts, then it is shown up to its end, and plays", () => {
   const { player, deliver } = startPlayer();
   const film = player.branch.value?.film ?? expect.unreachable();
-  player.toggleCable("pi-3");
+  player.acts.toggleCable("pi-3");
   player.open({ ...run, recordedOn: "local" }, 60_000_000, film.since(0, Number.POSITIVE_INFINITY));
   deliver();
   expect(player.nowUs.value).toBe(film.summary.endUs);
-  expect([...player.cutCables.value]).toEqual([]);
+  expect([...player.acts.cutCables.value]).toEqual([]);
   player.seek(1_000_000);
   player.isPlaying.value = true;
   player.tick(100);
@@ -129,9 +129,9 @@ test("given keys, then a selected board is stopped and started, and its cable cu
 
 test("given a key that is held down, then its act happens once, and its steps go on", () => {
   const { player } = startPlayer();
-  player.selected.value = "pi-2";
+  player.ui.selected.value = "pi-2";
   expect(pressKey({ key: "c", shiftKey: false, repeat: true }, player)).toBe(true);
-  expect([...player.cutCables.value]).toEqual([]);
+  expect([...player.acts.cutCables.value]).toEqual([]);
   player.seek(2_000_000);
   pressKey({ key: "ArrowLeft", shiftKey: false, repeat: true }, player);
   expect(player.nowUs.value).toBeLessThan(2_000_000);
@@ -175,7 +175,7 @@ test("given an explained event, then the page shows its moments, and afterwards 
 
 test("given a search, then it finds messages by kind, term and board, and explains what it does not understand", () => {
   const { player, deliver } = startPlayer();
-  player.toggleCable("pi-3");
+  player.acts.toggleCable("pi-3");
   deliver();
   const film = player.branch.value?.film ?? expect.unreachable();
   const votes = findMessages(film, "vote term=2", 2_000_000);

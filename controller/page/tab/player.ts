@@ -1,29 +1,22 @@
 /**
- * Plays a run. The simulator runs ahead, and the present is a cursor in its film. An act at the cursor starts the run again
- * with one more act; what the user had already seen of the old future remains as another branch.
+ * Plays a run. The simulator runs ahead, and the page shows the moment of a cursor in its film. An act at the cursor starts
+ * the run again with one more act. If the user has already seen the old future, it remains as another branch.
  */
 
 import { batch, computed, type ReadonlySignal, signal } from "@preact/signals-core";
 import type { ActName } from "../../experiment/acts.ts";
 import { Film, type FilmPart, type FilmSentence, type FilmSummary } from "../film/film.ts";
 import type { RunDescription, SurveyedRun } from "../worker/protocol.ts";
-import { spanAt } from "./board-state.ts";
+import { Acts } from "./acts.ts";
 import { type Branch, beginOf, partedUs, tellingUs, withSummaryOnly } from "./branch.ts";
 import type { Explanation } from "./cause/explanation.ts";
 import { withElectionTimeout } from "./election-timeout.ts";
 import type { Engine, EngineRun } from "./engine.ts";
 import type { LiveBench } from "./live.ts";
 import { type Period, periodAround, periodBetween } from "./period.ts";
-import { previewCut } from "./preview.ts";
-import type { SidePlan } from "./sides.ts";
+import { UiState } from "./ui-state.ts";
 
-/** An act that the film shows from `untilUs` on. */
-type PendingChange = { readonly state: ActName; readonly untilUs: number };
-
-/** The dialogs of the page. */
-export type DialogName = "compare" | "legend" | "rules" | "write" | "seeds" | "search" | "editor";
-
-/** The film is always simulated this far beyond the cursor, and for the next seconds of a fast player. */
+/** The film is simulated this far beyond the cursor, or for this many real seconds of playing if that is more. */
 const aheadUs = 10_000_000;
 const aheadSeconds = 2;
 /** How far the page stays behind a live bench. */
@@ -35,8 +28,11 @@ const firstPartUs = 500_000;
 const spansUs = { min: 1_000, max: 3_600_000_000 } as const;
 const speeds = { min: 1, max: 60_000_000 } as const;
 
+/** The state of the page: its runs and the cursor, with the user's acts and selections. */
 export class Player {
   readonly #engine: Engine;
+  readonly ui = new UiState();
+  readonly acts: Acts = new Acts(this);
   readonly branches = signal<readonly Branch[]>([]);
   readonly current = signal(0);
   /** Increases with each part of the film. */
@@ -47,32 +43,20 @@ export class Player {
   readonly speed = signal(250_000);
   /** How much time the strip shows. */
   readonly spanUs = signal(3_200_000);
-  readonly selected = signal<string | null>(null);
-  /** Increases when the colours change. */
-  readonly theme = signal(0);
-  /** What a cut would do to which the user points, or why something does not work. */
-  readonly hint = signal<string | null>(null);
   /** The event whose causes and effects are shown. */
   readonly explained = signal<Explanation | null>(null);
   /** Whether the user has found out that events can be explained. */
   hasExplained = false;
-  /** How long the strip takes to show another period. 0 for users who prefer less motion. */
+  /** How long the strip's animation to another period takes. 0 for users who prefer less motion. */
   glideMs = 0;
-  /** The way to another period, and how much of it is done. */
+  /** The running animation, and its progress from 0 to 1. */
   #glide: { readonly from: Period; readonly to: Period; readonly part: number } | null = null;
   /** The period that was shown before an event was explained. */
   #beforeExplanation: Period | null = null;
-  /** The cuts that the user could make next. */
-  readonly planned = signal<SidePlan | null>(null);
-  /** Whether the page is shown large, for a class. */
-  readonly isProjected = signal(false);
-  /** The bench that the page shows as it runs; `null` for other runs. */
+  /** The live bench that the page follows; `null` for other runs. */
   live: LiveBench | null = null;
-  readonly shownDialog = signal<DialogName | null>(null);
   /** Why the simulator failed, if it did. */
   readonly failure = signal<string | null>(null);
-  /** The latest act on each target, for cables whose film does not show it yet. */
-  readonly #pending = signal<ReadonlyMap<string, PendingChange>>(new Map());
   #engineRun: EngineRun | null = null;
   /** The run whose first part has not arrived yet. */
   #starting: RunDescription | null = null;
@@ -83,34 +67,11 @@ export class Player {
   /** Whether the page shows records, which acts cannot change. */
   readonly isRecorded: ReadonlySignal<boolean> = computed(() => this.branch.value?.run.recordedOn !== undefined);
 
-  /** The run with which the present one is compared. */
+  /** The run with which the current one is compared. */
   readonly beside = signal<Branch | null>(null);
   #besideRun: EngineRun | null = null;
 
   readonly branch: ReadonlySignal<Branch | null> = computed(() => this.branches.value[this.current.value] ?? null);
-
-  /** The cables that are cut at the shown moment, or shall be. */
-  readonly cutCables: ReadonlySignal<ReadonlySet<string>> = computed(() => {
-    void this.revision.value;
-    const nowUs = this.nowUs.value;
-    const { outages = [], cables: known = [] } = this.branch.value?.film.summary ?? {};
-    const cut = outages.filter(
-      ({ kind, fromUs, toUs }) => kind === "cable" && fromUs <= nowUs && (toUs === null || toUs > nowUs),
-    );
-    const cables = new Set(cut.map(({ name }) => name));
-    for (const { cable, fromUs, requested, observed } of known) {
-      if (fromUs > nowUs) continue;
-      if (requested === "cut" || observed === "cut") cables.add(cable);
-      else cables.delete(cable);
-    }
-    if (this.live?.isPresent.value === false) return cables;
-    for (const [target, { state, untilUs }] of this.#pending.value) {
-      if (nowUs >= untilUs) continue;
-      if (state === "cut") cables.add(target);
-      else if (state === "heal") cables.delete(target);
-    }
-    return cables;
-  });
 
   constructor(engine: Engine) {
     this.#engine = engine;
@@ -127,7 +88,7 @@ export class Player {
       return;
     }
     this.#leave();
-    this.#pending.value = new Map();
+    this.acts.clearPending();
     const film = new Film(run.bench);
     film.append(part);
     this.branches.value = [{ run, film }];
@@ -142,7 +103,7 @@ export class Player {
     }
   }
 
-  /** Shows another run below the present one; `null` ends that. */
+  /** Shows another run below the current one; `null` ends the comparison. */
   compare(run: RunDescription | null, whole: FilmPart | null = null): void {
     this.#besideRun?.forget();
     this.#besideRun = null;
@@ -152,7 +113,7 @@ export class Player {
     let isFirst = true;
     const onPart = (part: FilmPart): void => {
       film.append(part);
-      // Later, this run may be the upper one.
+      // Only once: `exchange` may make this run the upper one.
       if (isFirst) this.beside.value = { run, film };
       isFirst = false;
       this.revision.value += 1;
@@ -194,15 +155,15 @@ export class Player {
    * @param aheadUs how far the player's time is ahead of the event's run, if that is the lower of two compared runs
    */
   explain(explanation: Explanation, aheadUs = 0): void {
-    const present = this.period;
+    const shown = this.period;
     this.isPlaying.value = false;
     this.hasExplained = true;
-    this.#beforeExplanation ??= present;
+    this.#beforeExplanation ??= shown;
     this.explained.value = explanation;
-    this.#show(periodAround(explanation.fromUs + aheadUs, explanation.toUs + aheadUs, present));
+    this.#show(periodAround(explanation.fromUs + aheadUs, explanation.toUs + aheadUs, shown));
   }
 
-  /** Shows everything again, as before. */
+  /** Returns to the period that was shown before the explanation. */
   endExplanation(): void {
     if (this.#beforeExplanation !== null) this.#show(this.#beforeExplanation);
     this.#forgetExplanation();
@@ -287,17 +248,11 @@ export class Player {
     if (besideUs < wantedUs) this.#besideRun?.extend(wantedUs + aheadUs);
   }
 
-  /** Acts at the shown moment. */
-  act(name: ActName, target: string): void {
+  /** Starts the run again, with an act at the cursor instead of all later ones. */
+  branchOff(name: ActName, target: string): void {
     const branch = this.branch.value;
-    if (branch === null || this.isRecorded.value) return;
-    this.hint.value = null;
-    if (this.live !== null) {
-      void this.#actLive(this.live, name, target);
-      return;
-    }
+    if (branch === null) return;
     const atUs = this.nowUs.value;
-    this.#setPending(target, { state: name, untilUs: Number.POSITIVE_INFINITY });
     const run = this.#starting ?? branch.run;
     const acts = [...run.acts.filter((act) => act.atUs <= atUs), { atUs, name, target }];
     // A future that the user has not seen is not kept.
@@ -305,86 +260,19 @@ export class Player {
     this.#start({ ...run, acts }, atUs, kept);
   }
 
-  async #actLive(live: LiveBench, name: ActName, target: string): Promise<void> {
-    this.hint.value = live.refusalOf(name, target);
-    if (this.hint.value !== null) return;
-    this.showPresent();
-    const pending = { state: name, untilUs: Number.POSITIVE_INFINITY };
-    this.#setPending(target, pending);
-    const untilUs = (await live.act(name, target)) ?? 0;
-    // The user may have acted on the same target again.
-    if (this.#pending.value.get(target) === pending) this.#setPending(target, { ...pending, untilUs });
-  }
-
-  #setPending(target: string, change: PendingChange): void {
-    this.#pending.value = new Map([...this.#pending.value, [target, change]]);
-  }
-
-  /** Cuts a cable, or plugs it in again. */
-  toggleCable(cable: string): void {
-    // A second click withdraws the request to a person.
-    if (this.live?.request.value?.task?.cable === cable) this.live.answer("declined");
-    else this.act(this.cutCables.value.has(cable) ? "heal" : "cut", cable);
-  }
-
-  /** Shows what a cut of this cable would do; `null` if the user points at none. */
-  pointAt(cable: string | null): void {
-    const bench = this.branch.value?.run.bench;
-    const cut = this.cutCables.value;
-    if (bench === undefined || cable === null || this.isRecorded.value) {
-      this.hint.value = null;
-      return;
-    }
-    const isCut = cut.has(cable);
-    const effect = isCut ? `Cable ${cable} would be plugged in again.` : previewCut(bench, cut, cable);
-    this.hint.value = this.live?.refusalOf(isCut ? "heal" : "cut", cable) ?? effect;
-  }
-
-  /** Shows a plan before it is carried out; `null` if there is none any more. */
-  showPlan(plan: SidePlan | null): void {
-    this.planned.value = plan;
-    this.hint.value = plan?.text ?? null;
-  }
-
-  carryOut({ cut, plugIn, text }: SidePlan): void {
-    this.showPlan(null);
-    // Without any changes, the sentence says why.
-    if (cut.length === 0 && plugIn.length === 0) this.hint.value = text;
-    for (const cable of cut) this.act("cut", cable);
-    for (const cable of plugIn) this.act("heal", cable);
-  }
-
-  dialog(name: DialogName | null): void {
-    this.shownDialog.value = name;
-  }
-
-  /** Runs the present experiment with a broken rule until a client gets a wrong answer. Returns a function that ends the search. */
+  /** Runs the current experiment with a broken rule until a client gets a wrong answer. Returns a function that ends the search. */
   searchWrongAnswer(mutant: string, seedsMax: number, onProgress: (tried: number, found: number | null) => void) {
     const run = this.branch.value?.run;
     if (run === undefined) return undefined;
     return this.#engine.search({ ...run, mutant, seed: 1, acts: [] }, seedsMax, onProgress);
   }
 
-  /** Measures a hundred runs of the present experiment with another election timeout. Returns a function that ends it. */
+  /** Measures a hundred runs of the current experiment with another election timeout. Returns a function that ends it. */
   survey(electionMs: number, count: number, onResults: (results: readonly SurveyedRun[]) => void) {
     const run = this.branch.value?.run;
     if (run === undefined) return undefined;
     const bench = withElectionTimeout(run.bench, electionMs);
     return this.#engine.survey({ ...run, bench, seed: 1, acts: [] }, count, onResults);
-  }
-
-  /** Cuts the cables of a board, or plugs them in again. */
-  toggleCableOf(board: string): void {
-    const cable = this.branch.value?.run.bench.cables.find(({ ends }) => ends.some(({ node }) => node === board));
-    if (cable !== undefined) this.toggleCable(cable.name);
-  }
-
-  /** Stops a running board by an act, or undoes that. */
-  toggleBoard(board: string, stop: ActName, undo: ActName): void {
-    const film = this.branch.value?.film;
-    const place = film?.bench.boards.findIndex(({ name }) => name === board) ?? -1;
-    const state = spanAt(film?.summary.boards[place] ?? [], this.nowUs.value).state;
-    this.act(state === "down" || state === "paused" ? undo : stop, board);
   }
 
   /** Moves to the previous or next sentence of the story. */
@@ -424,16 +312,16 @@ export class Player {
   }
 
   /**
-   * Starts a run. The present one is shown until the first part arrives. If both have the same past, its film is continued:
+   * Starts a run. The current one is shown until the first part arrives. If both have the same past, its film is continued:
    * after an hour, it is large.
    *
-   * @param others The other branches from then on.
+   * @param others The branches to keep beside it.
    */
   #start(run: RunDescription, atUs: number | null, others: readonly Branch[]): void {
     this.#leave();
     this.#starting = run;
-    const present = this.branch.value;
-    const past = present !== null && beginOf(present.run) === beginOf(run) ? present : null;
+    const shown = this.branch.value;
+    const past = shown !== null && beginOf(shown.run) === beginOf(run) ? shown : null;
     const film = past?.film ?? new Film(run.bench);
     const sinceUs = past === null ? 0 : Math.min(partedUs(past, { run }), film.summary.endUs);
     const kept = others.map((other) => (other.film === film ? withSummaryOnly(other) : other));
@@ -452,7 +340,7 @@ export class Player {
         batch(() => {
           this.branches.value = [...kept, { run, film }];
           this.current.value = kept.length;
-          this.#pending.value = new Map();
+          this.acts.clearPending();
           this.nowUs.value = Math.min(atUs ?? tellingUs(film), film.summary.endUs);
         });
         this.#seenUs = this.nowUs.value;
@@ -466,13 +354,13 @@ export class Player {
     this.#engineRun = engineRun;
   }
 
-  /** Ends everything that belongs to the present run, except its film. */
+  /** Ends everything that belongs to the current run, except its film. */
   #leave(): void {
     this.#engineRun?.forget();
     this.#engineRun = null;
     this.#starting = null;
     this.#glide = null;
     this.#forgetExplanation();
-    this.showPlan(null);
+    this.ui.showPlan(null);
   }
 }

@@ -19,7 +19,7 @@ const seedsMax = 500;
 export function Rules({ player, branch, ready, onOpen }: RulesProps) {
   const [wanted, setWanted] = useState<string | null>(null);
   const [tried, setTried] = useState(0);
-  const isOpen = player.shownDialog.value === "rules";
+  const isOpen = player.ui.shownDialog.value === "rules";
   useEffect(() => {
     if (!isOpen) setWanted(null);
   }, [isOpen]);
@@ -30,7 +30,7 @@ export function Rules({ player, branch, ready, onOpen }: RulesProps) {
       setTried(count);
       if (found === null) return;
       setWanted(null);
-      player.dialog(null);
+      player.ui.dialog(null);
       onOpen({ seed: found, mutant: wanted });
     });
   }, [wanted]);
@@ -53,7 +53,7 @@ export function Rules({ player, branch, ready, onOpen }: RulesProps) {
             <button
               type="button"
               onClick={() => {
-                player.dialog(null);
+                player.ui.dialog(null);
                 onOpen({ mutant: null });
               }}
             >

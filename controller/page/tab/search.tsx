@@ -12,7 +12,7 @@ import { formatMoment } from "./time.ts";
 
 export function Search({ player, branch }: { readonly player: Player; readonly branch: Branch }) {
   const [text, setText] = useState(branch.film.summary.messageTexts === undefined ? "vote" : "");
-  const isOpen = player.shownDialog.value === "search";
+  const isOpen = player.ui.shownDialog.value === "search";
   const found = isOpen ? findMessages(branch.film, text, player.nowUs.value) : [];
   return (
     <Dialog player={player} name="search" title="Find messages">
@@ -31,7 +31,7 @@ export function Search({ player, branch }: { readonly player: Player; readonly b
               <button
                 type="button"
                 onClick={() => {
-                  player.dialog(null);
+                  player.ui.dialog(null);
                   player.explain(explain(branch, sending(messageAt(branch.film, message.row))));
                 }}
               >

@@ -24,7 +24,7 @@ const dotRadius = 4;
 const scalesUs = [500_000, 1_000_000, 2_000_000, 5_000_000, 10_000_000, 60_000_000] as const;
 
 export function Seeds({ player, branch, onOpen }: SeedsProps) {
-  const isOpen = player.shownDialog.value === "seeds";
+  const isOpen = player.ui.shownDialog.value === "seeds";
   const { bench, experiment } = branch.run;
   const [chosenMs, setChosenMs] = useState<number | null>(null);
   const electionMs = chosenMs ?? bench.timing.electionMinMs;
@@ -61,7 +61,7 @@ export function Seeds({ player, branch, onOpen }: SeedsProps) {
             aria-label={`Seed ${seed}: ${formatWait(waitedUs)}`}
             {...{ cx: x, cy: y, r: dotRadius }}
             onClick={() => {
-              player.dialog(null);
+              player.ui.dialog(null);
               onOpen({ seed, electionMs });
             }}
           >

@@ -30,7 +30,9 @@ export function Stage({ player, branch }: StageProps) {
   const [side, sideSize] = useSize<HTMLDivElement>();
   const { film } = branch;
   const { bench, summary } = film;
-  const { theme: themeChanges, cutCables, nowUs, spanUs, branches, current, selected } = player;
+  const { nowUs, spanUs, branches, current } = player;
+  const { theme: themeChanges, selected } = player.ui;
+  const { cutCables } = player.acts;
   const layout = useMemo(() => layOut(bench, top, sideSize.height - bottom), [bench, sideSize.height]);
   const boards = useMemo(() => layout.rows.filter(({ kind }) => kind === "board").map(({ name }) => name), [layout]);
   const slits = useMemo(() => slitsOf(bench, boards, summary.outages), [bench, boards, summary]);
@@ -45,7 +47,7 @@ export function Stage({ player, branch }: StageProps) {
   const shown = useRef(present);
   shown.current = present;
   const pointer = useMemo(() => handleStrip(player, shown), [player]);
-  const planned = player.planned.value;
+  const planned = player.ui.planned.value;
   const dragOf = useMemo(() => dragBoards(player), [player]);
   const { Service } = extras.value ?? {};
   return (
@@ -77,8 +79,8 @@ export function Stage({ player, branch }: StageProps) {
             planned={planned === null ? [] : [...planned.cut, ...planned.plugIn]}
             dragOf={dragOf}
             isFixed={player.isRecorded.value}
-            onCable={(cable) => player.toggleCable(cable)}
-            onPoint={(cable) => player.pointAt(cable)}
+            onCable={(cable) => player.acts.toggleCable(cable)}
+            onPoint={(cable) => player.acts.pointAt(cable)}
             onBoard={(board) => {
               selected.value = selected.value === board ? null : board;
             }}

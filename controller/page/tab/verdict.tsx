@@ -26,7 +26,7 @@ export function Verdict(props: VerdictProps) {
       <p>{text}</p>
       {mutant !== null && (
         <p class="rule" title={mutant}>
-          <button type="button" class="quiet" onClick={() => props.player.dialog("rules")}>
+          <button type="button" class="quiet" onClick={() => props.player.ui.dialog("rules")}>
             broken rule: {mutant}
           </button>
         </p>

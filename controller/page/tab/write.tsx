@@ -8,9 +8,9 @@ export function Write({ player }: { readonly player: Player }) {
     const fields = new FormData(form);
     const key = String(fields.get("key"));
     const value = String(fields.get("value"));
-    if (value === "") player.act("read", key);
-    else player.act("write", `${key}=${value}`);
-    player.dialog(null);
+    if (value === "") player.acts.perform("read", key);
+    else player.acts.perform("write", `${key}=${value}`);
+    player.ui.dialog(null);
   };
   return (
     <Dialog player={player} name="write" title="Read or write">

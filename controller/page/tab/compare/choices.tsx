@@ -16,7 +16,7 @@ export function Choices({ player, branch }: DialogsProps) {
             <button
               type="button"
               onClick={() => {
-                player.dialog(null);
+                player.ui.dialog(null);
                 player.compare(run);
               }}
             >

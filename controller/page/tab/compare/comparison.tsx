@@ -21,7 +21,7 @@ export function Comparison({ player, runs }: ComparisonProps) {
   const { branches, current, nowUs, spanUs } = player;
   const { zeroUs, zeroName, recoveries } = align(runs);
   const titles = titlesOf([run, lower.run]);
-  const theme = useMemo(() => readTheme(document.documentElement), [player.theme.value]);
+  const theme = useMemo(() => readTheme(document.documentElement), [player.ui.theme.value]);
   const slits = [useSlits(runs[0]), useSlits(runs[1])] as const;
   const sinceZeroUs = nowUs.value - zeroUs[0];
   const view = { theme, nowUs: nowUs.value, spanUs: spanUs.value };

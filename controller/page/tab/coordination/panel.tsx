@@ -22,7 +22,7 @@ function Panel({ player, film }: ServiceProps) {
   const onBoard = useMemo(() => new Replay(), []);
   const nowUs = player.nowUs.value;
   const state = latest.to(film.coordination, nowUs);
-  const board = player.selected.value;
+  const board = player.ui.selected.value;
   const place = film.bench.boards.findIndex(({ name }) => name === board);
   const shown = place === -1 ? state : onBoard.to(film.coordination, nowUs, logAt(film, place, nowUs, 0).committed);
   return (

@@ -1,0 +1,149 @@
+/** What the user does to a run: cuts, kills and other acts. They go to a live bench, or start a new branch. */
+
+import { computed, type ReadonlySignal, signal } from "@preact/signals-core";
+import type { ActName } from "../../experiment/acts.ts";
+import type { FilmSummary } from "../film/film.ts";
+import { spanAt } from "./board-state.ts";
+import type { Branch } from "./branch.ts";
+import type { LiveBench } from "./live.ts";
+import { previewCut } from "./preview.ts";
+import type { SidePlan } from "./sides.ts";
+import type { UiState } from "./ui-state.ts";
+
+/** The members of the player that acts use. */
+type Played = {
+  readonly ui: UiState;
+  readonly branch: ReadonlySignal<Branch | null>;
+  readonly revision: ReadonlySignal<number>;
+  readonly nowUs: ReadonlySignal<number>;
+  readonly isRecorded: ReadonlySignal<boolean>;
+  readonly live: LiveBench | null;
+  showPresent(): void;
+  branchOff(name: ActName, target: string): void;
+};
+
+/** An act that the film shows from `untilUs` on. */
+type PendingAct = { readonly name: ActName; readonly untilUs: number };
+
+/** Carries out the user's acts at the cursor. */
+export class Acts {
+  readonly #player: Played;
+  /** The latest act on each target, so that a cable changes at once, before the film shows it. */
+  readonly #pending = signal<ReadonlyMap<string, PendingAct>>(new Map());
+
+  /** The cables that are cut at the cursor, or whose cut was requested. */
+  readonly cutCables: ReadonlySignal<ReadonlySet<string>> = computed(() => {
+    const { revision, nowUs, branch, live } = this.#player;
+    // The film grows without a new branch.
+    void revision.value;
+    const cables = cutCablesAt(branch.value?.film.summary, nowUs.value);
+    if (live?.isPresent.value === false) return cables;
+    for (const [target, { name, untilUs }] of this.#pending.value) {
+      if (nowUs.value >= untilUs) continue;
+      if (name === "cut") cables.add(target);
+      else if (name === "heal") cables.delete(target);
+    }
+    return cables;
+  });
+
+  constructor(player: Played) {
+    this.#player = player;
+  }
+
+  /** Does nothing in a recorded run. */
+  perform(name: ActName, target: string): void {
+    const player = this.#player;
+    if (player.branch.value === null || player.isRecorded.value) return;
+    player.ui.hint.value = null;
+    if (player.live !== null) {
+      void this.#performLive(player.live, name, target);
+      return;
+    }
+    this.#setPending(target, { name, untilUs: Number.POSITIVE_INFINITY });
+    player.branchOff(name, target);
+  }
+
+  /** Cuts a cable, or plugs it in again. */
+  toggleCable(cable: string): void {
+    const { live } = this.#player;
+    // A second click withdraws the request to a person.
+    if (live?.request.value?.task?.cable === cable) live.answer("declined");
+    else this.perform(this.cutCables.value.has(cable) ? "heal" : "cut", cable);
+  }
+
+  /** Cuts the first cable of a board, or plugs it in again. */
+  toggleCableOf(board: string): void {
+    const cables = this.#player.branch.value?.run.bench.cables ?? [];
+    const cable = cables.find(({ ends }) => ends.some(({ node }) => node === board));
+    if (cable !== undefined) this.toggleCable(cable.name);
+  }
+
+  /** Performs `stop` on a running board, and `undo` on one that is down or paused. */
+  toggleBoard(board: string, stop: ActName, undo: ActName): void {
+    const { branch, nowUs } = this.#player;
+    const film = branch.value?.film;
+    const place = film?.bench.boards.findIndex(({ name }) => name === board) ?? -1;
+    const { state } = spanAt(film?.summary.boards[place] ?? [], nowUs.value);
+    this.perform(state === "down" || state === "paused" ? undo : stop, board);
+  }
+
+  /** Makes the cuts of a plan, and plugs in its other cables. */
+  carryOut({ cut, plugIn, text }: SidePlan): void {
+    const { ui } = this.#player;
+    ui.showPlan(null);
+    // The text of an empty plan says why it is empty.
+    if (cut.length === 0 && plugIn.length === 0) ui.hint.value = text;
+    for (const cable of cut) this.perform("cut", cable);
+    for (const cable of plugIn) this.perform("heal", cable);
+  }
+
+  /** Shows what a click on this cable would do; `null` if the user points at none. */
+  pointAt(cable: string | null): void {
+    const { ui, branch, isRecorded, live } = this.#player;
+    const bench = branch.value?.run.bench;
+    if (bench === undefined || cable === null || isRecorded.value) {
+      ui.hint.value = null;
+      return;
+    }
+    const cut = this.cutCables.value;
+    const isCut = cut.has(cable);
+    const effect = isCut ? `Cable ${cable} would be plugged in again.` : previewCut(bench, cut, cable);
+    ui.hint.value = live?.refusalOf(isCut ? "heal" : "cut", cable) ?? effect;
+  }
+
+  /** Call when the film of a new branch is shown, which contains all acts so far. */
+  clearPending(): void {
+    this.#pending.value = new Map();
+  }
+
+  async #performLive(live: LiveBench, name: ActName, target: string): Promise<void> {
+    const { hint } = this.#player.ui;
+    hint.value = live.refusalOf(name, target);
+    if (hint.value !== null) return;
+    this.#player.showPresent();
+    const pending = { name, untilUs: Number.POSITIVE_INFINITY };
+    this.#setPending(target, pending);
+    const untilUs = (await live.act(name, target)) ?? 0;
+    // The user may have acted on the same target again.
+    if (this.#pending.value.get(target) === pending) this.#setPending(target, { name, untilUs });
+  }
+
+  #setPending(target: string, act: PendingAct): void {
+    this.#pending.value = new Map([...this.#pending.value, [target, act]]);
+  }
+}
+
+/** The cables that a film shows as cut at a moment. On a real bench, a requested or an observed cut counts. */
+function cutCablesAt(summary: FilmSummary | undefined, atUs: number): Set<string> {
+  const { outages = [], cables: known = [] } = summary ?? {};
+  const cut = outages.filter(
+    ({ kind, fromUs, toUs }) => kind === "cable" && fromUs <= atUs && (toUs === null || toUs > atUs),
+  );
+  const cables = new Set(cut.map(({ name }) => name));
+  for (const { cable, fromUs, requested, observed } of known) {
+    if (fromUs > atUs) continue;
+    if (requested === "cut" || observed === "cut") cables.add(cable);
+    else cables.delete(cable);
+  }
+  return cables;
+}

@@ -1,0 +1,33 @@
+/** The state of the page that does not belong to a run. */
+
+import { signal } from "@preact/signals-core";
+import type { SidePlan } from "./sides.ts";
+
+/** The dialogs of the page. */
+export type DialogName = "compare" | "legend" | "rules" | "write" | "seeds" | "search" | "editor";
+
+/** What the user has selected or opened, and how the page looks. */
+export class UiState {
+  /** The name of the selected board. */
+  readonly selected = signal<string | null>(null);
+  /** Increases when the colours change. */
+  readonly theme = signal(0);
+  /** The effect of the cut under the pointer, or why something does not work. */
+  readonly hint = signal<string | null>(null);
+  /** The cuts that the user could make next. */
+  readonly planned = signal<SidePlan | null>(null);
+  /** Whether the page is enlarged for a projector. */
+  readonly isProjected = signal(false);
+  readonly shownDialog = signal<DialogName | null>(null);
+
+  /** Opens a dialog; `null` closes it. */
+  dialog(name: DialogName | null): void {
+    this.shownDialog.value = name;
+  }
+
+  /** Previews a plan; `null` ends the preview. */
+  showPlan(plan: SidePlan | null): void {
+    this.planned.value = plan;
+    this.hint.value = plan?.text ?? null;
+  }
+}
