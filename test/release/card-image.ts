@@ -8,9 +8,11 @@
  * Each takes 3 to 5 minutes on two idle cores. The Raspberry Pi's emulated network card does not report a lost carrier.
  */
 
+import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { BenchFailure } from "../../controller/bench.ts";
 import { BoardProcess } from "../../controller/benches/local/board-process.ts";
 import { createBrokerProcess } from "../../controller/benches/local/broker-process.ts";
 import { LogFile } from "../../controller/benches/local/log-file.ts";
@@ -77,11 +79,18 @@ const startedUs = realTime.nowUs();
 
 try {
   await main(machine);
+} catch (error) {
+  if (!(error instanceof BenchFailure)) throw error;
+  process.stderr.write(`${error.message}\n`);
+  process.exitCode = 1;
 } finally {
   await warden.release();
 }
 
 async function main({ qemu, test }: Machine): Promise<void> {
+  if (spawnSync("qemu-system-aarch64", ["--version"]).error !== undefined) {
+    throw new BenchFailure("The release test needs QEMU. On Debian: apt install qemu-system-arm");
+  }
   const image = await findBaseImage(log);
   const programs = await findPrograms();
   const keys = join(folder, "keys");
@@ -118,7 +127,7 @@ async function main({ qemu, test }: Machine): Promise<void> {
     ...{ hasChannel: false, initialMessages: () => [], onMessage: () => undefined },
   });
   const start = async (): Promise<void> => {
-    if (!(await emulator.start())) throw new Error("QEMU did not start.");
+    if (!(await emulator.start())) throw new BenchFailure("QEMU did not start.");
     log(`QEMU's machine ${machineName} boots the image`);
     await extendStartTimeout();
   };
@@ -148,7 +157,7 @@ async function extendStartTimeout(): Promise<void> {
   for (;;) {
     const result = await shell.run(command, commandMsMax).catch(() => null);
     if (result?.status === 0) return;
-    if (realTime.nowUs() > endUs) throw new Error("The image did not boot as far as a shell.");
+    if (realTime.nowUs() > endUs) throw new BenchFailure("The image did not boot as far as a shell.");
   }
 }
 
@@ -158,7 +167,7 @@ async function joins(cluster: ClusterObserver): Promise<void> {
     const statuses = await cluster.statuses();
     return statuses.has(emulated) && isAgreed(statuses);
   };
-  if (!(await waitUntil(allAgree, bootWithinUs, realTime))) throw new Error(`${emulated} did not join in time.`);
+  if (!(await waitUntil(allAgree, bootWithinUs, realTime))) throw new BenchFailure(`${emulated} did not join in time.`);
   const status = (await cluster.statuses()).get(emulated);
   log(`${emulated} has joined: ${status?.role} in term ${status?.term}`);
 }
@@ -171,7 +180,7 @@ async function cutAndHeal(cluster: ClusterObserver): Promise<void> {
       await qmp.execute("set_link", { name: "eth0", up });
       const isSeen = async (): Promise<boolean> => (await cluster.statuses()).has(emulated) === up;
       if (!(await waitUntil(isSeen, seenWithinUs, realTime))) {
-        throw new Error(
+        throw new BenchFailure(
           `${emulated} is still ${up ? "un" : ""}reachable after its cable was ${up ? "healed" : "cut"}.`,
         );
       }
@@ -183,7 +192,7 @@ async function cutAndHeal(cluster: ClusterObserver): Promise<void> {
   const records = JSON.stringify((await cluster.flightRecords()).map(({ record }) => record.happening));
   for (const up of [false, true]) {
     const isRecorded = new RegExp(`"kind":"carrier"[^}]*"up":${up}`).test(records);
-    if (!isRecorded) throw new Error(`${emulated} did not record that its carrier went ${up ? "up" : "down"}.`);
+    if (!isRecorded) throw new BenchFailure(`${emulated} did not record that its carrier went ${up ? "up" : "down"}.`);
   }
 }
 
@@ -197,7 +206,7 @@ async function switchLine(): Promise<void> {
       await shell.run(`gpioset -c gpiochip0 ${line}=${value} & sleep 2`, commandMsMax);
       const level = await levelOf(qmp);
       await shell.run("kill %% && wait", commandMsMax);
-      if (level !== value) throw new Error(`GPIO ${line} was set to ${value}, but its register holds ${level}.`);
+      if (level !== value) throw new BenchFailure(`GPIO ${line} was set to ${value}, but its register holds ${level}.`);
       log(`GPIO ${line} driven to ${value}; GPLEV0 read from outside holds ${level}`);
     }
   } finally {

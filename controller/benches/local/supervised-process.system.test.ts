@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -8,6 +8,7 @@ import { Warden } from "./warden.ts";
 
 /** Reports its start, and dies immediately. */
 const unlucky = 'process.send({ type: "started" }); process.stderr.write("out of luck\\n", () => process.exit(3));';
+const endless = 'process.send({ type: "started" }); setInterval(() => {}, 1_000);';
 
 let folder: string;
 let warden: Warden;
@@ -22,16 +23,7 @@ afterEach(async () => {
 
 test("given a process that always dies, then it is restarted a few times, and its last errors are reported", async () => {
   const changes: ProcessChange[] = [];
-  writeFileSync(join(folder, "unlucky.mjs"), unlucky);
-  const supervised = new SupervisedProcess({
-    command: [process.execPath, join(folder, "unlucky.mjs")],
-    hasChannel: true,
-    log: new LogFile(join(folder, "unlucky.log")),
-    warden,
-    initialMessages: () => [],
-    onMessage: () => undefined,
-    onChange: (change) => changes.push(change),
-  });
+  const supervised = supervise(unlucky, changes);
   await supervised.start();
   await vi.waitUntil(() => supervised.state === "failed", { timeout: 40_000, interval: 50 });
   const deaths = changes.filter((change) => change.kind === "died");
@@ -40,3 +32,26 @@ test("given a process that always dies, then it is restarted a few times, and it
   await supervised.kill();
   expect(supervised.state).toBe("stopped");
 });
+
+test("given a running process, when the warden cleans up, then the process is not restarted", async () => {
+  const changes: ProcessChange[] = [];
+  const supervised = supervise(endless, changes);
+  await supervised.start();
+  await warden.release();
+  const startCount = () => changes.filter(({ kind }) => kind === "started").length;
+  await vi.waitUntil(() => supervised.state === "stopped" || startCount() > 1, { timeout: 40_000, interval: 50 });
+  await supervised.kill();
+  expect(startCount()).toBe(1);
+});
+
+function supervise(program: string, changes: ProcessChange[]): SupervisedProcess {
+  return new SupervisedProcess({
+    command: [process.execPath, "--eval", program],
+    hasChannel: true,
+    log: new LogFile(join(folder, "program.log")),
+    warden,
+    initialMessages: () => [],
+    onMessage: () => undefined,
+    onChange: (change) => changes.push(change),
+  });
+}

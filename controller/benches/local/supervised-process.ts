@@ -169,8 +169,14 @@ export class SupervisedProcess {
     this.#deathsMs = [...this.#deathsMs.filter((deathMs) => nowMs - deathMs < deathsWithinMs), nowMs];
     const willRestart = this.#deathsMs.length < deathsMax;
     this.#state = willRestart ? "waiting" : "failed";
-    if (willRestart) this.#restart = setTimeout(() => this.#spawn(), restartAfterMs);
+    if (willRestart) this.#restart = setTimeout(() => this.#restartIfGuarded(), restartAfterMs);
     this.#settings.onChange({ kind: "died", reason, lines: this.#settings.log.lastErrors, willRestart });
+  }
+
+  /** A warden that cleans up kills the process. Another one would run forever, and keep this process alive. */
+  #restartIfGuarded(): void {
+    if (this.#settings.warden.isReleased) this.#state = "stopped";
+    else this.#spawn();
   }
 }
 

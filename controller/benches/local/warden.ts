@@ -39,6 +39,11 @@ export class Warden {
     this.#child = this.#start();
   }
 
+  /** Whether the cleanup has begun. Nothing would end a process that is started from then on. */
+  get isReleased(): boolean {
+    return this.#isReleased;
+  }
+
   /** Registers a process that must not outlive this one, with its process group if it leads one. */
   watch(pid: number): void {
     this.#duties.set(`process ${pid}`, { watch: pid });
