@@ -10,7 +10,7 @@ export type Check = {
   search(learner: Learner): Outcome;
   /** Repeats the case of an earlier failure. `null` if it no longer fails. */
   repeat(learner: Learner, again: Json): Failure | null;
-  /** Runs the case of a failure only once, for a debugger. Default: `repeat`. */
+  /** Runs the case of a failure only once, for a debugger or to collect its console output. Default: `repeat`. */
   readonly runAgain?: (learner: Learner, again: Json) => unknown;
   /** Tries a larger random case. Absent if `search` covers everything. */
   readonly trySeed?: (learner: Learner, seed: number) => Failure | null;
@@ -36,8 +36,6 @@ export type Failure = {
   /** The same diagram with the messages added, if the page can draw it. */
   readonly drawing?: Drawing;
   readonly story: readonly Sentence[];
-  /** What the code printed in this run. */
-  readonly prints: readonly string[];
   /** The data that the check needs to repeat this case. */
   readonly again: Json;
 };

@@ -53,11 +53,10 @@ export const secondBenchCheck: Check = {
       return { summary: `no board of the ${kind} bench answered ${waitOf(gap)}`, picture, failure: null };
     }
     const failure: Failure = {
-      problem: "Until now, this version of the experiment has run only in the simulator.",
+      problem: "So far, this version of the experiment has run only in the simulator.",
       found: "no run on a real bench",
       picture: drawGaps(simulated),
       story: secondRunSteps.map((text) => ({ text, place: null })),
-      prints: [],
       again: null,
     };
     return { summary: failure.found, failure };
@@ -95,7 +94,6 @@ function failureOf(learner: Learner, run: ConcludedRun, seed: number): Failure |
     found: `in the ${ordinal(seeds.indexOf(seed) + 1)} of ${count(seeds.length, "run")}`,
     picture: drawLanes(run, columns, painter(false)),
     story: storyOf(run, experimentOf(learner)),
-    prints: [],
     again: seed satisfies Json,
   };
 }

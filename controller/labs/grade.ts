@@ -24,7 +24,11 @@ export type CheckResult = {
 };
 
 /** A failure, and the check that found it. */
-export type LabFailure = Failure & { readonly check: CheckName };
+export type LabFailure = Failure & {
+  readonly check: CheckName;
+  /** What the code printed in the run that failed. */
+  readonly prints: readonly string[];
+};
 
 /** A failure of an earlier version of the code. */
 export type EarlierFailure = { readonly check: CheckName; readonly again: Json };
@@ -65,9 +69,19 @@ function runChecks(learner: Learner, names: readonly CheckName[], earlier: Earli
         ? { summary: repeated.found, failure: repeated }
         : checks[check].search(learner);
     results.push({ check, isPassed: failure === null, ...found });
-    if (failure !== null) return { results, failure: { ...failure, check } };
+    if (failure !== null) return { results, failure: labFailureOf(learner, check, failure) };
   }
   return { results, failure: null };
+}
+
+/** The console output so far is from all runs of the search, so the failing case runs once more by itself. */
+function labFailureOf(learner: Learner, check: CheckName, failure: Failure): LabFailure {
+  const { repeat, runAgain = repeat } = checks[check];
+  if (learner.prints.length > 0) {
+    learner.prints.length = 0;
+    runAgain(learner, failure.again);
+  }
+  return { ...failure, check, prints: [...learner.prints] };
 }
 
 /** Random cases that were tried. */
@@ -86,7 +100,7 @@ export function trySeeds(
       for (const check of names) {
         beat();
         const failure = checks[check].trySeed?.(learner, fromSeed + seeds) ?? null;
-        if (failure !== null) return { seeds: seeds + 1, failure: { ...failure, check } };
+        if (failure !== null) return { seeds: seeds + 1, failure: labFailureOf(learner, check, failure) };
       }
       seeds += 1;
     }

@@ -22,6 +22,14 @@ const cpuSecondsMax = 2;
 /** This check tries thousands of lies, which takes seconds. */
 const isQuick = (check: CheckName): boolean => check !== "agreement";
 
+/** Added to a learner's script: each exported function prints when it is called, also one inside an exported object. */
+const printEachCall = `
+module.exports = (function printing(value) {
+  if (typeof value === "function") return (...given) => (console.log("called"), value(...given));
+  if (value?.constructor !== Object) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, printing(each)]));
+})(module.exports);`;
+
 describe.each(readLabs())("lab $number, $title", (lab) => {
   const checks = lab.checks.map(({ check }) => check);
 
@@ -58,6 +66,16 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
     },
   );
 });
+
+test.each(readLabs().filter(({ file }) => file.endsWith(".ts")))(
+  "given code that prints in lab $number, then its failure shows the output",
+  async (lab) => {
+    const { code, map } = await bundled(lab, `start/${lab.file}`);
+    const checks = lab.checks.map(({ check }) => check);
+    const { failure } = gradeOf(checks, { code: `${code}\n${printEachCall}`, map });
+    expect(failure?.prints).toContain("called");
+  },
+);
 
 /** The common mistakes in a lab. */
 function mistakesIn({ path }: Lab) {

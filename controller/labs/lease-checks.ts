@@ -88,7 +88,6 @@ function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Fail
       ? rowsOf(["n1", "asks"], ["n1", "lease ends"], ["n2", "can lead"])
       : rowsOf(["n1", "asks"], ["n2", 'leads, writes "new"'], ["n1", 'answers "old"']),
     story: sentences.map((text) => ({ text, place: null })),
-    prints: [],
     again,
   };
 }

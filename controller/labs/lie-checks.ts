@@ -111,7 +111,6 @@ function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: stri
     found,
     picture: rows,
     story: story.map((text) => ({ text, place: null })),
-    prints: [],
     again: { lying, lie: [...lie] },
   };
 }

@@ -36,7 +36,7 @@ type Again = { readonly places: readonly number[]; readonly before: number };
 export function machineCheck(start: Start): Check {
   function failureOf(learner: Learner, again: Again, found: string): Failure | null {
     const { problem, story, picture } = runBank(learner, start, again);
-    return problem === null ? null : { problem, found, picture, story, prints: [...learner.prints], again };
+    return problem === null ? null : { problem, found, picture, story, again };
   }
   return {
     search(learner) {
@@ -68,7 +68,6 @@ type Run = {
 /** Two boards apply the same payments. */
 function runBank(learner: Learner, start: Start, { places, before }: Again): Run {
   beat();
-  learner.prints.length = 0;
   const ids = ["n1", "n2"];
   const rows = new Rows(ids);
   const story: Sentence[] = [];

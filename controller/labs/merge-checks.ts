@@ -91,9 +91,9 @@ type Again = { readonly nodes: number; readonly steps: readonly Step[] };
 export function mergeCheck(name: TypeName): Check {
   const type = types[name];
 
-  function failureOf({ prints }: Learner, run: Run, again: Again, found: string): Failure | null {
+  function failureOf(run: Run, again: Again, found: string): Failure | null {
     const { problem, story, picture } = run;
-    return problem === null ? null : { problem, found, picture, story, prints: [...prints], again: again as Json };
+    return problem === null ? null : { problem, found, picture, story, again: again as Json };
   }
 
   return {
@@ -106,7 +106,6 @@ export function mergeCheck(name: TypeName): Check {
           runs += 1;
           const run = runSteps(learner, name, type, 2, (_, place) => steps[place]);
           const failure = failureOf(
-            learner,
             run,
             { nodes: 2, steps },
             `${count(length, "step")}, found in the ${ordinal(runs)} run`,
@@ -121,7 +120,7 @@ export function mergeCheck(name: TypeName): Check {
     repeat(learner, again) {
       const { nodes, steps } = again as Again;
       const run = runSteps(learner, name, type, nodes, (_, place) => steps[place]);
-      return failureOf(learner, run, { nodes, steps }, "the same case as before");
+      return failureOf(run, { nodes, steps }, "the same case as before");
     },
     trySeed(learner, seed) {
       const random = createRandom(seed);
@@ -132,7 +131,7 @@ export function mergeCheck(name: TypeName): Check {
         steps.push(step);
         return step;
       });
-      return failureOf(learner, run, { nodes: larger.nodes, steps }, `a random run, seed ${seed}`);
+      return failureOf(run, { nodes: larger.nodes, steps }, `a random run, seed ${seed}`);
     },
   };
 }
@@ -160,7 +159,6 @@ function runSteps(
   choose: (next: () => readonly Step[], place: number) => Step | undefined,
 ): Run {
   beat();
-  learner.prints.length = 0;
   const ids = ["n1", "n2", "n3"].slice(0, nodes);
   const pairs = new Map(ids.map((id) => [id, createPair(learner, name, type, id, ids)]));
   const rows = new Rows(ids);

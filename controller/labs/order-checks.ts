@@ -34,7 +34,7 @@ export function clockCheck(name: string, promise: ClockPromise, isSmaller: (one:
   function repeat(learner: Learner, again: Json): Failure | null {
     const run = runEvents(learner, name, again as Sending[]);
     const problem = checkClocks(promise, run.stamped, isSmaller);
-    return problem === null ? null : { problem, found: "the same case as before", ...run, prints: [], again };
+    return problem === null ? null : { problem, found: "the same case as before", ...run, again };
   }
   return {
     repeat,

@@ -139,7 +139,7 @@ export function failureOfScene(
   found: string,
   again: Json,
 ): Failure | null {
-  return problem === null ? null : { problem, found, picture, story, prints: [], again };
+  return problem === null ? null : { problem, found, picture, story, again };
 }
 
 const stepsOfRun = 300;

@@ -29,8 +29,8 @@ export const figure8Check: Check = {
       const problem = "The broken Raft passes: no executed entry was replaced.";
       return failureOfScene(scene, problem, "with the broken rule", null);
     }
-    const { problem } = runSchedule(learner, correct);
-    return failureOfScene(scene, problem, "with the correct rules", null);
+    const correctRun = runSchedule(learner, correct);
+    return failureOfScene(correctRun.scene, correctRun.problem, "with the correct rules", null);
   },
 };
 

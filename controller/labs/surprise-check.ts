@@ -45,8 +45,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
 
   function failureOf(learner: Learner, run: SmallRun, problem: string, found: string, again: Again): Failure {
     // An endless exchange of messages needs no story, which would take long to build.
-    if (run.isEndless) return { problem, found, picture: [], story: [], prints: [], again: again as Json };
-    learner.prints.length = 0;
+    if (run.isEndless) return { problem, found, picture: [], story: [], again: again as Json };
     const moments = momentsOf(programOf(learner, true), caseOf(again.seed), run.surprises);
     const crash = run.log.find((event) => event.kind === "fails");
     const shown = moments.length > momentsMax ? [] : moments;
@@ -61,7 +60,6 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
       ...(drawing !== null && { drawing }),
       picture: shown.length === 0 ? [] : surpriseStory(run, shown, narrator).rows,
       story,
-      prints: [...learner.prints],
       again: again as Json,
     };
   }

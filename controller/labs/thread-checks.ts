@@ -248,5 +248,5 @@ function failureOf({ steps }: Run, problem: string, found: string, again: Json):
     return `thread ${thread + 1}  ${cells.join("")}──`;
   });
   const story = steps.map(({ thread, text, place }): Sentence => ({ text: `Thread ${thread + 1} ${text}.`, place }));
-  return { problem, found, picture, story, prints: [], again };
+  return { problem, found, picture, story, again };
 }

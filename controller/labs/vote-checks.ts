@@ -151,7 +151,7 @@ function failureOf(testedRules: Rules, election: Election, again: Json): Failure
     ...leaders.map((id) => `${id} becomes leader.`),
   ].map((text) => ({ text, place: null }));
   const picture = logsBefore.map((row, place) => (leaders.includes(ids[place] ?? "") ? `${row}  leads` : row));
-  return { problem, found: "the same election as before", picture, story, prints: [], again };
+  return { problem, found: "the same election as before", picture, story, again };
 }
 
 function problemOf(leaders: readonly string[], winner: string | null | undefined, term: number): string | null {
