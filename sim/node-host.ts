@@ -23,8 +23,11 @@ export type TurnInput = {
 /** A node died on its own. `error` is what its program threw, or what is known of its end. */
 export type Death = { readonly error: unknown };
 
+/** The start of a node on a board. `atMs` is the time on the board's monotonic clock. */
+export type HostStart = NodeStart & { readonly atMs: number };
+
 /** Starts a node, also after a crash. */
-export type StartNode = (start: NodeStart) => Host;
+export type StartNode = (start: HostStart) => Host;
 
 /** Runs `program` on each node. */
 export function hostOf(program: Program): StartNode {

@@ -74,7 +74,8 @@ export class SimNode {
     this.#files = disk.mount();
     const bytes = disk.durableContent().get(stateFile);
     const saved: Json = bytes === undefined ? null : JSON.parse(readAscii(bytes, 0, bytes.length));
-    this.#host = start({ id, ids, saved, seed: `${seed}/${id}/${this.#boots}` });
+    const { atMs } = this.#inputFor(null);
+    this.#host = start({ id, ids, saved, seed: `${seed}/${id}/${this.#boots}`, atMs });
     defer(this.#inThisBoot(() => this.act(null)));
     return true;
   }

@@ -46,7 +46,7 @@ export async function replayNode(
   let notify: () => void = () => undefined;
   let failure: Error | null = null;
   const host = new ProcessHost(
-    { id: node, ids, saved: null, seed: `${seed}/${node}/1` },
+    { id: node, ids, saved: null, seed: `${seed}/${node}/1`, atMs: 0 },
     keepsTurns ? inVirtualTime(command) : command,
     keepsTurns,
     { ...tools, isPatient: true },

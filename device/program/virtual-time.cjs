@@ -15,7 +15,7 @@ const realStdin = Object.getOwnPropertyDescriptor(process, "stdin");
 /** The program's clock starts here, so that dates are the same in every run. */
 const epochMs = Date.UTC(2030, 0, 1);
 
-/** The time of this turn, in ms since the start of the run. */
+/** The time of this turn, in ms since the start of the run. While the program loads, it is the time of its start. */
 let nowMs = Number(process.env["ADRIFT_AT"] ?? 0);
 
 // Timers

@@ -1,8 +1,7 @@
 /** Advances the time of a trial: from event to event in virtual time, or in real time. */
 
 import { messageOf } from "../../../device/errors.ts";
-import type { NodeStart } from "../../../device/node/index.ts";
-import type { Host } from "../../../sim/node-host.ts";
+import type { Host, HostStart } from "../../../sim/node-host.ts";
 import { guarded, Interrupted } from "./guarded.ts";
 import { Trial } from "./trial.ts";
 import { type HostListener, NodeFailure, OutsideWorld, type TrialSettings } from "./trial-types.ts";
@@ -15,7 +14,7 @@ export type Watcher = {
 };
 
 /** Starts the program of a node, which reports to the listener. */
-export type StartHost = (start: NodeStart, listener: HostListener) => Host;
+export type StartHost = (start: HostStart, listener: HostListener) => Host;
 
 const watchEveryMs = 50;
 /** The virtual time between two checks of the trial by the driver. */

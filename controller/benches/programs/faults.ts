@@ -45,7 +45,7 @@ export function drawFault(kind: NodeFaultKind, bench: Bench, random: Random): Dr
     }
     case "pause": {
       const nodes = drawGroup(all, random);
-      return { kind, cuts: [], nodes, text: `${listed(nodes)} ${nodes.length === 1 ? "stands" : "stand"} still.` };
+      return { kind, cuts: [], nodes, text: `${listed(nodes)} ${nodes.length === 1 ? "is" : "are"} paused.` };
     }
     case "lie": {
       const node = random.pick(all);

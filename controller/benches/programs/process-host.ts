@@ -1,7 +1,7 @@
 /** A node whose program is a process. */
 
-import type { Body, Message, NodeStart, Turn } from "../../../device/node/index.ts";
-import type { Death, Host, TurnInput } from "../../../sim/node-host.ts";
+import type { Body, Message, Turn } from "../../../device/node/index.ts";
+import type { Death, Host, HostStart, TurnInput } from "../../../sim/node-host.ts";
 import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
 import { parseMessage } from "./parse-message.ts";
@@ -31,7 +31,7 @@ type OpenTurn = {
 
 /** Passes messages as lines, and reads what the program prints. */
 export class ProcessHost implements Host {
-  readonly #start: NodeStart;
+  readonly #start: HostStart;
   readonly #command: ProgramCommand;
   readonly #keepsTurns: boolean;
   readonly #isPatient: boolean;
@@ -42,7 +42,7 @@ export class ProcessHost implements Host {
 
   /** @param keepsTurns Whether the program acts only in turns, and ends each with a line for the bench. */
   constructor(
-    start: NodeStart,
+    start: HostStart,
     command: ProgramCommand,
     keepsTurns: boolean,
     tools: HostTools,
@@ -54,7 +54,7 @@ export class ProcessHost implements Host {
     this.#listener = listener;
     const { log, warden, onErrorLine, isPatient = false } = tools;
     this.#isPatient = isPatient;
-    const environment = { ...command.environment, ADRIFT_SEED: String(start.seed) };
+    const environment = { ...command.environment, ADRIFT_SEED: String(start.seed), ADRIFT_AT: String(start.atMs) };
     this.#process = new ProgramProcess(start.id, { ...command, environment }, log, warden, {
       onLine: (line) => this.#receive(line),
       onErrorLine: (line) => onErrorLine?.(start.id, line),

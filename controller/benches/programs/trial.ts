@@ -1,8 +1,8 @@
 /** A trial: clients send requests to a learner's nodes, faults happen, and everything is recorded. */
 
-import type { Message, NodeStart } from "../../../device/node/index.ts";
+import type { Message } from "../../../device/node/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
-import type { Host } from "../../../sim/node-host.ts";
+import type { StartNode } from "../../../sim/node-host.ts";
 import { NodeWorld } from "../../../sim/nodes.ts";
 import { createServices } from "../../../sim/services.ts";
 import type { Call } from "../../check/calls.ts";
@@ -36,7 +36,7 @@ export class Trial {
   readonly #scheduled: ScheduledFaults;
 
   /** @param start Starts the program of a node. Call `isReady` when it has answered `init`. */
-  constructor(settings: TrialSettings, start: (start: NodeStart) => Host) {
+  constructor(settings: TrialSettings, start: StartNode) {
     const { workload, workloadSettings, seed, bench, latency, isRealTime } = settings;
     const random = createRandom(seed);
     this.#settings = settings;

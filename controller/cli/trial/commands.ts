@@ -12,6 +12,7 @@ import {
   consistencyOption,
   faultsOption,
   nodeCountOption,
+  nodeNamesOption,
   numberFrom,
   oneOf,
   promiseOption,
@@ -32,7 +33,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("--bin <file>", "the program that runs a node; arguments for it follow after --")
     .option("--bench <bench>", "a bench to simulate, whose boards are the nodes (default: a cable between every two)")
     .option("--node-count <number>", "how many nodes (default: 5)", nodeCountOption)
-    .option("--nodes <names>", "the same as a list, such as n1,n2,n3; only its length matters")
+    .option("--nodes <names>", "the same as a list, such as n1,n2,n3; only its length matters", nodeNamesOption)
     .option("--concurrency <number>", "how many clients, or for each node, as in 2n", "1n")
     .option("--time-limit <seconds>", "how long clients send requests", numberFrom(0.1, day), 10)
     .option("--rate <number>", "requests a second, of all clients together", numberFrom(0, 100_000), 20)
@@ -44,15 +45,15 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     )
     .option(
       "--nemesis-interval <seconds>",
-      "between the begin and the end of a fault (default: a quarter of the time limit, at most 10)",
+      "how long a fault lasts, and the pause after it (default: a quarter of the time limit, at most 10)",
       numberFrom(0.01, day),
     )
     .option("--latency <ms>", "the mean travel time of messages between nodes", numberFrom(0, 100_000), 0)
     .option("--latency-dist <name>", distributions.join(", "), oneOf(distributions), "constant")
     .option("--topology <name>", "the neighbours that broadcast suggests", topologyOption, "grid")
     .option(
-      "--availability <part>",
-      "the part of requests that must succeed, from 0 to 1, or total",
+      "--availability <fraction>",
+      "the fraction of requests that must succeed, from 0 to 1, or total",
       availabilityOption,
     )
     .option(

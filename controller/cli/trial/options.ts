@@ -16,7 +16,7 @@ export type TestOptions = {
   readonly bin?: string;
   readonly bench?: string;
   readonly nodeCount?: number;
-  readonly nodes?: string;
+  readonly nodes?: readonly string[];
   readonly concurrency: string;
   readonly timeLimit: number;
   readonly rate: number;
@@ -70,6 +70,13 @@ export function nodeCountOption(text: string): number {
   const number = /^\d{1,4}$/.test(text) ? Number(text) : 0;
   if (number >= 1 && number <= nodeCountMax) return number;
   throw new InvalidArgumentError(`It must be a whole number from 1 to ${nodeCountMax}.`);
+}
+
+/** Parses a list of nodes, with commas. */
+export function nodeNamesOption(text: string): readonly string[] {
+  const names = text.split(",");
+  if (names.length <= nodeCountMax) return names;
+  throw new InvalidArgumentError(`It must not name more than ${nodeCountMax} nodes.`);
 }
 
 /** Parses the share of requests that must succeed: `total`, or a fraction. */

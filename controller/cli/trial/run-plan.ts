@@ -51,7 +51,7 @@ export async function runPlan(
     shell.out.write(trialText(finished, layout));
     if (kept.folder !== null) {
       const [node = "n0"] = finished.result.nodes;
-      const logs = plan.program.kind === "command" ? `, and ${node}.log what ${node} wrote to standard error` : "";
+      const logs = plan.program.kind === "command" ? `, and ${node}.log has what ${node} wrote to standard error` : "";
       shell.out.write(`\n${relative(shell.folder, kept.folder)}/report.html shows the messages${logs}.\n`);
     }
   }

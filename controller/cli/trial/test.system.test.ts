@@ -26,6 +26,10 @@ const programs = {
     "async () => { await wait(30); await require('node:fs').promises.readFile(__filename); " +
       "return { id: [id, Date.now(), Math.random(), crypto.randomUUID()] }; }",
   ),
+  "started.js": skeleton(
+    "() => ({ id: [id, startedMs, (count += 1)] })",
+    "const startedMs = Date.now(); let count = 0;",
+  ),
   "debug.js": skeleton("() => ({})", 'console.log("listening on stdin");'),
   "dies.js": skeleton('() => { throw new Error("out of ideas"); }'),
   "network.js": skeleton("({ echo }) => ({ echo })", 'require("node:net").createServer().listen(0);'),
@@ -36,6 +40,7 @@ const programs = {
   ),
   "echo.mjs": "export default () => ({ echo: ({ echo }) => ({ echo }) });\n",
   "plain.py": "print(1)\n",
+  "node.py": 'print("listening on stdin", flush=True)\ninput()\n',
   "echo.py":
     'from adrift import Node\nnode = Node()\n\n\n@node.on("echo")\ndef echo(body, src):\n    return {"echo": body["echo"]}\n\n\nnode.run()\n',
 } as const;
@@ -64,6 +69,11 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
     const { status: changed, out: silent } = await adrift(["replay", "latest", "--node", "n1"]);
     expect(silent).toMatch(/DIFFERENT {2}n1 printed the same 0 messages .*now {3}\(nothing more\)\n$/s);
     expect(changed).toBe(1);
+  });
+
+  test("a Node.js program that starts again after a crash reads the current time while it loads", async () => {
+    const { out } = await run("-w unique-ids --nemesis crash --json -- node started.js");
+    expect(JSON.parse(out)).toMatchObject({ verdict: "valid", time: "virtual" });
   });
 
   test("a Python program with the library keeps virtual time", async () => {
@@ -95,6 +105,11 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
     expect(out.replaceAll(/\s+/g, " ")).toContain("n0 printed `listening on stdin`, which is not a message.");
     expect(out).toContain("console.error(…)");
     expect(status).toBe(1);
+  });
+
+  test("a debug print of node.py names Python's way", async () => {
+    const { out } = await run("-w echo -- python3 node.py");
+    expect(out.replaceAll(/\s+/g, " ")).toContain("print(…, file=sys.stderr)");
   });
 
   test("a program that dies shows its last errors", async () => {
