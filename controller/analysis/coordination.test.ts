@@ -33,9 +33,9 @@ describe("sessions", () => {
   test("given a client whose reports arrive but are not confirmed, then the leader waits longer than the client believes", () => {
     const { sessions } = stateAfter(
       session(1, opened("c1")),
-      session(2, { type: "heard", silentUs: 0 }),
+      session(2, { type: "reported", silentUs: 0 }),
       session(2, { type: "confirmed", silentUs: 0 }),
-      session(4, { type: "heard", silentUs: 0 }),
+      session(4, { type: "reported", silentUs: 0 }),
     );
     const now = sessions.get(1) ?? expect.unreachable();
     expect([2.9, 4.1, 4.8].map((atSeconds) => beliefAt(now, atSeconds * second))).toEqual([
@@ -47,9 +47,9 @@ describe("sessions", () => {
   });
 
   test("when the cluster ends a session, then it had no time left, unless its client closed it", () => {
-    const heard = session(1, { type: "heard", silentUs: 0 });
-    const expired = stateAfter(session(0, opened("c1")), heard, session(5, { type: "expired" }));
-    const closed = stateAfter(session(0, opened("c1")), heard, session(2, { type: "closed" }));
+    const reported = session(1, { type: "reported", silentUs: 0 });
+    const expired = stateAfter(session(0, opened("c1")), reported, session(5, { type: "expired" }));
+    const closed = stateAfter(session(0, opened("c1")), reported, session(2, { type: "closed" }));
     expect(expired.sessions.get(1)).toMatchObject({ leastLeftUs: 0, end: { type: "expired" } });
     expect(closed.sessions.get(1)).toMatchObject({ leastLeftUs: 2 * second, end: { type: "closed" } });
   });
@@ -96,8 +96,8 @@ test("when the past is forgotten, then the same nodes, live sessions, watches an
   const events = [
     session(1, opened("c1")),
     session(1, opened("c2"), 2),
-    session(1, { type: "heard", silentUs: 0 }),
-    session(2, { type: "heard", silentUs: 0 }),
+    session(1, { type: "reported", silentUs: 0 }),
+    session(2, { type: "reported", silentUs: 0 }),
     tree(2, node, "c1"),
     tree(2, "/locks/till/0000000002", "c2"),
     lock(3, "c1", { type: "holds", path: node, token: 7 }),

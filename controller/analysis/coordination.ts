@@ -108,7 +108,7 @@ export class CoordinationState {
       case "confirmed":
         this.sessions.set(id, { ...session, confirmedUs: atUs - change.silentUs });
         return;
-      case "heard":
+      case "reported":
         this.sessions.set(id, { ...session, activeUs: atUs - change.silentUs, leastLeftUs });
         return;
       case "closed":

@@ -54,7 +54,7 @@ export type HeldCommand = {
   end(): Promise<void>;
 };
 
-/** A cable that a person shall pull or plug in. */
+/** A cable that a person is asked to pull or plug in. */
 export type PersonTask = { readonly cable: string; readonly to: "pull" | "plugIn" };
 
 export type PersonAnswer = "entered" | "declined" | "outdated" | "absent";

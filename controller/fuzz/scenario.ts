@@ -101,7 +101,7 @@ function focusOnSnapshots(scenario: Scenario, random: Random, draw: FaultDraw): 
     experiment: {
       ...experiment,
       raft: { ...raft, snapshotAfterEntries: random.pick([3, 8]), trailingEntries: 1 },
-      faults: inOrder(faults.filter((fault) => beginOf(fault) < durationUs)),
+      faults: inOrder(faults.filter((fault) => firstStartUs(fault) < durationUs)),
     },
     replica: { ...replica, snapshotPartBytes: 64 },
   };
@@ -185,7 +185,7 @@ function drawFaults(random: Random, draw: FaultDraw, durationUs: number): readon
     ...(plot === "stories" ? [] : drawIndependentFaults(random, draw, durationUs)),
     ...(plot === "independent" ? [] : drawStories(random, draw, durationUs, drawStory)),
   ];
-  return faults.filter((fault) => beginOf(fault) < durationUs);
+  return faults.filter((fault) => firstStartUs(fault) < durationUs);
 }
 
 /** Draws faults that matter to sessions, in addition to the others. */
@@ -205,7 +205,7 @@ function drawSessionFaults(
 /** Sorts faults by their time, and numbers them from 1. */
 function inOrder(faults: readonly ScheduledFault[]): readonly ScheduledFault[] {
   return faults
-    .toSorted((one, other) => beginOf(one) - beginOf(other))
+    .toSorted((one, other) => firstStartUs(one) - firstStartUs(other))
     .map((fault, place) => ({ ...fault, line: place + 1 }));
 }
 
@@ -238,6 +238,6 @@ function drawStories(random: Random, draw: FaultDraw, durationUs: number, story:
 }
 
 /** The first time at which a fault begins. */
-export function beginOf({ schedule }: ScheduledFault): number {
+export function firstStartUs({ schedule }: ScheduledFault): number {
   return schedule.kind === "once" ? schedule.atUs : schedule.firstUs;
 }

@@ -3,7 +3,7 @@
 import type { Laws } from "../../sim/laws.ts";
 import { readyBenches } from "./benches.ts";
 import { describeFaults } from "./describe-fault.ts";
-import { beginOf, drawScenario } from "./scenario.ts";
+import { drawScenario, firstStartUs } from "./scenario.ts";
 import { type Failure, runSeed } from "./seed-run.ts";
 
 /** The smallest set of faults found with which the seed still fails; not minimal if the search was stopped. */
@@ -47,7 +47,7 @@ export function shrink(
 
   // Faults that begin after the failure cannot have caused it.
   const begun = scenario.experiment.faults.filter(
-    (fault) => beginOf(fault) <= (failure.atUs ?? Number.POSITIVE_INFINITY),
+    (fault) => firstStartUs(fault) <= (failure.atUs ?? Number.POSITIVE_INFINITY),
   );
   if (begun.length < best.faults.length) stillFails(begun.map(({ line }) => line));
 

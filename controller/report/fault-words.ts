@@ -68,7 +68,7 @@ export function faultSentence(fault: AnyFault, targets: readonly string[]): stri
     case "split":
       return `the bench is split: ${fault.groups.map((group) => group.join(", ")).join(" | ")}.`;
     case "isolate":
-      return `${verb("cable", "cables")} ${names} ${verb("is", "are")} cut, to part some boards from the others.`;
+      return `${verb("cable", "cables")} ${names} ${verb("is", "are")} cut, to separate some boards from the others.`;
     case "switch-off":
       return `${names} ${verb("has", "have")} no power.`;
     case "broker-down":
@@ -139,7 +139,7 @@ export function healSentence(fault: AnyFault, targets: readonly string[]): strin
     case "disk-full":
       return `the ${verb("disk", "disks")} of ${names} ${verb("works", "work")} again.`;
     case "clock-drift":
-      return `the ${verb("clock", "clocks")} of ${names} ${verb("runs", "run")} true again.`;
+      return `the ${verb("clock", "clocks")} of ${names} ${verb("runs", "run")} at normal speed again.`;
     case "broker-down":
     case "switch-off":
     case "one-way":

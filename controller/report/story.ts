@@ -39,7 +39,7 @@ function lastTurnsLine({ experiment: { workload, durationUs }, chronicle }: Conc
   const { application } = workload;
   if (application === undefined || application.kind === "queue" || chronicle.endUs <= durationUs) return [];
   const text =
-    "the experiment is over. Each client must now get the lock once more, which shows that none waits in vain.";
+    "the experiment is over. Each client must now get the lock once more, which shows that no client waits forever.";
   return [{ atUs: durationUs, kind: "clients", text }];
 }
 

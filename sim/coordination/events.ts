@@ -42,6 +42,6 @@ export type SessionChange =
   /** The client has received the leader's confirmation of the session. */
   | { readonly type: "confirmed"; readonly silentUs: number }
   /** The leader has received a report from the client, or a new leader has restarted the session's timeout. */
-  | { readonly type: "heard"; readonly silentUs: number }
+  | { readonly type: "reported"; readonly silentUs: number }
   /** The cluster has ended the session, at the client's request or after its timeout. */
   | { readonly type: "closed" | "expired" };

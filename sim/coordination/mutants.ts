@@ -106,10 +106,10 @@ const mutants: readonly Omit<Mutant, "needsCoordination">[] = [
     laws: gateway({ waitsForCommand: () => false }),
   },
   {
-    name: "numbers-by-present-children",
+    name: "numbers-by-child-count",
     section: "tree",
     consequence: "A name is assigned twice, and a later contender gets an earlier position.",
-    laws: tree({ nextNumber: (_parent, childrenPresent) => childrenPresent }),
+    laws: tree({ nextNumber: (_parent, childCount) => childCount }),
   },
   {
     name: "keeps-half-a-multi",

@@ -30,7 +30,7 @@ export class TreeRecorder {
         observer.applied(entry, applied);
         if (applied !== null) this.applied(board().replica?.machines, entry.index, applied);
       },
-      sessionActive: (session, silentUs) => this.#session(session, { type: "heard", silentUs }),
+      sessionActive: (session, silentUs) => this.#session(session, { type: "reported", silentUs }),
     };
   }
 

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { lacks } from "../parts.fixture.ts";
 import { startBoards, type TestBoards } from "./boards.fixture.ts";
-import { hasZooKeeper } from "./programs.fixture.ts";
 import { type RealServer, startRealServer } from "./real-server.fixture.ts";
 import { scenarios } from "./scenarios.fixture.ts";
 import { transcribe } from "./transcript.fixture.ts";
 
-describe.skipIf(!hasZooKeeper)("given a board and Debian's ZooKeeper server", () => {
+describe.skipIf(lacks("/usr/share/zookeeper/bin/zkServer.sh"))("given a board and Debian's ZooKeeper server", () => {
   let real: RealServer;
   let boards: TestBoards;
 

@@ -209,7 +209,7 @@ describe.skipIf(isSkipped)("a bench of network namespaces", () => {
     expect(run.namespaces.size).toBe(0);
   });
 
-  test("given a container that may not create namespaces, when a run shall have a page, then the command ends with the reason", async () => {
+  test("given a container that may not create namespaces, when a run is started with --open, then the command ends with the reason", async () => {
     const programs = join(folder, "forbidden");
     mkdirSync(programs);
     for (const name of ["nsenter", "snmpd"]) symlinkSync(output(["which", name]).trim(), join(programs, name));

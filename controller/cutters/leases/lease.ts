@@ -38,7 +38,7 @@ export type HeldCircuit = {
   readonly path: string | null;
   /** When the lease expires without a renewal (wall clock). */
   untilMs: number;
-  /** Whether it shall stay cut. After a failed heal the device's own lease is not renewed, so that it heals by itself. */
+  /** Whether it should stay cut. After a failed heal the device's own lease is not renewed, so that it heals by itself. */
   isWanted: boolean;
 };
 

@@ -81,13 +81,13 @@ export class LiveFeed {
     const json = parseJson(body);
     if (path === "/acts") {
       const act = actSchema.safeParse(json);
-      if (!act.success) return { status: 400, content: `This is no act: ${z.prettifyError(act.error)}\n` };
+      if (!act.success) return { status: 400, content: `The act is invalid: ${z.prettifyError(act.error)}\n` };
       this.#source.act(act.data);
       return { status: 200, content: String(this.#source.recorder.nowUs) };
     }
     if (path !== "/answer") return { status: 404, content: "Acts go to /acts, and answers to /answer.\n" };
     const answer = answerSchema.safeParse(json);
-    if (!answer.success) return { status: 400, content: `This is no answer: ${z.prettifyError(answer.error)}\n` };
+    if (!answer.success) return { status: 400, content: `The answer is invalid: ${z.prettifyError(answer.error)}\n` };
     // Ignore stale answers: another tab may have answered already, and the person has not seen the next request yet.
     if (this.#person?.request?.text === answer.data.request) this.#person.answer(answer.data.answer);
     return done;

@@ -22,7 +22,7 @@ import { SeenLogs } from "./seen-logs.ts";
 import { Unseen } from "./unseen.ts";
 
 /** An event without a timestamp. The recorder adds the current time. */
-export type PresentEvent = RunEvent extends infer Event
+export type UndatedEvent = RunEvent extends infer Event
   ? Event extends RunEvent
     ? Omit<Event, "atUs">
     : never
@@ -98,7 +98,7 @@ export class LiveRecorder {
     return this.#openOperations === 0;
   }
 
-  addEvent(event: PresentEvent): void {
+  addEvent(event: UndatedEvent): void {
     this.#builder.addEvent({ ...event, atUs: this.nowUs });
   }
 

@@ -15,7 +15,7 @@ export function partedUs({ run: one }: Pick<Branch, "run">, { run: other }: Pick
 }
 
 /** Identifies a run regardless of its acts. After A and B are swapped, a branch may belong to a different run. */
-export function beginOf(run: RunDescription): string {
+export function setupOf(run: RunDescription): string {
   return JSON.stringify({ ...run, acts: [] });
 }
 
@@ -30,7 +30,7 @@ const consequencesUs = 1_500_000;
 const markUs = 200_000;
 
 /** The best moment to open a finished run at: just after the wrong answer or failure, or else the first fault. */
-export function tellingUs({ summary: { contradiction, failure, story, endUs } }: Film): number {
+export function openingUs({ summary: { contradiction, failure, story, endUs } }: Film): number {
   const wrong = contradiction ?? failure;
   const faultUs = story.find(({ kind }) => kind === "fault")?.atUs ?? 0;
   return Math.min(wrong === null ? faultUs + consequencesUs : wrong.atUs + markUs, endUs);

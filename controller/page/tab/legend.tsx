@@ -16,7 +16,7 @@ const marks = [
 
 /** The cables of real benches. */
 const cables = [
-  ["opening", null, "It shall be cut, but still carries data."],
+  ["opening", null, "A cut was requested, but it still carries data."],
   ["cut", 0.7, "It is cut, and heals by itself when the ring has run out."],
   ["pulled", null, "It is out until a person plugs it in."],
   ["unobserved", null, "Nothing shows its state any more."],

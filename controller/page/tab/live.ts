@@ -8,7 +8,7 @@ import type { LivePart, OpenedBench, PersonRequest } from "../film/opened.ts";
 const askEveryMs = 120;
 const retryEveryMs = 1_000;
 const answerWithinMs = 5_000;
-const lostText = "The bench does not answer. Does its command still run?";
+const lostText = "The bench does not answer. Is its command still running?";
 
 type Unsent = { readonly name: ActName; readonly target: string; readonly onSent: (atUs: number | null) => void };
 

@@ -62,7 +62,7 @@ function show({ run, film }: FoundRun, atUs: number | null, beside: FoundRun | n
 }
 
 /** The address of what is shown, or will be. */
-function presentAddress(): Address {
+function currentAddress(): Address {
   const { run, beside, nowUs, spanUs } = player;
   if (run === null) return usual;
   return {
@@ -89,7 +89,7 @@ effect(() => {
   // Inside a report, leave the URL alone: it belongs to the report.
   if (!location.protocol.startsWith("http")) return;
   if (player.isPlaying.value || player.live !== null || player.branch.value === null) return;
-  const address = formatAddress(presentAddress());
+  const address = formatAddress(currentAddress());
   renewal = setTimeout(() => history.replaceState(null, "", address), renewAfterMs);
 });
 
@@ -148,7 +148,7 @@ const onOpen: ComponentProps<typeof App>["onOpen"] = (choice) => {
   // The user may have edited the current experiment.
   const edited = player.run === null ? [] : [player.run.experiment];
   const offered = { ...ready, experiments: [...edited, ...ready.experiments] };
-  open({ ...presentAddress(), stored: null, acts: [], atUs: usual.atUs, beside: null, ...choice }, offered);
+  open({ ...currentAddress(), stored: null, acts: [], atUs: usual.atUs, beside: null, ...choice }, offered);
   player.isPlaying.value = true;
 };
 draw();

@@ -73,7 +73,7 @@ function drawOperation(drawing: Drawing, operation: FilmOperation, { y, gap, tex
 
 function describeWait({ client, fromUs, outcome }: FilmOperation, toUs: number, isOpen: boolean): string {
   const waited = `${((toUs - fromUs) / 1_000_000).toFixed(2)} s`;
-  if (isOpen) return `${client} waits, since ${waited}`;
+  if (isOpen) return `${client} has waited ${waited}`;
   if (outcome === "failed") return "refused";
   return outcome === "unknown" ? "outcome unknown" : `waited ${waited}`;
 }

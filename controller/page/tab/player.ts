@@ -8,7 +8,7 @@ import type { ActName } from "../../experiment/acts.ts";
 import { Film, type FilmPart, type FilmSentence, type FilmSummary } from "../film/film.ts";
 import type { RunDescription, SurveyedRun } from "../worker/protocol.ts";
 import { Acts } from "./acts.ts";
-import { type Branch, beginOf, partedUs, tellingUs, withSummaryOnly } from "./branch.ts";
+import { type Branch, openingUs, partedUs, setupOf, withSummaryOnly } from "./branch.ts";
 import type { Explanation } from "./cause/explanation.ts";
 import { withElectionTimeout } from "./election-timeout.ts";
 import type { Engine, EngineRun } from "./engine.ts";
@@ -93,7 +93,7 @@ export class Player {
     film.append(part);
     this.branches.value = [{ run, film }];
     this.current.value = 0;
-    this.nowUs.value = Math.min(atUs ?? tellingUs(film), film.summary.endUs);
+    this.nowUs.value = Math.min(atUs ?? openingUs(film), film.summary.endUs);
     const [first] = film.summary.contradiction?.operations ?? [];
     if (atUs === null && first !== undefined) {
       // All answers that contradict each other are visible, with their marks.
@@ -321,7 +321,7 @@ export class Player {
     this.#leave();
     this.#starting = run;
     const shown = this.branch.value;
-    const past = shown !== null && beginOf(shown.run) === beginOf(run) ? shown : null;
+    const past = shown !== null && setupOf(shown.run) === setupOf(run) ? shown : null;
     const film = past?.film ?? new Film(run.bench);
     const sinceUs = past === null ? 0 : Math.min(partedUs(past, { run }), film.summary.endUs);
     const kept = others.map((other) => (other.film === film ? withSummaryOnly(other) : other));
@@ -341,7 +341,7 @@ export class Player {
           this.branches.value = [...kept, { run, film }];
           this.current.value = kept.length;
           this.acts.clearPending();
-          this.nowUs.value = Math.min(atUs ?? tellingUs(film), film.summary.endUs);
+          this.nowUs.value = Math.min(atUs ?? openingUs(film), film.summary.endUs);
         });
         this.#seenUs = this.nowUs.value;
         // A failure soon after the start is shown close up.

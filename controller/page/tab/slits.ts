@@ -47,6 +47,9 @@ export function slitsOf(bench: Bench, boards: readonly NodeName[], outages: read
 function causeOf(outages: readonly FilmOutage[]): string {
   const [first] = outages;
   if (first === undefined) return "";
-  if (outages.length > 1) return `${outages.length} cables are cut`;
+  if (outages.length > 1) {
+    const areCables = outages.every(({ kind }) => kind === "cable");
+    return areCables ? `${outages.length} cables are cut` : `${outages.length} parts of the network are down`;
+  }
   return first.kind === "cable" ? `cable ${first.name} is cut` : `${first.name} is down`;
 }

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { count } from "../../words.ts";
-import { type Branch, tellingUs } from "./branch.ts";
+import { type Branch, openingUs } from "./branch.ts";
 import type { Player } from "./player.ts";
 
 type VerdictProps = { readonly player: Player; readonly branch: Branch };
@@ -43,7 +43,7 @@ function wordsOf({ player, branch }: VerdictProps): Words {
     const text = (
       <span title={contradiction.reason}>
         {contradiction.text}{" "}
-        <button type="button" class="quiet" onClick={() => player.seek(tellingUs(branch.film))}>
+        <button type="button" class="quiet" onClick={() => player.seek(openingUs(branch.film))}>
           Show the wrong answer
         </button>
       </span>

@@ -135,7 +135,7 @@ export class Operations {
     if (!matches(version, node.version)) return refused(treeError.badVersion);
     if (this.#nodes.childrenOf(path).size > 0) return refused(treeError.notEmpty);
     this.remove(path, context);
-    return nothingChanged;
+    return emptyResult;
   }
 
   #setData(operation: Extract<Operation, { op: "setData" }>, context: OperationContext): AppliedOperation {
@@ -167,7 +167,7 @@ export class Operations {
   #check({ path, version }: Extract<Operation, { op: "check" }>, context: OperationContext): AppliedOperation {
     const node = this.#permitted(path, permission.read, context);
     if (typeof node === "number") return refused(node);
-    return matches(version, node.version) ? nothingChanged : refused(treeError.badVersion);
+    return matches(version, node.version) ? emptyResult : refused(treeError.badVersion);
   }
 
   /** The node, if the client has this permission; otherwise the error. */
@@ -192,7 +192,7 @@ export function refused(error: TreeError): AppliedOperation {
 export const done: OperationResult = {};
 
 /** An operation that returns nothing and leaves no node. */
-export const nothingChanged: AppliedOperation = { result: done, node: null, childCount: 0, exceeded: null };
+export const emptyResult: AppliedOperation = { result: done, node: null, childCount: 0, exceeded: null };
 
 function matches(wanted: number, version: number): boolean {
   return wanted === -1 || wanted === version;

@@ -14,7 +14,7 @@ export const treeRules = {
   },
 
   /** The number in the name of a sequential node. It is never used twice, even after deletions. */
-  nextNumber(parent: TreeNode, _childrenPresent: number): number {
+  nextNumber(parent: TreeNode, _childCount: number): number {
     return parent.childrenCreated;
   },
 

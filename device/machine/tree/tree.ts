@@ -23,8 +23,8 @@ import { Nodes } from "./nodes.ts";
 import {
   type AppliedOperation,
   done,
+  emptyResult,
   type NodeChange,
-  nothingChanged,
   type OperationContext,
   Operations,
   refused,
@@ -253,7 +253,7 @@ export class Tree implements Machine {
     if (node === undefined) return refused(isPath(path) ? treeError.noNode : treeError.badArguments);
     if (!isPermitted(node.acl, permission.admin, identities)) return refused(treeError.noPermission);
     this.#nodes.put(path, { ...node, lockDelayMs });
-    return nothingChanged;
+    return emptyResult;
   }
 
   #get(path: string): MachineResult {
@@ -399,7 +399,7 @@ function failed({ zxid }: StepContext, session: number, error: TreeError): Appli
 /** The result of each operation of a failed multi: those before the failed one report no error of their own. */
 function refusedTogether(at: number, failedAt: number, applied: readonly AppliedOperation[]): AppliedOperation {
   if (at === failedAt) return applied[at] ?? refused(treeError.systemError);
-  return at < failedAt ? nothingChanged : refused(treeError.inconsistent);
+  return at < failedAt ? emptyResult : refused(treeError.inconsistent);
 }
 
 function withIdentity(identities: readonly Identity[], [scheme, id]: Identity): readonly Identity[] {

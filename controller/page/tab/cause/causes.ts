@@ -119,8 +119,8 @@ function causesOfAnswer(film: Film, operation: FilmOperation): readonly Cause[] 
   const commit = commitOf(film, operation);
   const confirmed = near(commit === null ? confirmationsOf(film, operation).map(sending) : [commit]);
   const place = film.bench.boards.findIndex(({ name }) => name === board);
-  const reign = film.summary.boards[place]?.findLast((span) => span.state === "leader" && span.fromUs <= toUs);
-  const elected = reign === undefined ? null : electionOf(film, place, reign.term);
+  const leadership = film.summary.boards[place]?.findLast((span) => span.state === "leader" && span.fromUs <= toUs);
+  const elected = leadership === undefined ? null : electionOf(film, place, leadership.term);
   return [
     ...(confirmed.length === 0 ? near([requestOf(operation)]) : confirmed),
     // The client had to wait for this leader.

@@ -125,7 +125,9 @@ test("given boards that take half for a majority, then the sentence says so", ()
   const broken = record("cut-leader", 1_000_000, "takes-half-for-a-majority");
   const leader = broken.film.summary.boards.findIndex((spans) => spans.some(({ state }) => state === "leader"));
   const election = electionOf(broken.film, leader, 1) ?? expect.unreachable();
-  expect(explain(broken, election).text).toMatch(/it has 2 of 5 votes, and leads in term 1\. That is no majority\.$/);
+  expect(explain(broken, election).text).toMatch(
+    /it has 2 of 5 votes, and leads in term 1\. That is not a majority\.$/,
+  );
 });
 
 test("given a recorded run without messages, then the sentences claim nothing about them", () => {

@@ -40,7 +40,7 @@ export function warningOf(film: Film, event: FilmEvent): string {
     event.kind === "elected" ||
     event.kind === "commit" ||
     (event.kind === "answer" && event.operation.outcome === "ok");
-  return !isDecision || isMajority(film, decidersOf(film, event)) ? "" : " That is no majority.";
+  return !isDecision || isMajority(film, decidersOf(film, event)) ? "" : " That is not a majority.";
 }
 
 /** What is written beside an event; `null` if the picture says enough. */
@@ -142,7 +142,7 @@ function requestSentence(film: Film, message: FilmMessage): string {
       return `${from} asks ${to} for its vote in term ${term}.`;
     case "append": {
       if (isFirstOfLeader(film, message))
-        return `By its first entry, ${from} tells ${to} that it leads in term ${term}.`;
+        return `With its first entry, ${from} tells ${to} that it leads in term ${term}.`;
       const [operation, ...others] = operationsIn(film, message);
       if (entries === 0) return `${from} checks up to where the log of ${to} agrees with its own.`;
       if (operation === undefined) return `${from} sends ${to} ${count(entries, "entry", "entries")} that it lacks.`;

@@ -12,16 +12,16 @@ import { type FilmEvent, requestOf, sending } from "./film-event.ts";
 const besideUs = 100;
 
 export function causesInTurns(film: Film, event: FilmEvent): readonly FilmEvent[] {
-  if (event.kind === "message") return beginOfTurn(film, event.message.from, event.message.sentUs);
+  if (event.kind === "message") return startOfTurn(film, event.message.from, event.message.sentUs);
   if (event.kind !== "answer") return [];
   const { board, toUs } = event.operation;
   const place = film.bench.boards.findIndex(({ name }) => name === board);
-  const causes = toUs === null ? [] : beginOfTurn(film, place, toUs - besideUs);
+  const causes = toUs === null ? [] : startOfTurn(film, place, toUs - besideUs);
   return causes.length > 0 ? causes : [requestOf(event.operation)];
 }
 
 /** What arrived at a node at this moment. */
-function beginOfTurn(film: Film, board: number, atUs: number): readonly FilmEvent[] {
+function startOfTurn(film: Film, board: number, atUs: number): readonly FilmEvent[] {
   const { messages, operations, bench } = film;
   const found: FilmEvent[] = [];
   for (let row = messages.countBefore(atUs); row < messages.countBefore(atUs + 1); row += 1) {

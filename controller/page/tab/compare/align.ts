@@ -18,7 +18,7 @@ export type Alignment = {
 /** Aligns two runs at their first faults. Two branches of the same run stay aligned on their common past. */
 export function align(runs: Both<Branch>): Alignment {
   const [one, other] = runs;
-  const isSameRun = beginIsSame(one, other);
+  const isSameRun = haveSameSetup(one, other);
   const parted = isSameRun ? partedUs(one, other) : 0;
   const fromUs = Number.isFinite(parted) ? parted : 0;
   const recoveryOf = ({ film }: Branch) => film.summary.recoveries.find(({ atUs }) => atUs >= fromUs) ?? null;
@@ -36,8 +36,8 @@ function earlierOf(a: Recovery | null, b: Recovery | null): Recovery | null {
 }
 
 /** Whether the tab simulates both runs, and they differ only in acts and rules. */
-function beginIsSame({ run: one }: Branch, { run: other }: Branch): boolean {
-  const beginOf = ({ bench, experiment, seed, conditions }: Branch["run"]) =>
+function haveSameSetup({ run: one }: Branch, { run: other }: Branch): boolean {
+  const setupOf = ({ bench, experiment, seed, conditions }: Branch["run"]) =>
     JSON.stringify([bench, experiment, seed, conditions]);
-  return one.recordedOn === undefined && other.recordedOn === undefined && beginOf(one) === beginOf(other);
+  return one.recordedOn === undefined && other.recordedOn === undefined && setupOf(one) === setupOf(other);
 }

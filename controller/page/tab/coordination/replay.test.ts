@@ -22,7 +22,7 @@ test("when time continues, jumps back, or a board lags behind, then the tree is 
 test("when time jumps into a long run, then each session is the same as if it had passed", () => {
   const opened = { type: "opened", client: "c1", board: "pi-1", timeoutUs: 3_000_000, silentUs: 0 } as const;
   const reports = Array.from({ length: 1_000 }, (_, at): CoordinationEvent => {
-    const type = at % 2 === 0 ? "heard" : "confirmed";
+    const type = at % 2 === 0 ? "reported" : "confirmed";
     return { atUs: at * 300_000, kind: "session", session: 1, change: at === 0 ? opened : { type, silentUs: 1_000 } };
   });
   const passing = new Replay();

@@ -27,5 +27,5 @@ export class Replay {
 }
 
 function isReport(event: CoordinationEvent): boolean {
-  return event.kind === "session" && (event.change.type === "heard" || event.change.type === "confirmed");
+  return event.kind === "session" && (event.change.type === "reported" || event.change.type === "confirmed");
 }

@@ -16,7 +16,7 @@ const style = `
 .service:not(.open) {
   z-index: 1;
 }
-/* What is tinted shows the present, as the table does. */
+/* The tint marks what shows the moment of the cursor, like the table. */
 .service.open {
   place-self: stretch start;
   width: min(400px, 64%);
