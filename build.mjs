@@ -1,6 +1,6 @@
-// Builds what the published package holds: the JavaScript of every room, and beside it the files that it reads (benches,
-// experiments, schemas), each at the place that it has in the source; and, bundled, the programs of a board and a broker, and
-// the web page. `node build.mjs FOLDER` puts the package's files into another folder.
+// Builds the published package: the JavaScript of every room, the files that it reads (benches, experiments, schemas) at their
+// paths in the source, and the bundles of the board, the broker and the web page.
+// `node build.mjs FOLDER` writes the package's files to another folder.
 import { execFileSync } from "node:child_process";
 import { cpSync, rmSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";

@@ -17,7 +17,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
 /**
  * Writes `board.mjs` and `broker.mjs` into a folder.
  *
- * @param {string} folder made if need be
+ * @param {string} folder created if it does not exist
  * @returns {Promise<{ board: string; broker: string }>} the paths of the two files
  */
 export async function bundlePrograms(folder) {
@@ -42,7 +42,7 @@ async function bundle(entry, outFile) {
     target: "node20.19",
     minify: true,
     define: { adriftVersion: JSON.stringify(packageVersion()) },
-    // What was written for CommonJS calls `require` for the modules of Node, and an ES module has none of its own.
+    // CommonJS packages call `require` for Node's modules, but an ES module has no `require`.
     banner: {
       js: 'import{createRequire as adriftRequire}from"node:module";const require=adriftRequire(import.meta.url);',
     },
@@ -50,7 +50,7 @@ async function bundle(entry, outFile) {
     logLevel: "warning",
   });
   const [output] = outputFiles;
-  if (output === undefined) throw new Error(`${entry} came to nothing.`);
+  if (output === undefined) throw new Error(`esbuild produced no output for ${entry}.`);
   replace(outFile, output.contents);
   return outFile;
 }

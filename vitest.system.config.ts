@@ -13,17 +13,24 @@ declare module "vitest" {
  * The slow tests: what a user does, with real processes, devices, files and an installed package.
  *
  * - "side by side": most files, because their processes mostly wait.
- * - "in pairs": files with one cluster whose boards must keep promises of time.
+ * - "light": files with one cluster each, whose boards must keep promises of time. Together they leave a core idle.
  * - "alone": files that occupy both cores, or look at all benches of this machine.
- * - "computing": campaigns, and the quick tests that use `inject("isThorough")`, repeated with more cases. Their low priority
- *   leaves the cores to real processes, so that `.ci/run` can start them beside those of the two groups above.
+ * - "unhurried": files whose processes need much processor time, but keep no promises of time.
+ * - "computing": campaigns, and the quick tests that use `inject("isThorough")`, repeated with more cases.
+ *
+ * The last two groups have a low priority, so that `.ci/run` can start them beside "light" and "alone".
  */
 const all = "{device,hardware,sim,controller,test}/**/*.system.test.ts";
 const thorough = ["device", "hardware", "sim", "controller", "test"]
   .flatMap((room) => readdirSync(room, { recursive: true, encoding: "utf8" }).map((path) => `${room}/${path}`))
   .filter((path) => path.endsWith(".test.ts") && readFileSync(path, "utf8").includes('inject("isThorough")'));
 const campaigns = ["controller/fuzz/*.system.test.ts", "controller/cli/{damage,fuzz,campaign/campaign}.system.test.ts"];
-const inPairs = [
+const unhurried = [
+  "test/{documents,package}.system.test.ts",
+  "device/board/disk/kill.system.test.ts",
+  "controller/{cli,setup}/cards/{flash,write-card}.system.test.ts",
+];
+const light = [
   "controller/benches/rack/*.system.test.ts",
   "controller/setup/deploy/*.system.test.ts",
   "test/page/live.system.test.ts",
@@ -63,7 +70,18 @@ export default defineConfig({
           ...usual,
           name: "side by side",
           include: [all],
-          exclude: ["**/node_modules/**", ...campaigns, ...inPairs, ...alone],
+          exclude: ["**/node_modules/**", ...campaigns, ...unhurried, ...light, ...alone],
+          maxWorkers: 3,
+          sequence: { groupOrder: 0 },
+        },
+      },
+      {
+        plugins,
+        test: {
+          ...usual,
+          name: "unhurried",
+          setupFiles: "test/low-priority.ts",
+          include: unhurried,
           maxWorkers: 3,
           sequence: { groupOrder: 0 },
         },
@@ -83,7 +101,7 @@ export default defineConfig({
           sequence: { groupOrder: 0 },
         },
       },
-      { plugins, test: { ...usual, name: "in pairs", include: inPairs, maxWorkers: 2, sequence: { groupOrder: 1 } } },
+      { plugins, test: { ...usual, name: "light", include: light, maxWorkers: 3, sequence: { groupOrder: 1 } } },
       { plugins, test: { ...usual, name: "alone", include: alone, maxWorkers: 1, sequence: { groupOrder: 2 } } },
     ],
   },

@@ -1,4 +1,4 @@
-/** Setup of tests that only compute: the real processes of the tests beside them must keep promises of time. */
+/** Lowers the priority of a test and its processes, because the boards of other tests must keep promises of time. */
 
 import { constants, setPriority } from "node:os";
 

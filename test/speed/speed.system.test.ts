@@ -36,7 +36,7 @@ describe("npm run speed", () => {
   });
 
   it("given Ctrl-C, then no file or process is left", async () => {
-    const child = spawn(process.execPath, [...command, "--only", "writes", "--warm-up", "2"], {
+    const child = spawn(process.execPath, [...command, "--only", "writes", "--warm-up", "1"], {
       cwd: folder,
       env: { ...process.env, TMPDIR: folder },
       stdio: ["ignore", "ignore", "pipe"],
