@@ -1,6 +1,8 @@
-import { createServer, type Server } from "node:net";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { afterEach, expect, test } from "vitest";
 import { startBroker } from "../broker/embedded-broker.ts";
+import { createTestAuthority } from "./certificates.fixture.ts";
 import { Connection } from "./connection.ts";
 import { eventually } from "./test-client.fixture.ts";
 
@@ -71,3 +73,79 @@ test("given a connection that is being closed, when a message is published, then
   await closed;
   expect(failures).toEqual([]);
 });
+
+test("given a broker that refuses the client, then the connection tries again", async () => {
+  const serverUnavailable = Buffer.from([0x20, 0x02, 0x00, 0x03]);
+  let attempts = 0;
+  const refusing = createServer((socket) => {
+    attempts += 1;
+    socket.on("error", () => undefined).once("data", () => socket.end(serverUnavailable));
+  });
+  await once(refusing.listen(0, "127.0.0.1"), "listening");
+  atEnd.push(() => refusing.close());
+  const failures: string[] = [];
+  const connection = new Connection({
+    url: `mqtt://127.0.0.1:${(refusing.address() as AddressInfo).port}`,
+    name: "test",
+    keys: null,
+    handlers: { up() {}, down() {}, message() {}, failed: (reason) => failures.push(reason) },
+  });
+  atEnd.push(() => connection.destroy());
+  await eventually(() => expect(attempts).toBeGreaterThan(2));
+  expect(failures).toEqual(["Connection refused: Server unavailable"]);
+});
+
+test("given a busy process, when its encrypted connection times out, then it connects again", async () => {
+  const authority = createTestAuthority();
+  const place = { name: "broker", host: "127.0.0.1", port: 0, webSocketPort: null, keys: authority.keysFor("broker") };
+  const broker = await startBroker({ ...place, cluster: "c", boards: [] });
+  atEnd.push(() => broker.close());
+  const cable = await startCable(broker.port);
+  const changes: string[] = [];
+  const connection = new Connection({
+    url: `mqtts://127.0.0.1:${cable.port}`,
+    name: "test",
+    keys: authority.keysFor("test"),
+    handlers: {
+      up: () => changes.push("up"),
+      down: () => changes.push("down"),
+      message: () => undefined,
+      failed: () => queueMicrotask(letTimersOvertake),
+    },
+  });
+  atEnd.push(() => connection.destroy());
+  await eventually(() => expect(connection.isUp).toBe(true));
+  cable.silenceOpenConnections();
+  await eventually(() => expect(changes).toContain("down"));
+  await eventually(() => expect(connection.isUp).toBe(true));
+});
+
+/**
+ * Blocks for longer than the pause before the next attempt. The new timer updates the clock of the event loop, so that Node 20
+ * runs all timers that are due before it reports closed sockets.
+ */
+function letTimersOvertake(): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 110);
+  setTimeout(() => undefined);
+}
+
+/** Forwards connections to a port. A silenced connection stays open, as behind a cable that is cut. */
+async function startCable(to: number): Promise<{ readonly port: number; silenceOpenConnections(): void }> {
+  const sockets: Socket[] = [];
+  const server = createServer((client) => {
+    const broker = connect(to, "127.0.0.1");
+    client.pipe(broker).pipe(client);
+    for (const socket of [client, broker]) sockets.push(socket.on("error", () => undefined));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  atEnd.push(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  return {
+    port: (server.address() as AddressInfo).port,
+    silenceOpenConnections: () => {
+      for (const socket of sockets) socket.unpipe();
+    },
+  };
+}

@@ -4,6 +4,10 @@
  *
  * It uses MQTT.js with TCP_NODELAY, a keep-alive of one second and no offline queue. An unresponsive socket is reset,
  * not closed: otherwise the kernel would send the rest of its buffer after a cut is healed.
+ *
+ * The reconnect timer of MQTT.js is off. It starts at a keep-alive timeout, and on a busy machine it can fire before the old
+ * socket has closed. MQTT.js 5.16 then ends the client for good. It also gives up when a broker refuses it. Here every
+ * closed socket starts the pause before the next attempt.
  */
 
 import { randomBytes } from "node:crypto";
@@ -53,6 +57,8 @@ export type BrokerConnection = Pick<
 /** The result of `publish`. `congested`: dropped, since the socket buffers too many bytes already. */
 export type Published = "sent" | "notConnected" | "congested";
 
+type Range = readonly [fromMs: number, toMs: number];
+
 const keepAliveSeconds = 1;
 const connectTimeoutMs = 1_000;
 /** The timeout doubles up to this for a broker that accepts connections but is too busy to answer. */
@@ -83,6 +89,10 @@ export class Connection implements BrokerConnection {
   #upAtMs = Number.NEGATIVE_INFINITY;
   /** The timeout of the next attempt. */
   #connectTimeoutMs = connectTimeoutMs;
+  #retry: NodeJS.Timeout | undefined;
+  /** The range of the pause before the next attempt. */
+  #retryAfterMs: Range = retryAfterMs;
+  #isEnded = false;
   #lastFailure = "";
   #isFailureReported = false;
 
@@ -100,7 +110,7 @@ export class Connection implements BrokerConnection {
   }
 
   get isUp(): boolean {
-    return this.#isUp && !this.#client.disconnecting;
+    return this.#isUp && !this.#isEnded;
   }
 
   /** Publishes at QoS 0. Never queues: a message that cannot be sent now is dropped. */
@@ -132,6 +142,7 @@ export class Connection implements BrokerConnection {
   async close(withinMs = 500): Promise<void> {
     const socket = this.#tcpSocket;
     const wasUp = this.#isUp;
+    this.#stopReconnecting();
     const timer = setTimeout(() => socket?.resetAndDestroy(), withinMs);
     await new Promise<void>((resolve) => this.#client.end(!wasUp, () => resolve()));
     clearTimeout(timer);
@@ -139,8 +150,14 @@ export class Connection implements BrokerConnection {
 
   /** Resets the connection without a DISCONNECT, as when a process is killed. */
   destroy(): void {
+    this.#stopReconnecting();
     this.#client.end(true);
     this.#tcpSocket?.resetAndDestroy();
+  }
+
+  #stopReconnecting(): void {
+    this.#isEnded = true;
+    clearTimeout(this.#retry);
   }
 
   #options(): IClientOptions {
@@ -152,7 +169,7 @@ export class Connection implements BrokerConnection {
       keepalive: keepAliveSeconds,
       reschedulePings: false,
       connectTimeout: connectTimeoutMs,
-      reconnectPeriod: retryAfterMs[1],
+      reconnectPeriod: 0,
       queueQoSZero: false,
       resubscribe: false,
       // The cache holds all 65,536 two-byte lengths: 6 MB in every process, and a slow first packet.
@@ -180,7 +197,7 @@ export class Connection implements BrokerConnection {
     socket.on("error", (error) => this.#onError(error));
     this.#tcpSocket?.resetAndDestroy();
     this.#tcpSocket = tcpSocket;
-    client.options.reconnectPeriod = anyOf(retryAfterMs);
+    this.#retryAfterMs = retryAfterMs;
     client.options.connectTimeout = this.#connectTimeoutMs;
     this.#connectTimeoutMs = connectTimeoutMs;
     // Resolving a host name may take longer.
@@ -200,7 +217,7 @@ export class Connection implements BrokerConnection {
   #onConnect(): void {
     this.#isUp = true;
     const nowMs = performance.now();
-    if (nowMs - this.#upAtMs > firstRetryEveryMs) this.#client.options.reconnectPeriod = anyOf(firstRetryAfterMs);
+    if (nowMs - this.#upAtMs > firstRetryEveryMs) this.#retryAfterMs = firstRetryAfterMs;
     this.#upAtMs = nowMs;
     this.#connectTimeoutMs = connectTimeoutMs;
     this.#lastFailure = "";
@@ -211,8 +228,10 @@ export class Connection implements BrokerConnection {
   #onClose(): void {
     // MQTT.js closes a timed-out connection normally; the kernel must not send the rest of its buffer after a heal.
     this.#tcpSocket?.resetAndDestroy();
+    clearTimeout(this.#retry);
+    if (!this.#isEnded) this.#retry = setTimeout(() => this.#client.connect(), anyOf(this.#retryAfterMs));
     if (!this.#isUp) {
-      if (!this.#isFailureReported && !this.#client.disconnecting) this.#onError(new Error(closedDuringConnect), true);
+      if (!this.#isFailureReported && !this.#isEnded) this.#onError(new Error(closedDuringConnect), true);
       return;
     }
     this.#isUp = false;
@@ -229,7 +248,7 @@ export class Connection implements BrokerConnection {
 }
 
 /** A random duration within a range. */
-function anyOf([fromMs, toMs]: readonly [number, number]): number {
+function anyOf([fromMs, toMs]: Range): number {
   return fromMs + (toMs - fromMs) * Math.random();
 }
 
