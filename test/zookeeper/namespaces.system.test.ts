@@ -18,11 +18,13 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 test.skipIf(isSkipped)(
   "given boards in network namespaces, then kazoo reaches a board, and loses it when that board's cable is cut",
   async () => {
+    rmSync(join(folder, "runs"), { recursive: true, force: true });
     writeFileSync(join(folder, "calm.yaml"), "duration: 10m\n");
     const run = new WatchedRun(folder, ["calm.yaml", "--bench", "netns", "--json"]);
     try {
-      // The keys are created when the network is complete.
-      const keys = await vi.waitUntil(() => keysOf(run), patience);
+      // A bench that starts heals all cables, and would undo an earlier cut. The run's folder is created after that.
+      await vi.waitUntil(() => existsSync(join(folder, "runs/latest")), patience);
+      const keys = join(tmpdir(), ...run.folders(), "keys");
       const [address = ""] = /10\.77\.\d+\.\d+/.exec(output(["ip", "-n", run.namespaceOf("pi-1"), "address"])) ?? [];
       const nextState = connect(run, `${address}:2181`, keys);
       expect(await nextState()).toBe("CONNECTED");
@@ -41,13 +43,6 @@ test.skipIf(isSkipped)(
 );
 
 const patience = { timeout: 120_000, interval: 50 };
-
-/** The folder with the keys of a run; `null` if they do not exist yet. */
-function keysOf(run: WatchedRun): string | null {
-  const [runFolder = ""] = run.namespaces.has("switch") ? run.folders() : [];
-  const keys = join(tmpdir(), runFolder, "keys");
-  return runFolder !== "" && existsSync(join(keys, "controller.key.pem")) ? keys : null;
-}
 
 /** Starts kazoo at the controller's place in the network. Returns a function that waits for its next state. */
 function connect(run: WatchedRun, address: string, keys: string): () => Promise<string> {
