@@ -72,7 +72,7 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
   });
 
   test("a Node.js program that starts again after a crash reads the current time while it loads", async () => {
-    const { out } = await run("-w unique-ids --nemesis crash --json -- node started.js");
+    const { out } = await run("-w unique-ids --nemesis crash --time-limit 40 --rate 2 --json -- node started.js");
     expect(JSON.parse(out)).toMatchObject({ verdict: "valid", time: "virtual" });
   });
 
