@@ -96,6 +96,8 @@ export default defineConfig({
           testTimeout: 1_800_000,
           // No process, so no promise of time: a failure is a mistake, even if other random cases pass.
           retry: 0,
+          // As in the quick tests: the simulator is loaded and optimized once for each worker.
+          isolate: false,
           include: [...campaigns, ...thorough],
           maxWorkers: 3,
           sequence: { groupOrder: 0 },
