@@ -1,9 +1,12 @@
 /** Opens the page in Chromium. */
 
+import { existsSync } from "node:fs";
 import { type Browser, type BrowserContextOptions, chromium, type FrameLocator, type Page } from "playwright-core";
 import { lacks } from "./parts.fixture.ts";
 
-const executablePath = "/usr/bin/chromium";
+/** The headless shell is Chromium without its windows and menus. With it, the tests need a third less processor time. */
+const headlessShell = "/usr/bin/chromium-headless-shell";
+const executablePath = existsSync(headlessShell) ? headlessShell : "/usr/bin/chromium";
 
 /** Whether the tests of the page are skipped. */
 export const lacksBrowser: boolean = lacks(executablePath);

@@ -18,12 +18,15 @@ const inTurn = limitConcurrency(3);
 
 const isSkipped = lacks(...netnsParts, "snmpget");
 
+/** These do nothing to cables that `cut-leader` and `ring-faults.yaml` do not. They run on local benches. */
+const covered = ["cut-follower", "clock-drift-lease", "double-fault-election"];
+
 /**
  * The ready experiments that cut cables. The others affect machines, which netns benches share with local ones, where all ready
  * experiments run: here `machine-faults.yaml` has one fault of each kind.
  */
 const condensed = readyExperimentNames().filter((name) => {
-  return /fault: (cut|flap|isolate)/.test(readyExperiment(name)?.text ?? "");
+  return !covered.includes(name) && /fault: (cut|flap|isolate)/.test(readyExperiment(name)?.text ?? "");
 });
 
 let folder = "";
