@@ -56,6 +56,9 @@ const usual = {
   retry: 1,
 } as const;
 
+/** These tests get only the time that others leave, so their deadlines are far away. */
+const lowPriority = { setupFiles: "test/low-priority.ts", testTimeout: 1_800_000, hookTimeout: 1_800_000 } as const;
+
 const plugins = [nativeModules()];
 
 export default defineConfig({
@@ -80,7 +83,7 @@ export default defineConfig({
         test: {
           ...usual,
           name: "unhurried",
-          setupFiles: "test/low-priority.ts",
+          ...lowPriority,
           include: unhurried,
           maxWorkers: 3,
           sequence: { groupOrder: 0 },
@@ -92,8 +95,7 @@ export default defineConfig({
           ...usual,
           name: "computing",
           provide: { isThorough: true },
-          setupFiles: "test/low-priority.ts",
-          testTimeout: 1_800_000,
+          ...lowPriority,
           // No process, so no promise of time: a failure is a mistake, even if other random cases pass.
           retry: 0,
           // As in the quick tests: the simulator is loaded and optimized once for each worker.

@@ -24,6 +24,8 @@ export async function visit(
   options: BrowserContextOptions = {},
 ): Promise<Page> {
   const page = await browser.newPage(options);
+  // A deadline only ends what hangs: the browser may have a low priority on a busy machine.
+  page.setDefaultTimeout(120_000);
   page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
   page.on("pageerror", (error) => errors.push(error.message));
   page.on("requestfailed", (request) => errors.push(`${request.url()} was not loaded.`));

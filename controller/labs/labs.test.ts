@@ -67,7 +67,9 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
   );
 });
 
-test.each(readLabs().filter(({ file }) => file.endsWith(".ts")))(
+const labsWithCode = readLabs().filter(({ file }) => file.endsWith(".ts"));
+
+test.each(isThorough ? labsWithCode : labsWithCode.slice(0, 1))(
   "given code that prints in lab $number, then its failure shows the output",
   async (lab) => {
     const { code, map } = await bundled(lab, `start/${lab.file}`);
