@@ -50,6 +50,16 @@ export class Acts {
     this.#player = player;
   }
 
+  /** The boards that are off or paused at the cursor. */
+  get stoppedBoards(): readonly string[] {
+    const { branch, nowUs } = this.#player;
+    const film = branch.value?.film;
+    return (film?.bench.boards ?? []).flatMap(({ name }, place) => {
+      const { state } = spanAt(film?.summary.boards[place] ?? [], nowUs.value);
+      return state === "down" || state === "paused" ? [name] : [];
+    });
+  }
+
   /** Does nothing in a recorded run. */
   perform(name: ActName, target: string): void {
     const player = this.#player;
@@ -80,11 +90,7 @@ export class Acts {
 
   /** Performs `stop` on a running board, and `undo` on one that is down or paused. */
   toggleBoard(board: string, stop: ActName, undo: ActName): void {
-    const { branch, nowUs } = this.#player;
-    const film = branch.value?.film;
-    const place = film?.bench.boards.findIndex(({ name }) => name === board) ?? -1;
-    const { state } = spanAt(film?.summary.boards[place] ?? [], nowUs.value);
-    this.perform(state === "down" || state === "paused" ? undo : stop, board);
+    this.perform(this.stoppedBoards.includes(board) ? undo : stop, board);
   }
 
   /** Makes the cuts of a plan, and plugs in its other cables. */
@@ -107,7 +113,9 @@ export class Acts {
     }
     const cut = this.cutCables.value;
     const isCut = cut.has(cable);
-    const effect = isCut ? `Cable ${cable} would be plugged in again.` : previewCut(bench, cut, cable);
+    const effect = isCut
+      ? `Cable ${cable} would be plugged in again.`
+      : previewCut(bench, cut, cable, this.stoppedBoards);
     ui.hint.value = live?.refusalOf(isCut ? "heal" : "cut", cable) ?? effect;
   }
 

@@ -47,7 +47,10 @@ function withSidePlan(
 ): void {
   const bench = player.branch.value?.run.bench;
   if (bench === undefined) return;
-  void withExtras(player, ({ planSide }) => use(planSide(bench, player.acts.cutCables.value, board, companion)));
+  const { acts } = player;
+  void withExtras(player, ({ planSide }) =>
+    use(planSide(bench, acts.cutCables.value, board, companion, acts.stoppedBoards)),
+  );
 }
 
 /** Returns the handlers for each board. */

@@ -52,6 +52,18 @@ test("given a cut at the present, then the cable is open at once, and the future
   expect(player.branch.value?.film.summary.story.some(({ text }) => text.includes("Cable pi-3 is cut"))).toBe(true);
 });
 
+test("given a dead board, then the preview of a cut counts only the running boards", () => {
+  const { player, deliver } = startPlayer();
+  player.acts.toggleBoard("pi-1", "kill", "start");
+  deliver();
+  player.seek(2_100_000);
+  player.acts.pointAt("pi-3");
+  expect(player.ui.hint.value).toBe("pi-3 would be alone; the other 3 boards would carry on.");
+  player.acts.toggleCable("pi-3");
+  player.acts.pointAt("pi-4");
+  expect(player.ui.hint.value).toMatch(/^No majority/);
+});
+
 test("given an act in the past, then the future that was seen remains as a branch", () => {
   const { player, deliver } = startPlayer();
   player.seek(6_000_000);

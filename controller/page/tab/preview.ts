@@ -5,15 +5,30 @@ import type { Bench, NodeName } from "../../../hardware/model.ts";
 import { count, listed } from "../../words.ts";
 
 /** One sentence about a cable that could be cut next. */
-export function previewCut(bench: Bench, cutCables: ReadonlySet<string>, cable: string): string {
-  return previewCuts(bench, cutCables, new Set([...cutCables, cable]));
+export function previewCut(
+  bench: Bench,
+  cutCables: ReadonlySet<string>,
+  cable: string,
+  stopped: readonly NodeName[] = [],
+): string {
+  return previewCuts(bench, cutCables, new Set([...cutCables, cable]), stopped);
 }
 
-/** One sentence about the effect on the boards if the set of cut cables changed from `before` to `after`. */
-export function previewCuts(bench: Bench, before: ReadonlySet<string>, after: ReadonlySet<string>): string {
+/**
+ * One sentence about the effect on the boards if the set of cut cables changed from `before` to `after`.
+ *
+ * @param stopped The boards that are off or paused. They do not count towards a majority.
+ */
+export function previewCuts(
+  bench: Bench,
+  before: ReadonlySet<string>,
+  after: ReadonlySet<string>,
+  stopped: readonly NodeName[],
+): string {
   const majority = Math.floor(bench.boards.length / 2) + 1;
   const [large = [], ...parted] = groupsOf(bench, after);
-  if (large.length < majority) return "No majority could talk to each other: clients would get no answers.";
+  const runningCount = large.filter((board) => !stopped.includes(board)).length;
+  if (runningCount < majority) return "No majority could talk to each other: clients would get no answers.";
   if (parted.length === 0)
     return `All boards could ${before.size > after.size ? "reach each other again" : "still reach each other"}.`;
   const [, ...partedBefore] = groupsOf(bench, before).map((group) => group.join(" "));
@@ -21,7 +36,7 @@ export function previewCuts(bench: Bench, before: ReadonlySet<string>, after: Re
   // If no new group splits off, the majority only regains boards, so name those that stay cut off.
   const names = (changed.length === 0 ? parted : changed).flat();
   const subject = `${listed(names)} would be ${names.length === 1 ? "alone" : "cut off"}`;
-  return `${subject}; the other ${count(large.length, "board")} would carry on.`;
+  return `${subject}; the other ${count(runningCount, "board")} would carry on.`;
 }
 
 /** The boards that can exchange messages with each other, the largest group first. */

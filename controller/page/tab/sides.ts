@@ -18,6 +18,7 @@ export function planSide(
   cutCables: ReadonlySet<string>,
   board: NodeName,
   companion: NodeName | null,
+  stopped: readonly NodeName[] = [],
 ): SidePlan {
   const others = groupsOf(bench, cutCables).map((group) => group.filter((name) => name !== board));
   const isJoined = (group: readonly NodeName[]): boolean => companion !== null && group.includes(companion);
@@ -38,6 +39,6 @@ export function planSide(
     ...(cut.length === 0 ? [] : [`cut ${cut.length === 1 ? "cable" : "cables"} ${listed(cut)}`]),
     ...(plugIn.length === 0 ? [] : [`plug in ${listed(plugIn)}`]),
   ].join(", ");
-  const effect = previewCuts(bench, cutCables, new Set(solution.cables));
+  const effect = previewCuts(bench, cutCables, new Set(solution.cables), stopped);
   return { cut, plugIn, text: `${capitalized(acts)}: ${effect.charAt(0).toLowerCase()}${effect.slice(1)}` };
 }
