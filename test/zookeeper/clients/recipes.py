@@ -47,6 +47,8 @@ def counter():
     for _ in range(10):
         a.Counter("/counter").__add__(1)
         b.Counter("/counter").__add__(2)
+    # The clients may use different boards, and a read may be older than the last write of another client.
+    a.sync("/counter")
     return a.Counter("/counter").value
 
 
@@ -67,6 +69,7 @@ def queues():
     for item in (b"1", b"2", b"3"):
         a.Queue("/queue").put(item)
         a.LockingQueue("/locking-queue").put(item)
+    b.sync("/queue")
     reader = b.Queue("/queue")
     locking = b.LockingQueue("/locking-queue")
     return [(reader.get(), locking.get(PATIENCE), locking.consume()) for _ in range(3)]
