@@ -46,8 +46,12 @@ const usual = {
   environment: "node",
   // Native code of serial ports ends a process in whose threads it is loaded.
   pool: "forks",
-  // With this variable, each process of Node 20 would first parse all certificates, which takes 70 ms.
-  env: { NODE_EXTRA_CA_CERTS: "" },
+  env: {
+    // With this variable, each process of Node 20 would first parse all certificates, which takes 70 ms.
+    NODE_EXTRA_CA_CERTS: "",
+    // Debian keeps programs such as mosquitto in folders that only root has in its PATH.
+    PATH: `${process.env["PATH"]}:/usr/sbin:/sbin`,
+  },
   // Deadlines only end what hangs: a test must also pass on a machine that is busy with other work.
   expect: { poll: { timeout: 120_000, interval: 10 } },
   testTimeout: 300_000,

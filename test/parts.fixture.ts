@@ -7,7 +7,7 @@ import { delimiter, isAbsolute, join } from "node:path";
  * Whether tests must be skipped because this computer lacks a part; prints which one. In CI no test is skipped, so it fails
  * there.
  *
- * @param parts names of programs, absolute paths of files, or `root` for the rights of that user
+ * @param parts names of programs in the `PATH`, absolute paths of files, or `root` for the rights of that user
  */
 export function lacks(...parts: readonly string[]): boolean {
   if (process.env["CI"] !== undefined) return false;
@@ -19,7 +19,6 @@ export function lacks(...parts: readonly string[]): boolean {
 function has(part: string): boolean {
   if (part === "root") return process.getuid?.() === 0;
   if (isAbsolute(part)) return existsSync(part);
-  // Debian leaves the last two folders out of the PATH of users other than root.
-  const folders = [...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin", "/sbin"];
+  const folders = (process.env["PATH"] ?? "").split(delimiter);
   return folders.some((folder) => existsSync(join(folder, part)));
 }

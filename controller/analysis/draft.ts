@@ -3,7 +3,7 @@
 /** A value whose fields may be changed. */
 export type Draft<Value> = { -readonly [Field in keyof Value]: Value[Field] };
 
-/** Removes items in place, so that a chronicle that was returned earlier keeps the same list. */
+/** Removes items from a list in place. */
 export function removeWhere<Item>(items: Item[], isOver: (item: Item) => boolean): void {
   let kept = 0;
   for (const item of items) {

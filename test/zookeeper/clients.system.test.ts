@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { lacks } from "../parts.fixture.ts";
 import { startBoards, type TestBoards } from "./boards.fixture.ts";
 import { jars, lacksKazoo, linesOf } from "./programs.fixture.ts";
@@ -12,12 +12,13 @@ const folder = fileURLToPath(new URL("clients", import.meta.url));
 let boards: TestBoards;
 let classes = "";
 
-beforeAll(async () => {
+// New boards for each test, since a test that is retried must not find its own nodes.
+beforeEach(async () => {
   boards = await startBoards(3);
   classes = mkdtempSync(join(tmpdir(), "adrift-classes-"));
 });
 
-afterAll(async () => {
+afterEach(async () => {
   await boards?.close();
   rmSync(classes, { recursive: true, force: true });
 });

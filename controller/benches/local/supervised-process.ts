@@ -173,7 +173,7 @@ export class SupervisedProcess {
     this.#settings.onChange({ kind: "died", reason, lines: this.#settings.log.lastErrors, willRestart });
   }
 
-  /** A warden that cleans up kills the process. Another one would run forever, and keep this process alive. */
+  /** After the warden has cleaned up, nothing would end a restarted process, and the controller could not exit. */
   #restartIfGuarded(): void {
     if (this.#settings.warden.isReleased) this.#state = "stopped";
     else this.#spawn();

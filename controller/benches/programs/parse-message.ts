@@ -36,10 +36,9 @@ function missingPart(message: unknown): string | null {
 function wayToDebug({ file, args }: ProgramCommand): string | null {
   const command = [file, ...args].join(" ");
   const ways: readonly (readonly [language: RegExp, way: string])[] = [
+    [/\.[cm]?[jt]s\b/, "console.error(…)"],
     [/python|\.py\b/, "print(…, file=sys.stderr)"],
     [/ruby|\.rb\b/, "warn(…)"],
-    // Programs in any language may be named "node", so that word counts only as the interpreter.
-    [/^(?:\S*\/)?node \S|\.[cm]?[jt]s\b/, "console.error(…)"],
   ];
   return ways.find(([language]) => language.test(command))?.[1] ?? null;
 }

@@ -112,6 +112,13 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
     expect(out.replaceAll(/\s+/g, " ")).toContain("print(…, file=sys.stderr)");
   });
 
+  test("a list of too many nodes is refused", async () => {
+    const names = Array.from({ length: 101 }, (_, at) => `n${at}`).join();
+    const { status, err } = await adrift(["test", "--nodes", names, "echo.mjs"]);
+    expect(err).toContain("It must not name more than 100 nodes.");
+    expect(status).toBe(64);
+  });
+
   test("a program that dies shows its last errors", async () => {
     const { out } = await run("-w echo -- node dies.js");
     expect(out).toMatch(/n\d ended by itself, with the exit status 1/);

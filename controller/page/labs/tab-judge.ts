@@ -29,10 +29,7 @@ export class TabJudge implements Judge {
     if (answer.kind === "answer") return answer.answer as AnswerTo<Given>;
     this.close();
     if (answer.kind === "fault") throw new Error(answer.stack);
-    const problem =
-      answer.place === null
-        ? "The program was stopped, because it did not end in time. Is there an endless loop?"
-        : "The program was stopped, because it did not end within a second. Does this loop end?";
+    const problem = "The program was stopped, because it did not end in time. Does this loop end?";
     return { problem, place: answer.place } satisfies Mistake as AnswerTo<Given>;
   }
 }

@@ -68,17 +68,26 @@ describe("slits", () => {
     expect(slits.find(({ after }) => after === 0)).toMatchObject({ fromUs: 1, toUs: 4 });
   });
 
+  test("given a cable and a broker that fail together, then the cause does not call both cables", () => {
+    const outages = [outage("cable", "pi-3", 1, null), outage("node", "broker", 1, null)];
+    expect(slitsOf(ready("five-boards"), boards, outages)[0]?.cause).toBe("2 parts of the network are down");
+  });
+
   test("given a broker that is down, then no board reaches another", () => {
     expect(slitsOf(ready("five-boards"), boards, [outage("node", "broker", 1, null)])).toHaveLength(4);
   });
 });
 
+test("given two boards that are off, then a plan to separate a third says that no majority remains", () => {
+  expect(planSide(ready("five-boards"), new Set(), "pi-1", null, ["pi-2", "pi-3"]).text).toContain("no majority");
+});
+
 test("the preview of a cut says who would be alone, and whether a majority remains", () => {
   const bench = ready("five-boards");
   const cut = (...cables: readonly string[]) => new Set(cables);
-  expect(previewCut(bench, cut(), "pi-3")).toBe("pi-3 would be alone; the other 4 boards would carry on.");
-  expect(previewCut(bench, cut("pi-1", "pi-2"), "pi-3")).toMatch(/^No majority/);
-  expect(previewCut(ready("two-switches"), cut(), "trunk")).toBe(
+  expect(previewCut(bench, cut(), "pi-3", [])).toBe("pi-3 would be alone; the other 4 boards would carry on.");
+  expect(previewCut(bench, cut("pi-1", "pi-2"), "pi-3", [])).toMatch(/^No majority/);
+  expect(previewCut(ready("two-switches"), cut(), "trunk", [])).toBe(
     "pi-1 and pi-2 would be cut off; the other 3 boards would carry on.",
   );
 });
@@ -87,13 +96,13 @@ describe("the plan for a board's side of the table", () => {
   const bench = ready("two-switches");
 
   test("given one board, then its cable is cut", () => {
-    const { cut, plugIn, text } = planSide(bench, new Set(), "pi-1", null);
+    const { cut, plugIn, text } = planSide(bench, new Set(), "pi-1", null, []);
     expect({ cut, plugIn }).toEqual({ cut: ["pi-1"], plugIn: [] });
     expect(text).toBe("Cut cable pi-1: pi-1 would be alone; the other 4 boards would carry on.");
   });
 
   test("given another board that joins it, then the trunk is cut instead", () => {
-    const { cut, plugIn, text } = planSide(bench, new Set(["pi-1"]), "pi-2", "pi-1");
+    const { cut, plugIn, text } = planSide(bench, new Set(["pi-1"]), "pi-2", "pi-1", []);
     expect({ cut, plugIn }).toEqual({ cut: ["trunk"], plugIn: ["pi-1"] });
     expect(text).toBe(
       "Cut cable trunk, plug in pi-1: pi-1 and pi-2 would be cut off; the other 3 boards would carry on.",
@@ -101,17 +110,17 @@ describe("the plan for a board's side of the table", () => {
   });
 
   test("given the last separated board, then it returns to the others", () => {
-    const { cut, plugIn, text } = planSide(bench, new Set(["pi-1"]), "pi-1", "pi-3");
+    const { cut, plugIn, text } = planSide(bench, new Set(["pi-1"]), "pi-1", "pi-3", []);
     expect({ cut, plugIn }).toEqual({ cut: [], plugIn: ["pi-1"] });
     expect(text).toBe("Plug in pi-1: all boards could reach each other again.");
   });
 
   test("given a board on its own side, then nothing is cut", () => {
-    expect(planSide(bench, new Set(), "pi-1", "pi-2")).toMatchObject({ cut: [], plugIn: [] });
+    expect(planSide(bench, new Set(), "pi-1", "pi-2", [])).toMatchObject({ cut: [], plugIn: [] });
   });
 
   test("given sides that would need a broker each, then nothing is cut", () => {
-    const plan = planSide(ready("five-boards"), new Set(["pi-1"]), "pi-2", "pi-1");
+    const plan = planSide(ready("five-boards"), new Set(["pi-1"]), "pi-2", "pi-1", []);
     expect(plan).toEqual({ cut: [], plugIn: [], text: expect.stringContaining("no cables were found") });
   });
 });

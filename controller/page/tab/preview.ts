@@ -9,7 +9,7 @@ export function previewCut(
   bench: Bench,
   cutCables: ReadonlySet<string>,
   cable: string,
-  stopped: readonly NodeName[] = [],
+  stopped: readonly NodeName[],
 ): string {
   return previewCuts(bench, cutCables, new Set([...cutCables, cable]), stopped);
 }

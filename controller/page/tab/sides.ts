@@ -18,7 +18,7 @@ export function planSide(
   cutCables: ReadonlySet<string>,
   board: NodeName,
   companion: NodeName | null,
-  stopped: readonly NodeName[] = [],
+  stopped: readonly NodeName[],
 ): SidePlan {
   const others = groupsOf(bench, cutCables).map((group) => group.filter((name) => name !== board));
   const isJoined = (group: readonly NodeName[]): boolean => companion !== null && group.includes(companion);

@@ -26,7 +26,7 @@ import { builtCommand } from "../../command.fixture.ts";
 
 const adrift = await builtCommand();
 const images = fileURLToPath(new URL("../../../hardware/image/", import.meta.url));
-const env = { ...process.env, PATH: `${process.env["PATH"]}:/usr/sbin:/sbin`, MTOOLS_SKIP_CHECK: "1" };
+const env = { ...process.env, MTOOLS_SKIP_CHECK: "1" };
 const isMissing = lacks("sfdisk", "mkfs.vfat", "mcopy", "mke2fs", "e2fsck", "fsck.vfat", "xz");
 
 const megabyte = 1 << 20;
@@ -159,24 +159,21 @@ describe.skipIf(isMissing)("adrift flash --out, from an image packed by xz", () 
     sh("fsck.vfat -n again.fat");
   });
 
-  it.skipIf(process.getuid?.() !== 0 && process.env["CI"] === undefined)(
-    "reports a full disk, and leaves no file (as root: mounts a small disk)",
-    () => {
-      mkdirSync(join(folder, "small"));
-      const flash = `"${process.execPath}" "${adrift}" flash pi-3 --image stock.img --out small/card.img`;
-      // Mounted in a namespace of its own, which ends with the command.
-      const command = `mount -t tmpfs -o size=2m adrift small; ${flash} 2>&1; echo "status $?"; ls small`;
-      const said = spawnSync("unshare", ["--mount", "sh", "-c", command], {
-        cwd: folder,
-        env,
-        encoding: "utf8",
-      }).stdout;
-      expect(said).toMatch(
-        /No room is left for small\/card\.img: the disk is full\.[^\n]*\nsmall\/card\.img was not written\.\n/,
-      );
-      expect(said).toMatch(/status 1\n$/);
-    },
-  );
+  it.skipIf(lacks("root"))("reports a full disk, and leaves no file (as root: mounts a small disk)", () => {
+    mkdirSync(join(folder, "small"));
+    const flash = `"${process.execPath}" "${adrift}" flash pi-3 --image stock.img --out small/card.img`;
+    // Mounted in a namespace of its own, which ends with the command.
+    const command = `mount -t tmpfs -o size=2m adrift small; ${flash} 2>&1; echo "status $?"; ls small`;
+    const said = spawnSync("unshare", ["--mount", "sh", "-c", command], {
+      cwd: folder,
+      env,
+      encoding: "utf8",
+    }).stdout;
+    expect(said).toMatch(
+      /No room is left for small\/card\.img: the disk is full\.[^\n]*\nsmall\/card\.img was not written\.\n/,
+    );
+    expect(said).toMatch(/status 1\n$/);
+  });
 
   it("refuses an incomplete download, and a file as a drive, without changing anything", () => {
     cpSync(join(folder, "stock.img.xz"), join(folder, "short.img.xz"));
