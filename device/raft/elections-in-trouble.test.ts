@@ -107,3 +107,20 @@ describe("a disk that hangs", () => {
     expect(cluster.messages({ type: "voteReply" })).toHaveLength(2);
   });
 });
+
+describe("late votes of a term that the board has already won", () => {
+  const vote = (from: string): Message => ({ type: "voteReply", from, to: "a", term: 1, granted: true });
+
+  test.each([
+    ["restarted", (cluster: Cluster) => cluster.restart("a")],
+    ["stepped down", (cluster: Cluster) => cluster.advance("a", 600)],
+  ])("given a leader that %s and asks for pre-votes, when they arrive, then it does not lead again", (_how, depose) => {
+    const cluster = new Cluster({ initial });
+    cluster.elect("a");
+    depose(cluster);
+    cluster.timeout("a");
+    cluster.inject(vote("b"));
+    cluster.inject(vote("c"));
+    expect(cluster.member("a")).toMatchObject({ role: "preCandidate", term: 1 });
+  });
+});
