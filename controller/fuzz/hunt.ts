@@ -4,7 +4,7 @@ import type { Mutant } from "../../sim/laws.ts";
 import { readyBenches } from "./benches.ts";
 import { drawScenario } from "./scenario.ts";
 import { type Failure, runSeed } from "./seed-run.ts";
-import { shrink } from "./shrink.ts";
+import { type Supervision, shrink } from "./shrink.ts";
 
 export type MutantReport = {
   readonly name: string;
@@ -23,16 +23,12 @@ export type MutantReport = {
 };
 
 /** The seeds to try: at most `seedsMax` from `fromSeed` on, while `shouldContinue` returns `true`. */
-export type SeedRange = {
-  readonly fromSeed: number;
-  readonly seedsMax: number;
-  readonly shouldContinue?: () => boolean;
-};
+export type SeedRange = { readonly fromSeed: number; readonly seedsMax: number } & Supervision;
 
 /** Runs seeds with the mutant until one fails. `found` is `null` if none did. */
 export function firstFailure(
   { laws, needsCoordination }: Mutant,
-  { fromSeed, seedsMax, shouldContinue = () => true }: SeedRange,
+  { fromSeed, seedsMax, shouldContinue = () => true, onRun }: SeedRange,
 ): { readonly seeds: number; readonly found: { readonly seed: number; readonly failure: Failure } | null } {
   let seeds = 0;
   while (seeds < seedsMax && shouldContinue()) {
@@ -40,6 +36,7 @@ export function firstFailure(
     seeds += 1;
     // Without the service, the rule is never used.
     if (needsCoordination === true && drawScenario(seed, readyBenches()).coordination === null) continue;
+    onRun?.(seed, null);
     const { failure } = runSeed(seed, { laws });
     if (failure !== null) return { seeds, found: { seed, failure } };
   }
@@ -54,7 +51,6 @@ export function hunt(mutant: Mutant, range: SeedRange): MutantReport {
   if (found === null) {
     return { ...about, caught: false, seed: null, by: null, detail: null, faultNumbers: [], faults: [] };
   }
-  const { shouldContinue = () => true } = range;
-  const { failure, faultNumbers, faults } = shrink(found.seed, found.failure, { laws, shouldContinue });
+  const { failure, faultNumbers, faults } = shrink(found.seed, found.failure, { ...range, laws });
   return { ...about, caught: true, seed: found.seed, by: failure.by, detail: failure.detail, faultNumbers, faults };
 }

@@ -21,12 +21,18 @@ export type Job =
 /** The answer to the job of the same kind. */
 export type Answer = SeedSummary | ShrunkFailure | HuntResult | ProbeResult;
 
+/** Sent before each run of a job, so that the pool can attribute a crash. `shrinks` is the failure that a trial run shrinks. */
+export type Progress = { readonly kind: "progress"; readonly seed: number; readonly shrinks: Failure | null };
+
+/** Sent instead of an answer by a worker that cannot go on. */
+export type Crash = { readonly kind: "crash"; readonly failure: Failure };
+
 /** The result of one seed. */
 export type SeedSummary = {
   readonly kind: "seed";
   readonly seed: number;
   readonly failure: Failure | null;
-  /** The simulation itself threw an error. */
+  /** The simulation itself threw an error, crashed or did not end, so it is not safe to repeat. */
   readonly crashed: boolean;
   readonly undecided: boolean;
   readonly fingerprint: string;
@@ -44,11 +50,11 @@ export type SeedSummary = {
 /** The faults needed to reproduce a failure. */
 export type ShrunkFailure = { readonly kind: "shrink" } & Shrunk;
 
-/** The result of a hunt. */
-export type HuntResult = { readonly kind: "hunt"; readonly report: MutantReport };
+/** The result of a hunt. `crashed` is as for a seed; the faults are then not shrunk. */
+export type HuntResult = { readonly kind: "hunt"; readonly report: MutantReport; readonly crashed: boolean };
 
 /** Whether a mutant was caught; `null` if the worker was stopped before the answer. */
 export type ProbeResult = { readonly kind: "probe"; readonly mutant: string; readonly caught: boolean | null };
 
-/** The initial data of a worker. `stop` is a flag in shared memory: non-zero asks all workers to stop. */
+/** The initial data of a worker. `stop` is a flag in shared memory: non-zero asks it to stop. */
 export type WorkerSetup = { readonly stop: Int32Array };

@@ -1,23 +1,29 @@
-/** The worker threads of a campaign. */
+/** The workers of a campaign. */
 
+import { type ChildProcess, fork } from "node:child_process";
+import { once } from "node:events";
 import { availableParallelism } from "node:os";
-import { Worker } from "node:worker_threads";
-import type { Answer, Job, WorkerSetup } from "./jobs.ts";
+import { answerAfterCrash } from "./crash.ts";
+import type { Answer, Crash, Job, Progress } from "./jobs.ts";
+import type { Failure } from "./seed-run.ts";
 
-/** Simulations create much short-lived garbage; a large young generation avoids copying it. */
-const maxYoungGenerationSizeMb = 64;
+export type PoolSettings = {
+  /** The module that answers jobs. */
+  readonly entry: URL;
+  /** The processor time after which one run counts as endless. A run usually takes a fraction of a second. */
+  readonly runMsMax: number;
+};
 
-const entry = new URL("./worker-entry.mjs", import.meta.url);
+const defaults: PoolSettings = { entry: new URL("./worker-entry.mjs", import.meta.url), runMsMax: 60_000 };
 
-/** A pool with one worker per core. Workers share nothing except the stop flag. */
+/** A pool with one worker per core. Workers share nothing, so a crash fails only its own job. */
 export class WorkerPool {
   readonly #workers: readonly CampaignWorker[];
-  readonly #stop = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
-  /** Starts one worker per core, but no more than there are jobs. */
-  constructor(jobsMax: number) {
+  /** Creates one worker per core, but no more than there are jobs. */
+  constructor(jobsMax: number, settings = defaults) {
     const size = Math.max(1, Math.min(availableParallelism(), jobsMax));
-    this.#workers = Array.from({ length: size }, () => new CampaignWorker({ stop: this.#stop }));
+    this.#workers = Array.from({ length: size }, () => new CampaignWorker(settings));
   }
 
   get size(): number {
@@ -34,7 +40,7 @@ export class WorkerPool {
       this.#workers.map(async (worker) => {
         for (let job = next(); job !== null; job = next()) {
           const answer = await worker.ask(job);
-          if (isAnswerTo(answer, job)) take(answer, job);
+          if (answer !== null && isAnswerTo(answer, job)) take(answer, job);
         }
       }),
     );
@@ -42,7 +48,7 @@ export class WorkerPool {
 
   /** Asks workers to stop long jobs early. */
   stop(): void {
-    Atomics.store(this.#stop, 0, 1);
+    for (const worker of this.#workers) worker.stop();
   }
 
   /** Terminates all workers immediately. */
@@ -58,28 +64,86 @@ function isAnswerTo<Given extends Job>(answer: Answer, job: Given): answer is An
   return answer.kind === job.kind;
 }
 
-class CampaignWorker {
-  readonly #worker: Worker;
-  #settle: { readonly resolve: (answer: Answer) => void; readonly reject: (error: Error) => void } | null = null;
+type Task = {
+  readonly job: Job;
+  readonly resolve: (answer: Answer | null) => void;
+  readonly reject: (error: Error) => void;
+  readonly startedMs: number;
+  /** The current run; `null` until the first one begins. */
+  progress: Progress | null;
+};
 
-  constructor(setup: WorkerSetup) {
-    this.#worker = new Worker(entry, { workerData: setup, resourceLimits: { maxYoungGenerationSizeMb } });
-    this.#worker.on("message", (answer: Answer) => this.#settle?.resolve(answer));
-    this.#worker.on("error", (error: Error) => this.#settle?.reject(error));
-    this.#worker.on("exit", (code) =>
-      this.#settle?.reject(new Error(`A worker ended unexpectedly with status ${code}.`)),
-    );
+/** One process at a time: after a crash, the next job starts a new one. */
+class CampaignWorker {
+  readonly #settings: PoolSettings;
+  #process: ChildProcess | null = null;
+  /** The job that awaits its answer; `null` between jobs. */
+  #task: Task | null = null;
+  #isStopped = false;
+
+  constructor(settings: PoolSettings) {
+    this.#settings = settings;
   }
 
-  /** Runs one job. Call it again only after the answer. */
-  ask(job: Job): Promise<Answer> {
+  /** Runs one job. Call it again only after the answer. Rejects if the process fails before it runs a seed. */
+  ask(job: Job): Promise<Answer | null> {
     return new Promise((resolve, reject) => {
-      this.#settle = { resolve, reject };
-      this.#worker.postMessage(job);
+      this.#task = { job, resolve, reject, startedMs: performance.now(), progress: null };
+      this.#process ??= this.#start();
+      if (this.#isStopped) this.#process.send("stop");
+      this.#process.send(job);
     });
   }
 
-  async end(): Promise<void> {
-    await this.#worker.terminate();
+  stop(): void {
+    this.#isStopped = true;
+    this.#process?.send("stop");
   }
+
+  async end(): Promise<void> {
+    const child = this.#process;
+    this.#process = null;
+    if (child?.connected !== true) return;
+    child.disconnect();
+    await once(child, "exit");
+  }
+
+  #start(): ChildProcess {
+    const { entry, runMsMax } = this.#settings;
+    const program = new URL("./worker-process.mjs", import.meta.url);
+    const child = fork(program, [entry.href, String(runMsMax)], { serialization: "advanced" });
+    // A process that was replaced still emits events until it has ended.
+    const receive = (message: Answer | Progress | Crash): void => {
+      if (child === this.#process) this.#receive(message);
+    };
+    const crash = (detail: string): void =>
+      receive({ kind: "crash", failure: { by: "a crash of the simulation", detail, atUs: null } });
+    child.on("message", receive);
+    child.on("error", (error) => crash(error.message));
+    child.on("close", (status, signal) =>
+      crash(`Its process ended with ${signal ?? `status ${status}`}. It may have run out of memory.`),
+    );
+    return child;
+  }
+
+  #receive(message: Answer | Progress | Crash): void {
+    if (message.kind === "crash") {
+      this.#process?.kill("SIGKILL");
+      this.#process = null;
+    }
+    const task = this.#task;
+    if (task === null) return;
+    if (message.kind === "progress") {
+      task.progress = message;
+      return;
+    }
+    this.#task = null;
+    if (message.kind === "crash") settleAfterCrash(task, message.failure);
+    else task.resolve(message);
+  }
+}
+
+function settleAfterCrash({ job, progress, startedMs, resolve, reject }: Task, crash: Failure): void {
+  if (progress === null) reject(new Error(`A worker of the campaign failed before it ran a seed. ${crash.detail}`));
+  else resolve(answerAfterCrash(job, progress, crash, performance.now() - startedMs));
 }

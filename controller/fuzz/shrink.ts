@@ -16,6 +16,13 @@ export type Shrunk = {
   readonly failure: Failure;
 };
 
+/** How the caller follows and stops a series of runs. */
+export type Supervision = {
+  readonly shouldContinue?: () => boolean;
+  /** Called before each run. `shrinks` is the failure that a trial run shrinks. */
+  readonly onRun?: (seed: number, shrinks: Failure | null) => void;
+};
+
 /** The limit on trial runs, each at most as long as the original. */
 const runsMax = 150;
 
@@ -26,7 +33,7 @@ const runsMax = 150;
 export function shrink(
   seed: number,
   failure: Failure,
-  { laws, shouldContinue }: { readonly laws?: Laws; readonly shouldContinue: () => boolean },
+  { laws, shouldContinue = () => true, onRun }: { readonly laws?: Laws } & Supervision,
 ): Shrunk {
   const scenario = drawScenario(seed, readyBenches());
   let runs = 0;
@@ -39,6 +46,7 @@ export function shrink(
   function stillFails(faults: readonly number[]): boolean {
     if (runs >= runsMax || !shouldContinue()) return false;
     runs += 1;
+    onRun?.(seed, failure);
     const result = runSeed(seed, { onlyFaults: faults, ...(laws === undefined ? {} : { laws }) });
     if (result.failure?.by !== failure.by) return false;
     best = { faults, failure: result.failure };

@@ -5,8 +5,18 @@ import { stackOf } from "../../device/errors.ts";
 import type { Laws, Mutant } from "../../sim/laws.ts";
 import { mutantNamed } from "../../sim/mutants.ts";
 import type { SimulatedRun } from "../experiment/run-result.ts";
+import { crashedSeed } from "./crash.ts";
 import { firstFailure, hunt } from "./hunt.ts";
-import type { Answer, HuntResult, Job, ProbeResult, SeedSummary, ShrunkFailure, WorkerSetup } from "./jobs.ts";
+import type {
+  Answer,
+  HuntResult,
+  Job,
+  ProbeResult,
+  Progress,
+  SeedSummary,
+  ShrunkFailure,
+  WorkerSetup,
+} from "./jobs.ts";
 import { runSeed } from "./seed-run.ts";
 import { shrink } from "./shrink.ts";
 
@@ -31,6 +41,7 @@ function answerTo(job: Job): Answer {
 
 function summaryOf({ seed, mutant }: Extract<Job, { readonly kind: "seed" }>): SeedSummary {
   const startedMs = performance.now();
+  onRun(seed, null);
   try {
     const { run, failure, undecided } = runSeed(seed, lawsOf(mutant));
     return {
@@ -50,29 +61,9 @@ function summaryOf({ seed, mutant }: Extract<Job, { readonly kind: "seed" }>): S
       situations: run.situations,
     };
   } catch (error) {
-    return crashed(seed, error, performance.now() - startedMs);
+    const failure = { by: "an error in the simulation", detail: stackOf(error), atUs: null };
+    return crashedSeed(seed, failure, performance.now() - startedMs);
   }
-}
-
-/** An error of the simulation counts as a failure of its seed, which reproduces it. */
-function crashed(seed: number, error: unknown, busyMs: number): SeedSummary {
-  const detail = stackOf(error);
-  return {
-    kind: "seed",
-    seed,
-    failure: { by: "an error in the simulation", detail, atUs: null },
-    crashed: true,
-    undecided: false,
-    fingerprint: "",
-    virtualUs: 0,
-    busyMs,
-    events: 0,
-    operations: { ok: 0, fail: 0, info: 0 },
-    elections: 0,
-    faults: {},
-    network: null,
-    situations: [],
-  };
 }
 
 function outcomesOf({ history }: SimulatedRun): SeedSummary["operations"] {
@@ -84,16 +75,20 @@ function outcomesOf({ history }: SimulatedRun): SeedSummary["operations"] {
 }
 
 function shrunk({ seed, failure, mutant }: Extract<Job, { readonly kind: "shrink" }>): ShrunkFailure {
-  return { kind: "shrink", ...shrink(seed, failure, { ...lawsOf(mutant), shouldContinue }) };
+  return { kind: "shrink", ...shrink(seed, failure, { ...lawsOf(mutant), shouldContinue, onRun }) };
 }
 
 function hunted({ mutant, fromSeed, seedsMax }: Extract<Job, { readonly kind: "hunt" }>): HuntResult {
-  return { kind: "hunt", report: hunt(find(mutant), { fromSeed, seedsMax, shouldContinue }) };
+  return { kind: "hunt", report: hunt(find(mutant), { fromSeed, seedsMax, shouldContinue, onRun }), crashed: false };
 }
 
 function probed({ mutant, fromSeed, seedsMax }: Extract<Job, { readonly kind: "probe" }>): ProbeResult {
-  const { seeds, found } = firstFailure(find(mutant), { fromSeed, seedsMax, shouldContinue });
+  const { seeds, found } = firstFailure(find(mutant), { fromSeed, seedsMax, shouldContinue, onRun });
   return { kind: "probe", mutant, caught: found !== null || (seeds < seedsMax ? null : false) };
+}
+
+function onRun(seed: number, shrinks: Progress["shrinks"]): void {
+  parentPort?.postMessage({ kind: "progress", seed, shrinks } satisfies Progress);
 }
 
 function shouldContinue(): boolean {

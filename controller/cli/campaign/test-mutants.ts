@@ -3,6 +3,7 @@
 import { relative } from "node:path";
 import { damageOf } from "../../experiment/damage.ts";
 import type { MutantReport } from "../../fuzz/hunt.ts";
+import type { HuntResult } from "../../fuzz/jobs.ts";
 import { WorkerPool } from "../../fuzz/pool.ts";
 import { createProgressBar } from "../../progress.ts";
 import { type Paint, painter } from "../../report/paint.ts";
@@ -30,19 +31,24 @@ type MutantResult = MutantReport & {
   readonly run: string | null;
   /** Whether the search was stopped before its last seed. */
   readonly unfinished: boolean;
+  /** Whether a run crashed or did not end. The faults are then unknown. */
+  readonly crashed: boolean;
 };
 
 /** Tests mutants, one per core at a time, and prints the results. */
 export async function testMutants(shell: Shell, names: readonly string[], options: MutantOptions): Promise<ExitStatus> {
   const { from, seeds: seedsMax = defaultSeeds, minutes } = options;
   const { reports, interrupted } = await search(shell, names, { from, seedsMax, minutes });
-  const sorted = [...reports.values()].toSorted((one, other) => names.indexOf(one.name) - names.indexOf(other.name));
+  const sorted = [...reports.values()].toSorted(
+    (one, other) => names.indexOf(one.report.name) - names.indexOf(other.report.name),
+  );
   const results = await Promise.all(
     sorted.map(
-      async (report): Promise<MutantResult> => ({
+      async ({ report, crashed }): Promise<MutantResult> => ({
         ...report,
-        ...(await explain(report, names, shell)),
+        ...(await explain(report, names.length === 1 && !crashed, shell)),
         unfinished: !report.caught && report.seeds < seedsMax,
+        crashed,
       }),
     ),
   );
@@ -69,11 +75,11 @@ async function search(
   shell: Shell,
   names: readonly string[],
   { from, seedsMax, minutes }: Search,
-): Promise<{ readonly reports: ReadonlyMap<string, MutantReport>; readonly interrupted: boolean }> {
+): Promise<{ readonly reports: ReadonlyMap<string, HuntResult>; readonly interrupted: boolean }> {
   const interruption = shell.noteInterruption();
   const bar = createProgressBar(shell.err, "fuzz");
   const pool = new WorkerPool(names.length);
-  const reports = new Map<string, MutantReport>();
+  const reports = new Map<string, HuntResult>();
   const startedMs = performance.now();
   const durationMs = minutes === undefined ? Number.POSITIVE_INFINITY : minutes * 60_000;
   const isOver = (): boolean => interruption.isRequested || performance.now() - startedMs > durationMs;
@@ -88,7 +94,7 @@ async function search(
         const mutant = isOver() ? undefined : left.shift();
         return mutant === undefined ? null : { kind: "hunt", mutant, fromSeed: from, seedsMax };
       },
-      ({ report }) => reports.set(report.name, report),
+      (result) => reports.set(result.report.name, result),
     );
   } finally {
     clearInterval(watch);
@@ -98,15 +104,15 @@ async function search(
   return { reports, interrupted: interruption.isRequested };
 }
 
-/** Stores the run if only one mutant was requested. */
+/** The command that reproduces the failure and, if `shouldKeep`, its stored run. */
 async function explain(
   report: MutantReport,
-  names: readonly string[],
+  shouldKeep: boolean,
   shell: Shell,
 ): Promise<Pick<MutantResult, "command" | "run">> {
   const { name, seed, faultNumbers } = report;
   if (seed === null) return { command: null, run: null };
-  const folder = names.length === 1 ? await keepSeed(shell, seed, { mutant: name, onlyFaults: faultNumbers }) : null;
+  const folder = shouldKeep ? await keepSeed(shell, seed, { mutant: name, onlyFaults: faultNumbers }) : null;
   const run = folder === null ? null : relative(shell.folder, folder);
   return { command: commandFor(seed, name), run };
 }
@@ -121,7 +127,7 @@ function textOf(report: MutantResult, paint: Paint, columns: number): string {
     head,
     ...indented(consequence),
     ...indented(`Seed ${seed}: ${by}${detail === null ? "" : `: ${detail}`}`),
-    ...faultLines(faults),
+    ...faultLines(report.crashed ? null : faults),
     ...(command === null ? [] : [`  ${command}`]),
     ...runLines(run),
     ...(damageOf(name) === null ? [] : ["  What a client observes:", `  npx adrift run --mutant ${name}`]),

@@ -1,0 +1,45 @@
+// The process of one worker of a campaign. It is a process because V8 aborts all threads when one runs out of memory.
+// The jobs run on a second thread, so that this one can pass on a request to stop, and notice an endless run.
+import { Worker } from "node:worker_threads";
+
+const [entry, runMsMax] = [new URL(process.argv[2]), Number(process.argv[3])];
+const stop = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+// Simulations create much short-lived garbage; a large young generation avoids copying it.
+const thread = new Worker(entry, { workerData: { stop }, resourceLimits: { maxYoungGenerationSizeMb: 64 } });
+/** The processor time at which the current run began; `null` between jobs. */
+let runBeganMs = null;
+
+process.on("message", (message) => (message === "stop" ? Atomics.store(stop, 0, 1) : thread.postMessage(message)));
+process.on("disconnect", () => process.exit());
+// Ctrl-C reaches all processes of a terminal. The pool decides what it means.
+process.on("SIGINT", () => undefined);
+
+thread.on("message", (message) => {
+  runBeganMs = message.kind === "progress" ? processorMs() : null;
+  send(message);
+});
+thread.on("error", (error) => crash("a crash of the simulation", error?.stack ?? String(error)));
+thread.on("exit", (status) => crash("a crash of the simulation", `Its thread exited with status ${status}.`));
+
+// Processor time stands still while the machine is busy with other work, or asleep.
+setInterval(() => {
+  if (runBeganMs === null || processorMs() - runBeganMs <= runMsMax) return;
+  crash(
+    "a run that does not end",
+    `It was stopped after ${runMsMax / 1_000} s of processor time. Look for an endless loop.`,
+  );
+}, 200);
+
+function crash(by, detail) {
+  send({ kind: "crash", failure: { by, detail, atUs: null } });
+}
+
+function send(message) {
+  // Sending fails only if the pool is gone, and then this process exits.
+  process.send(message, () => undefined);
+}
+
+function processorMs() {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
+}
