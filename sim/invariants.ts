@@ -26,7 +26,7 @@ import { HeartbeatChecks } from "./heartbeat-checks.ts";
 import { LogChecks } from "./log-checks.ts";
 import { emptyChain, LogMirror } from "./log-mirror.ts";
 import { stateOf } from "./machine-state.ts";
-import { checkMemberChange, type MemberChange } from "./member-change-checks.ts";
+import { checkConfigurationInForce, checkMemberChange, type MemberChange } from "./member-change-checks.ts";
 import { isQuorum } from "./quorum.ts";
 import type { SimBoard } from "./sim-board.ts";
 import type { Situation } from "./situations.ts";
@@ -148,6 +148,11 @@ export class Invariants {
         return;
       case "configuration":
         this.#configurationChanged(board, event.index, event.configuration);
+        this.#checkConfiguration(board);
+        return;
+      case "truncated":
+      case "snapshotReceived":
+        this.#checkConfiguration(board);
         return;
       case "committed":
         this.#commit(board, event.index);
@@ -186,6 +191,7 @@ export class Invariants {
   /** Records a message that a board receives. */
   received(message: PeerMessage): void {
     if (message.type === "snapshotReply") this.#snapshotTransfers.received(message);
+    this.#votes.received(message);
   }
 
   saving(board: SimBoard, save: Save): void {
@@ -262,6 +268,7 @@ export class Invariants {
   #elected(board: SimBoard, term: Term): void {
     const id = this.memberOf(board);
     this.#reportIfBroken(board, this.#votes.elected(id, term));
+    this.#reportIfBroken(board, this.#votes.checkMajority(id, term, this.#process(board).configuration));
     this.#noteElection(board, id);
     const log = this.#logs.logOf(id);
     const index = this.#committed.lastIndex;
@@ -311,6 +318,13 @@ export class Invariants {
       this.#heartbeats.configurationChanged(raft, before.configuration, board.clock.monotonicUs(this.#nowUs()));
     }
     this.#reportIfBroken(board, checkMemberChange(before, { index, configuration }, process.commitIndex));
+  }
+
+  /** Call when a log has changed in a way that may change its configuration. */
+  #checkConfiguration(board: SimBoard): void {
+    const raft = board.replica?.raft ?? null;
+    if (raft !== null)
+      this.#reportIfBroken(board, checkConfigurationInForce(raft, this.#configurationAt(raft.baseIndex)));
   }
 
   /** The commit index never decreases, all logs agree on committed entries, and a quorum has them on disk. */
@@ -415,6 +429,7 @@ export class Invariants {
     process.member = member;
     const raft = board.replica?.raft ?? null;
     if (raft === null) return;
+    this.#votes.started(member);
     if (!this.#logs.hasLostFlush(member)) {
       this.#reportIfBroken(board, this.#votes.restarted(member, raft.term, raft.votedFor));
     }
@@ -427,6 +442,7 @@ export class Invariants {
     process.configuration = raft.configuration;
     process.previousConfiguration = raft.configuration;
     process.configurationIndex = raft.configurationIndex;
+    this.#checkConfiguration(board);
   }
 
   /** A member's present and previous configuration: either may have been in force when a step began. */

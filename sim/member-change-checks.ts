@@ -4,7 +4,7 @@
  */
 
 import { membersOf } from "../device/raft/configuration.ts";
-import type { Configuration, LogIndex } from "../device/raft/index.ts";
+import type { Configuration, LogIndex, Raft } from "../device/raft/index.ts";
 import { boardOf } from "../device/replica/identity.ts";
 import type { BrokenInvariant } from "./violation.ts";
 
@@ -51,4 +51,15 @@ function votersReplaced(before: Configuration, next: Configuration): number {
   const removed = before.voters.filter((voter) => !next.voters.includes(voter));
   const added = next.voters.filter((voter) => !before.voters.includes(voter));
   return removed.length + added.length;
+}
+
+/** A board uses the latest configuration in its log (§4.1). `compacted` is the one in force before its first entry. */
+export function checkConfigurationInForce(raft: Raft, compacted: Configuration | undefined): BrokenInvariant | null {
+  let index = raft.lastIndex;
+  while (index > raft.baseIndex && raft.entryAt(index)?.kind !== "configuration") index -= 1;
+  const entry = raft.entryAt(index);
+  const latest = JSON.stringify(entry?.kind === "configuration" ? entry.configuration : compacted);
+  const used = JSON.stringify(raft.configuration);
+  if (used === latest) return null;
+  return { invariant: "a board uses the latest configuration in its log", detail: `it uses ${used}, not ${latest}` };
 }

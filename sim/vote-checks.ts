@@ -3,10 +3,11 @@
  * and a term has at most one leader. Votes and promises are kept over restarts of a board, as its disk must keep them.
  */
 
-import type { LogIndex, MemberId, Term, VoteRequest } from "../device/raft/index.ts";
+import type { Configuration, LogIndex, MemberId, Term, VoteRequest } from "../device/raft/index.ts";
 import type { PeerMessage } from "../device/transport/protocol.ts";
 import { forgetOldest } from "./forget-oldest.ts";
 import type { LogMirror } from "./log-mirror.ts";
+import { isQuorum } from "./quorum.ts";
 import type { Situation } from "./situations.ts";
 import type { BrokenInvariant } from "./violation.ts";
 
@@ -18,6 +19,14 @@ type Promises = {
   readonly votes: Map<Term, MemberId>;
 };
 
+/** A member's latest campaign. It ends with the member's process. */
+type Candidacy = {
+  readonly term: Term;
+  /** The voters to which it sent a request, and those whose vote it received. Both include the candidate. */
+  readonly asked: Set<MemberId>;
+  readonly granted: Set<MemberId>;
+};
+
 /** The last entry of a log, on which a vote depends (§3.6.1). */
 type LogEnd = { readonly index: LogIndex; readonly term: Term };
 
@@ -27,6 +36,7 @@ export class VoteChecks {
   readonly #promises = new Map<MemberId, Promises>();
   /** The members that voted for themselves, by term. */
   readonly #candidates = new Map<Term, Set<MemberId>>();
+  readonly #candidacies = new Map<MemberId, Candidacy>();
   /** The latest term that a candidate began. */
   #latestTerm: Term = 0;
   /** By term and candidate: the end of its log when it requested votes or pre-votes for that term. */
@@ -64,6 +74,7 @@ export class VoteChecks {
         return null;
       case "vote":
         this.#votesRequested(message);
+        this.#candidacyIn(message.term, message.from)?.asked.add(message.to);
         return this.#voted(message.from, message.term, message.from);
       case "preVoteReply":
         return message.granted ? this.#checkCandidate(message.term, message.to, log) : null;
@@ -75,6 +86,17 @@ export class VoteChecks {
       default:
         return null;
     }
+  }
+
+  /** Records a message that a member receives. */
+  received(message: PeerMessage): void {
+    if (message.type !== "voteReply" || !message.granted) return;
+    this.#candidacyIn(message.term, message.to)?.granted.add(message.from);
+  }
+
+  /** Records that a member's process starts. Votes for its earlier process no longer count. */
+  started(member: MemberId): void {
+    this.#candidacies.delete(member);
   }
 
   /** Checks the term and the vote that a restarted member read from its disk. */
@@ -93,20 +115,37 @@ export class VoteChecks {
     return { invariant: "a board keeps its promises", detail };
   }
 
-  /** Checks that a term has no other leader. */
+  /** Checks that a term had no leader before, not even the same one: its log may be shorter by now. */
   elected(member: MemberId, term: Term): BrokenInvariant | null {
     if ([...this.#leaders.values()].includes(member)) this.#situations.add("a board leads again");
     const other = this.#leaders.get(term);
     this.#leaders.set(term, member);
     this.#elections += 1;
     forgetOldest(this.#leaders, termsKept);
-    return other === undefined
-      ? null
-      : { invariant: "election safety", detail: `term ${term} already has leader ${other}` };
+    if (other === undefined) return null;
+    if (other === member) return { invariant: "a board wins a term once", detail: `it has led term ${term} before` };
+    return { invariant: "election safety", detail: `term ${term} already has leader ${other}` };
+  }
+
+  /** Checks that a new leader has the votes of a majority, which it requested since its last start. */
+  checkMajority(member: MemberId, term: Term, configuration: Configuration): BrokenInvariant | null {
+    const candidacy = this.#candidacyIn(term, member);
+    const votes = [...(candidacy?.granted ?? [])].filter((voter) => candidacy?.asked.has(voter));
+    if (isQuorum(configuration, (voter) => votes.includes(voter))) return null;
+    const detail = `in term ${term} it requested and received the votes of ${votes.join(", ") || "no board"} since its start`;
+    return { invariant: "a leader has the votes of a majority", detail };
+  }
+
+  #candidacyIn(term: Term, member: MemberId): Candidacy | undefined {
+    const candidacy = this.#candidacies.get(member);
+    return candidacy?.term === term ? candidacy : undefined;
   }
 
   #campaigned(member: MemberId, term: Term): void {
     this.#latestTerm = Math.max(this.#latestTerm, term);
+    if (this.#candidacyIn(term, member) === undefined) {
+      this.#candidacies.set(member, { term, asked: new Set([member]), granted: new Set([member]) });
+    }
     this.#candidates.set(term, (this.#candidates.get(term) ?? new Set()).add(member));
     forgetOldest(this.#candidates, termsKept);
   }
