@@ -38,14 +38,13 @@ export function createRandom(seed: string | number): Random {
 
   /** Returns a number less than `range`. Rejects draws from the incomplete last interval, to avoid bias. */
   function below(range: number): number {
-    if (range <= two32) {
-      const limit = two32 - (two32 % range);
-      let drawn = next();
-      while (drawn >= limit) drawn = next();
-      return drawn % range;
+    if (range > two32) return ((next() & 0x1fffff) * two32 + next()) % range;
+    for (;;) {
+      const drawn = next();
+      // Not `%`, which is slow for numbers beyond 31 bits.
+      const intervalStart = Math.floor(drawn / range) * range;
+      if (intervalStart + range <= two32) return drawn - intervalStart;
     }
-    const high = (next() & 0x1fffff) * two32;
-    return (high + next()) % range;
   }
 
   return {

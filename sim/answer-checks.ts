@@ -17,7 +17,8 @@ export type AppliedCommand = { readonly entry: Entry; readonly outcome: AppliedO
  */
 export function checkReply({ client, request, outcome }: Reply, latest: AppliedCommand): BrokenInvariant | null {
   const { entry } = latest;
-  const command = outcome === latest.outcome && entry.kind === "command" ? decodeCommand(entry.data) : null;
+  const command =
+    outcome === latest.outcome && entry.kind === "command" ? decodeCommand(entry.data, entry.index) : null;
   if (command === null || command.kind === "upkeep") return null;
   if (command.client === client && (command.kind === "register" || command.request === request)) return null;
   const detail = `request ${request} of ${client} got the answer to entry ${entry.index}, a request of ${command.client}`;
@@ -46,7 +47,7 @@ export class AnswerChecks {
     }
     if (other === undefined) {
       this.#outcomes.set(index, text);
-      const command = entry.kind === "command" ? decodeCommand(entry.data) : null;
+      const command = entry.kind === "command" ? decodeCommand(entry.data, entry.index) : null;
       if (command?.kind === "command" && this.#isRefusedWrongly(command, applied)) {
         const detail = `request ${command.request} of session ${command.session} was refused at entry ${index}`;
         return { invariant: "a request for which its client waits is executed", detail };

@@ -234,14 +234,14 @@ export class SimDisk {
     return success(content);
   }
 
-  #writeLater(epoch: number, [minUs, maxUs]: RangeUs, completion: () => void): void {
-    this.#later(epoch, [minUs + this.#writeDelayUs, maxUs + this.#writeDelayUs], completion);
+  #writeLater(epoch: number, rangeUs: RangeUs, completion: () => void): void {
+    this.#later(epoch, rangeUs, completion, this.#writeDelayUs);
   }
 
   /** Completes an operation after its duration, unless its boot has ended; later if the disk is stalled. */
-  #later(epoch: number, [minUs, maxUs]: RangeUs, completion: () => void): void {
+  #later(epoch: number, rangeUs: RangeUs, completion: () => void, delayUs = 0): void {
     if (epoch !== this.#epoch) return;
-    this.#schedule(this.#random.between(minUs, maxUs + 1), () => this.#arrive(epoch, completion));
+    this.#schedule(delayUs + this.#random.between(rangeUs[0], rangeUs[1] + 1), () => this.#arrive(epoch, completion));
   }
 
   #arrive(epoch: number, completion: () => void): void {

@@ -30,23 +30,24 @@ export class LogMirror {
 
   /** The hash of the log up to `index`; `undefined` outside the kept range. */
   chainAt(index: LogIndex): ChainHash | undefined {
-    return this.#chain[index - this.#base];
+    return index < this.#base ? undefined : this.#chain[index - this.#base];
   }
 
   termAt(index: LogIndex): Term | undefined {
-    return this.#terms[index - this.#base];
+    return index < this.#base ? undefined : this.#terms[index - this.#base];
   }
 
   /** Whether the two logs are known to differ somewhere up to `index`. */
   differsFrom(other: LogMirror, index: LogIndex): boolean {
-    const [chain, otherChain] = [this.chainAt(index), other.chainAt(index)];
+    const chain = this.chainAt(index);
+    const otherChain = other.chainAt(index);
     return chain !== undefined && otherChain !== undefined && chain !== otherChain;
   }
 
   /** Writes an entry at its index and removes all after it. Returns the hash up to it. */
   put(entry: Entry): ChainHash | undefined {
     const place = entry.index - this.#base;
-    const before = this.#chain[place - 1];
+    const before = this.chainAt(entry.index - 1);
     if (before === undefined) return undefined;
     if (place < this.#chain.length) {
       this.#chain.length = place;
@@ -79,8 +80,8 @@ export class LogMirror {
 
 /** The hash of a log that ends with `entry`, calculated from the hash before it. */
 function extend(before: ChainHash, entry: Entry): ChainHash {
-  let one = before % lane;
   let two = Math.floor(before / lane);
+  let one = before - two * lane;
   one = Math.imul(one ^ entry.term, 0x85ebca6b);
   two = Math.imul(two ^ entry.index, 0xc2b2ae35);
   const text = textOf(entry);

@@ -336,7 +336,7 @@ describe("many outstanding calls", () => {
         }
         c.wait(50_000);
         const ended = [...c.finished.keys()].sort((one, other) => one - other);
-        return String(ended) === String(handles) && c.client.nextDeadlineUs() === null && c.client.load === 0;
+        return String(ended) === String(handles) && c.client.nextDeadlineUs() === null && c.client.load() === 0;
       }),
       { numRuns: 100 },
     );

@@ -51,7 +51,7 @@ describe("a pool of sessions", () => {
     answerAll();
     expect(sessions()).toBe(1);
     expect(results.size).toBe(100);
-    expect(pool.load).toBe(0);
+    expect(pool.load()).toBe(0);
   });
 
   it("given a limit of 1,500 calls, when 1,500 are submitted at once, then all are outstanding, in three sessions", () => {

@@ -46,8 +46,8 @@ export function createClientPool({ inFlightMax, firstRequest = 1, name, random, 
   function memberForNext(): Client {
     let least: Client | null = null;
     for (const member of members) {
-      if (member.load < outstandingMax) return member;
-      if (least === null || member.load < least.load) least = member;
+      if (member.load() < outstandingMax) return member;
+      if (least === null || member.load() < least.load()) least = member;
     }
     return least === null || members.length < sessions ? addMember() : least;
   }
@@ -91,8 +91,8 @@ export function createClientPool({ inFlightMax, firstRequest = 1, name, random, 
       return nextUs === Number.POSITIVE_INFINITY ? null : nextUs;
     },
 
-    get load() {
-      return members.reduce((sum, { load }) => sum + load, 0);
+    load() {
+      return members.reduce((sum, member) => sum + member.load(), 0);
     },
   };
 }

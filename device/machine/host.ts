@@ -147,12 +147,14 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
     return { ok: false, error: `There is no machine "${name}" here, only ${names.join(", ")}.` };
   }
 
-  return {
+  const host: MachineHost & { machines: HostState["machines"] } = {
+    machines: state.machines,
+
     apply(index, data) {
       if (!(index > state.lastIndex))
         throw new Error(`Entry ${index} cannot be applied after entry ${state.lastIndex}.`);
       state.lastIndex = index;
-      const entry = decodeCommand(data);
+      const entry = decodeCommand(data, index);
       if (entry === null) return undecodable;
       state.nowMs = Math.max(state.nowMs, entry.timeMs);
       state.sessions.expire(state.nowMs);
@@ -169,10 +171,6 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
     query(name, question, client = "") {
       const machine = state.machines.get(name);
       return machine ? machine.query(question, client) : unknownMachine(name);
-    },
-
-    get machines() {
-      return state.machines;
     },
 
     check(name, command) {
@@ -200,10 +198,13 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
           else restoreHead(restored, line, names);
           hasHead = true;
         }
-        if (isLast) state = restored;
+        if (!isLast) return;
+        state = restored;
+        host.machines = restored.machines;
       };
     },
   };
+  return host;
 }
 
 /** The replicated state. */

@@ -48,10 +48,14 @@ export function encodeCommand(entry: LogCommand): string {
   }
 }
 
-/** Decodes a command from the log; `null` if the text is invalid. All boards return the same result. */
-export function decodeCommand(data: string): LogCommand | null {
+/**
+ * Decodes a command from the log; `null` if the text is invalid. All boards return the same result. The entry's `index`
+ * only selects a place in the cache.
+ */
+export function decodeCommand(data: string, index = 0): LogCommand | null {
+  if (data.length > cachedLengthMax) return parseCommand(data);
   // If several hosts share a process, all of them decode each entry at about the same time.
-  const place = data.length % recent.length;
+  const place = index % recent.length;
   const known = recent[place];
   if (known !== undefined && known.data === data) return known.command;
   const command = parseCommand(data);
@@ -59,10 +63,11 @@ export function decodeCommand(data: string): LogCommand | null {
   return command;
 }
 
-/** A cache of recently decoded commands, indexed by the text's length. Commands are immutable and may be shared. */
+/** A cache of recently decoded commands, by the index of their entry. Commands are immutable and may be shared. */
 const recent: ({ readonly data: string; readonly command: LogCommand | null } | undefined)[] = Array.from({
-  length: 64,
+  length: 256,
 });
+const cachedLengthMax = 4_096;
 
 function parseCommand(data: string): LogCommand | null {
   const fields = parse(data);

@@ -53,7 +53,7 @@ export interface Machine {
  */
 export interface Upkeep {
   /** Whether the machine has sessions or deadlines now. */
-  readonly isNeeded: boolean;
+  isNeeded(): boolean;
 
   /** The sessions that may expire, each with the time in milliseconds for which it may be silent. */
   timeouts(): Iterable<readonly [session: number, timeoutMs: number]>;

@@ -59,7 +59,7 @@ export class Upkeep {
 
   /** Whether a machine has sessions or deadlines now. */
   get isNeeded(): boolean {
-    for (const { upkeep } of this.#settings.machines.machines.values()) if (upkeep?.isNeeded === true) return true;
+    for (const { upkeep } of this.#settings.machines.machines.values()) if (upkeep?.isNeeded() === true) return true;
     return false;
   }
 

@@ -128,7 +128,9 @@ export class Writes {
 
   #hasRoom(): boolean {
     const { commandsMax, inFlightBytesMax } = this.#limits;
-    return this.#client.load < commandsMax && sum(Array.from(this.#commands, ({ bytes }) => bytes)) < inFlightBytesMax;
+    return (
+      this.#client.load() < commandsMax && sum(Array.from(this.#commands, ({ bytes }) => bytes)) < inFlightBytesMax
+    );
   }
 
   #takeParts(): readonly SessionWrites[] {

@@ -273,9 +273,7 @@ export class Tree implements Machine {
     const sessions = this.#sessions;
     const nodes = this.#nodes;
     return {
-      get isNeeded() {
-        return sessions.size > 0 || nodes.ending.size > 0;
-      },
+      isNeeded: () => sessions.size > 0 || nodes.ending.size > 0,
 
       *timeouts() {
         for (const { id, timeoutMs } of sessions.values()) yield [id, timeoutMs];
