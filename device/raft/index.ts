@@ -11,6 +11,7 @@ export type {
 } from "./effects.ts";
 export { InvariantViolation, LostEntries } from "./invariant.ts";
 export { checkOptions, defaultRaftOptions, type RaftOptions } from "./options.ts";
+export type { Pending } from "./pending.ts";
 export { type FollowerStatus, type Proposed, Raft, type RaftSettings } from "./raft.ts";
 export { type Rules, rules } from "./rules.ts";
 export type * from "./types.ts";
