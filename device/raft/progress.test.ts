@@ -127,6 +127,27 @@ describe("pipelining", () => {
     expect(appendsToB(cluster)).toMatchObject([{ entries: [{ data: "2" }] }]);
   });
 
+  test("given a new leader whose probes are lost, then it repeats them after each heartbeat, until the follower seems to hang", () => {
+    const cluster = aLeads(three);
+    const probes = (heartbeats: number): number => {
+      cluster.drop();
+      for (let each = 0; each < heartbeats; each += 1) exchangeHeartbeat(cluster);
+      return appendsToB(cluster).length;
+    };
+    expect(probes(20)).toBe(20);
+    probes(200);
+    expect(probes(20)).toBeLessThan(5);
+  });
+
+  test("given a follower that has acknowledged before, when its appends are lost, then the leader waits longer each time", () => {
+    const cluster = aLeads(three);
+    cluster.inject(accepted(cluster, "b", 1));
+    cluster.propose("a", "lost");
+    cluster.drop();
+    for (let each = 0; each < 8; each += 1) exchangeHeartbeat(cluster);
+    expect(appendsToB(cluster)).toHaveLength(4);
+  });
+
   test("given a limit in bytes, when large commands are proposed, then no more than that plus one append is in flight", () => {
     const cluster = aLeads(three, { options: { inFlightBytesMax: 250, appendBytesMax: 150 } });
     cluster.inject(accepted(cluster, "b", 1));
