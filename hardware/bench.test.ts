@@ -68,9 +68,9 @@ describe("a short file", () => {
     expect(bench.cutters.map((cutter) => cutter.driver)).toEqual(["relay", "hand"]);
   });
 
-  it("given the timing sd-card, then election timeouts are at least a second", () => {
+  it("given the timing sd-card, then election timeouts are at least a second, and no follower gets batches", () => {
     const { timing } = parseBench("boards: 3\ntiming: sd-card", "small.yaml");
-    expect(timing).toEqual({ heartbeatMs: 150, electionMinMs: 1000, electionMaxMs: 2000 });
+    expect(timing).toEqual({ heartbeatMs: 150, electionMinMs: 1000, electionMaxMs: 2000, batchMs: 0 });
   });
 
   it("given brokers on boards, then each board's inbox is its own broker", () => {

@@ -33,6 +33,8 @@ export type Timing = {
   readonly heartbeatMs: number;
   readonly electionMinMs: number;
   readonly electionMaxMs: number;
+  /** The interval between small appends to a follower that commits do not need; 0: no batches. Missing: 10 ms. */
+  readonly batchMs?: number | undefined;
 };
 
 /** A machine that runs one Raft node. */

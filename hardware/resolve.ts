@@ -27,7 +27,7 @@ type SwitchEntry = Named & { readonly ports?: number | readonly (number | string
 
 const timings = {
   lan: { heartbeatMs: 50, electionMinMs: 300, electionMaxMs: 600 },
-  "sd-card": { heartbeatMs: 150, electionMinMs: 1000, electionMaxMs: 2000 },
+  "sd-card": { heartbeatMs: 150, electionMinMs: 1000, electionMaxMs: 2000, batchMs: 0 },
 } satisfies Record<string, Timing>;
 
 /** Words with another meaning in places where the name of a machine may occur. */
@@ -112,7 +112,7 @@ function resolveTiming(file: BenchFile, problems: Problems): Timing {
       "with equal timeouts, boards split the vote repeatedly.";
     problems.add(["timing", "electionMaxMs"], message);
   }
-  return { heartbeatMs, electionMinMs, electionMaxMs };
+  return written;
 }
 
 function resolveBrokers(

@@ -42,6 +42,13 @@ const service = z
   .max(260)
   .regex(/^(\[[0-9A-Fa-f:]+\]|[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?)(:[0-9]{1,5})?$/, { error: aService });
 
+const aBatchInterval = "a whole number of milliseconds, 0 to 1000";
+const batchMs = z
+  .int({ error: aBatchInterval })
+  .min(0, { error: aBatchInterval })
+  .max(1_000, { error: aBatchInterval })
+  .describe("The interval between small appends to a follower that commits do not need; 0: no batches. Default: 10");
+
 const timing = z
   .union(
     [
@@ -50,6 +57,7 @@ const timing = z
         heartbeatMs: milliseconds.describe("The interval of a leader's heartbeats"),
         electionMinMs: milliseconds.describe("The shortest election timeout; more than twice the heartbeat"),
         electionMaxMs: milliseconds.describe("The longest election timeout; more than the shortest"),
+        batchMs: batchMs.optional(),
       }),
     ],
     { error: "lan, sd-card, or a mapping with heartbeatMs, electionMinMs and electionMaxMs" },

@@ -40,7 +40,13 @@ export const defaultReplicaOptions: ReplicaOptions = {
 
 /** The settings that a bench and an experiment may choose. `null`: the default. */
 export type ReplicaChoices = {
-  readonly timing: { readonly heartbeatMs: number; readonly electionMinMs: number; readonly electionMaxMs: number };
+  readonly timing: {
+    readonly heartbeatMs: number;
+    readonly electionMinMs: number;
+    readonly electionMaxMs: number;
+    /** Missing: the default. */
+    readonly batchMs?: number | undefined;
+  };
   readonly raft: {
     readonly leaseReads: boolean;
     readonly clockDriftPpmMax: number | null;
@@ -53,11 +59,12 @@ export type ReplicaChoices = {
 };
 
 /** Converts a bench's timing to the timers of the core. */
-export function raftTimersOf({ heartbeatMs, electionMinMs, electionMaxMs }: ReplicaChoices["timing"]) {
+export function raftTimersOf({ heartbeatMs, electionMinMs, electionMaxMs, batchMs }: ReplicaChoices["timing"]) {
   return {
     heartbeatUs: heartbeatMs * 1_000,
     electionTimeoutMinUs: electionMinMs * 1_000,
     electionTimeoutMaxUs: electionMaxMs * 1_000,
+    batchIntervalUs: batchMs === undefined ? defaultRaftOptions.batchIntervalUs : batchMs * 1_000,
     // A leader sends a message within two heartbeat intervals.
     firstElectionTimeoutMinUs: 2 * heartbeatMs * 1_000,
   };

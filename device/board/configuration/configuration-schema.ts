@@ -41,11 +41,19 @@ export const boardFile = mapping({
   brokers: list(mapping({ name, url: brokerUrl }), 1, "brokers, each with name and url"),
   serves: orNull(mapping({ broker: name, host, port, webSocketPort: orNull(port) })),
   zookeeper: orNull(mapping({ host, port, linearizableReads: z._default(flag(), false) })),
-  timing: z._default(mapping({ heartbeatMs: milliseconds, electionMinMs: milliseconds, electionMaxMs: milliseconds }), {
-    heartbeatMs: 50,
-    electionMinMs: 300,
-    electionMaxMs: 600,
-  }),
+  timing: z._default(
+    mapping({
+      heartbeatMs: milliseconds,
+      electionMinMs: milliseconds,
+      electionMaxMs: milliseconds,
+      batchMs: z.optional(count(0, 1_000, "of milliseconds")),
+    }),
+    {
+      heartbeatMs: 50,
+      electionMinMs: 300,
+      electionMaxMs: 600,
+    },
+  ),
   raft: z._default(
     mapping({
       leaseReads: z._default(flag(), false),

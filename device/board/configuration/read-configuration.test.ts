@@ -105,7 +105,7 @@ logLevel: loud
       "board.yaml:4:5: `boards[0].inbox` is missing; it must be a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters).",
       'board.yaml:5:10: `brokers` is "broker", but must be a list of 1 to 32 brokers, each with name and url.',
       'board.yaml:6:24: `timing.heartbeatMs` is "soon", but must be a whole number of milliseconds, 1 to 600000.',
-      "board.yaml:6:70: `timing.pace` is not a setting; use one of heartbeatMs, electionMinMs, electionMaxMs.",
+      "board.yaml:6:70: `timing.pace` is not a setting; use one of heartbeatMs, electionMinMs, electionMaxMs, batchMs.",
       'board.yaml:7:11: `logLevel` is "loud", but must be one of trace, debug, info, warn, error, silent.',
     ]);
   });
