@@ -1,0 +1,75 @@
+/** Mechanical changes to a file, as Stryker proposes them. */
+
+import { createHash } from "node:crypto";
+import { Instrumenter } from "@stryker-mutator/instrumenter";
+import { assertionsOf, contains, offsetOf, placeOf, type Source, type Span } from "./source.ts";
+
+export type Change = Span & {
+  /** Depends on the text of the changed line and not on its number, so it outlasts edits elsewhere. */
+  readonly name: string;
+  readonly source: Source;
+  /** `file:line`. */
+  readonly place: string;
+  readonly original: string;
+  readonly replacement: string;
+};
+
+/** All changes, except those that cannot affect consensus: in assertions, and in the text of messages. */
+export async function changesOf(source: Source): Promise<readonly Change[]> {
+  const { path, text } = source;
+  const { mutants } = await new Instrumenter(silentLogger).instrument([{ name: path, content: text, mutate: true }], {
+    plugins: null,
+    excludedMutations: [],
+    // Stryker lists ignored changes too, and skips the slow work of inserting them into the code.
+    ignorers: [{ shouldIgnore: () => "only listed" }],
+  });
+  const assertions = assertionsOf(source).whole;
+  const repeats = new Map<string, number>();
+  return mutants.flatMap(({ location, mutatorName, replacement: code }): readonly Change[] => {
+    const start = offsetOf(text, location.start.line + 1, location.start.column);
+    const end = offsetOf(text, location.end.line + 1, location.end.column);
+    const original = text.slice(start, end);
+    const isMessage = mutatorName === "StringLiteral" && original.includes(" ");
+    if (isMessage || assertions.some((each) => contains(each, { start, end }))) return [];
+    // Another operator may bind less tightly than those around it.
+    const replacement = ["LogicalOperator", "ArithmeticOperator"].includes(mutatorName) ? `(${code})` : code;
+    const identity = [path, text.split("\n")[location.start.line]?.trim(), original, replacement].join("\n");
+    repeats.set(identity, (repeats.get(identity) ?? 0) + 1);
+    const name = hashOf(`${identity} ${repeats.get(identity)}`);
+    return [{ name, source, place: placeOf(source, start), start, end, original, replacement }];
+  });
+}
+
+/** The file with the change. */
+export function applied({ source: { path, text }, start, end, replacement }: Change): Source {
+  return { path, text: `${text.slice(0, start)}${replacement}${text.slice(end)}` };
+}
+
+/** A random sample. The same seed gives nearly the same sample after the code was edited. */
+export function sampleOf(changes: readonly Change[], size: number, seed: number): readonly Change[] {
+  return changes
+    .map((change) => ({ change, lot: hashOf(`${seed} ${change.name}`) }))
+    .toSorted((one, other) => Number.parseInt(one.lot, 16) - Number.parseInt(other.lot, 16))
+    .slice(0, size)
+    .map(({ change }) => change);
+}
+
+function hashOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 8);
+}
+
+const never = (): boolean => false;
+const silentLogger = {
+  isTraceEnabled: never,
+  isDebugEnabled: never,
+  isInfoEnabled: never,
+  isWarnEnabled: never,
+  isErrorEnabled: never,
+  isFatalEnabled: never,
+  trace: never,
+  debug: never,
+  info: never,
+  warn: never,
+  error: never,
+  fatal: never,
+};

@@ -1,0 +1,66 @@
+import { runInNewContext } from "node:vm";
+import { describe, expect, it } from "vitest";
+import { type Counters, instrument, seedsReaching, unreachedOf } from "./branches.ts";
+import { applied, changesOf, sampleOf } from "./changes.ts";
+
+const source = {
+  path: "example.ts",
+  text: `function decide(a, b, c) {
+  assertInvariant(a !== 7, "a is not 7", () => String(a));
+  if (a < 0) throw new RangeError("a is negative");
+  if (a > 9) {
+    report("a is large");
+    return 0;
+  }
+  if (a > 0) report(b ?? 5);
+  return a && b && c;
+}`,
+};
+
+describe("the coverage of a campaign", () => {
+  const { counting, measured } = instrument(source);
+  const counters: Counters = runInNewContext(`${counting.text}; decide(1, 2, 3); __coverage__["example.ts"]`, {
+    assertInvariant: () => undefined,
+    report: () => undefined,
+  });
+  for (const site of measured.sites) if (site.count(counters) > 0) site.seeds.push(1);
+
+  it("given one run, then each stretch that it missed is listed once, and assertions are set apart", () => {
+    expect(unreachedOf(measured).map(({ place, code, isAssertion }) => [place, code, isAssertion])).toEqual([
+      ["example.ts:2", 'assertInvariant(a !== 7, "a is not 7", () => «String(a)»', true],
+      ["example.ts:3", 'if (a < 0) «throw new RangeError("a is negative");»', true],
+      ["example.ts:5", '«report("a is large"); return 0;»', false],
+      ["example.ts:8", "never false: if (a > 0) report(b ?? 5);", false],
+      ["example.ts:8", "if (a > 0) report(b ?? «5»", false],
+    ]);
+  });
+
+  it("given a condition that is never true, then its seeds reach the condition, but not the code behind it", () => {
+    const reaching = (code: string) => {
+      const start = source.text.indexOf(code);
+      return seedsReaching(measured, { start, end: start + code.length });
+    };
+    expect([reaching("a > 9"), reaching("return 0"), reaching("5")]).toEqual([[1], [], []]);
+  });
+});
+
+describe("mechanical changes", () => {
+  it("given assertions and messages, then they are not changed", async () => {
+    const places = new Set((await changesOf(source)).map(({ place }) => place));
+    expect([...places]).toEqual([1, 4, 8, 9].map((line) => `example.ts:${line}`));
+  });
+
+  it("given another operator, then its operands stay the same", async () => {
+    const lastLines = (await changesOf(source)).map((change) => applied(change).text.split("\n").at(-2));
+    expect(lastLines).toContain("  return (a || b) && c;");
+  });
+
+  it("given lines added above, then a seed selects the same sample; another seed selects another", async () => {
+    const names = async (text: string, seed: number) =>
+      sampleOf(await changesOf({ ...source, text }), 5, seed).map(({ name }) => name);
+    const sample = await names(source.text, 1);
+    expect(new Set(sample).size).toBe(5);
+    expect(await names(`// A comment.\n${source.text}`, 1)).toEqual(sample);
+    expect(await names(source.text, 2)).not.toEqual(sample);
+  });
+});

@@ -1,0 +1,18 @@
+/** What the two measurements share on the command line. */
+
+import { InvalidArgumentError } from "commander";
+
+/** Parses the value of an option. */
+export function wholeNumber(text: string): number {
+  if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError("It must be a whole number, 1 or more.");
+  return Number(text);
+}
+
+/** The seeds 1 to `count`. */
+export function firstSeeds(count: number): readonly number[] {
+  return Array.from({ length: count }, (_, place) => place + 1);
+}
+
+export function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
