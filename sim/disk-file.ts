@@ -34,9 +34,9 @@ export class SimFile {
     return new SimFile(new Uint8Array(0), false);
   }
 
-  /** Creates a file with durable content. */
+  /** Creates a file with durable content. It takes over `bytes`. */
   static replaced(bytes: Uint8Array): SimFile {
-    return new SimFile(bytes.slice(), true);
+    return new SimFile(bytes, true);
   }
 
   get length(): number {

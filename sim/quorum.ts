@@ -13,7 +13,8 @@ export function isQuorum({ voters, votersOutgoing }: Configuration, agrees: (vot
 /** The greatest value that a quorum has reached. */
 export function reachedByQuorum(configuration: Configuration, reachedBy: (voter: MemberId) => number): number {
   let greatest = 0;
-  for (const value of configuration.voters.concat(configuration.votersOutgoing).map(reachedBy)) {
+  for (const member of [...configuration.voters, ...configuration.votersOutgoing]) {
+    const value = reachedBy(member);
     if (value > greatest && isQuorum(configuration, (voter) => reachedBy(voter) >= value)) greatest = value;
   }
   return greatest;

@@ -201,7 +201,7 @@ export class SimClient {
     more: Pick<HistoryEvent, "result" | "board">,
   ): void {
     const { queue, record } = this.#settings;
-    record({ process, type, ...operation, ...more, atUs: queue.nowUs } as HistoryEvent);
+    record(Object.assign({ process, type }, operation, more, { atUs: queue.nowUs }));
   }
 
   /** Schedules the client's next wake-up. An earlier one that is already scheduled stays. */
