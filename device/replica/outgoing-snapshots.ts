@@ -27,6 +27,11 @@ export class OutgoingSnapshots {
     this.#partsKept = partsKept;
   }
 
+  /** The number of snapshots that are kept for a transfer. */
+  get size(): number {
+    return this.#byMember.size;
+  }
+
   /** Returns the complete message, or `null` if the snapshot has no such part. Part 0 takes a new snapshot. */
   complete(message: PartToSend): SnapshotPart | null {
     const { to, snapshotIndex, part } = message;

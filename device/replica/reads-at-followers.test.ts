@@ -64,3 +64,17 @@ test("given a confirmed read, when a snapshot covers its read index, then it is 
   disk.settle();
   expect(replies).toEqual([{ client: "bob", request: 1, outcome: { kind: "ok", value: "new" } }]);
 });
+
+test("given a confirmed read that waits for an entry, when the leader is gone, then the client is asked to retry", () => {
+  const { replica, sent, replies } = follower();
+  replica.receive({ ...fromLeader, type: "heartbeat", commit: 0, match: 0, round: 1 });
+  const query = { op: "read", key: "x" };
+  replica.request({ type: "query", client: "bob", request: 1, machine: "kv", query, mode: "linearizable" }, 0);
+  const asked = sent.find((message) => message.type === "readIndex");
+  if (asked === undefined) throw new Error("The follower must ask its leader for the read index.");
+  replica.receive({ ...fromLeader, type: "readIndexReply", read: asked.read, index: 2 });
+  expect(replica.pending).toMatchObject({ requests: 1, requestPlaces: 1 });
+  replica.boardGone("pi-1");
+  expect(replies).toMatchObject([{ client: "bob", request: 1, outcome: { kind: "retry" } }]);
+  expect(replica.pending).toMatchObject({ requests: 0, requestPlaces: 0 });
+});

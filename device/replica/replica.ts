@@ -135,6 +135,16 @@ export class Replica {
     return this.#running?.requests.waiting ?? 0;
   }
 
+  /** Counts what this replica holds beside the core's `pending`. All counts return to 0 in a quiet, healthy cluster. */
+  get pending(): Readonly<Record<string, number>> {
+    return {
+      ...this.#running?.requests.pending,
+      outgoingSnapshots: this.#running?.outgoingSnapshots.size ?? 0,
+      snapshotsBeingRestored: this.#restorePart === null ? 0 : 1,
+      savesWithHeldMessages: this.#held.length,
+    };
+  }
+
   get status(): Status {
     const { board } = this.#settings;
     const raft = this.raft;
@@ -317,6 +327,7 @@ export class Replica {
       this.#settings.wire.takeRequests(leads);
       if (!leads) requests.leadershipLost();
     }
+    if (raft.leader === null) requests.leaderLost();
     this.#publishIfChanged(raft);
   }
 

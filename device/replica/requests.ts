@@ -42,6 +42,11 @@ export class Requests {
     return this.#pending.size;
   }
 
+  /** The pending requests, and the shares of the limits that they take. */
+  get pending(): PendingRequests["counts"] {
+    return this.#pending.counts;
+  }
+
   /** Handles a request. Every board replies, but a board that cannot answer replies with `retry`. */
   handle(request: Request | Administration, via: Via): void {
     const { machines, raft } = this.#settings;
@@ -88,6 +93,11 @@ export class Requests {
   /** Call when this board stops leading. Rejects the pending commands. */
   leadershipLost(): void {
     this.#pending.leadershipLost(this.#settings.raft.leader);
+  }
+
+  /** Call while this board has no leader. Rejects the reads that wait for entries. */
+  leaderLost(): void {
+    this.#pending.leaderLost();
   }
 
   #propose(request: Request, via: Via, command: LogCommand): void {

@@ -6,10 +6,17 @@
 /** A limited resource that clients share. */
 export class Shares {
   readonly #held = new Map<string, number>();
+  readonly #total: number;
   #free: number;
 
   constructor(total: number) {
+    this.#total = total;
     this.#free = total;
+  }
+
+  /** How much all clients hold together. */
+  get taken(): number {
+    return this.#total - this.#free;
   }
 
   /** Whether a client may take `amount` more. A client that holds nothing may take all that is free. */
