@@ -23,8 +23,9 @@ import type { PeerMessage, Reply, Request } from "../device/transport/protocol.t
 import { AnswerChecks, type AppliedCommand, checkReply } from "./answer-checks.ts";
 import { forgetOldest } from "./forget-oldest.ts";
 import { HeartbeatChecks } from "./heartbeat-checks.ts";
+import { LimitWatch } from "./limit-watch.ts";
 import { LogChecks } from "./log-checks.ts";
-import { emptyChain, LogMirror } from "./log-mirror.ts";
+import { LogMirror } from "./log-mirror.ts";
 import { stateOf } from "./machine-state.ts";
 import { checkConfigurationInForce, checkMemberChange, type MemberChange } from "./member-change-checks.ts";
 import { isQuorum } from "./quorum.ts";
@@ -62,11 +63,14 @@ export class Invariants {
   readonly #committed = new LogMirror();
   #committedInTerm: Term = 0;
   readonly #configurations: MemberChange[];
+  /** The configurations that any board has saved, by the index and the term of their entries. */
+  readonly #savedConfigurations = new Map<string, Configuration>();
   readonly #snapshots = new Map<LogIndex, string>();
   readonly #logs = new LogChecks(this.#committed, this.situations);
   readonly #votes = new VoteChecks(this.situations);
   readonly #answers = new AnswerChecks();
   readonly #heartbeats: HeartbeatChecks;
+  readonly #limits: LimitWatch;
   readonly #snapshotTransfers = new SnapshotChecks();
   #violation: Violation | null = null;
 
@@ -77,6 +81,7 @@ export class Invariants {
     nowUs: () => number,
   ) {
     this.#heartbeats = new HeartbeatChecks(options.raft);
+    this.#limits = new LimitWatch(options.raft, this.situations);
     this.#leaseReads = options.raft.leaseReads;
     this.#trailingEntries = options.trailingEntries;
     this.#boards = boards;
@@ -180,6 +185,7 @@ export class Invariants {
       const clockUs = board.clock.monotonicUs(this.#nowUs());
       const wrong = this.#heartbeats.sent(message, clockUs, raft, this.#configurationsOf);
       if (wrong !== null) this.report("a lease rests on promises that are kept", board.name, wrong);
+      if (message.type === "append") this.#limits.sent(message, raft);
     }
     if (message.type === "heartbeat") this.#checkMatch(board, message.to, message.match);
     if (message.type === "snapshot") this.#reportIfBroken(board, this.#snapshotTransfers.sent(message));
@@ -200,6 +206,10 @@ export class Invariants {
     if (save.hardState !== null && raft !== null) {
       const log = this.#logs.logOf(member);
       this.#reportIfBroken(board, this.#votes.saving(member, raft.term, raft.votedFor, log));
+    }
+    for (const entry of save.entries) {
+      if (entry.kind === "configuration")
+        this.#savedConfigurations.set(`${entry.index} ${entry.term}`, entry.configuration);
     }
     for (const part of save.parts) this.#snapshotTransfers.saving(part);
     this.#reportIfBroken(board, this.#logs.saving(member, save, raft));
@@ -224,6 +234,8 @@ export class Invariants {
       this.report("entries are applied in order", board.name, `entry ${entry.index} after ${process.appliedIndex}`);
     }
     process.appliedIndex = entry.index;
+    const raft = board.replica?.raft;
+    if (raft?.appliedIndex === entry.index) this.#limits.applied(raft);
     const differs = this.#logs.logOf(process.member).differsFrom(this.#committed, entry.index);
     if (entry.index > this.#committed.lastIndex || differs) {
       this.report("state machine safety", board.name, `applied entry ${entry.index}, which is not the committed one`);
@@ -376,16 +388,12 @@ export class Invariants {
       );
     }
     this.#committedInTerm = Math.max(this.#committedInTerm, raft.term);
+    // The board itself may already have removed these entries from its memory.
     for (let next = this.#committed.lastIndex + 1; next <= index; next += 1) {
-      const entry = raft.entryAt(next);
-      if (entry === null) {
-        this.#committed.startAt(index, log.termAt(index) ?? 0, log.chainAt(index) ?? emptyChain);
-        return;
-      }
-      this.#committed.put(entry);
-      if (entry.kind === "configuration")
-        this.#configurations.push({ index: next, configuration: entry.configuration });
+      const saved = this.#savedConfigurations.get(`${next} ${log.termAt(next)}`);
+      if (saved !== undefined) this.#configurations.push({ index: next, configuration: saved });
     }
+    this.#committed.extendFrom(log, index);
   }
 
   /** Records a read of the latest state. */
@@ -403,6 +411,7 @@ export class Invariants {
   replied(board: SimBoard, reply: Reply): void {
     const { latestCommand } = this.#process(board);
     if (latestCommand !== null) this.#reportIfBroken(board, checkReply(reply, latestCommand));
+    this.#limits.replied(reply);
     const key = keyOf(reply);
     if (reply.outcome.kind === "ok") {
       this.#answered(board, key);

@@ -3,7 +3,7 @@
  *
  * During the faults only safety is checked. Then a random part is healed that is large enough for Raft to make
  * progress. Within a time limit a leader must answer every client, and all members in that part must reach the same
- * state, byte for byte.
+ * state, byte for byte. At last the whole bench is healed, and everything that is pending must end.
  */
 
 import { membersOf } from "../device/raft/index.ts";
@@ -23,6 +23,8 @@ export const serviceWithinUs = 20_000_000;
 export const recipesWithinUs = 30_000_000;
 /** The time limit for agreement of all boards. */
 export const agreementWithinUs = 20_000_000;
+/** The time limit for the end of all transfers, reads and requests. */
+const restWithinUs = 20_000_000;
 
 /** Chooses random boards that keep a quorum. `null` if not even all boards have one. */
 export function chooseSufficientPart(world: World, random: Random): readonly SimBoard[] | null {
@@ -82,12 +84,33 @@ export function demandLiveness(world: World, part: readonly SimBoard[]): Livenes
   }
   const isQuiet = (): boolean => world.clients.every((client) => client.isQuiet);
   const agreed = runUntil(world, () => isQuiet() && agree(world, part), agreementWithinUs);
-  if (agreed) return null;
+  if (agreed) return demandRest(world, part);
   return {
     demand: "all healed boards come to the same state",
     withinUs: agreementWithinUs,
     detail: describe(world),
   };
+}
+
+/** Heals the other boards too, since a leader rightly keeps appends in flight to a board that does not answer. */
+function demandRest(world: World, part: readonly SimBoard[]): LivenessFailure | null {
+  if (part.length < world.boards.length) healPart(world, world.boards);
+  const pending = (): readonly string[] => pendingIn(world);
+  if (runUntil(world, () => pending().length === 0, restWithinUs)) return null;
+  const detail = `${pending().join(", ")}; ${describe(world)}`;
+  return { demand: "everything pending ends", withinUs: restWithinUs, detail };
+}
+
+/** Names each counter that is not 0. A removed board gets no more entries, so only its requests can end. */
+function pendingIn({ leader, boards }: World): readonly string[] {
+  const configuration = leader?.replica?.raft?.configuration;
+  if (configuration === undefined) return ["no board leads"];
+  return boards.flatMap(({ name, replica }) => {
+    if (replica === null || replica.raft === null) return [`${name} is not running`];
+    const isMember = membersOf(configuration).includes(replica.raft.id);
+    const counters = isMember ? { ...replica.raft.pending, ...replica.pending } : { requests: replica.requestsWaiting };
+    return Object.entries(counters).flatMap(([what, count]) => (count === 0 ? [] : [`${what} of ${name} is ${count}`]));
+  });
 }
 
 /**

@@ -89,7 +89,7 @@ export class LogChecks {
     saved.savedTerm = raft?.term ?? 0;
     const brokenSnapshot = checkPartsAreNeeded(log, save);
     if (save.snapshot !== null) {
-      this.#replace(log, save.snapshot);
+      this.#replace(saved, save.snapshot);
       this.compacted(member, save.snapshot.index);
     }
     const first = save.entries[0]?.index ?? Number.POSITIVE_INFINITY;
@@ -163,10 +163,16 @@ export class LogChecks {
   }
 
   /** Replaces a log by a leader's snapshot. */
-  #replace(log: LogMirror, { index, term }: Snapshot): void {
-    if (log.differsFrom(this.#committed, Math.min(index, log.lastIndex))) {
+  #replace({ log, saves }: SavedLog, { index, term }: Snapshot): void {
+    let shared = Math.min(index, log.lastIndex);
+    if (log.differsFrom(this.#committed, shared)) {
       this.#situations.add("a snapshot replaces entries of another leader");
+      // Until the snapshot is durable, the disk holds only the entries that both logs share.
+      while (log.differsFrom(this.#committed, shared)) shared -= 1;
+      log.durableIndex = Math.min(log.durableIndex, shared);
+      for (const pending of saves) pending.lastIndex = Math.min(pending.lastIndex, shared);
     }
+    if (log.lastIndex > index) this.#situations.add("a snapshot replaces a longer log");
     this.#startFrom(log, index, term);
   }
 

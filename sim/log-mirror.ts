@@ -60,6 +60,18 @@ export class LogMirror {
     return hash;
   }
 
+  /** Appends the entries of `other` through `index`. Starts over at `index` if `other` no longer has them. */
+  extendFrom(other: LogMirror, index: LogIndex): void {
+    if (other.#base > this.lastIndex || other.lastIndex < index) {
+      this.startAt(index, other.termAt(index) ?? 0, other.chainAt(index) ?? emptyChain);
+      return;
+    }
+    for (let next = this.lastIndex + 1; next <= index; next += 1) {
+      this.#chain.push(other.chainAt(next) ?? emptyChain);
+      this.#terms.push(other.termAt(next) ?? 0);
+    }
+  }
+
   /** Restarts the log after `index`, with the hash `chain` there. */
   startAt(index: LogIndex, term: Term, chain: ChainHash): void {
     this.#base = index;

@@ -20,6 +20,16 @@ export const situations = [
   "a leader with a lease hands over",
   "a read arrives before its entries are applied",
   "a repeated request gets its first answer",
+  "a snapshot replaces a longer log",
+  "a command is too large",
+  "uncommitted bytes reach their limit",
+  "pending reads reach their limit",
+  "a client has used up its share",
+  "an append reaches its limit of bytes",
+  "bytes in flight reach their limit",
+  "a learner lags too far to become a voter",
+  "a backlog is applied in several steps",
+  "the log in memory reaches its limit",
 ] as const;
 
 /** The name of a situation. */

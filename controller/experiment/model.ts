@@ -52,7 +52,39 @@ export type Schedule =
       /** No occurrence begins at this time or later. */
       readonly untilUs: number;
       readonly timesMax: number | null;
-    };
+    }
+  | TriggeredSchedule;
+
+/** A fault that begins `afterUs` after any board does something. Only campaigns draw it; files cannot express it. */
+export type TriggeredSchedule = {
+  readonly kind: "triggered";
+  readonly on: Trigger;
+  readonly afterUs: number;
+  /** Whether the board that triggers the fault replaces its target. */
+  readonly hitsThatBoard: boolean;
+  /** Only the first `timesMax` triggers between these times count. */
+  readonly firstUs: number;
+  readonly untilUs: number;
+  readonly timesMax: number;
+};
+
+/** The steps of a board that can trigger a fault. */
+export const triggers = [
+  "starts",
+  "campaigns",
+  "votes",
+  "wins an election",
+  "acknowledges entries",
+  "commits",
+  "truncates its log",
+  "changes its configuration",
+  "takes a snapshot",
+  "acknowledges a part of a snapshot",
+  "installs a snapshot",
+  "begins a transfer",
+] as const;
+
+export type Trigger = (typeof triggers)[number];
 
 /** The target of a fault, resolved only when the fault begins (`resolve.ts`). */
 export type Target =

@@ -43,6 +43,15 @@ export function planExperiment(experiment: Planned): readonly Step[] {
     .toSorted((one, other) => one.atUs - other.atUs || rank[one.kind] - rank[other.kind]);
 }
 
+/** The steps of one occurrence of a triggered fault. These are not in the plan, since only the run shows their times. */
+export function planOccurrence(
+  scheduled: ScheduledFault,
+  { id, times, beginUs }: Pick<Occurrence, "id" | "times" | "beginUs">,
+  durationUs: number,
+): readonly Step[] {
+  return stepsOf({ ...occurrenceAt(scheduled, times, beginUs, durationUs), id });
+}
+
 /** The largest number of steps that the plan can have, without creating it. */
 export function countSteps(experiment: Planned): number {
   let steps = 0;
@@ -55,16 +64,23 @@ export function countSteps(experiment: Planned): number {
 
 const rank = { end: 0, turn: 1, begin: 2 } as const;
 
-function occurrencesOf({ fault, schedule, lastsUs, line }: ScheduledFault, durationUs: number) {
+function occurrencesOf(scheduled: ScheduledFault, durationUs: number) {
+  const { schedule } = scheduled;
+  if (schedule.kind === "triggered") return [];
   return Array.from({ length: countTimes(schedule, durationUs) }, (_, times) => {
     const beginUs = schedule.kind === "once" ? schedule.atUs : schedule.firstUs + times * schedule.everyUs;
-    const endUs = lastsUs === null ? null : Math.min(beginUs + lastsUs, durationUs);
-    return { fault, times, beginUs, endUs, line };
+    return occurrenceAt(scheduled, times, beginUs, durationUs);
   });
+}
+
+function occurrenceAt({ fault, lastsUs, line }: ScheduledFault, times: number, beginUs: number, durationUs: number) {
+  const endUs = lastsUs === null ? null : Math.min(beginUs + lastsUs, durationUs);
+  return { fault, times, beginUs, endUs, line };
 }
 
 function countTimes(schedule: ScheduledFault["schedule"], durationUs: number): number {
   if (schedule.kind === "once") return schedule.atUs < durationUs ? 1 : 0;
+  if (schedule.kind === "triggered") return schedule.timesMax;
   const endUs = Math.min(schedule.untilUs, durationUs);
   const fitting = Math.max(0, Math.ceil((endUs - schedule.firstUs) / Math.max(schedule.everyUs, 1)));
   return Math.min(fitting, schedule.timesMax ?? fitting);

@@ -15,6 +15,7 @@ import { chooseSufficientPart, demandLiveness, healPart, type LivenessFailure } 
 import type { NetworkOptions } from "../../sim/network-types.ts";
 import type { Watch } from "../../sim/watch.ts";
 import { World } from "../../sim/world.ts";
+import type { WorldSettings } from "../../sim/world-settings.ts";
 import type { BenchAction } from "../bench-action.ts";
 import { isContradictory } from "../check/contradiction.ts";
 import { historyOf } from "../check/operations.ts";
@@ -25,6 +26,7 @@ import type { Experiment, FaultKind } from "./model.ts";
 import type { RunEvent, SimulatedRun } from "./run-result.ts";
 import { planExperiment, type Step } from "./schedule.ts";
 import { carryOut, type SimulatedBenchOptions, viewOf } from "./simulated-bench.ts";
+import { Triggers } from "./triggers.ts";
 
 /** The conditions of a simulation that experiments cannot express. Plain data. */
 export type Conditions = {
@@ -83,7 +85,7 @@ export class Session {
   /** Starts all boards and clients. */
   constructor(experiment: Experiment, bench: Bench, settings: SimulationSettings) {
     const { seed, laws = lawful, showsDamage = false, adversarial = false } = settings;
-    const { network, disk, coordination, onEvent, watch } = settings;
+    const { network, disk, coordination } = settings;
     const replica = {
       ...replicaOptionsOf({ timing: bench.timing, raft: experiment.raft, rejoinAfterDamage: true }),
       ...settings.replica,
@@ -108,8 +110,7 @@ export class Session {
       ...(disk === undefined ? {} : { disk }),
       ...(coordination === undefined ? {} : { coordination }),
       pendingPerClientMax: settings.pendingPerClientMax ?? 1,
-      ...(onEvent === undefined ? {} : { onEvent }),
-      ...(watch === undefined ? {} : { watch }),
+      ...this.#observers(experiment),
     });
     this.world.powerOn();
     for (const client of this.world.clients) client.startWork();
@@ -185,6 +186,29 @@ export class Session {
   /** Whether a broken invariant or a wrong answer has ended the run. */
   get isOver(): boolean {
     return this.world.isStopped || this.#isDamageShown;
+  }
+
+  /** The caller's observers of the world, and those that trigger faults. */
+  #observers(experiment: Experiment): Pick<WorldSettings, "onEvent" | "watch"> {
+    const { onEvent, watch } = this.#settings;
+    const triggers = new Triggers(experiment, this.#steps.length, {
+      nowUs: () => this.nowUs,
+      schedule: (step) => this.world.queue.at(step.atUs, () => this.#perform(step)),
+    });
+    if (!triggers.areNeeded) return { ...(onEvent && { onEvent }), ...(watch && { watch }) };
+    return {
+      onEvent: (event) => {
+        onEvent?.(event);
+        triggers.event(event);
+      },
+      watch: {
+        ...watch,
+        sent: (message) => {
+          watch?.sent?.(message);
+          triggers.sent(message);
+        },
+      },
+    };
   }
 
   #reachCheckpoint(): void {

@@ -3,6 +3,7 @@
 import { formatDurationUs } from "../../sim/duration.ts";
 import { formatTarget } from "../experiment/file/target.ts";
 import type { Fault, ScheduledFault } from "../experiment/model.ts";
+import { named } from "./random-fault.ts";
 import type { Scenario } from "./scenario.ts";
 
 /** Describes the faults with these numbers, in the order in which they begin. */
@@ -12,9 +13,13 @@ export function describeFaults({ experiment }: Scenario, numbers: readonly numbe
 
 /** The time, kind and duration of a fault. */
 function describeFault({ fault, schedule, lastsUs }: ScheduledFault): string {
-  const atUs = schedule.kind === "once" ? schedule.atUs : schedule.firstUs;
   const lasts = lastsUs === null ? "" : ` for ${formatDurationUs(lastsUs)}`;
-  return `at ${formatDurationUs(atUs)}: ${whatOf(fault)}${lasts}`;
+  const atUs = schedule.kind === "once" ? schedule.atUs : schedule.firstUs;
+  if (schedule.kind !== "triggered") return `at ${formatDurationUs(atUs)}: ${whatOf(fault)}${lasts}`;
+  const { on, afterUs, hitsThatBoard, timesMax } = schedule;
+  const aimed = hitsThatBoard && "target" in fault ? { ...fault, target: named("that board") } : fault;
+  const when = `${formatDurationUs(afterUs)} after a board ${on}, ${timesMax === 1 ? "once" : `up to ${timesMax} times`}`;
+  return `from ${formatDurationUs(atUs)}, ${when}: ${whatOf(aimed)}${lasts}`;
 }
 
 function whatOf(fault: Fault): string {

@@ -4,6 +4,7 @@ import type { Random } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type { BrokerLoss } from "../bench-action.ts";
 import type { Fault, FaultKind, ScheduledFault, Target } from "../experiment/model.ts";
+import { drawWithEnds } from "./ranges.ts";
 
 /** All kinds of faults; campaigns use every one. */
 export const faultKinds = [
@@ -48,7 +49,7 @@ export function drawFault(
   draw: FaultDraw,
   beginUs: number,
 ): readonly ScheduledFault[] {
-  const lastsUs = random.chance(1, 2) ? random.between(20_000, 800_000) : random.between(500_000, 6_000_000);
+  const lastsUs = random.chance(1, 2) ? drawWithEnds(random, 1_000, 800_000) : random.between(500_000, 6_000_000);
   const target = drawTarget(random, draw.bench);
   switch (kind) {
     case "cut":
@@ -63,7 +64,7 @@ export function drawFault(
     case "replace":
       return [once({ kind, target }, beginUs, lastsUs)];
     case "flap":
-      return [once({ kind, target, periodUs: random.between(50_000, 1_500_000) }, beginUs, lastsUs)];
+      return [once({ kind, target, periodUs: drawWithEnds(random, 20_000, 1_500_000) }, beginUs, lastsUs)];
     case "one-way":
       return [once({ kind, target, loses: random.pick(["incoming", "outgoing"] as const) }, beginUs, lastsUs)];
     case "split":
@@ -78,7 +79,7 @@ export function drawFault(
     case "noise":
       return [once(drawNoise(random), beginUs, lastsUs)];
     case "disk-slow":
-      return [once({ kind, target, flushUs: random.between(5_000, 300_000) }, beginUs, lastsUs)];
+      return [once({ kind, target, flushUs: drawWithEnds(random, 5_000, 2_000_000) }, beginUs, lastsUs)];
     case "clock-drift": {
       const edge = random.pick([-draw.driftPpmMax, draw.driftPpmMax]);
       // Half of the time use the largest drift, as leases fail at the limit.
@@ -86,7 +87,13 @@ export function drawFault(
       return [once({ kind, target, driftPpm }, beginUs, lastsUs + 3_000_000)];
     }
     case "clock-jump":
-      return [once({ kind, target, byUs: random.between(-120_000_000, 120_000_000) }, beginUs, null)];
+      return [
+        once(
+          { kind, target, byUs: random.pick([-1, 1]) * drawWithEnds(random, 1_000_000, 3_600_000_000) },
+          beginUs,
+          null,
+        ),
+      ];
     case "bit-rot":
       // Bit rot is detected when the data are read, at the next start.
       return [once({ kind, target }, beginUs, null), once({ kind: "crash", target }, beginUs + 1, lastsUs)];
@@ -155,13 +162,14 @@ function drawGroups(random: Random, bench: Bench): readonly (readonly string[])[
   return [left, right].filter((group) => group.length > 0);
 }
 
+/** Each kind of noise is absent, light, or of any strength up to all messages. */
 function drawNoise(random: Random): Fault {
-  const ppm = (max: number): number => (random.chance(1, 2) ? random.between(0, max) : 0);
+  const ppm = (): number => random.pick([0, 0, random.between(0, 100_000), drawWithEnds(random, 60_000, 1_000_000)]);
   return {
     kind: "noise",
-    lossPpm: ppm(80_000),
-    duplicationPpm: ppm(80_000),
-    delayPpm: ppm(150_000),
-    delayUsMax: random.between(10_000, 1_000_000),
+    lossPpm: ppm(),
+    duplicationPpm: ppm(),
+    delayPpm: ppm(),
+    delayUsMax: drawWithEnds(random, 5_000, 5_000_000),
   };
 }

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { triggers } from "../experiment/model.ts";
 import { readyBenches } from "./benches.ts";
 import { drawScenario } from "./scenario.ts";
 
@@ -10,4 +11,14 @@ test("given applications with sessions, then more than one entry fits into a rou
   for (const { raft } of withSessions) {
     expect((raft.appendEntriesMax ?? 0) * (raft.inFlightAppendsMax ?? 0)).toBeGreaterThan(1);
   }
+});
+
+test("given 1,000 seeds, then every trigger is drawn, and noise that delays or duplicates every message", () => {
+  const benches = readyBenches();
+  const faults = Array.from({ length: 1_000 }, (_, seed) => drawScenario(seed, benches).experiment.faults).flat();
+  const drawn = faults.flatMap(({ schedule }) => (schedule.kind === "triggered" ? [schedule.on] : []));
+  expect(new Set(drawn)).toEqual(new Set(triggers));
+  const noises = faults.flatMap(({ fault }) => (fault.kind === "noise" ? [fault] : []));
+  expect(noises.some(({ delayPpm, delayUsMax }) => delayPpm === 1_000_000 && delayUsMax > 3_000_000)).toBe(true);
+  expect(noises.some(({ duplicationPpm }) => duplicationPpm === 1_000_000)).toBe(true);
 });

@@ -7,6 +7,8 @@ import type { Random } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type { Fault, ScheduledFault, Target } from "../experiment/model.ts";
 import { type FaultDraw, named, once } from "./random-fault.ts";
+import { drawWithEnds } from "./ranges.ts";
+import { whenBoard } from "./triggered-fault.ts";
 
 /** Draws faults that begin at about `beginUs`. */
 export type Story = (random: Random, draw: FaultDraw, beginUs: number) => readonly ScheduledFault[];
@@ -18,7 +20,7 @@ export function drawStory(random: Random, draw: FaultDraw, beginUs: number): rea
 
 /** Draws a story in which a follower gets a snapshot. */
 export function drawSnapshotStory(random: Random, draw: FaultDraw, beginUs: number): readonly ScheduledFault[] {
-  return random.pick([snapshotInterrupted, disksFallBehind])(random, draw, beginUs);
+  return random.pick([snapshotInterrupted, disksFallBehind, longLogDiscarded])(random, draw, beginUs);
 }
 
 /** Draws a story for the sessions of the coordination service. `timeoutUs` is when they expire. */
@@ -226,6 +228,58 @@ const toAndFro: Story = (random, { bench }, beginUs) => {
   return transfers;
 };
 
+/**
+ * Elections take place while most messages are late, and boards restart just after a step of an election. Requests
+ * and votes then reach a later process than the one that they were meant for (§3.4, §3.8).
+ */
+const restartsAmongLateMessages: Story = (random, _draw, beginUs) => {
+  const noise = {
+    kind: "noise",
+    lossPpm: 0,
+    duplicationPpm: random.pick([0, 1_000_000]),
+    delayPpm: random.between(600_000, 1_000_001),
+    delayUsMax: random.between(200_000, 1_200_000),
+  } as const;
+  const end = { kind: random.pick(["crash", "power-cut"] as const), target: leader } as const;
+  const restart = once(end, beginUs, drawWithEnds(random, 200, 50_000));
+  const step = random.pick(["wins an election", "wins an election", "votes", "campaigns"] as const);
+  return [
+    once(noise, beginUs, random.between(3_000_000, 8_000_000)),
+    restart,
+    whenBoard(random, step, restart, beginUs, true),
+  ];
+};
+
+/** The target of a transfer fails just before or during it, so that the leader must give it up (§3.10). */
+const transferFails: Story = (random, { bench }, beginUs) => {
+  const { name } = random.pick(bench.boards);
+  const fails = { kind: random.pick(["crash", "power-cut", "isolate", "pause"] as const), target: named(name) };
+  return [
+    once(fails, beginUs + random.between(-50_000, 1_000), random.between(100_000, 2_000_000)),
+    transferTo(name, beginUs),
+  ];
+};
+
+/**
+ * A leader appends for seconds while no other disk works, at last a change of members. All boards fail, and it returns
+ * after the others have elected a leader. Its log is longer than theirs and conflicts with it (§3.5, §4.1, §5.1).
+ */
+const longLogDiscarded: Story = (random, { bench }, beginUs) => {
+  const [first = "", ...names] = shuffled(random, bench);
+  const others: Target = { kind: "named", names };
+  const stallUs = beginUs + random.between(100_000, 400_000);
+  const endUs = stallUs + random.between(1_000_000, 3_500_000);
+  const change = { kind: random.pick(["remove-member", "demote-member"] as const), target: named(random.pick(names)) };
+  return [
+    transferTo(first, beginUs),
+    once({ kind: "disk-stall", target: others }, stallUs, endUs - stallUs + 1),
+    once(change, endUs - random.between(10_000, 300_000), null),
+    once({ kind: "crash", target: named(first) }, endUs, random.between(400_000, 1_200_000)),
+    once({ kind: "power-cut", target: others }, endUs, random.between(1_000, 50_000)),
+    once({ kind: "add-member", target: { kind: "all" } }, endUs + 2_000_000, null),
+  ];
+};
+
 type SessionStory = (random: Random, draw: FaultDraw, beginUs: number, timeoutUs: number) => readonly ScheduledFault[];
 
 /** A board is cut off with its clients until the leader has ended their sessions. */
@@ -283,11 +337,15 @@ const stories: readonly Story[] = [
   snapshotInterrupted,
   snapshotInterrupted,
   toAndFro,
+  transferFails,
+  longLogDiscarded,
+  restartsAmongLateMessages,
+  restartsAmongLateMessages,
   acknowledgementsLost,
   acknowledgementsLost,
 ];
 
-const leaseStories: readonly Story[] = new Array(10).fill(restartsWithinALease);
+const leaseStories: readonly Story[] = new Array(12).fill(restartsWithinALease);
 
 function transferTo(board: string, atUs: number): ScheduledFault {
   return once({ kind: "transfer-leadership", target: named(board) }, atUs, null);

@@ -35,14 +35,16 @@ export function formatExperiment(experiment: Experiment): string {
 
 /**
  * Replaces what a file cannot express: a wipe with a duration becomes `replace`, a leadership transfer needs a single
- * target, a split needs two groups, and a short flap becomes a cut.
+ * target, a split needs two groups, a short flap becomes a cut, and a triggered fault occurs once, at its first time.
  */
 export function asWritable(experiment: Experiment): Experiment {
   return { ...experiment, faults: experiment.faults.flatMap(writable) };
 }
 
 function writable(scheduled: ScheduledFault): readonly ScheduledFault[] {
-  const { fault, lastsUs } = scheduled;
+  const { fault, schedule, lastsUs } = scheduled;
+  if (schedule.kind === "triggered")
+    return writable({ ...scheduled, schedule: { kind: "once", atUs: schedule.firstUs } });
   switch (fault.kind) {
     case "wipe":
       return [lastsUs === null ? scheduled : { ...scheduled, fault: { ...fault, kind: "replace" } }];
@@ -67,6 +69,8 @@ function writable(scheduled: ScheduledFault): readonly ScheduledFault[] {
 }
 
 function faultEntry({ fault, schedule, lastsUs }: ScheduledFault) {
+  if (schedule.kind === "triggered")
+    throw new RangeError("A file cannot express a triggered fault. Call asWritable first.");
   const when =
     schedule.kind === "once"
       ? { at: formatDurationUs(schedule.atUs) }
