@@ -32,6 +32,7 @@ import { isQuorum } from "./quorum.ts";
 import type { SimBoard } from "./sim-board.ts";
 import type { Situation } from "./situations.ts";
 import { SnapshotChecks } from "./snapshot-checks.ts";
+import { TransferChecks } from "./transfer-checks.ts";
 import type { BrokenInvariant, Violation } from "./violation.ts";
 import { VoteChecks } from "./vote-checks.ts";
 
@@ -71,6 +72,7 @@ export class Invariants {
   readonly #answers = new AnswerChecks();
   readonly #heartbeats: HeartbeatChecks;
   readonly #limits: LimitWatch;
+  readonly #leadershipTransfers: TransferChecks;
   readonly #snapshotTransfers = new SnapshotChecks();
   #violation: Violation | null = null;
 
@@ -82,6 +84,7 @@ export class Invariants {
   ) {
     this.#heartbeats = new HeartbeatChecks(options.raft);
     this.#limits = new LimitWatch(options.raft, this.situations);
+    this.#leadershipTransfers = new TransferChecks(options.raft);
     this.#leaseReads = options.raft.leaseReads;
     this.#trailingEntries = options.trailingEntries;
     this.#boards = boards;
@@ -163,6 +166,9 @@ export class Invariants {
         this.#commit(board, event.index);
         return;
       case "transfer":
+        if (event.phase === "begun") {
+          this.#leadershipTransfers.begun(this.memberOf(board), board.clock.monotonicUs(this.#nowUs()));
+        }
         if (event.phase === "asked" && this.#leaseReads) this.situations.add("a leader with a lease hands over");
         if (event.phase === "asked" && board.replica?.raft?.holdsLease === true) {
           this.report("a leader that hands over has no lease", board.name, `it asked ${event.to} to campaign`);
@@ -186,6 +192,8 @@ export class Invariants {
       const wrong = this.#heartbeats.sent(message, clockUs, raft, this.#configurationsOf);
       if (wrong !== null) this.report("a lease rests on promises that are kept", board.name, wrong);
       if (message.type === "append") this.#limits.sent(message, raft);
+      if (message.type === "heartbeat")
+        this.#reportIfBroken(board, this.#leadershipTransfers.heartbeatSent(raft, clockUs));
     }
     if (message.type === "heartbeat") this.#checkMatch(board, message.to, message.match);
     if (message.type === "snapshot") this.#reportIfBroken(board, this.#snapshotTransfers.sent(message));

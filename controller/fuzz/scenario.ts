@@ -16,7 +16,7 @@ import type { Workload } from "../../sim/workload.ts";
 import type { Experiment, ScheduledFault } from "../experiment/model.ts";
 import { drawFault, type FaultDraw, faultKinds } from "./random-fault.ts";
 import { drawSettings, type Focus, type Settings } from "./settings.ts";
-import { drawSessionStory, drawSnapshotStory, drawStory, type Story } from "./story.ts";
+import { drawElectionStory, drawSessionStory, drawSnapshotStory, drawStory, type Story } from "./story.ts";
 import { drawTriggeredFault } from "./triggered-fault.ts";
 
 /** Everything that a seed determines. */
@@ -51,9 +51,7 @@ export function drawScenario(seed: number, benches: Benches): Scenario {
   const durationUs = drawDurationUs(random.fork("duration"), workload, conditions.raft, coordination !== null);
   const draw: FaultDraw = { bench, driftPpmMax: written.clockDriftPpmMax, hasLeases: written.leaseReads };
   const faults = [
-    ...(focus === "snapshots"
-      ? drawStories(random.fork("faults"), draw, durationUs, drawSnapshotStory)
-      : drawFaults(random.fork("faults"), draw, durationUs)),
+    ...drawFaults(random.fork("faults"), draw, durationUs, focus),
     ...drawTriggeredFaults(random.fork("triggers"), draw, durationUs),
     ...(coordination === null ? [] : drawSessionFaults(random.fork("sessions"), draw, durationUs, coordination)),
   ];
@@ -73,7 +71,8 @@ export function drawScenario(seed: number, benches: Benches): Scenario {
 
 function drawFocus(random: Random): Focus {
   if (random.chance(1, 8)) return "sessions";
-  return random.chance(1, 6) ? "snapshots" : null;
+  if (random.chance(1, 6)) return "snapshots";
+  return random.chance(1, 6) ? "elections" : null;
 }
 
 const second = 1_000_000;
@@ -100,7 +99,9 @@ function drawCoordination(random: Random): CoordinationSettings {
   return { recipes: [...kinds, ...kinds, random.pick(recipeNames)], timeoutMs: random.pick([1_500, 3_000]) };
 }
 
-function drawFaults(random: Random, draw: FaultDraw, durationUs: number): readonly ScheduledFault[] {
+function drawFaults(random: Random, draw: FaultDraw, durationUs: number, focus: Focus): readonly ScheduledFault[] {
+  if (focus === "snapshots") return drawStories(random, draw, durationUs, drawSnapshotStory);
+  if (focus === "elections") return drawStories(random, draw, durationUs, drawElectionStory);
   const plot = random.pick(["independent", "stories", "both"] as const);
   return [
     ...(plot === "stories" ? [] : drawIndependentFaults(random, draw, durationUs)),

@@ -29,9 +29,10 @@ type Timers = ReturnType<typeof raftTimersOf>;
 
 /**
  * What a scenario concentrates on. `sessions`: applications use the coordination service beside the other clients.
- * `snapshots`: short logs, small parts and certain faults, which independent choices seldom combine.
+ * `snapshots`: short logs, small parts and certain faults, which independent choices seldom combine. `elections`:
+ * many of them, among late messages and restarts.
  */
-export type Focus = "sessions" | "snapshots" | null;
+export type Focus = "sessions" | "snapshots" | "elections" | null;
 
 /** Draws the settings for a bench. */
 export function drawSettings(random: Random, bench: Bench, focus: Focus): Settings {

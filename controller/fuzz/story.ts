@@ -23,6 +23,12 @@ export function drawSnapshotStory(random: Random, draw: FaultDraw, beginUs: numb
   return random.pick([snapshotInterrupted, disksFallBehind, longLogDiscarded])(random, draw, beginUs);
 }
 
+/** Draws a story in which elections follow each other closely. */
+export function drawElectionStory(random: Random, draw: FaultDraw, beginUs: number): readonly ScheduledFault[] {
+  const story = random.chance(2, 3) ? restartsAmongLateMessages : random.pick([transferFails, leadsAgain, toAndFro]);
+  return story(random, draw, beginUs);
+}
+
 /** Draws a story for the sessions of the coordination service. `timeoutUs` is when they expire. */
 export function drawSessionStory(
   random: Random,
@@ -237,8 +243,8 @@ const restartsAmongLateMessages: Story = (random, _draw, beginUs) => {
     kind: "noise",
     lossPpm: 0,
     duplicationPpm: random.pick([0, 1_000_000]),
-    delayPpm: random.between(600_000, 1_000_001),
-    delayUsMax: random.between(200_000, 1_200_000),
+    delayPpm: drawWithEnds(random, 700_000, 1_000_000),
+    delayUsMax: drawWithEnds(random, 300_000, 1_200_000),
   } as const;
   const end = { kind: random.pick(["crash", "power-cut"] as const), target: leader } as const;
   const restart = once(end, beginUs, drawWithEnds(random, 200, 50_000));
@@ -255,7 +261,7 @@ const transferFails: Story = (random, { bench }, beginUs) => {
   const { name } = random.pick(bench.boards);
   const fails = { kind: random.pick(["crash", "power-cut", "isolate", "pause"] as const), target: named(name) };
   return [
-    once(fails, beginUs + random.between(-50_000, 1_000), random.between(100_000, 2_000_000)),
+    once(fails, beginUs + random.between(-50_000, 1_000), random.between(100_000, 4_000_000)),
     transferTo(name, beginUs),
   ];
 };
@@ -338,8 +344,8 @@ const stories: readonly Story[] = [
   snapshotInterrupted,
   toAndFro,
   transferFails,
+  transferFails,
   longLogDiscarded,
-  restartsAmongLateMessages,
   restartsAmongLateMessages,
   acknowledgementsLost,
   acknowledgementsLost,
