@@ -47,7 +47,8 @@ describe("the documents agree with the code", () => {
     expect(firstCells(onBoards, "invariant")).toEqual(checked.sort());
     const inWorld = namesIn("sim", /(?:report\(\s*|invariant: )"([^"]+)"/g);
     const ofClients = namesIn("sim/coordination", /(?:report|wrong)\(\s*"([^"]+)"/g);
-    expect(firstCells(inTheWorld, "invariant")).toEqual([...inWorld, ...ofClients].sort());
+    const ofCores = namesIn("sim/hostile", /report\(\s*"([^"]+)"/g);
+    expect(firstCells(inTheWorld, "invariant")).toEqual([...new Set([...inWorld, ...ofClients, ...ofCores])].sort());
     expect(firstCells(inTheWorld, "demand")).toEqual(namesIn("sim", /demand: "([^"]+)"/g));
   });
 

@@ -54,6 +54,7 @@ function documentOf({ from, totals, failures, strength, interrupted, wallSeconds
     cores,
     speedup: totals.virtualSeconds / wallSeconds,
     speedupPerCore: totals.busySeconds === 0 ? 0 : totals.virtualSeconds / totals.busySeconds,
+    hostile: totals.hostile,
     events: totals.events,
     operations: totals.operations.ok + totals.operations.fail + totals.operations.info,
     operationsByOutcome: totals.operations,

@@ -12,11 +12,12 @@ import { PagePerson } from "../page/live/page-person.ts";
 import { servePage } from "../page/server.ts";
 import { readFreeExperiment, readSite, type Site } from "../page/site.ts";
 import { defaultBench } from "../ready.ts";
+import { readSchedule } from "../runs/keep-schedule.ts";
 import { readTrial } from "../runs/keep-trial.ts";
 import { openedRunOf } from "../runs/opened-run.ts";
 import { openedTrialOf } from "../runs/opened-trial.ts";
 import { startBench } from "../runs/real-time.ts";
-import { findRunFolder, readRunFolder } from "../runs/run-folder.ts";
+import { findRunFolder, readFrom, readRunFolder, runFiles } from "../runs/run-folder.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
 import { openBrowser } from "./browser.ts";
 import { type BenchChoice, chooseBench, findBench, unwritable } from "./files.ts";
@@ -40,17 +41,29 @@ export async function open(shell: Shell, runs: readonly string[], options: OpenO
     throw new UserError("A stored run has its own bench: give either a run or --bench.");
   }
   if (choice.kind !== "simulated") return await openLive(shell, choice.kind, choice.bench, options);
-  const stored: OpenedRun[] = [];
-  for (const run of runs) {
-    const opened = await openStored(run, shell);
-    if (opened === null) return exitStatus.unknown;
-    stored.push(opened);
-  }
-  const [opened = newRunOn(choice, shell), beside = null] = stored;
-  const site = await readSite(opened, beside);
+  const site = await siteOf(runs, choice, shell);
+  if (site === null) return exitStatus.unknown;
   if (options.export === undefined) await serveUntilInterrupted(shell, site, options);
   else exportTo(options.export, site, shell);
   return exitStatus.done;
+}
+
+/** The page for these runs; `null` after Ctrl-C. A schedule of the core alone has no bench, so its report is the page. */
+async function siteOf(runs: readonly string[], choice: BenchChoice, shell: Shell): Promise<Site | null> {
+  const stored: OpenedRun[] = [];
+  for (const run of runs) {
+    const schedule = readSchedule(findRunFolder(run, shell.folder));
+    if (schedule !== null) {
+      if (runs.length > 1) throw new UserError(`${run} ran the core alone, so it cannot be compared: open it alone.`);
+      const content = readFrom(schedule.path, runFiles.report);
+      return new Map([["index.html", { type: "text/html; charset=utf-8", content }]]);
+    }
+    const opened = await openStored(run, shell);
+    if (opened === null) return null;
+    stored.push(opened);
+  }
+  const [opened = newRunOn(choice, shell), beside = null] = stored;
+  return readSite(opened, beside);
 }
 
 /**

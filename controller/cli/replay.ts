@@ -5,6 +5,7 @@ import type { RunEvent, SimulatedRecord, SimulatedRun } from "../experiment/run-
 import { runSeed } from "../fuzz/seed-run.ts";
 import { painter } from "../report/paint.ts";
 import { Comparison, type Difference } from "../runs/comparison.ts";
+import { readSchedule } from "../runs/keep-schedule.ts";
 import { readTrial } from "../runs/keep-trial.ts";
 import { prepare } from "../runs/prepare.ts";
 import { findRunFolder, type KeptRun, readRunFolder, runFiles } from "../runs/run-folder.ts";
@@ -12,6 +13,7 @@ import { simulateWithProgress } from "../runs/simulated.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
 import { version } from "../version.ts";
 import { seconds } from "../words.ts";
+import { replaySchedule } from "./campaign/replay-schedule.ts";
 import { findMutant } from "./mutant.ts";
 import type { ReplayOptions } from "./trial/replay.ts";
 
@@ -29,6 +31,8 @@ export async function replay(
   }
   if (options.node !== undefined)
     throw new UserError("--node is for runs of your own nodes, as `adrift test` makes them.");
+  const schedule = readSchedule(findRunFolder(given, shell.folder));
+  if (schedule !== null) return replaySchedule(shell, schedule, options);
   const kept = repeatable(readRunFolder(given, shell.folder));
   const events = new Comparison(runFiles.events, kept.events);
   const run = await repeat(kept, shell, (event) => events.add(JSON.stringify(event)));

@@ -31,11 +31,16 @@ export function answerAfterCrash(job: Job, progress: Progress, crash: Failure, b
 
 /** The summary of a seed that has no result except its failure. */
 export function crashedSeed(seed: number, failure: Failure, busyMs: number): SeedSummary {
+  return { ...emptySummary(seed, busyMs), failure, crashed: true };
+}
+
+/** The summary of a seed that has simulated no bench. */
+export function emptySummary(seed: number, busyMs: number): SeedSummary {
   return {
     kind: "seed",
     seed,
-    failure,
-    crashed: true,
+    failure: null,
+    crashed: false,
     undecided: false,
     fingerprint: "",
     virtualUs: 0,

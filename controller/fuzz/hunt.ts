@@ -1,9 +1,10 @@
 /** Hunts a mutant: runs seeds with its broken rule until a check detects it. */
 
-import type { Mutant } from "../../sim/laws.ts";
+import { lawful, type Mutant } from "../../sim/laws.ts";
 import { readyBenches } from "./benches.ts";
 import { drawScenario } from "./scenario.ts";
-import { type Failure, runSeed } from "./seed-run.ts";
+import { failureOfSeed, isHostileSeed } from "./seed.ts";
+import type { Failure } from "./seed-run.ts";
 import { type Supervision, shrink } from "./shrink.ts";
 
 export type MutantReport = {
@@ -25,28 +26,39 @@ export type MutantReport = {
 /** The seeds to try: at most `seedsMax` from `fromSeed` on, while `shouldContinue` returns `true`. */
 export type SeedRange = { readonly fromSeed: number; readonly seedsMax: number } & Supervision;
 
-/** Runs seeds with the mutant until one fails. `found` is `null` if none did. */
+/**
+ * Runs seeds with the mutant until one fails. `found` is `null` if none did. With `benchesFirst`, hostile seeds run only
+ * after all others.
+ */
 export function firstFailure(
-  { laws, needsCoordination }: Mutant,
+  mutant: Mutant,
   { fromSeed, seedsMax, shouldContinue = () => true, onRun }: SeedRange,
+  benchesFirst = false,
 ): { readonly seeds: number; readonly found: { readonly seed: number; readonly failure: Failure } | null } {
   let seeds = 0;
-  while (seeds < seedsMax && shouldContinue()) {
-    const seed = fromSeed + seeds;
-    seeds += 1;
-    // Without the service, the rule is never used.
-    if (needsCoordination === true && drawScenario(seed, readyBenches()).coordination === null) continue;
-    onRun?.(seed, null);
-    const { failure } = runSeed(seed, { laws });
-    if (failure !== null) return { seeds, found: { seed, failure } };
+  for (const isTurnOf of benchesFirst ? [(seed: number) => !isHostileSeed(seed), isHostileSeed] : [() => true]) {
+    for (let seed = fromSeed; seed < fromSeed + seedsMax && shouldContinue(); seed += 1) {
+      if (!isTurnOf(seed)) continue;
+      seeds += 1;
+      if (!usesRuleOf(mutant, seed)) continue;
+      onRun?.(seed, null);
+      const failure = failureOfSeed(seed, mutant.laws);
+      if (failure !== null) return { seeds, found: { seed, failure } };
+    }
   }
   return { seeds, found: null };
 }
 
-/** Finds the first seed that catches the mutant, and the few faults that it needs. */
+/** Whether the part with the broken rule runs in this seed. */
+function usesRuleOf({ laws, needsCoordination }: Mutant, seed: number): boolean {
+  if (isHostileSeed(seed)) return laws.rules !== lawful.rules;
+  return needsCoordination !== true || drawScenario(seed, readyBenches()).coordination !== null;
+}
+
+/** Finds a seed that catches the mutant, and the few faults that it needs. Prefers a bench, whose run the page can show. */
 export function hunt(mutant: Mutant, range: SeedRange): MutantReport {
   const { name, section, consequence, laws } = mutant;
-  const { seeds, found } = firstFailure(mutant, range);
+  const { seeds, found } = firstFailure(mutant, range, true);
   const about = { name, section, consequence, seeds };
   if (found === null) {
     return { ...about, caught: false, seed: null, by: null, detail: null, faultNumbers: [], faults: [] };

@@ -45,6 +45,8 @@ export type SeedSummary = {
   readonly faults: Partial<Record<FaultKind, number>>;
   readonly network: NetworkCounters | null;
   readonly situations: readonly Situation[];
+  /** Only for a hostile seed, whose other figures are 0 except `busyMs` and `elections`. */
+  readonly hostile?: { readonly schedules: number; readonly steps: number };
 };
 
 /** The faults needed to reproduce a failure. */

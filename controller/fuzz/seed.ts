@@ -1,6 +1,8 @@
 /** The two kinds of seeds of a campaign: a whole simulated bench, or the core alone under a hostile scheduler. */
 
-import type { Laws } from "../../sim/laws.ts";
+import { runHostileSeed } from "../../sim/hostile/run.ts";
+import { type Laws, lawful } from "../../sim/laws.ts";
+import { failureOf } from "./hostile-seed.ts";
 import { type Failure, runSeed } from "./seed-run.ts";
 
 /** Whether this seed runs the core alone. */
@@ -9,6 +11,6 @@ export function isHostileSeed(seed: number): boolean {
 }
 
 /** Runs a seed of either kind; `null` if no check fails. */
-export function failureOfSeed(seed: number, laws?: Laws): Failure | null {
-  return runSeed(seed, laws === undefined ? {} : { laws }).failure;
+export function failureOfSeed(seed: number, laws: Laws = lawful): Failure | null {
+  return isHostileSeed(seed) ? failureOf(runHostileSeed(seed, laws.rules)) : runSeed(seed, { laws }).failure;
 }

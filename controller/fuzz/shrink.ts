@@ -1,14 +1,18 @@
 /** Reduces a failing seed to the few faults that it needs, by delta debugging (Zeller and Hildebrandt, 2002). */
 
-import type { Laws } from "../../sim/laws.ts";
+import { runHostileSeed, runSchedule } from "../../sim/hostile/run.ts";
+import { transcribe } from "../../sim/hostile/transcript.ts";
+import { type Laws, lawful } from "../../sim/laws.ts";
 import { readyBenches } from "./benches.ts";
 import { describeFaults } from "./describe-fault.ts";
+import { failureOf, withSteps } from "./hostile-seed.ts";
 import { drawScenario, firstStartUs } from "./scenario.ts";
+import { isHostileSeed } from "./seed.ts";
 import { type Failure, runSeed } from "./seed-run.ts";
 
 /** The smallest set of faults found with which the seed still fails; not minimal if the search was stopped. */
 export type Shrunk = {
-  /** The numbers of the remaining faults (from 1), as for `runSeed`. */
+  /** The numbers of the remaining faults (from 1), as for `runSeed`; for a hostile seed, of its steps. */
   readonly faultNumbers: readonly number[];
   /** Their descriptions. */
   readonly faults: readonly string[];
@@ -23,8 +27,16 @@ export type Supervision = {
   readonly onRun?: (seed: number, shrinks: Failure | null) => void;
 };
 
-/** The limit on trial runs, each at most as long as the original. */
-const runsMax = 150;
+/** A failing run whose faults can be left out. */
+type Shrinkable = {
+  /** The numbers of all faults, and of those that began before the failure. */
+  readonly numbers: readonly number[];
+  readonly begun: readonly number[];
+  /** The limit on trial runs. */
+  readonly runsMax: number;
+  readonly run: (numbers: readonly number[]) => Failure | null;
+  readonly describe: (numbers: readonly number[]) => readonly string[];
+};
 
 /**
  * Leaves out faults as long as the same check still fails. The seed remains the same, but a run without a fault takes
@@ -33,31 +45,23 @@ const runsMax = 150;
 export function shrink(
   seed: number,
   failure: Failure,
-  { laws, shouldContinue = () => true, onRun }: { readonly laws?: Laws } & Supervision,
+  { laws = lawful, shouldContinue = () => true, onRun }: { readonly laws?: Laws } & Supervision,
 ): Shrunk {
-  const scenario = drawScenario(seed, readyBenches());
+  onRun?.(seed, failure);
+  const subject = isHostileSeed(seed) ? shrinkableSchedule(seed, laws) : shrinkableScenario(seed, failure, laws);
   let runs = 0;
-  let best: { readonly faults: readonly number[]; readonly failure: Failure } = {
-    faults: scenario.experiment.faults.map(({ line }) => line),
-    failure,
-  };
+  let best = { faults: subject.numbers, failure };
 
   /** Runs the seed with only these faults, and keeps them if it still fails. */
-  function stillFails(faults: readonly number[]): boolean {
-    if (runs >= runsMax || !shouldContinue()) return false;
+  function stillFails(faults: readonly number[]): void {
+    if (runs >= subject.runsMax || !shouldContinue()) return;
     runs += 1;
     onRun?.(seed, failure);
-    const result = runSeed(seed, { onlyFaults: faults, ...(laws === undefined ? {} : { laws }) });
-    if (result.failure?.by !== failure.by) return false;
-    best = { faults, failure: result.failure };
-    return true;
+    const found = subject.run(faults);
+    if (found?.by === failure.by) best = { faults, failure: found };
   }
 
-  // Faults that begin after the failure cannot have caused it.
-  const begun = scenario.experiment.faults.filter(
-    (fault) => firstStartUs(fault) <= (failure.atUs ?? Number.POSITIVE_INFINITY),
-  );
-  if (begun.length < best.faults.length) stillFails(begun.map(({ line }) => line));
+  if (subject.begun.length < best.faults.length) stillFails(subject.begun);
 
   let size = Math.ceil(best.faults.length / 2);
   while (size >= 1) {
@@ -72,5 +76,31 @@ export function shrink(
     if (size > 1) size = Math.ceil(size / 2);
     else if (best.faults.length === before) break;
   }
-  return { faultNumbers: best.faults, faults: describeFaults(scenario, best.faults), failure: best.failure };
+  return { faultNumbers: best.faults, faults: subject.describe(best.faults), failure: best.failure };
+}
+
+function shrinkableScenario(seed: number, { atUs }: Failure, laws: Laws): Shrinkable {
+  const scenario = drawScenario(seed, readyBenches());
+  const { faults } = scenario.experiment;
+  const begun = faults.filter((fault) => firstStartUs(fault) <= (atUs ?? Number.POSITIVE_INFINITY));
+  return {
+    numbers: faults.map(({ line }) => line),
+    begun: begun.map(({ line }) => line),
+    runsMax: 150,
+    run: (onlyFaults) => runSeed(seed, { onlyFaults, laws }).failure,
+    describe: (numbers) => describeFaults(scenario, numbers),
+  };
+}
+
+function shrinkableSchedule(seed: number, laws: Laws): Shrinkable {
+  const schedule = runHostileSeed(seed, laws.rules).last;
+  const numbers = schedule.steps.map((_, place) => place + 1);
+  return {
+    numbers,
+    begun: numbers,
+    // A trial takes about a millisecond.
+    runsMax: 20_000,
+    run: (kept) => failureOf(runSchedule(withSteps(schedule, kept), laws.rules)),
+    describe: (kept) => transcribe(withSteps(schedule, kept), laws.rules).inputs,
+  };
 }

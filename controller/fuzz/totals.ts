@@ -12,8 +12,10 @@ export type Totals = {
   /** The seeds whose history the checker could not decide within its limits, in ascending order. */
   readonly undecided: readonly number[];
   readonly virtualSeconds: number;
-  /** The sum of all cores' working time. */
+  /** The sum of all cores' working time on simulated benches. */
   readonly busySeconds: number;
+  /** The seeds that ran the core alone, and the working time for them. */
+  readonly hostile: Readonly<Record<"seeds" | "schedules" | "steps" | "busySeconds", number>>;
   readonly events: number;
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number };
   readonly elections: number;
@@ -44,6 +46,7 @@ export class Tally {
   readonly #undecided: number[] = [];
   #virtualUs = 0;
   #busyMs = 0;
+  readonly #hostile = { seeds: 0, schedules: 0, steps: 0, busySeconds: 0 };
   #events = 0;
   #elections = 0;
   readonly #operations = { ok: 0, fail: 0, info: 0 };
@@ -64,7 +67,8 @@ export class Tally {
     this.#seeds += 1;
     if (summary.undecided) this.#undecided.push(summary.seed);
     this.#virtualUs += summary.virtualUs;
-    this.#busyMs += summary.busyMs;
+    if (summary.hostile === undefined) this.#busyMs += summary.busyMs;
+    else this.#addHostile(summary.hostile, summary.busyMs);
     this.#events += summary.events;
     this.#elections += summary.elections;
     for (const outcome of ["ok", "fail", "info"] as const) this.#operations[outcome] += summary.operations[outcome];
@@ -74,6 +78,13 @@ export class Tally {
     // A sum does not depend on the order.
     const hash = createHash("sha256").update(`${summary.seed} ${summary.fingerprint}`).digest("hex").slice(0, 16);
     this.#fingerprint = BigInt.asUintN(64, this.#fingerprint + BigInt(`0x${hash}`));
+  }
+
+  #addHostile({ schedules, steps }: NonNullable<SeedSummary["hostile"]>, busyMs: number): void {
+    this.#hostile.seeds += 1;
+    this.#hostile.schedules += schedules;
+    this.#hostile.steps += steps;
+    this.#hostile.busySeconds += busyMs / 1_000;
   }
 
   #addNetwork({ published, delivered, duplicated, late, delayed, stale, lost }: NetworkCounters): void {
@@ -92,6 +103,7 @@ export class Tally {
       undecided: this.#undecided.toSorted((one, other) => one - other),
       virtualSeconds: this.#virtualUs / 1_000_000,
       busySeconds: this.#busyMs / 1_000,
+      hostile: { ...this.#hostile },
       events: this.#events,
       operations: { ...this.#operations },
       elections: this.#elections,

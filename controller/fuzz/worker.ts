@@ -2,10 +2,12 @@
 
 import { parentPort, workerData } from "node:worker_threads";
 import { stackOf } from "../../device/errors.ts";
-import type { Laws, Mutant } from "../../sim/laws.ts";
+import { runHostileSeed } from "../../sim/hostile/run.ts";
+import { type Laws, lawful, type Mutant } from "../../sim/laws.ts";
 import { mutantNamed } from "../../sim/mutants.ts";
 import type { SimulatedRun } from "../experiment/run-result.ts";
-import { crashedSeed } from "./crash.ts";
+import { crashedSeed, emptySummary } from "./crash.ts";
+import { failureOf } from "./hostile-seed.ts";
 import { firstFailure, hunt } from "./hunt.ts";
 import type {
   Answer,
@@ -17,6 +19,7 @@ import type {
   ShrunkFailure,
   WorkerSetup,
 } from "./jobs.ts";
+import { isHostileSeed } from "./seed.ts";
 import { runSeed } from "./seed-run.ts";
 import { shrink } from "./shrink.ts";
 
@@ -43,6 +46,12 @@ function summaryOf({ seed, mutant }: Extract<Job, { readonly kind: "seed" }>): S
   const startedMs = performance.now();
   onRun(seed, null);
   try {
+    if (isHostileSeed(seed)) {
+      const run = runHostileSeed(seed, (lawsOf(mutant).laws ?? lawful).rules);
+      const { fingerprint, elections, schedules, steps } = run;
+      const figures = { fingerprint, elections, hostile: { schedules, steps } };
+      return { ...emptySummary(seed, performance.now() - startedMs), ...figures, failure: failureOf(run) };
+    }
     const { run, failure, undecided } = runSeed(seed, lawsOf(mutant));
     return {
       kind: "seed",

@@ -50,7 +50,8 @@ export function keepRun(ending: RunEnding): string | null {
   }
 }
 
-function reportNotStored(error: unknown, { err }: Pick<Shell, "err">): null {
+/** Prints why a run cannot be stored. */
+export function reportNotStored(error: unknown, { err }: Pick<Shell, "err">): null {
   err.write(`This run is not stored: ${messageOf(error)}\n`);
   return null;
 }

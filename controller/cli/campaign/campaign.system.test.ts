@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterAll, describe, expect, it } from "vitest";
@@ -42,6 +42,26 @@ describe("a campaign that finds something", () => {
       isLast: true,
       failure: { atUs: first?.atUs, text: expect.stringContaining(first?.detail ?? "nothing") },
     });
+  });
+
+  it("given a hostile seed, then its schedule is shrunk and stored, and it can be opened and repeated", async () => {
+    const mutant = "counts-itself-before-durable";
+    const campaign = await runCampaign(shell, { from: 4, seedsMax: 1, durationMs: Number.POSITIVE_INFINITY, mutant });
+    const [{ by, faults, run } = {}] = campaign.failures;
+    expect(by).toBe("what is committed is on the disks of a majority");
+    expect(faults?.length).toBeLessThan(40);
+    expect(await test.adrift(["replay", `${run}`])).toMatchObject({ status: 0, out: expect.stringContaining(`${by}`) });
+    expect((await test.adrift(["open", `${run}`, "--export", "site"])).status).toBe(0);
+    expect(readFileSync(join(test.folder, "site", "index.html"), "utf8")).toContain(faults?.at(-1));
+
+    const record = join(test.folder, `${run}`, "run.json");
+    writeFileSync(record, JSON.stringify({ ...JSON.parse(readFileSync(record, "utf8")), mutant: null }));
+    const repaired = await test.adrift(["replay", `${run}`]);
+    expect(repaired).toMatchObject({ status: 1, out: expect.stringContaining("No check fails now.") });
+
+    writeFileSync(join(test.folder, `${run}`, "schedule.json"), "{}");
+    const broken = await test.adrift(["replay", `${run}`]);
+    expect(broken).toMatchObject({ status: 64, err: expect.stringContaining("schedule.json is invalid") });
   });
 
   /** Repeats a stored run as the page does. */

@@ -1,14 +1,19 @@
 /** Stores the run of a seed in its own folder, like any other run, so that it can be inspected and repeated. */
 
+import { transcribe } from "../../../sim/hostile/transcript.ts";
+import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
 import { concludeRun } from "../../analysis/conclude.ts";
 import { asWritable, formatExperiment } from "../../experiment/file/format.ts";
 import type { RunSource } from "../../experiment/run-result.ts";
+import { failingSchedule } from "../../fuzz/hostile-seed.ts";
 import { keptScenario } from "../../fuzz/kept-run.ts";
+import { isHostileSeed } from "../../fuzz/seed.ts";
 import { runSeed } from "../../fuzz/seed-run.ts";
 import { readyBench } from "../../ready.ts";
 import { keepRun, openRunFolder } from "../../runs/keep.ts";
+import { keepSchedule } from "../../runs/keep-schedule.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
 import type { Shell } from "../../shell.ts";
 
@@ -19,8 +24,12 @@ export async function keepSeed(
   { mutant, onlyFaults }: Omit<Extract<RunSource, { readonly kind: "fuzz" }>, "kind">,
 ): Promise<string | null> {
   const startedAt = new Date();
+  const laws = mutantNamed(mutant ?? "")?.laws ?? lawful;
+  if (isHostileSeed(seed)) {
+    const schedule = failingSchedule(seed, laws, onlyFaults);
+    return keepSchedule({ seed, mutant, schedule, startedAt }, transcribe(schedule, laws.rules), shell);
+  }
   const { bench, experiment } = keptScenario(seed, { mutant, onlyFaults });
-  const laws = mutant === null ? undefined : mutantNamed(mutant)?.laws;
   const files = {
     experimentFile: { name: "experiment.yaml", text: `${preface}${formatExperiment(asWritable(experiment))}` },
     benchFile: readyBench(bench.name) ?? { name: "bench.yaml", text: "" },
@@ -30,7 +39,7 @@ export async function keepSeed(
   const chronicler = new Chronicler(bench);
   const { run } = runSeed(seed, {
     onlyFaults,
-    ...(laws === undefined ? {} : { laws }),
+    laws,
     onEvent: (event) => {
       chronicler.add(event);
       folder.addEvent(event);

@@ -127,7 +127,7 @@ function textOf(report: MutantResult, paint: Paint, columns: number): string {
     head,
     ...indented(consequence),
     ...indented(`Seed ${seed}: ${by}${detail === null ? "" : `: ${detail}`}`),
-    ...faultLines(report.crashed ? null : faults),
+    ...faultLines(seed, report.crashed ? null : faults),
     ...(command === null ? [] : [`  ${command}`]),
     ...runLines(run),
     ...(damageOf(name) === null ? [] : ["  What a client observes:", `  npx adrift run --mutant ${name}`]),

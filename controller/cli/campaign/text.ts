@@ -1,6 +1,7 @@
 /** The result of a campaign as text: a table of figures and, if a seed failed, its faults and how to reproduce it. */
 
 import { situations as allSituations } from "../../../sim/situations.ts";
+import { isHostileSeed } from "../../fuzz/seed.ts";
 import type { Failure } from "../../fuzz/seed-run.ts";
 import type { Totals } from "../../fuzz/totals.ts";
 import type { Paint } from "../../report/paint.ts";
@@ -53,6 +54,7 @@ export function campaignText(campaign: Campaign, paint: Paint, columns: number):
     ],
     ["faults", faultsText(totals)],
     ["situations", situationsText(totals)],
+    ["core alone", hostileText(totals)],
     ["fingerprint", totals.fingerprint],
   ];
   const labelWidth = Math.max(...rows.map(([label]) => label.length)) + 2;
@@ -99,6 +101,12 @@ function situationsText({ situations }: Totals): string {
   return `${reached.length} of ${allSituations.length} reached${never}`;
 }
 
+function hostileText({ hostile: { seeds, schedules, steps, busySeconds } }: Totals): string {
+  if (seeds === 0) return "no seed";
+  const speed = `${grouped(steps / busySeconds)} a second on a core`;
+  return `${count(seeds, "seed")}: ${count(schedules, "hostile schedule")}, ${count(steps, "step")}; ${speed}`;
+}
+
 function faultsText({ faults }: Totals): string {
   const kinds = Object.entries(faults).toSorted(([, one], [, other]) => other - one);
   const sum = kinds.reduce((total, [, times]) => total + times, 0);
@@ -120,7 +128,7 @@ function failureLines(failures: readonly FailureReport[], paint: Paint, columns:
   const lines = [
     `${paint("red", `Seed ${first.seed}`)}: ${first.by}`,
     ...first.detail.split("\n").flatMap((line) => wrapped(line, columns - 3).map((part) => `  ${part}`)),
-    ...faultLines(first.faults),
+    ...faultLines(first.seed, first.faults),
     "",
     `  ${first.command}`,
     ...runLines(first.run),
@@ -136,9 +144,12 @@ export function runLines(run: string | null): readonly string[] {
   return run === null ? [] : [`  npx adrift open ${run}`, `  npx adrift replay ${run}`];
 }
 
-/** The faults that are left after shrinking. */
-export function faultLines(faults: readonly string[] | null): readonly string[] {
-  if (faults === null) return [];
+/** The faults that are left after shrinking; for a hostile seed, the steps. */
+export function faultLines(seed: number | null, faults: readonly string[] | null): readonly string[] {
+  if (seed === null || faults === null) return [];
   if (faults.length === 0) return ["  It needs no fault: the seed alone reproduces it."];
-  return [`  It fails with ${count(faults.length, "fault")}:`, ...faults.map((fault) => `    ${fault}`)];
+  const how = isHostileSeed(seed)
+    ? `The core alone fails after ${count(faults.length, "step")}`
+    : `It fails with ${count(faults.length, "fault")}`;
+  return [`  ${how}:`, ...faults.map((fault) => `    ${fault}`)];
 }

@@ -7,15 +7,6 @@
  */
 
 import type { Target } from "../configuration.ts";
-import type { Effects, PartToSend, RaftEvent, ReadResult } from "../effects.ts";
-import { defaultRaftOptions, type RaftOptions } from "../options.ts";
-import { type Proposed, Raft } from "../raft.ts";
-import { rules } from "../rules.ts";
-import type { Entry, MemberId, Message, Random } from "../types.ts";
-import { type ClusterSettings, steadyTimeouts } from "./cluster-settings.ts";
-import { type MemberView, memberView } from "./member-view.ts";
-import { commandsOf, MemoryDisk, withPart } from "./memory-disk.ts";
-import { fits, type MessageFilter } from "./message-filter.ts";
 import {
   describeConfiguration,
   describeEntry,
@@ -25,8 +16,16 @@ import {
   describeRead,
   describeSave,
   nameMessage,
-  wrap,
-} from "./transcript.ts";
+} from "../describe.ts";
+import type { Effects, PartToSend, RaftEvent, ReadResult } from "../effects.ts";
+import { defaultRaftOptions, type RaftOptions } from "../options.ts";
+import { type Proposed, Raft } from "../raft.ts";
+import { rules } from "../rules.ts";
+import type { Entry, MemberId, Message, Random } from "../types.ts";
+import { type ClusterSettings, steadyTimeouts } from "./cluster-settings.ts";
+import { type MemberView, memberView } from "./member-view.ts";
+import { commandsOf, MemoryDisk, withPart } from "./memory-disk.ts";
+import { fits, type MessageFilter } from "./message-filter.ts";
 
 /** A queued message, numbered in the order of sending. */
 export type Sent = { readonly number: number; readonly message: Message };
@@ -187,11 +186,11 @@ export class Cluster {
     }
   }
 
-  /** Delivers the message at this position of the queue. With `copy` it also stays in the queue. */
-  deliverAt(place: number, copy = false): void {
+  /** Delivers the message at this position of the queue. */
+  deliverAt(place: number): void {
     const sent = this.queue[place];
     if (sent === undefined) return;
-    if (!copy) this.queue.splice(place, 1);
+    this.queue.splice(place, 1);
     this.#deliver(sent);
   }
 
@@ -493,4 +492,18 @@ export class Cluster {
   #write(...lines: readonly string[]): void {
     if (!this.#silent) this.#lines.push(...lines);
   }
+}
+
+/** Breaks a text into lines of at most `width` characters. */
+function wrap(text: string, width: number): readonly string[] {
+  const lines: string[] = [];
+  let line = "";
+  for (const word of text.split(/\s+/)) {
+    if (line.length + word.length + 1 > width && line !== "") {
+      lines.push(line);
+      line = "";
+    }
+    line = line === "" ? word : `${line} ${word}`;
+  }
+  return line === "" ? lines : [...lines, line];
 }

@@ -1,8 +1,8 @@
-/** The text of a transcript: one line per input, followed by the effects on each board. */
+/** The core's messages and effects as short texts, for transcripts. */
 
-import { isJoint } from "../configuration.ts";
-import type { RaftEvent, ReadResult, Save } from "../effects.ts";
-import type { Configuration, Entry, HardState, MemberId, Message } from "../types.ts";
+import { isJoint } from "./configuration.ts";
+import type { RaftEvent, ReadResult, Save } from "./effects.ts";
+import type { Configuration, Entry, HardState, MemberId, Message } from "./types.ts";
 
 /** An entry as `index/term` and its content. */
 export function describeEntry(entry: Entry): string {
@@ -122,18 +122,4 @@ export function describeHardState({ term, votedFor }: HardState): string {
 /** The result of a read. */
 export function describeRead(result: ReadResult): string {
   return result.ready ? `read ${result.id} is ready at ${result.index}` : `read ${result.id} failed: ${result.reason}`;
-}
-
-/** Breaks a text into lines of at most `width` characters. */
-export function wrap(text: string, width: number): readonly string[] {
-  const lines: string[] = [];
-  let line = "";
-  for (const word of text.split(/\s+/)) {
-    if (line.length + word.length + 1 > width && line !== "") {
-      lines.push(line);
-      line = "";
-    }
-    line = line === "" ? word : `${line} ${word}`;
-  }
-  return line === "" ? lines : [...lines, line];
 }

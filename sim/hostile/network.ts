@@ -1,0 +1,103 @@
+/** The scheduler's choice of the next message: those in flight, those that a cut holds, and all old ones. */
+
+import type { MemberId, Message, Term } from "../../device/raft/index.ts";
+import type { Random } from "../../device/random.ts";
+import type { Letter, Mail } from "./mail.ts";
+import type { Temper } from "./temper.ts";
+
+/** Further messages displace the oldest ones, which can then arrive only as replays. */
+const inFlightMax = 64;
+
+/** The messages in flight of one schedule. */
+export class Network {
+  readonly #mail: Mail;
+  readonly #boards: readonly MemberId[];
+  readonly #temper: Temper;
+  readonly #random: Random;
+  #inFlight: Letter[] = [];
+  #held: Letter[] = [];
+  /** How many of the mail's messages have been put in flight. */
+  #taken = 0;
+  #isCut: (message: Message) => boolean = () => false;
+
+  constructor(mail: Mail, boards: readonly MemberId[], temper: Temper, random: Random) {
+    this.#mail = mail;
+    this.#boards = boards;
+    this.#temper = temper;
+    this.#random = random;
+  }
+
+  /** Takes the next message that arrives; `null` if none is in flight. */
+  next(): Letter | null {
+    const random = this.#random;
+    const { loss, reordering, duplication, echo } = this.#temper;
+    const inFlight = this.#inFlight;
+    for (let sent = this.#mail.all[this.#taken]; sent !== undefined; sent = this.#mail.all[++this.#taken]) {
+      inFlight.push(sent);
+    }
+    while (inFlight.length > inFlightMax) inFlight.shift();
+    for (;;) {
+      const mayOvertake = inFlight.length > 1 && random.chance(reordering, 100);
+      const letter = mayOvertake ? inFlight.splice(random.between(0, inFlight.length), 1)[0] : inFlight.shift();
+      if (letter === undefined) return null;
+      if (this.#isCut(letter.message)) this.#held.push(letter);
+      else if (!random.chance(loss, 100)) {
+        if (random.chance(duplication, 100)) inFlight.push(letter);
+        if (letter.place === 0 || !random.chance(echo, 100)) return letter;
+        inFlight.unshift(letter);
+        return letter.series[random.between(0, letter.place)] ?? letter;
+      }
+    }
+  }
+
+  /** Replaces the cut by another one, which affects `board`. With `isSplit`, it separates two sides completely. */
+  cut(board: MemberId, isSplit = false): void {
+    const random = this.#random;
+    const side = this.#boards.filter((other) => other === board || random.chance(1, 3));
+    const links = new Set(this.#boards.flatMap((from) => this.#boards.map((to) => from + to)));
+    for (const link of links) if (random.chance(1, 2)) links.delete(link);
+    const type = this.#recent()?.message.type;
+    this.heal();
+    const cuts: readonly ((message: Message) => boolean)[] = [
+      ({ from, to }) => from === board || to === board,
+      ({ from, to }) => side.includes(from) !== side.includes(to),
+      ({ from }) => from === board,
+      ({ from }) => from === board,
+      ({ to }) => to === board,
+      ({ from, to }) => links.has(from + to),
+      (message) => message.type === type && (side.includes(message.from) || side.includes(message.to)),
+    ];
+    this.#isCut = random.pick(isSplit ? cuts.slice(0, 2) : cuts);
+  }
+
+  /** Ends the cut. The messages that it has held may arrive now. */
+  heal(): void {
+    this.#isCut = () => false;
+    if (this.#random.chance(this.#temper.lateness, 100)) this.#inFlight = [...this.#held, ...this.#inFlight];
+    this.#held = [];
+  }
+
+  /**
+   * Chooses old messages for a board that is in `term`: mostly of that term, since the core rejects others early. Either
+   * one message, or one of the same type and term from each sender, so that they can form a majority.
+   */
+  old(board: MemberId, term: Term): readonly Letter[] {
+    const random = this.#random;
+    const isAnyTerm = random.chance(1, 4);
+    const fitting = this.#mail.all.filter(({ message }) => message.to === board && (isAnyTerm || message.term >= term));
+    if (fitting.length === 0) return [];
+    // Choosing the type first keeps rare messages from drowning in heartbeats.
+    const type = random.pick([...new Set(fitting.map(({ message }) => message.type))]);
+    const ofType = fitting.filter(({ message }) => message.type === type);
+    const chosen = random.pick(ofType);
+    if (random.chance(1, 2)) return [chosen];
+    return this.#boards.flatMap((from) => {
+      const alike = ofType.filter(({ message }) => message.from === from && message.term === chosen.message.term);
+      return alike.length === 0 ? [] : [random.pick(alike)];
+    });
+  }
+
+  #recent(): Letter | undefined {
+    return this.#mail.all.at(-this.#random.between(1, 20));
+  }
+}
