@@ -26,6 +26,7 @@ import { type ClusterSettings, steadyTimeouts } from "./cluster-settings.ts";
 import { type MemberView, memberView } from "./member-view.ts";
 import { commandsOf, MemoryDisk, withPart } from "./memory-disk.ts";
 import { fits, type MessageFilter } from "./message-filter.ts";
+import { wrap } from "./wrap.ts";
 
 /** A queued message, numbered in the order of sending. */
 export type Sent = { readonly number: number; readonly message: Message };
@@ -492,18 +493,4 @@ export class Cluster {
   #write(...lines: readonly string[]): void {
     if (!this.#silent) this.#lines.push(...lines);
   }
-}
-
-/** Breaks a text into lines of at most `width` characters. */
-function wrap(text: string, width: number): readonly string[] {
-  const lines: string[] = [];
-  let line = "";
-  for (const word of text.split(/\s+/)) {
-    if (line.length + word.length + 1 > width && line !== "") {
-      lines.push(line);
-      line = "";
-    }
-    line = line === "" ? word : `${line} ${word}`;
-  }
-  return line === "" ? lines : [...lines, line];
 }
