@@ -14,11 +14,11 @@ export type Source = { readonly path: string; readonly text: string };
 /** A part of a text: the offset of its first character, and the offset after its last. */
 export type Span = { readonly start: number; readonly end: number };
 
-/** The product code directly in these folders. */
+/** The product code directly in these folders, without the texts of transcripts. */
 export function sourcesOf(folders: readonly string[]): readonly Source[] {
   return folders
     .flatMap((folder) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`))
-    .filter((path) => path.endsWith(".ts") && !/\.(test|fixture|suite)\.ts$/.test(path))
+    .filter((path) => path.endsWith(".ts") && !/(\.test|\.fixture|\.suite|\/describe)\.ts$/.test(path))
     .toSorted()
     .map((path) => ({ path, text: readFileSync(join(root, path), "utf8") }));
 }
