@@ -5,9 +5,8 @@ import { existsSync } from "node:fs";
 const source = new URL("../controller/cli/main.ts", import.meta.url);
 
 if (existsSync(source)) {
-  const { register } = await import("tsx/esm/api");
-  register();
-  await import(source.href);
+  const { importSource } = await import("../controller/compile.mjs");
+  await importSource(source);
 } else {
   await import("../dist/controller/cli/main.js");
 }

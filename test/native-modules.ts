@@ -6,15 +6,10 @@
  * show the lines of the sources. `vi.mock` does not work: pass a stand-in to the code under test instead.
  */
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { build } from "esbuild";
+import { readFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import type { Plugin } from "vitest/config";
-
-const root = fileURLToPath(new URL("..", import.meta.url));
-const cache = join(root, "node_modules/.cache/adrift/modules/");
-const folders = ["device", "hardware", "sim", "controller", "test"];
+import { compile, compiledPath, findSources, rooms } from "../controller/compile.mjs";
 
 /** The plugin for Vitest. In watch mode it does nothing, because Vitest must see all modules to watch them. */
 export function nativeModules(): Plugin {
@@ -24,8 +19,8 @@ export function nativeModules(): Plugin {
     enforce: "pre",
     async configureVitest({ vitest }) {
       if (vitest.config.watch || modules.size > 0) return;
-      for (const source of findModules()) modules.add(source);
-      await compile(modules);
+      for (const source of findSources([...rooms, "test"])) if (!hasInlineSnapshots(source)) modules.add(source);
+      await compile([...modules]);
     },
     resolveId(path, importer) {
       if (importer === undefined || !path.startsWith(".")) return null;
@@ -36,63 +31,7 @@ export function nativeModules(): Plugin {
   };
 }
 
-function findModules(): readonly string[] {
-  return folders
-    .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
-    .filter(({ name }) => /(?<!\.d)\.tsx?$/.test(name))
-    .map(({ parentPath, name }) => join(parentPath, name))
-    .filter((source) => !hasInlineSnapshots(source));
-}
-
 /** Vitest writes inline snapshots into the file that it runs, so it must transform these files itself. */
 function hasInlineSnapshots(source: string): boolean {
   return source.endsWith(".test.ts") && readFileSync(source, "utf8").includes("InlineSnapshot(");
-}
-
-function compiledPath(source: string): string {
-  return `${join(cache, relative(root, source))}.mjs`;
-}
-
-/** Compiles every module each time, so that no result can be outdated. */
-async function compile(modules: ReadonlySet<string>): Promise<void> {
-  const { outputFiles } = await build({
-    entryPoints: Array.from(modules, (source) => ({ in: source, out: relative(root, source) })),
-    outdir: cache,
-    outExtension: { ".js": ".mjs" },
-    bundle: true,
-    packages: "external",
-    format: "esm",
-    platform: "node",
-    jsx: "automatic",
-    jsxImportSource: "preact",
-    sourcemap: "linked",
-    banner: { js: restoreImportMeta() },
-    write: false,
-    plugins: [
-      {
-        name: "one file for each module",
-        setup({ onResolve }) {
-          onResolve({ filter: /^\./ }, ({ path, resolveDir }) => {
-            const source = resolve(resolveDir, path);
-            return { external: true, path: pathToFileURL(modules.has(source) ? compiledPath(source) : source).href };
-          });
-        },
-      },
-    ],
-  });
-  for (const { path, contents } of outputFiles) {
-    if (existsSync(path) && readFileSync(path).equals(contents)) continue;
-    mkdirSync(dirname(path), { recursive: true });
-    // Another run of Vitest must not read half a file.
-    writeFileSync(`${path}.${process.pid}`, contents);
-    renameSync(`${path}.${process.pid}`, path);
-  }
-}
-
-/** Code that gives a compiled module the `import.meta` of its source, beside which it looks for files. */
-function restoreImportMeta(): string {
-  const [from, to] = [cache, root].map((folder) => JSON.stringify(pathToFileURL(folder).href));
-  return `import.meta.url = import.meta.url.replace(${from}, ${to}).slice(0, -".mjs".length);
-import.meta.filename = process.getBuiltinModule("url").fileURLToPath(import.meta.url);
-import.meta.dirname = process.getBuiltinModule("path").dirname(import.meta.filename);`;
 }

@@ -1,14 +1,6 @@
-// The entry point of a campaign's worker threads. A thread does not inherit the TypeScript loader, so it
-// registers its own in a checkout. The published package contains JavaScript.
-import { existsSync } from "node:fs";
-import { register } from "node:module";
+// The entry point of a campaign's worker threads.
+import { importSource } from "../compile.mjs";
 
-const source = new URL("./worker.ts", import.meta.url);
-
-if (existsSync(source)) {
-  process.setSourceMapsEnabled(true);
-  register("./strip-types.mjs", import.meta.url);
-  await import(source.href);
-} else {
-  await import(new URL("./worker.js", import.meta.url).href);
-}
+// The stack trace of a crash names the lines of the sources.
+process.setSourceMapsEnabled(true);
+await importSource(new URL("./worker.ts", import.meta.url));

@@ -11,7 +11,6 @@ export const counterWithDecrements: Workload = counter(-5);
 
 function counter(deltaMin: number): Workload {
   return {
-    promise: "in the end, every node reports the sum",
     answers: { add: {}, read: { value: "a number" } },
     start: (random) => ({
       next: () => (random.chance(1, 2) ? { type: "read" } : { type: "add", delta: random.between(deltaMin, 6) }),

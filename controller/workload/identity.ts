@@ -5,7 +5,6 @@ import { answered, type Workload } from "./workload.ts";
 
 /** A node answers with what it was sent. */
 export const echo: Workload = {
-  promise: "the answer equals what was sent",
   answers: { echo: { echo: "anything" } },
   start: () => {
     let count = 0;
@@ -29,7 +28,6 @@ export const echo: Workload = {
 
 /** Nodes issue identifiers. */
 export const uniqueIds: Workload = {
-  promise: "no id is issued twice, not even after a crash",
   answers: { generate: { id: "anything" } },
   start: () => ({ next: () => ({ type: "generate" }), final: () => null }),
   judge: (calls) => {

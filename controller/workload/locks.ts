@@ -7,7 +7,6 @@ type Holder = { token: number | null; writes: number; lost: number[] };
 
 /** Clients acquire the lock, write and release it. Some forget to release it, and write later with their old token. */
 export const fencedLock: Workload = {
-  promise: "no write with an older fencing token follows one with a newer token",
   answers: { acquire: { token: "a number" }, write: {}, release: {}, read: { value: "anything" } },
   patienceMs: 1_000,
   start: (random) => {

@@ -7,7 +7,6 @@ type Offsets = { readonly [log: string]: number };
 
 /** Clients send records, poll from their offsets, commit them, and sometimes resume from the committed offsets. */
 export const recordLogs: Workload = {
-  promise: "no acknowledged record is lost, offsets increase, and none is skipped",
   answers: {
     send: { offset: "a number" },
     poll: { msgs: "an object with a list of [offset, message] for each key" },

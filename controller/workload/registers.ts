@@ -13,7 +13,6 @@ const requestsPerKey = 120;
 
 /** Reads, writes, and compare-and-swaps. */
 export const linearizableStore: Workload = {
-  promise: "linearizable: all clients see one store, which executes one operation after the other",
   answers: { read: { value: "anything" }, write: {}, cas: {} },
   patienceMs: 1_000,
   answeringErrors: {

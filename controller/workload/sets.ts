@@ -10,7 +10,6 @@ import { answered, type Requests, readOnce, type Workload } from "./workload.ts"
 
 /** Nodes pass on messages until every node has all of them. */
 export const broadcast: Workload = {
-  promise: "in the end, every node has every acknowledged message",
   answers: { topology: {}, broadcast: {}, read: { messages: "a list" } },
   setup: (nodes, { topology }) => ({ type: "topology", topology: neighboursOf(topology, nodes) }),
   start: (random, { promise }) => growing(random, (message) => ({ type: "broadcast", message }), promise === null),
@@ -43,7 +42,6 @@ function judgeOrder(calls: readonly Call[], promise: BroadcastPromise): Judged {
 
 /** A set to which elements are only added. */
 export const growOnlySet: Workload = {
-  promise: "in the end, every node has every acknowledged element",
   answers: { add: {}, read: { value: "a list" } },
   start: (random) => growing(random, (element) => ({ type: "add", element })),
   judge: judgeSet,
@@ -51,7 +49,6 @@ export const growOnlySet: Workload = {
 
 /** A set from which elements are also removed. A client removes only what its node has returned. */
 export const removableSet: Workload = {
-  promise: "in the end, every node has what was added and not removed",
   answers: { add: {}, remove: {}, read: { value: "a list" } },
   start: (random) => {
     const adds = growing(random, (element) => ({ type: "add", element }));

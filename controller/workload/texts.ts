@@ -10,7 +10,6 @@ const letters = Array.from(
 
 /** Clients insert a letter at a position of the text that their node has, or delete the one there. */
 export const sharedText: Workload = {
-  promise: "in the end, all nodes have the same text",
   answers: { insert: {}, delete: { letter: "a text" }, read: { text: "a text" } },
   start: (random) => {
     const lengths = new Map<number, number>();

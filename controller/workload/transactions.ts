@@ -11,7 +11,6 @@ export const registerTransactions: Workload = transactions("w", "registers");
 
 function transactions(write: "append" | "w", data: "lists" | "registers"): Workload {
   return {
-    promise: `transactions on ${data}, as strict as --consistency-models demands`,
     answers: { txn: { txn: "a list of steps, each as [function, key, value]" } },
     start: (random, { keyCount, writesPerKeyMax, transactionLengthMax }) => {
       const keys = Array.from({ length: keyCount }, (_, key) => ({ key, writes: 0 }));

@@ -9,8 +9,6 @@ import type { TopologyName } from "./topology.ts";
 
 /** A workload. */
 export type Workload = {
-  /** What must hold, in a few words, for lists of workloads. */
-  readonly promise: string;
   /** The fields of the answer to each type of request. */
   readonly answers: { readonly [type: string]: AnswerFields };
   /** A request that is sent to every node before any other request. */

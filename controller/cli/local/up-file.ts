@@ -1,27 +1,25 @@
 /** `.adrift/up.json`: how commands in the same folder find the bench that `adrift up` runs there. */
 
-import { existsSync, mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import * as z from "zod/mini";
 import { messageOf } from "../../../device/errors.ts";
+import { Fields, parseObject } from "../../../device/transport/fields.ts";
 import { askBench, NoBenchError } from "../../benches/local/control-client.ts";
 import type { ControlReply, ControlRequest } from "../../benches/local/control-protocol.ts";
 import { UserError } from "../../shell.ts";
 
-const upFile = z.object({
-  format: z.literal(1),
-  pid: z.int(),
-  bench: z.string(),
-  cluster: z.string(),
-  brokers: z.array(z.object({ name: z.string(), url: z.string() })),
-  /** The folder of keys, or `null`. */
-  keys: z.nullable(z.string()),
-  /** The path of the bench's control socket. */
-  control: z.string(),
-});
-
 /** The running process, its brokers and its control socket. */
-export type UpFile = z.output<typeof upFile>;
+export type UpFile = {
+  readonly format: 1;
+  readonly pid: number;
+  readonly bench: string;
+  readonly cluster: string;
+  readonly brokers: readonly { readonly name: string; readonly url: string }[];
+  /** The folder of keys, or `null`. */
+  readonly keys: string | null;
+  /** The path of the bench's control socket. */
+  readonly control: string;
+};
 
 /** The path of the file for commands in this folder. */
 export function upFilePath(folder: string): string {
@@ -30,14 +28,29 @@ export function upFilePath(folder: string): string {
 
 /** Reads the file of this folder; `null` if there is none. Its process may have died. */
 export function readUpFile(folder: string): UpFile | null {
-  const path = upFilePath(folder);
-  if (!existsSync(path)) return null;
   try {
-    const parsed = upFile.safeParse(JSON.parse(readFileSync(path, "utf8")));
-    return parsed.success ? parsed.data : null;
+    return parseUpFile(readFileSync(upFilePath(folder), "utf8"));
   } catch {
     return null;
   }
+}
+
+/** Uses no schema, because zod would take a fifth of the time of `adrift put` to load. */
+function parseUpFile(json: string): UpFile | null {
+  const fields = new Fields(parseObject(json) ?? {});
+  const text = (name: string, of = fields) => of.text(name, json.length);
+  const content: UpFile = {
+    format: 1,
+    pid: fields.whole("pid"),
+    bench: text("bench"),
+    cluster: text("cluster"),
+    brokers: fields
+      .objects("brokers", json.length)
+      .map((each) => ({ name: text("name", each), url: text("url", each) })),
+    keys: fields.isNull("keys") ? null : text("keys"),
+    control: text("control"),
+  };
+  return fields.whole("format") === content.format && fields.problem === null ? content : null;
 }
 
 /** Writes the file, readable only by its owner. @throws {UserError} if that fails. */

@@ -3,8 +3,7 @@
 import type { Command } from "commander";
 import type { LatencyDistribution } from "../../benches/programs/trial-types.ts";
 import type { Shell } from "../../shell.ts";
-import { workloads } from "../../workload/index.ts";
-import { workloadNames } from "../../workload/names.ts";
+import { workloadNames, workloadPromises } from "../../workload/names.ts";
 import { countOption, seedOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import {
@@ -82,7 +81,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("--json", "print one JSON document and nothing else")
     .addHelpText(
       "after",
-      `\nWhat must hold:\n${workloadNames.map((name) => `  ${name.padEnd(17)}${workloads[name].promise}`).join("\n")}`,
+      `\nWhat must hold:\n${workloadNames.map((name) => `  ${name.padEnd(17)}${workloadPromises[name]}`).join("\n")}`,
     )
     .action((words: readonly string[], options: TestOptions) =>
       exitWith(import("./test.ts").then(({ test }) => test(shell, words, options))),

@@ -1,15 +1,10 @@
-// Entry point of the guardian process. A checkout needs the TypeScript loader; the published package contains JavaScript.
-import { existsSync } from "node:fs";
+// The entry point of the guardian process.
+import { importSource } from "../../compile.mjs";
 
 // Ctrl-C or a closed terminal ends the controller. The guardian ignores these signals, because it must heal afterwards.
 for (const signal of ["SIGINT", "SIGHUP", "SIGTERM"]) process.on(signal, () => undefined);
 
-const source = new URL("./guardian-duty.ts", import.meta.url);
-const isCheckout = existsSync(source);
-if (isCheckout) (await import("tsx/esm/api")).register();
-const { guardController } = await import(
-  isCheckout ? source.href : new URL("./guardian-duty.js", import.meta.url).href
-);
+const { guardController } = await importSource(new URL("./guardian-duty.ts", import.meta.url));
 const [folder, owner] = process.argv.slice(2);
 await guardController(folder, owner);
 process.exit();
