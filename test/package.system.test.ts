@@ -27,7 +27,7 @@ describe("given the package, packed and installed in an empty folder", () => {
     expect(run(join(folder, "node_modules/.bin/adrift"), ["--help"])).toContain("Usage: adrift");
   });
 
-  test("then it contains the command's files, but no sources, tests or benchmarks", () => {
+  test("then it contains the command's files, but no sources or tests", () => {
     const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
     expect(files).toEqual(
       expect.arrayContaining(["README.md", "LICENSE", "CHANGELOG.md", "dist/hardware/benches/five-boards.yaml"]),
@@ -36,7 +36,7 @@ describe("given the package, packed and installed in an empty folder", () => {
     // Labs are files that the learner changes.
     const sources = files.filter((file) => /\.(?:test|suite)\.|(?<!\.d)\.ts$|\.tgz$/.test(file));
     expect(sources.filter((file) => !file.startsWith("dist/docs/labs/"))).toEqual([]);
-    expect(files.filter((file) => /speed|release|page\/tab\//.test(file))).toEqual([]);
+    expect(files.filter((file) => /release|page\/tab\//.test(file))).toEqual([]);
   });
 
   test("then the simulator needs only three packages", () => {

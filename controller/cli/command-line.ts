@@ -22,6 +22,7 @@ import {
 import { addPlanCommands } from "./plan/commands.ts";
 import { createProgram } from "./program.ts";
 import { addRackCommands } from "./rack/commands.ts";
+import { addSpeedCommand } from "./speed/commands.ts";
 import { addTestCommand } from "./trial/commands.ts";
 import type { ReplayOptions } from "./trial/replay.ts";
 
@@ -140,6 +141,7 @@ const commandGroups = [
   addPlanCommands,
   addCardCommands,
   addRackCommands,
+  addSpeedCommand,
 ];
 
 const helpAfter = `

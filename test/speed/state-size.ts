@@ -7,12 +7,12 @@
 
 import { parseArgs } from "node:util";
 import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
+import { until } from "../../controller/benches/speed/contestant.ts";
+import { MemoryWatch } from "../../controller/benches/speed/memory.ts";
 import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import { boardOf } from "../../device/replica/identity.ts";
 import type { BoardStatus } from "../../device/transport/envelope.ts";
 import { parseBench } from "../../hardware/bench.ts";
-import { until } from "./contestant.ts";
-import { MemoryWatch } from "./memory.ts";
 
 const valueBytes = 60_000;
 const recoveredWithinMs = 300_000;

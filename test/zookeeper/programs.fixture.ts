@@ -1,11 +1,10 @@
 /** Debian's ZooKeeper clients, and how tests run them. */
 
 import { spawn } from "node:child_process";
-import { connect } from "node:net";
 import { lacks } from "../parts.fixture.ts";
 
-/** The folder of Debian's Java libraries. */
-export const jars = "/usr/share/java";
+export { jars } from "../../controller/benches/speed/zookeeper-cluster.ts";
+export { askWord } from "../../controller/benches/speed/zookeeper-words.ts";
 
 /** Whether the tests with kazoo are skipped. It belongs to Debian's own Python. */
 export function lacksKazoo(): boolean {
@@ -40,25 +39,5 @@ export function linesOf(
       else reject(new Error(`${program} ended with ${status}:\n${output}\n${errors}`));
     });
     child.stdin.end(lines.join("\n"));
-  });
-}
-
-const silenceMsMax = 10_000;
-
-/** Sends a command such as `srvr` to a server. Returns its answer; empty if there is none. */
-export function askWord(address: string, word: string): Promise<string> {
-  const { hostname, port } = new URL(`tcp://${address}`);
-  return new Promise((resolve) => {
-    let answer = "";
-    const socket = connect({ host: hostname, port: Number(port) });
-    // A ZooKeeper server that is still starting may never close the connection.
-    socket.setTimeout(silenceMsMax, () => socket.destroy());
-    socket.on("connect", () => socket.write(word));
-    socket.on("data", (text) => {
-      answer += text;
-    });
-    // The end of the connection follows.
-    socket.on("error", () => undefined);
-    socket.on("close", () => resolve(answer));
   });
 }

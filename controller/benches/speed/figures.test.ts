@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { checkHistory, parseEvent } from "../../controller/check/index.ts";
+import { checkHistory, parseEvent } from "../../check/index.ts";
 import { firstByNextLeader } from "./fail-over.ts";
 import { figureOf } from "./figure.ts";
 import { runLoop } from "./load/closed-loop.ts";

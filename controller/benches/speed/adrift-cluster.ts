@@ -1,13 +1,14 @@
 /** Three boards as processes of this machine, with their brokers and default settings. */
 
-import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
-import { reservePort } from "../../controller/benches/local/ports.ts";
-import { askStatus } from "../../controller/cluster/questions.ts";
-import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
-import { boardOf } from "../../device/replica/identity.ts";
-import type { BoardStatus } from "../../device/transport/envelope.ts";
-import { parseBench } from "../../hardware/bench.ts";
-import { type Contestant, type Fault, type FaultName, type Layout, until } from "./contestant.ts";
+import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
+import { boardOf } from "../../../device/replica/identity.ts";
+import type { BoardStatus } from "../../../device/transport/envelope.ts";
+import { parseBench } from "../../../hardware/bench.ts";
+import { askStatus } from "../../cluster/questions.ts";
+import { type LocalBench, startLocalBench } from "../local/local-bench.ts";
+import { reservePort } from "../local/ports.ts";
+import type { Layout } from "./choices.ts";
+import { type Contestant, type Fault, type FaultName, until } from "./contestant.ts";
 import type { LoadTarget } from "./load/load-client.ts";
 import { LoadProcess } from "./load/load-process.ts";
 import { monotonicUs } from "./load/orders.ts";

@@ -1,23 +1,18 @@
 import { spawn } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import { lacks } from "../parts.fixture.ts";
+import { lacks } from "../../../test/parts.fixture.ts";
+import { builtCommand } from "../../command.fixture.ts";
 
-/** The script `speed` of package.json, from any folder. */
-const command = [
-  ...["--import", pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href],
-  fileURLToPath(new URL("./main.ts", import.meta.url)),
-];
+const command = [await builtCommand(), "bench"];
 const folder = mkdtempSync(join(tmpdir(), "adrift-speed-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const small = ["--warm-up", "0.01", "--seconds", "0.2", "--rounds", "1", "--faults", "1"];
 
-describe("npm run speed", () => {
+describe("adrift bench", () => {
   it("given boards alone, then it measures the requested parts and judges the recorded histories", async () => {
     const { status, out } = await measure([
       ...small,
@@ -53,7 +48,7 @@ describe("npm run speed", () => {
 
 describe.skipIf(lacks("etcd"))("with etcd", () => {
   it("then each row has the ratio of both", async () => {
-    const { status, out } = await measure([...small, "--layout", "one-broker", "--vs", "etcd", "--json"]);
+    const { status, out } = await measure([...small, "--vs", "etcd", "--json"]);
     expect(status).toBe(0);
     const { adrift: ours, peer, rows } = JSON.parse(out);
     expect([ours, peer]).toEqual([expect.stringMatching(/^adrift /), expect.stringMatching(/^etcd /)]);

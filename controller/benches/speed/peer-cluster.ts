@@ -3,7 +3,8 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Warden } from "../../controller/benches/local/warden.ts";
+import { BenchFailure } from "../../bench.ts";
+import { Warden } from "../local/warden.ts";
 import { type Contestant, until } from "./contestant.ts";
 import type { LoadTarget } from "./load/load-client.ts";
 import { LoadProcess } from "./load/load-process.ts";
@@ -50,7 +51,7 @@ export async function startPeer<Member extends { readonly process: MemberProcess
     async function findLeader(): Promise<Member> {
       await awaitElection();
       const leader = await system.leaderOf(members);
-      if (leader === null) throw new Error(`${title} lost its leader without a fault.`);
+      if (leader === null) throw new BenchFailure(`${title} lost its leader without a fault.`);
       return leader;
     }
 

@@ -3,7 +3,7 @@
  * its parent process.
  */
 
-import { messageOf } from "../../../device/errors.ts";
+import { messageOf } from "../../../../device/errors.ts";
 import { runLoop, write } from "./closed-loop.ts";
 import type { LoadClient, LoadTarget } from "./load-client.ts";
 import { type Acknowledgement, type LoadAnswer, type LoadOrder, monotonicUs } from "./orders.ts";

@@ -3,6 +3,7 @@
  * The client has one write in flight, and retries it until it is acknowledged.
  */
 
+import { BenchFailure } from "../../bench.ts";
 import type { Contestant, FaultName } from "./contestant.ts";
 import { type Acknowledgement, monotonicUs } from "./load/orders.ts";
 
@@ -37,7 +38,9 @@ async function nextLeaderUs({ name, load }: Contestant, times: FaultTimes): Prom
     const acknowledgedUs = firstByNextLeader(await load.acknowledgements(), times);
     if (acknowledgedUs !== null) return acknowledgedUs;
     if (monotonicUs() - times.atUs > 1_000 * watchMsMax)
-      throw new Error(`No other leader of ${name} acknowledged a write within ${watchMsMax / 1_000} s of a fault.`);
+      throw new BenchFailure(
+        `No other leader of ${name} acknowledged a write within ${watchMsMax / 1_000} s of a fault.`,
+      );
   }
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { closeSync, openSync, writeSync } from "node:fs";
-import type { Json } from "../../../device/json.ts";
+import type { Json } from "../../../../device/json.ts";
 
 /** An operation that has begun. */
 export type RecordedOperation = {

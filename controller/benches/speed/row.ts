@@ -1,6 +1,6 @@
 /** A row of the table: one measurement of each contestant. */
 
-import type { Layout } from "./contestant.ts";
+import type { Layout } from "./choices.ts";
 import { type Figure, figureOf } from "./figure.ts";
 
 /** The unit of a row. */

@@ -2,14 +2,17 @@
 
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { reservePort } from "../../controller/benches/local/ports.ts";
-import type { Warden } from "../../controller/benches/local/warden.ts";
-import { askWord, jars } from "../zookeeper/programs.fixture.ts";
+import { reservePort } from "../local/ports.ts";
+import type { Warden } from "../local/warden.ts";
 import type { Contestant } from "./contestant.ts";
 import { MemberProcess } from "./member-process.ts";
 import { startPeer } from "./peer-cluster.ts";
+import { askWord } from "./zookeeper-words.ts";
 
 type Server = { readonly address: string; readonly process: MemberProcess };
+
+/** The folder of Debian's Java libraries. */
+export const jars = "/usr/share/java";
 
 const serverCount = 3;
 const archive = `${jars}/zookeeper.jar`;

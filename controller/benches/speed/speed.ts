@@ -2,9 +2,10 @@
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { checkHistoryFile, type Verdict } from "../../controller/check/index.ts";
+import { checkHistoryFile, type Verdict } from "../../check/index.ts";
 import { startAdrift } from "./adrift-cluster.ts";
-import type { Contestant, FaultName, Layout } from "./contestant.ts";
+import type { Layout, PartName } from "./choices.ts";
+import type { Contestant, FaultName } from "./contestant.ts";
 import {
   type Contest,
   inFlightLevels,
@@ -16,11 +17,6 @@ import {
 } from "./measure.ts";
 import type { Peer } from "./peers.ts";
 import type { Row } from "./row.ts";
-
-/** The parts of the benchmark, which can be run separately. */
-export const partNames = ["start", "writes", "reads", "kill", "cut"] as const;
-
-export type PartName = (typeof partNames)[number];
 
 /** The settings of the benchmark. */
 export type SpeedSettings = MeasureSettings & {

@@ -2,7 +2,9 @@
  * The measurements, in alternating rounds for each contestant, so that other load on the machine affects all of them.
  */
 
-import type { Contestant, FaultName, Layout } from "./contestant.ts";
+import { BenchFailure } from "../../bench.ts";
+import type { Layout } from "./choices.ts";
+import type { Contestant, FaultName } from "./contestant.ts";
 import { measureFailOver } from "./fail-over.ts";
 import type { LoopResult } from "./load/closed-loop.ts";
 import { MemoryWatch } from "./memory.ts";
@@ -76,7 +78,7 @@ async function runRound(
   try {
     const result = await load.run({ operation, inFlight, durationMs: 1_000 * seconds, keys, valueBytes });
     if (result.failed > 0)
-      throw new Error(`${result.failed} operations failed at ${name}, so the measurement is invalid.`);
+      throw new BenchFailure(`${result.failed} operations failed at ${name}, so the measurement is invalid.`);
     const bytes = memory.stop();
     const perSecond = (1_000 * result.operations) / result.durationMs;
     return { ...result, perSecond, memoryMb: bytes === null ? null : bytes / 1_000_000 };

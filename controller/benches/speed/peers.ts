@@ -1,15 +1,10 @@
 /** The systems that Adrift can be compared with. */
 
-import { UserError } from "../../controller/shell.ts";
+import { UserError } from "../../shell.ts";
+import type { PeerName } from "./choices.ts";
 import type { Contestant } from "./contestant.ts";
 import { etcdVersion, startEtcd } from "./etcd-cluster.ts";
 import { startZooKeeper, zookeeperVersion } from "./zookeeper-cluster.ts";
-
-/** The names of the peers. */
-export const peerNames = ["etcd", "zookeeper"] as const;
-
-/** One of `peerNames`. */
-export type PeerName = (typeof peerNames)[number];
 
 /** The protocol between clients and boards: Adrift's own over MQTT, or ZooKeeper's. */
 export type Protocol = "mqtt" | "zookeeper";

@@ -2,8 +2,8 @@
 
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { reservePort } from "../../controller/benches/local/ports.ts";
-import type { Warden } from "../../controller/benches/local/warden.ts";
+import { reservePort } from "../local/ports.ts";
+import type { Warden } from "../local/warden.ts";
 import type { Contestant } from "./contestant.ts";
 import { MemberProcess } from "./member-process.ts";
 import { startPeer } from "./peer-cluster.ts";

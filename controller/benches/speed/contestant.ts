@@ -1,5 +1,6 @@
 /** A cluster that is measured: Adrift, or a peer for comparison. */
 
+import { BenchFailure } from "../../bench.ts";
 import type { LoadProcess } from "./load/load-process.ts";
 
 /** A running cluster of three members, with its load process. */
@@ -19,12 +20,6 @@ export type Contestant = {
   close(): Promise<void>;
 };
 
-/** The layouts of brokers: one for all boards, or one on each board for its inbox. */
-export const layouts = ["one-broker", "inbox-per-board"] as const;
-
-/** One of `layouts`. */
-export type Layout = (typeof layouts)[number];
-
 /** A fault of the leader: its process is killed, or its cable is cut. */
 export type FaultName = "kill" | "cut";
 
@@ -40,7 +35,7 @@ export type Fault = {
 export async function until(what: string, condition: () => Promise<boolean>, withinMs = 20_000): Promise<void> {
   const endMs = performance.now() + withinMs;
   while (!(await condition())) {
-    if (performance.now() > endMs) throw new Error(`Timeout after ${withinMs / 1_000} s: ${what}.`);
+    if (performance.now() > endMs) throw new BenchFailure(`Timeout after ${withinMs / 1_000} s: ${what}.`);
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }

@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { openSync } from "node:fs";
-import type { Warden } from "../../controller/benches/local/warden.ts";
+import type { Warden } from "../local/warden.ts";
 
 /** The command of a member, and the file for its output. */
 export type MemberCommand = {

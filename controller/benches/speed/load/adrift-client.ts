@@ -1,6 +1,6 @@
 /** A client of Adrift, through its normal client library. */
 
-import { connect } from "../../../device/mqtt/client.ts";
+import { connect } from "../../../../device/mqtt/client.ts";
 import type { LoadClient, LoadTarget } from "./load-client.ts";
 
 const deadlineMs = 15_000;

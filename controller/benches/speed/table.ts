@@ -1,8 +1,9 @@
 /** Formats the results as a table. */
 
-import type { Paint } from "../../controller/report/paint.ts";
-import { grouped } from "../../controller/words.ts";
-import { type Layout, layouts } from "./contestant.ts";
+import type { Paint } from "../../report/paint.ts";
+import { grouped } from "../../words.ts";
+import type { Layout } from "./choices.ts";
+import { layouts } from "./choices.ts";
 import type { Figure } from "./figure.ts";
 import type { Row, Unit } from "./row.ts";
 import type { SpeedReport } from "./speed.ts";

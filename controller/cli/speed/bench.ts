@@ -1,27 +1,25 @@
-/** `npm run speed`: measures three boards on this machine, alone or beside another system. */
+/** `adrift bench`: measures three boards on this machine, alone or beside another system. */
 
 import { statfsSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { InvalidArgumentError, Option } from "commander";
-import { countOption } from "../../controller/cli/options.ts";
-import { runProcess } from "../../controller/cli/process.ts";
-import { createProgram } from "../../controller/cli/program.ts";
-import { statusOf } from "../../controller/cli/status.ts";
-import { painter } from "../../controller/report/paint.ts";
-import { verdictWord, wrapped } from "../../controller/report/text.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../controller/shell.ts";
-import { version } from "../../controller/version.ts";
-import { type Layout, layouts } from "./contestant.ts";
-import { findPeer, type Peer, type PeerName, peerNames } from "./peers.ts";
-import { measureSpeed, type PartName, partNames, type SpeedReport } from "./speed.ts";
-import { tableText } from "./table.ts";
+import { type Layout, layouts, type PartName, type PeerName, partNames } from "../../benches/speed/choices.ts";
+import { findPeer, type Peer } from "../../benches/speed/peers.ts";
+import { measureSpeed, type SpeedReport } from "../../benches/speed/speed.ts";
+import { tableText } from "../../benches/speed/table.ts";
+import { painter } from "../../report/paint.ts";
+import { verdictWord, wrapped } from "../../report/text.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
+import { version } from "../../version.ts";
+import { statusOf } from "../status.ts";
 
-type SpeedOptions = {
+/** The options of `adrift bench`. */
+export type BenchOptions = {
   readonly vs?: PeerName;
   readonly layout?: readonly Layout[];
+  readonly allLayouts?: true;
   readonly seconds: number;
-  readonly warmUp: number;
+  readonly warmUp?: number;
   readonly rounds: number;
   readonly faults: number;
   readonly only?: readonly PartName[];
@@ -29,30 +27,19 @@ type SpeedOptions = {
   readonly json?: true;
 };
 
+type SpeedOptions = BenchOptions & { readonly warmUp: number };
+
+const warmUpSecondsMax = 10;
+
 /** The type of a tmpfs, as reported by `statfs`. */
 const tmpfsType = 0x01021994;
 
 /** Ctrl-C was pressed. */
 class Interrupted extends Error {}
 
-await runProcess("npm run speed --", (shell, args) => {
-  const { command, exitWith, execute } = createProgram("npm run speed --", shell);
-  command
-    .description("The speed of three boards as processes of this machine, measured by clients over MQTT.")
-    .addOption(new Option("--vs <peer>", "also measure a peer, in alternating rounds").choices(peerNames))
-    .addOption(new Option("--layout <layout...>", "measure only these layouts of brokers").choices(layouts))
-    .option("--seconds <seconds>", "length of each round of load", secondsOption, 5)
-    .option("--warm-up <seconds>", "how long each load runs before it is measured", secondsOption, 10)
-    .option("--rounds <count>", "number of rounds of each load", countOption, 3)
-    .option("--faults <count>", "number of leaders lost, for each kind of fault", countOption, 20)
-    .addOption(new Option("--only <part...>", "measure only these parts").choices(partNames))
-    .option("--check", "record what clients see, and judge it")
-    .option("--json", "print one JSON document and nothing else")
-    .action((options: SpeedOptions) => exitWith(measure(shell, options)));
-  return execute(args);
-});
-
-async function measure(shell: Shell, options: SpeedOptions): Promise<ExitStatus> {
+/** Measures, and prints a table. */
+export async function bench(shell: Shell, given: BenchOptions): Promise<ExitStatus> {
+  const options = { warmUp: Math.min(2 * given.seconds, warmUpSecondsMax), ...given };
   const peer = options.vs === undefined ? null : findPeer(options.vs);
   if (options.check === true && peer?.protocol === "zookeeper") {
     throw new UserError(
@@ -60,12 +47,12 @@ async function measure(shell: Shell, options: SpeedOptions): Promise<ExitStatus>
     );
   }
   const interruption = shell.noteInterruption();
-  const folder = options.check === true ? join(shell.folder, "runs", `${timestamp(new Date())}-speed`) : null;
+  const folder = options.check === true ? join(shell.folder, "runs", `${timestamp(new Date())}-bench`) : null;
   try {
     const report = await measureSpeed(
       {
         parts: options.only ?? partNames,
-        layouts: options.layout ?? layouts,
+        layouts: [...new Set<Layout>(options.layout ?? (options.allLayouts === true ? layouts : ["one-broker"]))],
         seconds: options.seconds,
         rounds: options.rounds,
         warmUpSeconds: options.warmUp,
@@ -144,10 +131,4 @@ function isInMemory(folder: string): boolean {
 /** The format that the names of run folders have. */
 function timestamp(now: Date): string {
   return now.toISOString().slice(0, 19).replaceAll(":", "-");
-}
-
-function secondsOption(text: string): number {
-  const seconds = Number(text);
-  if (Number.isFinite(seconds) && seconds > 0) return seconds;
-  throw new InvalidArgumentError("It must be a number of seconds above 0, such as 5 or 0.5.");
 }

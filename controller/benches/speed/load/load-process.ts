@@ -7,7 +7,7 @@ import type { LoopResult, LoopSettings } from "./closed-loop.ts";
 import type { LoadTarget } from "./load-client.ts";
 import type { Acknowledgement, LoadAnswer, LoadOrder } from "./orders.ts";
 
-const program = fileURLToPath(new URL("./load-main.ts", import.meta.url));
+const program = fileURLToPath(new URL("./load-entry.mjs", import.meta.url));
 
 /** A running load process: see `load-main.ts`. */
 export class LoadProcess {

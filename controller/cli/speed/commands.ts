@@ -1,0 +1,32 @@
+/** The command that measures speed. */
+
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { layouts, partNames, peerNames } from "../../benches/speed/choices.ts";
+import type { Shell } from "../../shell.ts";
+import { countOption } from "../options.ts";
+import type { ExitWith } from "../program.ts";
+import type { BenchOptions } from "./bench.ts";
+
+/** Adds the command to the program. */
+export function addSpeedCommand(program: Command, shell: Shell, exitWith: ExitWith): void {
+  program
+    .command("bench")
+    .description("measure the speed of three boards as processes of this machine, alone or beside a peer")
+    .addOption(new Option("--vs <peer>", "also measure a peer, in alternating rounds").choices(peerNames))
+    .addOption(new Option("--layout <layout...>", "the layouts of brokers (default: one-broker)").choices(layouts))
+    .option("--all-layouts", "without --layout: measure every layout")
+    .option("--seconds <seconds>", "length of each round of load", secondsOption, 5)
+    .option("--warm-up <seconds>", "length of each load's warm-up (default: two rounds, at most 10)", secondsOption)
+    .option("--rounds <count>", "number of rounds of each load", countOption, 3)
+    .option("--faults <count>", "number of leaders lost, for each kind of fault", countOption, 20)
+    .addOption(new Option("--only <part...>", "measure only these parts").choices(partNames))
+    .option("--check", "record what clients see, and judge it")
+    .option("--json", "print one JSON document and nothing else")
+    .action((options: BenchOptions) => exitWith(import("./bench.ts").then(({ bench }) => bench(shell, options))));
+}
+
+function secondsOption(text: string): number {
+  const seconds = Number(text);
+  if (Number.isFinite(seconds) && seconds > 0) return seconds;
+  throw new InvalidArgumentError("It must be a number of seconds above 0, such as 5 or 0.5.");
+}
