@@ -476,12 +476,8 @@ export class Replica {
   #replyToBoard(raft: Raft, via: Via, reply: Reply): void {
     const { board, boards, wire } = this.#settings;
     const to = boards[-1 - via];
-    if (to === undefined) return;
-    if (to === board) {
-      wire.forwardReply?.(reply);
-      return;
-    }
-    wire.send(to, { type: "forwardReply", from: raft.id, to, reply });
+    if (to === board) wire.forwardReply?.(reply);
+    else if (to !== undefined) wire.send(to, { type: "forwardReply", from: raft.id, to, reply });
   }
 
   #answerJoin(raft: Raft, request: JoinRequest): void {

@@ -51,8 +51,6 @@ export type ReadRecord =
 /** Encodes records and collects them for the next append. */
 export type RecordBuffer = {
   write(record: LogRecord, sequence: number, flushedThrough: number): void;
-  /** Like `write`, for an entry, which is by far the most frequent record. */
-  writeEntry(entry: Entry, sequence: number, flushedThrough: number): void;
   /** Returns the bytes written since the last `take`. They do not change afterwards. */
   take(): Uint8Array;
 };
@@ -147,7 +145,6 @@ export function createRecordBuffer(blockBytes: number): RecordBuffer {
           record satisfies never;
       }
     },
-    writeEntry,
     take() {
       const taken = block.subarray(start, end);
       start = end;
