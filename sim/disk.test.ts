@@ -235,6 +235,50 @@ describe("the disk has a fault", () => {
   });
 });
 
+describe("a bad card", () => {
+  test("given errors, then each kind of operation fails now and then; after their end none does", () => {
+    const { disk, settle } = simulated("errors");
+    const process = disk.mount();
+    const failedOperations = (): readonly string[] => {
+      const failed = new Set<string>();
+      const note = (operation: string) => (result: DiskResult<unknown>) => {
+        if (!result.ok && result.error.kind === "failed") failed.add(operation);
+      };
+      for (let round = 0; round < 200; round += 1) {
+        process.append("log", filled(1));
+        process.flush("log", note("flush"));
+        process.read("log", note("read"));
+        process.list(note("list"));
+        process.replace("boot", filled(1), note("replace"));
+        process.remove("boot", note("remove"));
+        settle();
+      }
+      return [...failed].toSorted();
+    };
+    disk.setErrorRate(100_000);
+    expect(failedOperations()).toEqual(["flush", "list", "read", "remove", "replace"]);
+    disk.setErrorRate(0);
+    expect(failedOperations()).toEqual([]);
+  });
+
+  test("given damage to a file, then it hits exactly one, and never the end of the log or its marks", () => {
+    const names = ["boot", "log-1", "log-2", "marks", "snapshot-7-1", "snapshot-parts-1-0"];
+    const hit = new Set<string>();
+    for (let seed = 0; seed < 50; seed += 1) {
+      const { disk, settle } = simulated(seed);
+      const process = disk.mount();
+      for (const [place, name] of names.entries()) process.replace(name, filled(10 + place).fill(place), () => {});
+      settle();
+      const before = disk.durableContent();
+      disk.damageFile();
+      const changed = names.filter((name) => String(disk.durableContent().get(name)) !== String(before.get(name)));
+      expect(changed).toHaveLength(1);
+      for (const name of changed) hit.add(name);
+    }
+    expect([...hit].toSorted()).toEqual(["boot", "log-1", "snapshot-7-1", "snapshot-parts-1-0"]);
+  });
+});
+
 function simulated(seed: string | number) {
   const queue = new EventQueue();
   const disk = new SimDisk({

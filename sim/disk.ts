@@ -7,6 +7,7 @@
 
 import type { Random } from "../device/random.ts";
 import type { Disk, DiskResult, Done } from "../device/storage/index.ts";
+import { damageFile } from "./disk-damage.ts";
 import { flipBit, SimFile } from "./disk-file.ts";
 import type { RangeUs } from "./mqtt-timing.ts";
 
@@ -52,6 +53,9 @@ export class SimDisk {
   /** Added to the duration of each write to the card. */
   #writeDelayUs = 0;
   #full = false;
+  #errorPpm = 0;
+  /** Whether errors are frequent at present. A bad card fails in spells, often from its start. */
+  #isInSpell = false;
   #corruptsNextRead = false;
   #flushes = 0;
   #flushesAtMount = 0;
@@ -68,8 +72,9 @@ export class SimDisk {
     const timing = this.#timing;
     this.#flushesAtMount = this.#flushes;
     for (const file of this.#files.values()) file.overflowed = false;
+    if (this.hasErrors && this.#random.chance(1, 3)) this.#isInSpell = true;
     return {
-      list: (done) => this.#later(epoch, timing.readUs, () => done(success([...this.#files.keys()].sort()))),
+      list: (done) => this.#later(epoch, timing.readUs, () => done(this.#list())),
       read: (file, done) => this.#later(epoch, timing.readUs, () => done(this.#read(file))),
       append: (file, bytes) => this.#append(epoch, file, bytes),
       flush: (file, done) => this.#flush(epoch, file, done),
@@ -131,6 +136,21 @@ export class SimDisk {
   /** While full, the disk rejects writes; reads and removals still work. */
   setFull(full: boolean): void {
     this.#full = full;
+  }
+
+  /** Lets spells of input/output errors begin at this share of the operations; 0 ends them. */
+  setErrorRate(ppm: number): void {
+    this.#errorPpm = ppm;
+    this.#isInSpell = false;
+  }
+
+  get hasErrors(): boolean {
+    return this.#errorPpm > 0;
+  }
+
+  /** Loses, shortens or overwrites a whole file, and returns what happened. `null` if there is no suitable file. */
+  damageFile(): string | null {
+    return damageFile(this.#files, this.#random);
   }
 
   /** Flips one bit of content that was durable before the last flush. `null` if there is none. */
@@ -196,6 +216,8 @@ export class SimDisk {
         done(missing(name));
       } else if (overflowed) {
         done(full(name));
+      } else if (this.#fails()) {
+        done(failed(name));
       } else {
         file.flushed(length);
         this.#flushes += 1;
@@ -211,6 +233,10 @@ export class SimDisk {
       this.#changes.delete(change);
       if (this.#full && change.bytes !== null) {
         done(full(change.file));
+      } else if (this.#fails()) {
+        // The error may be that of the last step, the flush of the folder.
+        if (this.#random.chance(1, 2)) this.#carryOut(change);
+        done(failed(change.file));
       } else {
         this.#carryOut(change);
         done(nothing);
@@ -223,7 +249,21 @@ export class SimDisk {
     else this.#files.set(file, SimFile.replaced(bytes));
   }
 
+  /** Decides whether an operation fails with an input/output error. */
+  #fails(): boolean {
+    if (!this.hasErrors) return false;
+    this.#isInSpell ||= this.#random.chance(this.#errorPpm, 1_000_000);
+    if (!this.#isInSpell || !this.#random.chance(1, 8)) return false;
+    this.#isInSpell = this.#random.chance(1, 2);
+    return true;
+  }
+
+  #list(): DiskResult<readonly string[]> {
+    return this.#fails() ? failed("the folder") : success([...this.#files.keys()].sort());
+  }
+
   #read(name: string): DiskResult<Uint8Array> {
+    if (this.#fails()) return failed(name);
     const file = this.#files.get(name);
     if (file === undefined) return missing(name);
     const content = file.content();
@@ -269,6 +309,10 @@ function success<Value>(value: Value): DiskResult<Value> {
 
 function missing(file: string): DiskResult<never> {
   return { ok: false, error: { kind: "missing", message: `There is no file ${file} on the simulated disk.` } };
+}
+
+function failed(file: string): DiskResult<never> {
+  return { ok: false, error: { kind: "failed", message: `The simulated disk has an input/output error at ${file}.` } };
 }
 
 function full(file: string): DiskResult<never> {

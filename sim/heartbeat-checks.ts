@@ -161,8 +161,8 @@ export class HeartbeatChecks {
   #checkLease(raft: Raft, configurations: readonly Configuration[]): string | null {
     const rounds = this.#roundsOf(raft);
     if (rounds === undefined || raft.leaseUntil <= rounds.leaseUntil) return null;
-    // The members may have changed since the last reply, and so the majority.
-    this.#extendLease(rounds, raft.id, configurations);
+    // The members may have changed since the last reply, and so the majority, even within this batch of inputs.
+    this.#extendLease(rounds, raft.id, [...configurations, raft.configuration]);
     if (raft.leaseUntil <= rounds.leaseUntil) return null;
     return `its lease lasts until ${raft.leaseUntil} by its clock, the answers allow ${rounds.leaseUntil}`;
   }

@@ -7,11 +7,13 @@ import type { Random } from "../device/random.ts";
 import type { Status } from "../device/replica/host.ts";
 import type { Administration, PeerMessage, Request } from "../device/transport/protocol.ts";
 import type { Bench } from "../hardware/model.ts";
+import { carelessRequestAfter } from "./careless-client.ts";
 import type { Fingerprint } from "./fingerprint.ts";
 import type { Invariants } from "./invariants.ts";
 import { mixMessage } from "./message-fingerprint.ts";
 import { shortenAppend } from "./shorten-append.ts";
 import type { SimBoard } from "./sim-board.ts";
+import type { Turns } from "./turns.ts";
 
 /** The world of the boards. */
 export type InboundSettings = {
@@ -23,6 +25,9 @@ export type InboundSettings = {
   readonly appends: Random | null;
   /** Also sends some linearizable reads to a follower (§6.4). */
   readonly readsAtFollowers: boolean;
+  readonly hasCarelessClient: boolean;
+  /** `null`: boards handle each input alone. */
+  readonly turns: Turns | null;
 };
 
 /** Passes what arrives on to the boards. */
@@ -45,6 +50,20 @@ export class Inbound {
   }
 
   peerMessage(to: number, from: number, message: PeerMessage, boot: number): void {
+    const { turns } = this.#settings;
+    const receiver = this.#boards[to];
+    if (turns === null || receiver === undefined) this.#passMessage(to, from, message, boot);
+    else turns.input(receiver, () => this.#passMessage(to, from, message, boot));
+  }
+
+  request(board: number, via: number, request: Request | Administration): void {
+    const { turns } = this.#settings;
+    const receiver = this.#boards[board];
+    if (turns === null || receiver === undefined) this.#passRequest(board, via, request);
+    else turns.input(receiver, () => this.#passRequest(board, via, request));
+  }
+
+  #passMessage(to: number, from: number, message: PeerMessage, boot: number): void {
     const { appends, fingerprint, invariants } = this.#settings;
     const place = to * this.#boards.length + from;
     if (boot < (this.#boots[place] ?? 0)) return;
@@ -56,7 +75,7 @@ export class Inbound {
     receiver?.receive(received);
   }
 
-  request(board: number, via: number, request: Request | Administration): void {
+  #passRequest(board: number, via: number, request: Request | Administration): void {
     this.#settings.fingerprint.mixNumber(request.request);
     const receiver = this.#boards[board];
     if (receiver === undefined) return;
@@ -66,6 +85,9 @@ export class Inbound {
     if (isRead && this.#settings.readsAtFollowers && request.request % readsPerFollowerRead === 0) {
       this.#readAtFollower(board, request, via);
     }
+    // The reply goes to the other client, which ignores it.
+    const careless = this.#settings.hasCarelessClient ? carelessRequestAfter(request, receiver.name) : null;
+    if (careless !== null) receiver.request(careless, via);
   }
 
   #readAtFollower(leader: number, request: Extract<Request, { type: "query" }>, via: number): void {

@@ -21,6 +21,8 @@ import type { ReplicaEvent } from "../device/replica/host.ts";
 import type { ReplicaOptions } from "../device/replica/options.ts";
 import type { PeerMessage, Reply, Request } from "../device/transport/protocol.ts";
 import { AnswerChecks, type AppliedCommand, checkReply } from "./answer-checks.ts";
+import { checkCarelessReply } from "./careless-client.ts";
+import { situationsAtElection } from "./election-situations.ts";
 import { forgetOldest } from "./forget-oldest.ts";
 import { HeartbeatChecks } from "./heartbeat-checks.ts";
 import { LimitWatch } from "./limit-watch.ts";
@@ -40,6 +42,8 @@ import { VoteChecks } from "./vote-checks.ts";
 type Process = {
   member: MemberId;
   role: RoleName;
+  /** The term in which it last led. After a batch of inputs, its core may already be in a later one. */
+  ledTerm: Term;
   commitIndex: LogIndex;
   appliedIndex: LogIndex;
   /** The command that the board applied last. */
@@ -94,7 +98,7 @@ export class Invariants {
     this.#processes = founders.map((member) => {
       const indexes = { commitIndex: 0, appliedIndex: 0, configurationIndex: 0 };
       const configurations = { configuration, previousConfiguration: configuration };
-      return { member, role: "follower", latestCommand: null, ...indexes, ...configurations };
+      return { member, role: "follower", ledTerm: 0, latestCommand: null, ...indexes, ...configurations };
     });
   }
 
@@ -116,6 +120,11 @@ export class Invariants {
   /** Records that a member's disk lost a completed flush without a trace. */
   lostFlush(id: MemberId): void {
     this.#logs.lostFlush(id);
+  }
+
+  /** Records that a member's disk lost a file. */
+  lostFile(id: MemberId): void {
+    this.#logs.lostFile(id);
   }
 
   /** The present or last member id of a board. */
@@ -195,7 +204,7 @@ export class Invariants {
       if (message.type === "heartbeat")
         this.#reportIfBroken(board, this.#leadershipTransfers.heartbeatSent(raft, clockUs));
     }
-    if (message.type === "heartbeat") this.#checkMatch(board, message.to, message.match);
+    if (message.type === "heartbeat") this.#checkMatch(board, message.term, message.to, message.match);
     if (message.type === "snapshot") this.#reportIfBroken(board, this.#snapshotTransfers.sent(message));
     if (message.type === "snapshotReply") this.#reportIfBroken(board, this.#snapshotTransfers.replied(message));
     this.#reportIfBroken(board, this.#votes.sent(message, this.#logs.logOf(message.from)));
@@ -279,17 +288,17 @@ export class Invariants {
   // Properties
 
   /** A follower holds the entries that its match index claims (§3.5). */
-  #checkMatch(board: SimBoard, follower: MemberId, matchIndex: LogIndex): void {
-    const term = board.replica?.raft?.term ?? 0;
+  #checkMatch(board: SimBoard, term: Term, follower: MemberId, matchIndex: LogIndex): void {
     this.#reportIfBroken(board, this.#logs.checkMatch(this.memberOf(board), term, follower, matchIndex));
   }
 
   /** A term has one leader (§3.4), whose log contains all entries committed in earlier terms (§3.6). */
   #elected(board: SimBoard, term: Term): void {
     const id = this.memberOf(board);
+    this.#process(board).ledTerm = term;
     this.#reportIfBroken(board, this.#votes.elected(id, term));
     this.#reportIfBroken(board, this.#votes.checkMajority(id, term, this.#process(board).configuration));
-    this.#noteElection(board, id);
+    for (const each of situationsAtElection(board, this.#boards(), this.#logs)) this.situations.add(each);
     const log = this.#logs.logOf(id);
     const index = this.#committed.lastIndex;
     const chain = log.chainAt(index);
@@ -297,7 +306,7 @@ export class Invariants {
       this.report("leader completeness", board.name, `elected in term ${term} without committed entry ${index}`);
     }
     for (const { member, matchIndex } of board.replica?.raft?.followers() ?? []) {
-      this.#checkMatch(board, member, matchIndex);
+      this.#checkMatch(board, term, member, matchIndex);
     }
     for (const rival of this.#boards()) {
       const raft = rival.replica?.raft ?? null;
@@ -305,22 +314,6 @@ export class Invariants {
       if (rival === board || raft === null || raft.term > term) continue;
       if (raft.leaseUntil <= rival.clock.monotonicUs(this.#nowUs())) continue;
       this.report("a lease excludes other leaders", board.name, `elected while ${rival.name} holds a lease`);
-    }
-  }
-
-  #noteElection(board: SimBoard, id: MemberId): void {
-    if (this.#boards().some((other) => other !== board && other.replica?.raft?.role === "leader")) {
-      this.situations.add("two boards lead at the same time");
-    }
-    if (this.#process(board).configuration.votersOutgoing.length > 0) {
-      this.situations.add("an election during a joint configuration");
-    }
-    const log = this.#logs.logOf(id);
-    for (const { member } of board.replica?.raft?.followers() ?? []) {
-      const other = this.#logs.logOf(member);
-      if (log.differsFrom(other, Math.min(log.lastIndex, other.lastIndex))) {
-        this.situations.add("a new leader finds other entries at a follower");
-      }
     }
   }
 
@@ -367,15 +360,15 @@ export class Invariants {
   #newlyCommitted(board: SimBoard, log: LogMirror, index: LogIndex): void {
     const raft = board.replica?.raft;
     if (raft === undefined || raft === null) return;
-    const { role, configuration } = this.#process(board);
-    if (role === "leader" && log.termAt(index) !== raft.term) {
+    const { role, ledTerm, configuration } = this.#process(board);
+    if (role === "leader" && log.termAt(index) !== ledTerm) {
       this.report(
         "a leader commits by counting only in its own term",
         board.name,
         `entry ${index} is of term ${log.termAt(index)}`,
       );
     }
-    if (role === "leader" && (log.termAt(this.#committed.lastIndex + 1) ?? raft.term) < raft.term) {
+    if (role === "leader" && (log.termAt(this.#committed.lastIndex + 1) ?? ledTerm) < ledTerm) {
       this.situations.add("entries of an earlier term are committed with a later one");
     }
     if (role === "leader" && log.durableIndex < index) {
@@ -420,6 +413,7 @@ export class Invariants {
     const { latestCommand } = this.#process(board);
     if (latestCommand !== null) this.#reportIfBroken(board, checkReply(reply, latestCommand));
     this.#limits.replied(reply);
+    this.#reportIfBroken(board, checkCarelessReply(reply));
     const key = keyOf(reply);
     if (reply.outcome.kind === "ok") {
       this.#answered(board, key);

@@ -51,6 +51,7 @@ export function healPart(world: World, part: readonly SimBoard[]): void {
   for (const { name, ends } of bench.cables) if (!ends.some(({ node }) => broken.has(node))) network.healCable(name);
   for (const board of part) {
     board.disk.setFull(false);
+    board.disk.setErrorRate(0);
     board.disk.setWriteDelay(0);
     board.disk.resume();
     world.setClockDrift(board.name, 0);

@@ -19,6 +19,8 @@ type SavedLog = {
   firstIndexKept: LogIndex;
   /** Whether its disk lost a completed flush. Such a disk is not checked. */
   hasLostFlush: boolean;
+  /** Whether its disk lost a whole file. That is harmless if a snapshot covers the entries in it. */
+  hasLostFile: boolean;
 };
 
 /** Observes the logs and the disks of all members. */
@@ -45,6 +47,11 @@ export class LogChecks {
     this.#member(member).hasLostFlush = true;
   }
 
+  /** Records that a member's disk lost a file. */
+  lostFile(member: MemberId): void {
+    this.#member(member).hasLostFile = true;
+  }
+
   /** Whether a member's disk ever lost a completed flush without a trace. */
   hasLostFlush(member: MemberId): boolean {
     return this.#member(member).hasLostFlush;
@@ -52,7 +59,7 @@ export class LogChecks {
 
   /** Checks that the log of a restarted member contains everything that was durable. */
   recovered(member: MemberId, raft: Raft): BrokenInvariant | null {
-    const { log, saves, firstIndexKept, hasLostFlush } = this.#member(member);
+    const { log, saves, firstIndexKept, hasLostFlush, hasLostFile } = this.#member(member);
     const { durableIndex } = log;
     const durableChain = log.chainAt(durableIndex);
     if (!hasLostFlush && raft.lastIndex < log.lastIndex) this.#situations.add("a power cut takes entries away");
@@ -70,7 +77,7 @@ export class LogChecks {
       const detail = `its log ends at ${raft.lastIndex}, it was durable up to ${durableIndex}`;
       return { invariant: "what is on disk stays on disk", detail };
     }
-    if (raft.baseIndex > firstIndexKept) {
+    if (raft.baseIndex > (hasLostFile ? raft.snapshotIndex : firstIndexKept)) {
       const detail = `its log begins with entry ${raft.baseIndex}, it had to keep those from ${firstIndexKept} on`;
       return { invariant: "what is on disk stays on disk", detail };
     }
@@ -209,7 +216,14 @@ export class LogChecks {
   #member(id: MemberId): SavedLog {
     const known = this.#members.get(id);
     if (known !== undefined) return known;
-    const member: SavedLog = { log: new LogMirror(), saves: [], savedTerm: 0, firstIndexKept: 1, hasLostFlush: false };
+    const member: SavedLog = {
+      log: new LogMirror(),
+      saves: [],
+      savedTerm: 0,
+      firstIndexKept: 1,
+      hasLostFlush: false,
+      hasLostFile: false,
+    };
     this.#members.set(id, member);
     return member;
   }

@@ -33,6 +33,12 @@ export type WorldSettings = {
   readonly readsAtFollowers?: boolean;
   /** Removes the last entries of some appends. */
   readonly shortensAppends?: boolean;
+  /** Adds a client that sends malformed requests and stale reads. */
+  readonly hasCarelessClient?: boolean;
+  /** The share of disk operations at which a spell of input/output errors begins. Default: 0. */
+  readonly diskErrorPpm?: number;
+  /** How long a board collects inputs to handle them as one batch. Default: 0, it handles each alone. */
+  readonly turnUs?: number;
   /** Called with each event of the history. */
   readonly record?: (event: HistoryEvent) => void;
   /** Called with each event. */

@@ -27,6 +27,7 @@ import { Operator } from "./operator.ts";
 import { EventQueue } from "./queue.ts";
 import { SimBoard } from "./sim-board.ts";
 import { SimClient, type SimClientSettings } from "./sim-client.ts";
+import { Turns } from "./turns.ts";
 import type { Violation } from "./violation.ts";
 import type { WorldSettings } from "./world-settings.ts";
 
@@ -88,6 +89,8 @@ export class World {
       ...{ bench, boards: this.boards, invariants: this.invariants, fingerprint: this.#fingerprint },
       appends: settings.shortensAppends === true ? random.fork("appends") : null,
       readsAtFollowers: settings.readsAtFollowers === true,
+      hasCarelessClient: settings.hasCarelessClient === true,
+      turns: settings.turnUs ? new Turns(this.queue, settings.turnUs) : null,
     });
     this.#inbound = inbound;
     this.network = createNetwork<WorldPayloads>({
@@ -155,6 +158,7 @@ export class World {
     // A completion may add others, which this loop reaches too.
     for (const complete of this.#completionsBeforeStart) complete();
     this.#isPoweredOn = true;
+    for (const { disk } of this.boards) disk.setErrorRate(this.#settings.diskErrorPpm ?? 0);
     for (const board of this.boards) this.start(board.name);
     this.coordination?.start();
   }
@@ -268,6 +272,17 @@ export class World {
     if (corrupt === null) return;
     this.lostDisks.add(this.invariants.memberOf(board));
     this.noteFault(`a bit of ${name}'s ${corrupt.file} flips at offset ${corrupt.offset}`, true);
+  }
+
+  /** Damages a whole file on the board's disk. The board detects it at its next start, if it needs the file. */
+  damageFile(name: string): void {
+    const board = this.board(name);
+    const damage = board.disk.damageFile();
+    if (damage === null) return;
+    const member = this.invariants.memberOf(board);
+    this.lostDisks.add(member);
+    this.invariants.lostFile(member);
+    this.noteFault(`${name}'s ${damage}`, true);
   }
 
   /** Whether a majority of each configuration in force still has its disk if this board loses its own. */

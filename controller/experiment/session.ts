@@ -38,6 +38,9 @@ export type Conditions = {
   readonly raft?: Partial<RaftOptions>;
   /** The maximum number of pending operations of each client. Default: 1. */
   readonly pendingPerClientMax?: number;
+  /** See `WorldSettings`. */
+  readonly diskErrorPpm?: number;
+  readonly turnUs?: number;
   /** Applications with ZooKeeper's clients. Default: none. */
   readonly coordination?: CoordinationSettings;
 };
@@ -106,6 +109,9 @@ export class Session {
       laws: showsDamage ? unprotected(laws) : laws,
       readsAtFollowers: adversarial,
       shortensAppends: adversarial,
+      hasCarelessClient: adversarial,
+      diskErrorPpm: settings.diskErrorPpm ?? 0,
+      turnUs: settings.turnUs ?? 0,
       ...(network === undefined ? {} : { network }),
       ...(disk === undefined ? {} : { disk }),
       ...(coordination === undefined ? {} : { coordination }),

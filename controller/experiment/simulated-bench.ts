@@ -69,9 +69,11 @@ export function carryOut(world: World, action: BenchAction, options: SimulatedBe
       return;
     case "powerOff":
       world.powerCut(action.board);
+      damageBadCard(world, action.board);
       return;
     case "kill":
       world.crash(action.board);
+      damageBadCard(world, action.board);
       return;
     case "start":
       world.start(action.board);
@@ -86,7 +88,10 @@ export function carryOut(world: World, action: BenchAction, options: SimulatedBe
       setDisk(world, action.board, action.condition);
       return;
     case "flipBit":
-      if (!options.sparesQuorum || world.mayLose(action.board)) world.rot(action.board);
+      if (options.sparesQuorum && !world.mayLose(action.board)) return;
+      // In a campaign, the damage is often that of a whole file.
+      if (options.sparesQuorum && world.random.chance(2, 3)) world.damageFile(action.board);
+      else world.rot(action.board);
       return;
     case "eraseCard":
       if (!options.sparesQuorum || world.mayLose(action.board)) world.wipe(action.board);
@@ -126,6 +131,11 @@ export function setCondition(disk: SimDisk, condition: DiskCondition): void {
   disk.setWriteDelay(condition.kind === "slow" ? condition.flushUs : 0);
   if (condition.kind === "stalled") disk.stall();
   else disk.resume();
+}
+
+/** A card with input/output errors, which only campaigns have, often loses a file before the next start. */
+function damageBadCard(world: World, name: string): void {
+  if (world.board(name).disk.hasErrors && world.random.chance(1, 2) && world.mayLose(name)) world.damageFile(name);
 }
 
 function setDisk(world: World, name: string, condition: DiskCondition): void {

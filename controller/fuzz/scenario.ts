@@ -26,6 +26,8 @@ export type Scenario = {
   readonly experiment: Experiment;
   readonly network: Partial<NetworkOptions>;
   readonly disk: DiskTiming;
+  readonly diskErrorPpm: number;
+  readonly turnUs: number;
   readonly replica: Partial<ReplicaOptions>;
   readonly raft: Partial<RaftOptions>;
   readonly pendingPerClientMax: number;

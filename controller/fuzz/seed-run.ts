@@ -45,8 +45,8 @@ export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
 
 /** The conditions that a scenario adds to its experiment. */
 export function conditionsOf(scenario: Scenario): Conditions {
-  const { network, disk, replica, raft, pendingPerClientMax, coordination } = scenario;
-  const conditions = { adversarial: true, network, disk, replica, raft, pendingPerClientMax };
+  const { network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax, coordination } = scenario;
+  const conditions = { adversarial: true, network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax };
   return coordination === null ? conditions : { ...conditions, coordination };
 }
 

@@ -23,6 +23,8 @@ export type Settings = {
   readonly replica: Partial<ReplicaOptions>;
   readonly network: NetworkOptions;
   readonly disk: DiskTiming;
+  readonly diskErrorPpm: number;
+  readonly turnUs: number;
 };
 
 type Timers = ReturnType<typeof raftTimersOf>;
@@ -71,6 +73,8 @@ function drawIndependently(random: Random, bench: Bench, hasSessions: boolean): 
     replica: drawReplica(random, varyPace, hasSessions),
     network,
     disk,
+    diskErrorPpm: random.chance(1, 6) ? drawWithEnds(random, 500, 20_000) : 0,
+    turnUs: random.chance(1, 3) ? drawWithEnds(random, 1, 2_000) : 0,
   };
 }
 
