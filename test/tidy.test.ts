@@ -50,6 +50,11 @@ describe("house rules", () => {
     expect(linesMatching(plain, vague)).toEqual([]);
   });
 
+  test("hints begin with `adrift` of controller/invocation.ts, the command as the user called it", () => {
+    const product = code.filter(({ path }) => !/^test\/|invocation\.ts$/.test(path) && !isTest(path));
+    expect(linesMatching(product, /npx adrift/)).toEqual([]);
+  });
+
   test("no test is skipped or run alone, and no type error is suppressed", () => {
     expect(linesMatching(code, /\.(?:only|skip)\(|@ts-(?:ignore|nocheck)/)).toEqual([]);
   });

@@ -20,6 +20,7 @@ import { createFaultInjector, type FaultInjector } from "../experiment/fault-inj
 import type { Experiment, FaultKind } from "../experiment/model.ts";
 import type { LinkEvent, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
 import { planExperiment, type Step } from "../experiment/schedule.ts";
+import { adrift } from "../invocation.ts";
 import { ActionQueue, subjectOf } from "./action-queue.ts";
 import { checkRecovery } from "./recovery.ts";
 import { connectClients, noClients, type RunClients } from "./run-clients.ts";
@@ -83,10 +84,9 @@ export async function runInRealTime(
 /** The time limit for the first election. A busy machine may need most of it. */
 const leaderWithinUs = 60_000_000;
 const hints: { readonly [Kind in RealKind]: string } = {
-  local:
-    'Start the same bench with "npx adrift up" and look at its boards with "npx adrift watch"; their logs contain the reason.',
+  local: `Start the same bench with "${adrift} up" and look at its boards with "${adrift} watch"; their logs contain the reason.`,
   netns: 'Try the same bench with "--bench local". If that works, this machine is too slow for network namespaces.',
-  rack: '"npx adrift doctor" looks for the reason, "npx adrift watch --bench FILE" shows the status of each board.',
+  rack: `"${adrift} doctor" looks for the reason, "${adrift} watch --bench FILE" shows the status of each board.`,
 };
 /** The tree's part of `events.jsonl`, in characters: an hour of five busy clients. */
 const treeLengthMax = 5_000_000;

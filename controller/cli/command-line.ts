@@ -1,5 +1,6 @@
 /** The commands of `adrift`. Each one's module is loaded only when it is called. */
 
+import { adrift } from "../invocation.ts";
 import type { Shell } from "../shell.ts";
 import { version } from "../version.ts";
 import { addCardCommands } from "./cards/commands.ts";
@@ -146,9 +147,9 @@ const commandGroups = [
 
 const helpAfter = `
 Begin with:
-  npx adrift demo              watch a leader lose its cable
-  npx adrift run --list        the ready experiments
-  npx adrift run trunk-split   run one of them
-  npx adrift up                five boards as processes of this machine
+  ${adrift} demo              watch a leader lose its cable
+  ${adrift} run --list        the ready experiments
+  ${adrift} run trunk-split   run one of them
+  ${adrift} up                five boards as processes of this machine
 
 Exit status: 0 valid or done, 1 invalid or failed, 2 unknown, 64 wrong arguments or files, 70 an internal error.`;

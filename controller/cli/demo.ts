@@ -5,6 +5,7 @@ import { relative } from "node:path";
 import { ReadStream } from "node:tty";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { SimulatedRun } from "../experiment/run-result.ts";
+import { adrift } from "../invocation.ts";
 import { painter } from "../report/paint.ts";
 import { runText, wrapped } from "../report/text.ts";
 import { prepare } from "../runs/prepare.ts";
@@ -65,10 +66,10 @@ function closing(seed: number, kept: string | null): readonly string[] {
   return [
     ...(kept === null ? [] : [`Stored in ${kept}; open its report.html in a browser.`, ""]),
     "Try next:",
-    `${`  npx adrift demo --seed ${seed + 1}`.padEnd(33)}another run; the same seed, the same run`,
-    "  npx adrift run trunk-split     cut the bench in two, clients on both sides",
-    "  npx adrift run --list          more experiments, each a few lines of YAML",
-    "  npx adrift replay latest       the last run again, compared byte for byte",
-    "  npx adrift fuzz --mutant all   break a rule of Raft, and see it caught",
+    `  ${adrift} ${`demo --seed ${seed + 1}`.padEnd(20)}another run; the same seed, the same run`,
+    `  ${adrift} run trunk-split     cut the bench in two, clients on both sides`,
+    `  ${adrift} run --list          more experiments, each a few lines of YAML`,
+    `  ${adrift} replay latest       the last run again, compared byte for byte`,
+    `  ${adrift} fuzz --mutant all   break a rule of Raft, and see it caught`,
   ];
 }

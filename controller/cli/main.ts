@@ -1,6 +1,14 @@
 /** The entry point of `adrift`. */
 
-import { createCommandLine } from "./command-line.ts";
+import { realpathSync } from "node:fs";
+import { findInvocation } from "./find-invocation.ts";
 import { runProcess } from "./process.ts";
 
+const { argv, env: environment, platform } = process;
+const script = argv[1] ?? "";
+const start = { script, realScript: realpathSync(script), folder: process.cwd(), environment, platform };
+environment["ADRIFT_INVOCATION"] = findInvocation(start);
+
+// The commands read the variable while they load.
+const { createCommandLine } = await import("./command-line.ts");
 await runProcess("adrift", (shell, args) => createCommandLine(shell).execute(args));

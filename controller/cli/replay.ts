@@ -3,6 +3,7 @@
 import { basename, join } from "node:path";
 import type { RunEvent, SimulatedRecord, SimulatedRun } from "../experiment/run-result.ts";
 import { runSeed } from "../fuzz/seed-run.ts";
+import { adrift, asCalled } from "../invocation.ts";
 import { painter } from "../report/paint.ts";
 import { Comparison, type Difference } from "../runs/comparison.ts";
 import { readSchedule } from "../runs/keep-schedule.ts";
@@ -30,7 +31,7 @@ export async function replay(
     return replayTrial(shell, trial, options, program);
   }
   if (options.node !== undefined)
-    throw new UserError("--node is for runs of your own nodes, as `adrift test` makes them.");
+    throw new UserError(`--node is for runs of your own nodes, as \`${adrift} test\` makes them.`);
   const schedule = readSchedule(findRunFolder(given, shell.folder));
   if (schedule !== null) return replaySchedule(shell, schedule, options);
   const kept = repeatable(readRunFolder(given, shell.folder));
@@ -60,8 +61,8 @@ function repeatable(kept: KeptRun): KeptRun<SimulatedRecord> {
   if (record.kind === "simulated") return { ...kept, record };
   throw new UserError(
     `${kept.path} is a run on a ${record.kind} bench, and runs in real time cannot be repeated exactly. ` +
-      `See its report.html. "npx adrift check ${join(kept.path, runFiles.history)}" judges its history again, and ` +
-      `"npx ${record.commandLine}" runs the experiment again. Without --bench, the simulator runs it, so that it can be repeated.`,
+      `See its report.html. "${adrift} check ${join(kept.path, runFiles.history)}" judges its history again, and ` +
+      `"${asCalled(record.commandLine)}" runs the experiment again. Without --bench, the simulator runs it, so that it can be repeated.`,
   );
 }
 

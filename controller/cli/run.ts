@@ -8,6 +8,7 @@ import { damageOf } from "../experiment/damage.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import type { Experiment } from "../experiment/model.ts";
 import { hasProgram } from "../experiment/program-experiment.ts";
+import { adrift } from "../invocation.ts";
 import { defaultBench, readyExperiment, readyExperimentNames, simulatedExperimentNames } from "../ready.ts";
 import { painter } from "../report/paint.ts";
 import { runText, wrapped } from "../report/text.ts";
@@ -42,7 +43,7 @@ export async function run(shell: Shell, given: string | undefined, options: RunO
     throw new UserError(`--mutant needs a simulated bench. Leave out --bench ${choice.kind}.`);
   }
   if (options.open === true && choice.kind === "simulated") {
-    throw new UserError('A simulated run ends at once: "npx adrift open latest" shows it then.');
+    throw new UserError(`A simulated run ends at once: "${adrift} open latest" shows it then.`);
   }
   const experimentFile = findExperiment(given ?? experimentFor(mutant), shell.folder);
   const benchFileOf = ({ bench }: Experiment) => findBench(choice.bench ?? bench ?? defaultBench, shell.folder);
@@ -80,11 +81,11 @@ async function shownRun(kind: RealKind, { open }: RunOptions, { err }: Shell): P
 function experimentFor(mutant: Mutant | undefined): string {
   const damage = mutant === undefined ? null : damageOf(mutant.name);
   if (damage !== null) return damage.experiment;
-  const list = 'Give a file, or the name of a ready one; "npx adrift run --list" lists them.';
+  const list = `Give a file, or the name of a ready one; "${adrift} run --list" lists them.`;
   throw new UserError(
     mutant === undefined
       ? `Which experiment? ${list}`
-      : `No ready experiment shows what ${mutant.name} does to clients. ${list} Or see which invariant it breaks: npx adrift fuzz --mutant ${mutant.name}.`,
+      : `No ready experiment shows what ${mutant.name} does to clients. ${list} Or see which invariant it breaks: ${adrift} fuzz --mutant ${mutant.name}.`,
   );
 }
 
@@ -152,11 +153,11 @@ function print(
   if (mutant !== undefined && concluded.contradiction === null) {
     const advice =
       damageOf(mutant.name) === null
-        ? `See which invariant it breaks: npx adrift fuzz --mutant ${mutant.name}.`
-        : `See what it can do to clients: npx adrift run --mutant ${mutant.name}.`;
+        ? `See which invariant it breaks: ${adrift} fuzz --mutant ${mutant.name}.`
+        : `See what it can do to clients: ${adrift} run --mutant ${mutant.name}.`;
     out.write(`\nNo client observed a wrong answer. ${advice}\n`);
   }
   if (folder === null) return;
-  const repeated = isSimulated ? ', "npx adrift replay latest" repeats it' : "";
+  const repeated = isSimulated ? `, "${adrift} replay latest" repeats it` : "";
   out.write(`\nStored in ${relative(base, folder)}; open its report.html in a browser${repeated}.\n`);
 }

@@ -25,7 +25,7 @@ async function packagesOf(module: string): Promise<readonly string[]> {
 
 // Each of these packages adds 20 to 200 ms to the start of a command.
 test.each([
-  ["main.ts", ["commander"]],
+  ["command-line.ts", ["commander"]],
   ["client/operate.ts", ["mqtt"]],
   ["local/faults.ts", []],
 ])("%s loads only the packages that it always needs", async (module, packages) => {

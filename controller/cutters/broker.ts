@@ -18,6 +18,7 @@ import {
 import type { Bench, Cable } from "../../hardware/bench.ts";
 import type { CutDirection } from "../../sim/network-types.ts";
 import { Topology } from "../../sim/topology.ts";
+import { adrift } from "../invocation.ts";
 import { type BoardPair, type CircuitState, CutterFailure, type CutterIdentity, type PairCutter } from "./cutter.ts";
 
 /** The bench, its brokers, and the controller's access to them. */
@@ -251,7 +252,7 @@ class BrokerConnection {
   #timeoutFailure(): CutterFailure {
     return new CutterFailure(
       this.#connection.isUp
-        ? `The broker ${this.#broker} (${this.#url}) does not answer. Only Adrift's own brokers ("npx adrift broker") can withhold messages, and brokers with keys accept this only from the controller.`
+        ? `The broker ${this.#broker} (${this.#url}) does not answer. Only Adrift's own brokers ("${adrift} broker") can withhold messages, and brokers with keys accept this only from the controller.`
         : `The broker ${this.#broker} (${this.#url}) cannot be reached. Is it running, and is the controller's cable plugged in?`,
     );
   }

@@ -2,6 +2,7 @@
 
 import { type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
 import { parseDurationUs } from "../../sim/duration.ts";
+import { adrift } from "../invocation.ts";
 import { type Expectation, parsePromise } from "./file/expectations.ts";
 import { percentToPpm, resolveFaults } from "./file/faults.ts";
 import { type ExperimentFile, experimentFile } from "./file/schema.ts";
@@ -27,7 +28,7 @@ export function parseExperiment(text: string, fileName: string): Experiment {
     if (file[field] === undefined) continue;
     const message =
       field === "program"
-        ? 'This experiment runs your own nodes. Only "npx adrift run" on a simulated bench does that.'
+        ? `This experiment runs your own nodes. Only "${adrift} run" on a simulated bench does that.`
         : `"${field}" applies only to your own nodes: add "program:" with the command that starts one.`;
     problems.add([field], message);
   }

@@ -6,6 +6,7 @@ import type { FaultSpan } from "../analysis/chronicle.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";
 import { simulate } from "../experiment/simulate.ts";
+import { adrift } from "../invocation.ts";
 import { faultSentence, healSentence } from "../report/fault-words.ts";
 import { drawLanes } from "../report/lanes.ts";
 import { painter } from "../report/paint.ts";
@@ -66,7 +67,7 @@ export const secondBenchCheck: Check = {
 
 const secondRunSteps = [
   "Open a second terminal in the same folder, and run:",
-  "npx adrift run my-labs/03-cut-the-leaders-cable/cut.yaml --bench local",
+  `${adrift} run my-labs/03-cut-the-leaders-cable/cut.yaml --bench local`,
   "When the run has ended, its gap appears here.",
 ];
 

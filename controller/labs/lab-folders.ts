@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readYamlFile } from "../../hardware/yaml-file.ts";
+import { adrift } from "../invocation.ts";
 import { UserError } from "../shell.ts";
 import { type Lab, labSchema } from "./lab.ts";
 
@@ -28,5 +29,5 @@ export function findLab(given: string): Lab {
   const lab = labs.find(({ number, name }) => given === String(number) || given === name);
   if (lab !== undefined) return lab;
   const numbers = labs.map(({ number }) => number).join(", ");
-  throw new UserError(`There is no lab "${given}". There are labs ${numbers}: "npx adrift lab" lists them.`);
+  throw new UserError(`There is no lab "${given}". There are labs ${numbers}: "${adrift} lab" lists them.`);
 }

@@ -3,6 +3,7 @@
  */
 
 import { type Bench, type Cable, type NodeName, reachability } from "../../hardware/bench.ts";
+import { adrift } from "../invocation.ts";
 import { listed } from "../words.ts";
 import type { Separation, Wish } from "./demand.ts";
 import { brokerCutter, meansOf } from "./means.ts";
@@ -167,7 +168,7 @@ function withBroker(bench: Bench): Change | null {
   if (brokerCutter(bench) !== null) return null;
   const text =
     'Add the cutter broker ("cutters: [{ name: broker, driver: broker }]") and run Adrift\'s own broker ' +
-    '("npx adrift broker"), which can withhold messages between boards.';
+    `("${adrift} broker"), which can withhold messages between boards.`;
   return { text, bench: { ...bench, cutters: [...bench.cutters, { name: "broker", driver: "broker" }] } };
 }
 

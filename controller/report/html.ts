@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { JudgedExpectation } from "../analysis/judge.ts";
 import type { RunRecord, SimulatedRun } from "../experiment/run-result.ts";
+import { adrift, asCalled } from "../invocation.ts";
 import { count, grouped, seconds } from "../words.ts";
 import { caveats } from "./caveats.ts";
 import { contradictionSection } from "./contradiction.ts";
@@ -166,19 +167,19 @@ function cuts({ cuts }: ConcludedRun): Markup | null {
 }
 
 function again(record: RunRecord, folder: string): Markup {
-  const check = markup`<p>Check the clients' history again:</p><pre class="command">npx adrift check runs/${folder}/history.jsonl</pre>`;
+  const check = markup`<p>Check the clients' history again:</p><pre class="command">${adrift} check runs/${folder}/history.jsonl</pre>`;
   if (record.kind !== "simulated") {
     const files = `adrift run runs/${folder}/experiment.yaml --bench ${record.kind}:runs/${folder}/bench.yaml`;
     // A rack's keys are stored next to the original bench file.
     const command = record.kind === "rack" ? record.commandLine : files;
-    return markup`<p>Repeat the experiment; in real time, no two runs are the same:</p><pre class="command">npx ${command}</pre>
+    return markup`<p>Repeat the experiment; in real time, no two runs are the same:</p><pre class="command">${asCalled(command)}</pre>
 ${check}`;
   }
   const { source, seed } = record;
   const fuzz =
     source.kind === "fuzz"
-      ? markup`<p>The seed with all its faults:</p><pre class="command">npx adrift fuzz --seeds 1 --from ${seed}${source.mutant === null ? null : ` --mutant ${source.mutant}`}</pre>`
+      ? markup`<p>The seed with all its faults:</p><pre class="command">${adrift} fuzz --seeds 1 --from ${seed}${source.mutant === null ? null : ` --mutant ${source.mutant}`}</pre>`
       : null;
-  return markup`<p>Replay this run and compare it byte for byte:</p><pre class="command">npx adrift replay runs/${folder}</pre>
+  return markup`<p>Replay this run and compare it byte for byte:</p><pre class="command">${adrift} replay runs/${folder}</pre>
 ${fuzz}${check}`;
 }

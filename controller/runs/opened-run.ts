@@ -10,6 +10,7 @@ import { parseExperiment } from "../experiment/experiment.ts";
 import type { RunEvent, RunResult, RunSource, SimulatedRecord } from "../experiment/run-result.ts";
 import { keptScenario } from "../fuzz/kept-run.ts";
 import { conditionsOf } from "../fuzz/seed-run.ts";
+import { adrift } from "../invocation.ts";
 import { FilmBuilder } from "../page/film/builder.ts";
 import type { OpenedRun } from "../page/film/opened.ts";
 import { failureOf } from "../page/film/summary.ts";
@@ -53,7 +54,7 @@ function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readon
   if (result.durationUs === 0) {
     throw new UserError(
       `${kept.path} has no records of its boards, because the run was killed before its end. ` +
-        `"npx adrift check ${join(kept.path, runFiles.history)}" judges its history.`,
+        `"${adrift} check ${join(kept.path, runFiles.history)}" judges its history.`,
     );
   }
   const { experiment, bench } = inputsOf(kept);

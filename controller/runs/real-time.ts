@@ -15,6 +15,7 @@ import { limitations } from "../experiment/feasibility/problems.ts";
 import { cablesToPull } from "../experiment/feasibility/rehearse.ts";
 import type { Experiment } from "../experiment/model.ts";
 import type { LinkEvent, RealRun, StepEvent } from "../experiment/run-result.ts";
+import { adrift } from "../invocation.ts";
 import { PagePerson } from "../page/live/page-person.ts";
 import type { WatchedRun } from "../page/live/watched-run.ts";
 import { createProgressBar, type ProgressBar } from "../progress.ts";
@@ -119,7 +120,7 @@ async function runWithProgress(
   } finally {
     bar.clear();
     try {
-      await page?.close('The experiment has ended. "npx adrift open latest" shows its verdict.');
+      await page?.close(`The experiment has ended. "${adrift} open latest" shows its verdict.`);
     } finally {
       leftovers.push(...(await bench.close()).leftovers);
       for (const leftover of leftovers) shell.err.write(`${leftover}\n`);

@@ -19,6 +19,7 @@ import { basename, join, resolve } from "node:path";
 import { errorCode, messageOf } from "../../device/errors.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import type { RealRecord, RunEvent, RunRecord, SimulatedRecord } from "../experiment/run-result.ts";
+import { adrift } from "../invocation.ts";
 import type { TextFile } from "../ready.ts";
 import { UserError } from "../shell.ts";
 
@@ -216,7 +217,7 @@ export function findRunFolder(given: string, base: string): string {
   throw new UserError(
     wasDeleted
       ? `The latest run in ${runs} was deleted. Give the folder of another one.`
-      : `There is no run in ${runs} yet: begin with "npx adrift demo".`,
+      : `There is no run in ${runs} yet: begin with "${adrift} demo".`,
   );
 }
 
@@ -288,7 +289,7 @@ function parseRecord(text: string, path: string): RunRecord {
   const record: { readonly [Field in string]?: unknown } = { kind: "simulated", ...json };
   if (record["kind"] === "program") {
     throw new UserError(
-      `${path} is a run of your own nodes. Its report.html shows it, and "npx adrift replay" repeats it.`,
+      `${path} is a run of your own nodes. Its report.html shows it, and "${adrift} replay" repeats it.`,
     );
   }
   if (record["format"] !== 1) throw reject(`has the format ${JSON.stringify(record["format"])}, not 1`);

@@ -81,7 +81,7 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
 
   test("given a lab with a real bench, then the list has its command instead of a link, also at its address", async () => {
     const page = await open("labs.html#3");
-    await page.getByText("npx adrift lab 3").waitFor();
+    await page.getByText("adrift lab 3").waitFor();
     expect(await page.getByRole("link", { name: "Cut the leader" }).count()).toBe(0);
   });
 

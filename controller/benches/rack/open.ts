@@ -7,6 +7,7 @@ import { rackAccess } from "../../cluster/access.ts";
 import { openBrokerCutter } from "../../cutters/broker.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
+import { adrift } from "../../invocation.ts";
 import { Circuits } from "../circuits.ts";
 import { type BenchSettings, connectCluster, createRealBench } from "../real-bench.ts";
 import { startCleanly } from "../start-cleanly.ts";
@@ -22,9 +23,7 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
   return startCleanly(async (atEnd, leftovers) => {
     const cluster = await connectCluster(bench, access, atEnd, realTime.nowUs).catch((error: unknown) => {
       const why = messageOf(error);
-      throw new BenchFailure(
-        `The rack ${bench.name} does not answer: ${why} "npx adrift doctor" looks for the reason.`,
-      );
+      throw new BenchFailure(`The rack ${bench.name} does not answer: ${why} "${adrift} doctor" looks for the reason.`);
     });
     await cluster.awaitBoards();
     const circuits = new Circuits(bench);

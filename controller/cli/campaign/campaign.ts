@@ -4,6 +4,7 @@ import { relative } from "node:path";
 import type { SeedSummary, ShrunkFailure } from "../../fuzz/jobs.ts";
 import { WorkerPool } from "../../fuzz/pool.ts";
 import { Tally } from "../../fuzz/totals.ts";
+import { adrift } from "../../invocation.ts";
 import { createProgressBar } from "../../progress.ts";
 import type { Shell } from "../../shell.ts";
 import { keepSeed } from "./keep.ts";
@@ -108,5 +109,5 @@ async function shrinkFirst(
 
 /** The command that reproduces a seed's failure. */
 export function commandFor(seed: number, mutant: string | null): string {
-  return `npx adrift fuzz --seeds 1 --from ${seed}${mutant === null ? "" : ` --mutant ${mutant}`}`;
+  return `${adrift} fuzz --seeds 1 --from ${seed}${mutant === null ? "" : ` --mutant ${mutant}`}`;
 }

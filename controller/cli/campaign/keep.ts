@@ -11,6 +11,7 @@ import { failingSchedule } from "../../fuzz/hostile-seed.ts";
 import { keptScenario } from "../../fuzz/kept-run.ts";
 import { isHostileSeed } from "../../fuzz/seed.ts";
 import { runSeed } from "../../fuzz/seed-run.ts";
+import { adrift } from "../../invocation.ts";
 import { readyBench } from "../../ready.ts";
 import { keepRun, openRunFolder } from "../../runs/keep.ts";
 import { keepSchedule } from "../../runs/keep-schedule.ts";
@@ -52,6 +53,6 @@ export async function keepSeed(
   return stored;
 }
 
-const preface = `# Generated from a seed by "npx adrift fuzz". The seed also decides about the network, the disks and the limits of
-# consensus, which this file cannot express. "npx adrift replay" with this folder repeats the run exactly; this file alone runs similarly.
+const preface = `# Generated from a seed by "${adrift} fuzz". The seed also decides about the network, the disks and the limits of
+# consensus, which this file cannot express. "${adrift} replay" with this folder repeats the run exactly; this file alone runs similarly.
 `;

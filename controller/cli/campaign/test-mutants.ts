@@ -5,6 +5,7 @@ import { damageOf } from "../../experiment/damage.ts";
 import type { MutantReport } from "../../fuzz/hunt.ts";
 import type { HuntResult } from "../../fuzz/jobs.ts";
 import { WorkerPool } from "../../fuzz/pool.ts";
+import { adrift } from "../../invocation.ts";
 import { createProgressBar } from "../../progress.ts";
 import { type Paint, painter } from "../../report/paint.ts";
 import { wrapped } from "../../report/text.ts";
@@ -130,7 +131,7 @@ function textOf(report: MutantResult, paint: Paint, columns: number): string {
     ...faultLines(seed, report.crashed ? null : faults),
     ...(command === null ? [] : [`  ${command}`]),
     ...runLines(run),
-    ...(damageOf(name) === null ? [] : ["  What a client observes:", `  npx adrift run --mutant ${name}`]),
+    ...(damageOf(name) === null ? [] : ["  What a client observes:", `  ${adrift} run --mutant ${name}`]),
     "",
   ].join("\n");
 }

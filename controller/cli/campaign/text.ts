@@ -4,6 +4,7 @@ import { situations as allSituations } from "../../../sim/situations.ts";
 import { isHostileSeed } from "../../fuzz/seed.ts";
 import type { Failure } from "../../fuzz/seed-run.ts";
 import type { Totals } from "../../fuzz/totals.ts";
+import { adrift } from "../../invocation.ts";
 import type { Paint } from "../../report/paint.ts";
 import { outcomesText, wrapped } from "../../report/text.ts";
 import { capitalized, count, grouped } from "../../words.ts";
@@ -141,7 +142,7 @@ function failureLines(failures: readonly FailureReport[], paint: Paint, columns:
 
 /** The commands that show and repeat a stored run; none if it could not be stored. */
 export function runLines(run: string | null): readonly string[] {
-  return run === null ? [] : [`  npx adrift open ${run}`, `  npx adrift replay ${run}`];
+  return run === null ? [] : [`  ${adrift} open ${run}`, `  ${adrift} replay ${run}`];
 }
 
 /** The faults that are left after shrinking; for a hostile seed, the steps. */

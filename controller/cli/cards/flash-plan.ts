@@ -5,6 +5,7 @@ import { homedir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
+import { adrift } from "../../invocation.ts";
 import { checkAddresses } from "../../setup/cards/addresses.ts";
 import { type BoardCard, boardCard } from "../../setup/cards/board-card.ts";
 import { refuseWithoutNode } from "../../setup/cards/board-files.ts";
@@ -122,7 +123,7 @@ function pair(boards: readonly string[], { drive = [], out = [], image }: FlashO
     );
     throw new UserError(
       `${boards.length} boards (${boards.join(", ")}), but ${names.length} destinations (${names.join(", ")}): each board needs one, in the ` +
-        `same order, as in: adrift flash ${boards.join(" ")} ${example.join(" ")}`,
+        `same order, as in: ${adrift} flash ${boards.join(" ")} ${example.join(" ")}`,
     );
   }
   const twice = names.find((name, at) => names.indexOf(name) < at);

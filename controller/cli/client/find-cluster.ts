@@ -6,6 +6,7 @@ import { errorCode } from "../../../device/errors.ts";
 import { ConnectError, type ConnectedClient, connect, type Keys } from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type RunningCluster, rackBrokers } from "../../cluster/access.ts";
+import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
 import { findBench } from "../files.ts";
 import { defaultKeyName } from "../local/client-with-keys.ts";
@@ -86,7 +87,7 @@ function keysOf({ keys }: RunningCluster, as: string | undefined): Keys | null {
 function runningIn(folder: string): UpFile {
   const running = readUpFile(folder);
   if (running !== null && isRunning(running.pid)) return running;
-  throw new UserError("No cluster runs in this folder. Start one with npx adrift up, or name brokers with --broker.");
+  throw new UserError(`No cluster runs in this folder. Start one with ${adrift} up, or name brokers with --broker.`);
 }
 
 function isRunning(pid: number): boolean {

@@ -3,6 +3,7 @@
 import { InvalidArgumentError } from "commander";
 import type { Fence } from "../../../device/mqtt/client.ts";
 import { durationPattern, parseDurationUs } from "../../../sim/duration.ts";
+import { adrift } from "../../invocation.ts";
 
 /** The values of these options. */
 export type ClientOptions = {
@@ -38,7 +39,7 @@ export function fenceText({ path, czxid }: Fence): string {
 export function fenceOption(text: string): Fence {
   const [, path, token] = /^(\/.*)@(\d+)$/.exec(text) ?? [];
   if (path !== undefined && Number.isSafeInteger(Number(token))) return { path, czxid: Number(token) };
-  throw new InvalidArgumentError('It must be the value of $ADRIFT_FENCE, which "adrift lock" sets for its command.');
+  throw new InvalidArgumentError(`It must be the value of $ADRIFT_FENCE, which "${adrift} lock" sets for its command.`);
 }
 
 /** Collects the values of an option that may be repeated. */

@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { ChangesLostError, ConnectError, DefiniteError, type TreeChange } from "../../../device/mqtt/client.ts";
+import { adrift } from "../../invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { connectTo, findCluster } from "./find-cluster.ts";
 import { execute } from "./operate.ts";
@@ -25,7 +26,7 @@ export async function tree(shell: Shell, given: TreeArguments, options: TreeOpti
   if (!path.startsWith("/")) throw new UserError(`A path of the tree begins with "/": try /${path}.`);
   if ((action === "set") !== (data !== undefined)) {
     throw new UserError(
-      data === undefined ? 'Add the data: adrift tree set PATH DATA, with "" for none.' : "Only set needs data.",
+      data === undefined ? `Add the data: ${adrift} tree set PATH DATA, with "" for none.` : "Only set needs data.",
     );
   }
   if (action === "watch") return await watch(shell, path, options);

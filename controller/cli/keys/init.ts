@@ -5,6 +5,7 @@ import { join, relative, resolve } from "node:path";
 import { errorCode } from "../../../device/errors.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
+import { adrift } from "../../invocation.ts";
 import { fillKeyFolder, type KeyFolderReport } from "../../keys/key-folder.ts";
 import { createFile } from "../../keys/new-file.ts";
 import { rosterOf } from "../../keys/roster.ts";
@@ -143,8 +144,8 @@ function nextStep({ boards, brokers }: Bench, folder: string): string {
   const file = join(folder, "bench.yaml");
   const [first] = boards;
   if (first === undefined || [...boards, ...brokers].every(({ address }) => address === null)) {
-    return `npx adrift up --bench ${file} --keys ${join(folder, "keys")}`;
+    return `${adrift} up --bench ${file} --keys ${join(folder, "keys")}`;
   }
   const others = boards.length === 1 ? "" : ", and likewise for each board";
-  return `npx adrift flash ${first.name} --bench ${file} --image FILE --drive DRIVE${others} (hardware/README.md, step 3).`;
+  return `${adrift} flash ${first.name} --bench ${file} --image FILE --drive DRIVE${others} (hardware/README.md, step 3).`;
 }

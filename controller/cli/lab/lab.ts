@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { adrift } from "../../invocation.ts";
 import { Judge } from "../../labs/judge.ts";
 import type { Lab } from "../../labs/lab.ts";
 import { findLab, readLabs } from "../../labs/lab-folders.ts";
@@ -93,7 +94,7 @@ function pageOf({ out }: Shell, workspace: Workspace): Page {
 
 /** Lists all labs with their state. */
 function list({ out, folder }: Shell, { once, json }: LabOptions): ExitStatus {
-  if (once === true) throw new UserError("Which lab? Write its number, such as: npx adrift lab 14 --once");
+  if (once === true) throw new UserError(`Which lab? Write its number, such as: ${adrift} lab 14 --once`);
   const paint = painter(out.isColoured);
   const rows = readLabs().map((each) => {
     const workspace = new Workspace(each, join(folder, labsFolderName, each.name));
@@ -110,6 +111,6 @@ function list({ out, folder }: Shell, { once, json }: LabOptions): ExitStatus {
     out.write(`${mark} ${String(number).padStart(2)}  ${title.padEnd(width)}  ${String(minutes).padStart(2)} min\n`);
   }
   const next = rows.find(({ state }) => state === "begun") ?? rows.find(({ state }) => state === "new");
-  if (next !== undefined) out.write(`\nnpx adrift lab ${next.lab}   ${next.state === "new" ? "begin" : "go on"}\n`);
+  if (next !== undefined) out.write(`\n${adrift} lab ${next.lab}   ${next.state === "new" ? "begin" : "go on"}\n`);
   return exitStatus.done;
 }

@@ -5,6 +5,7 @@ import type { BenchState, ControlResult } from "../../benches/local/control-prot
 import { defaultLedgerFolder } from "../../cutters/leases/ledger.ts";
 import { personAt } from "../../cutters/person.ts";
 import { parseGroups } from "../../experiment/file/target.ts";
+import { adrift } from "../../invocation.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
 import { listed } from "../../words.ts";
 import { askRunning, findRunning } from "./up-file.ts";
@@ -82,7 +83,7 @@ export async function partition(
     const [they, are] = result.alone.length === 1 ? ["it", "is"] : ["they", "are"];
     shell.out.write(
       `${listed(result.alone)} ${are} isolated: without these cables ${they} reach${they === "it" ? "es" : ""} no broker on this bench.\n` +
-        'To communicate internally, each group needs a broker: try "npx adrift up --bench two-switches".\n',
+        `To communicate internally, each group needs a broker: try "${adrift} up --bench two-switches".\n`,
     );
   }
   return exitStatus.done;

@@ -6,6 +6,7 @@ import { messageOf } from "../../../device/errors.ts";
 import { Fields, parseObject } from "../../../device/transport/fields.ts";
 import { askBench, NoBenchError } from "../../benches/local/control-client.ts";
 import type { ControlReply, ControlRequest } from "../../benches/local/control-protocol.ts";
+import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
 
 /** The running process, its brokers and its control socket. */
@@ -110,6 +111,6 @@ export async function askRunning(
 
 function noBenchError(folder: string): UserError {
   return new UserError(
-    `No bench runs in ${folder}. Start one there with "npx adrift up", or change to the folder of a running one.`,
+    `No bench runs in ${folder}. Start one there with "${adrift} up", or change to the folder of a running one.`,
   );
 }

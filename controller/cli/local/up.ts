@@ -10,6 +10,7 @@ import { ControlServer } from "../../benches/local/control-server.ts";
 import { type LocalBench, type LocalBenchEvent, startLocalBench } from "../../benches/local/local-bench.ts";
 import { connectLocalBench } from "../../benches/local/open.ts";
 import { portsFrom } from "../../benches/local/ports.ts";
+import { adrift } from "../../invocation.ts";
 import { type BenchPage, serveBenchPage } from "../../page/live/live-page.ts";
 import { painter } from "../../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
@@ -147,9 +148,9 @@ function printInstructions(
     `Watch it and cut its cables in a browser: ${paint("cyan", `http://127.0.0.1:${port}/`)}`,
     "",
     "In another terminal, in this folder:",
-    `  ${`npx adrift put x 1${as}`.padEnd(29)}  write; npx adrift get x${as} reads`,
-    `  ${`npx adrift status${as}`.padEnd(29)}  the boards' status`,
-    `  ${`npx adrift cut ${cable?.name ?? "CABLE"} --for 30s`.padEnd(29)}  a cut; npx adrift heal ends it`,
+    `  ${adrift} ${`put x 1${as}`.padEnd(18)}  write; ${adrift} get x${as} reads`,
+    `  ${adrift} ${`status${as}`.padEnd(18)}  the boards' status`,
+    `  ${adrift} ${`cut ${cable?.name ?? "CABLE"} --for 30s`.padEnd(18)}  a cut; ${adrift} heal ends it`,
     `  mosquitto_sub -h ${first.hostname} -p ${first.port} -t 'adrift/${keys === null ? "" : `${bench.cluster}/`}#' -v${tlsOptions(keys)}`,
     "",
     data === undefined

@@ -1,6 +1,7 @@
 /** The command that plans cuts without making them. */
 
 import type { Command } from "commander";
+import { adrift } from "../../invocation.ts";
 import type { Shell } from "../../shell.ts";
 import type { ExitWith } from "../program.ts";
 import type { PlanOptions } from "./plan.ts";
@@ -28,9 +29,9 @@ export function addPlanCommands(program: Command, shell: Shell, exitWith: ExitWi
 
 const examples = `
 Choose one:
-  npx adrift plan 'pi-1,pi-2 | pi-3,pi-4,pi-5'  the two groups cannot communicate
-  npx adrift plan --isolate pi-3                 separate pi-3 from all others
-  npx adrift plan --from pi-1 --to pi-2          lose only messages from pi-1 to pi-2
-  npx adrift plan --cut pi-3,trunk               which boards can still communicate
+  ${adrift} plan 'pi-1,pi-2 | pi-3,pi-4,pi-5'  the two groups cannot communicate
+  ${adrift} plan --isolate pi-3                 separate pi-3 from all others
+  ${adrift} plan --from pi-1 --to pi-2          lose only messages from pi-1 to pi-2
+  ${adrift} plan --cut pi-3,trunk               which boards can still communicate
 
 Exit status: 0 possible, 1 impossible (with suggestions), 64 wrong arguments or files.`;

@@ -4,6 +4,7 @@ import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import { completeGroups } from "../../benches/local/partition.ts";
 import { parseGroups } from "../../experiment/file/target.ts";
+import { adrift } from "../../invocation.ts";
 import { plan, type Wish } from "../../planner/plan.ts";
 import { painter } from "../../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
@@ -43,7 +44,7 @@ function wishFrom(groups: readonly string[], { isolate, from, to, cut }: PlanOpt
   if (wishes.filter(Boolean).length !== 1) {
     throw new UserError(
       'Choose one: groups, as in "pi-1,pi-2 | pi-3", or --isolate, or --from with --to, or --cut. ' +
-        '"npx adrift plan --help" has an example of each.',
+        `"${adrift} plan --help" has an example of each.`,
     );
   }
   if (cut !== undefined) {

@@ -2,6 +2,7 @@
 
 import { ConnectError, DefiniteError, IndefiniteError } from "../../../device/mqtt/client.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
+import { adrift } from "../../invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { capitalized } from "../../words.ts";
 import { connectTo, findCluster } from "../client/find-cluster.ts";
@@ -43,5 +44,5 @@ async function askToBlink(shell: Shell, board: string, options: IdentifyOptions)
 }
 
 function advice(board: string): string {
-  return `Check with npx adrift status whether ${board} is online, and that its board.yaml lists its LED under leds.`;
+  return `Check with ${adrift} status whether ${board} is online, and that its board.yaml lists its LED under leds.`;
 }

@@ -3,6 +3,7 @@
 import { accessSync, closeSync, constants, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { delimiter, extname, join, resolve } from "node:path";
 import type { ProgramCommand } from "../../benches/programs/program-process.ts";
+import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
 
 /** The interpreter command for each file extension. */
@@ -27,7 +28,7 @@ export function findCommand(bin: string | undefined, words: readonly string[], f
   const [name, ...args] = bin === undefined ? words : [bin, ...words];
   if (name === undefined || name === "") {
     throw new UserError(
-      "Which program runs on the nodes? Write its command after --, as in: npx adrift test -w echo -- python3 echo.py",
+      `Which program runs on the nodes? Write its command after --, as in: ${adrift} test -w echo -- python3 echo.py`,
     );
   }
   const environment = { ...process.env, PYTHONHASHSEED: "0", PYTHONUNBUFFERED: "1" };

@@ -8,6 +8,7 @@ import { LogFile } from "../../benches/local/log-file.ts";
 import { Warden } from "../../benches/local/warden.ts";
 import { NodeFailure } from "../../benches/programs/trial-types.ts";
 import { parseProgramExperiment } from "../../experiment/program-experiment.ts";
+import { adrift, asCalled } from "../../invocation.ts";
 import { painter } from "../../report/paint.ts";
 import { Comparison, type Difference } from "../../runs/comparison.ts";
 import type { StoredTrial } from "../../runs/keep-trial.ts";
@@ -62,7 +63,7 @@ function requireRepeatable({ record, verdict }: StoredTrial): void {
     : "This run was in real time, so it cannot be repeated exactly.";
   throw new UserError(
     `${why} \`--node n0\` repeats one node alone, with the messages that it received. The same command runs everything again, ` +
-      `with the same requests and faults:\n  npx ${record.commandLine}`,
+      `with the same requests and faults:\n  ${asCalled(record.commandLine)}`,
   );
 }
 
@@ -116,7 +117,7 @@ async function replayOne(
   const { bin, words } = program.length > 0 ? { words: program } : { bin: options.bin, words: record.words };
   if (bin === undefined && isModule(words, folder)) {
     throw new UserError(
-      `${words[0]} runs without processes, so no node can be repeated alone. \`adrift replay\` repeats the whole run.`,
+      `${words[0]} runs without processes, so no node can be repeated alone. \`${adrift} replay\` repeats the whole run.`,
     );
   }
   const command = findCommand(bin, words, folder);

@@ -6,6 +6,7 @@ import { YamlFileError } from "../../../hardware/bench.ts";
 import { problems } from "../../experiment/feasibility/problems.ts";
 import { type ProgramExperiment, parseProgramExperiment } from "../../experiment/program-experiment.ts";
 import { planExperiment } from "../../experiment/schedule.ts";
+import { adrift } from "../../invocation.ts";
 import type { TextFile } from "../../ready.ts";
 import { painter } from "../../report/paint.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../runs/trials.ts";
@@ -49,7 +50,7 @@ function refuseOptions({ mutant, dryRun, open }: RunOptions): void {
   if (mutant !== undefined)
     throw new UserError("--mutant breaks a rule of Raft, but this experiment runs your own nodes.");
   if (dryRun === true) throw new UserError("--dry-run is for cuts on a rack, but this experiment runs your own nodes.");
-  if (open === true) throw new UserError('"npx adrift open latest" shows this run when it has ended.');
+  if (open === true) throw new UserError(`"${adrift} open latest" shows this run when it has ended.`);
 }
 
 /**

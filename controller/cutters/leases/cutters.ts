@@ -10,6 +10,7 @@ import { type Bench, type Board, type Cable, isPulledByHand } from "../../../har
 import { unknownName } from "../../../hardware/suggestion.ts";
 import type { CutDirection } from "../../../sim/network-types.ts";
 import type { BenchClosing } from "../../bench.ts";
+import { adrift } from "../../invocation.ts";
 import { CutterFailure, type OpenCutter, type OpenPowerSource, type PairCutter } from "../cutter.ts";
 import type { CutterContext } from "../cutter-context.ts";
 import { deviceMsMax, retry } from "../deadline.ts";
@@ -221,7 +222,7 @@ export class Cutters {
       isByHand,
       advice: isByHand
         ? "Plug it in again; the next run checks it."
-        : `Run "npx adrift heal" to try again, or heal it by hand at ${cable.cutter.name}.`,
+        : `Run "${adrift} heal" to try again, or heal it by hand at ${cable.cutter.name}.`,
     };
   }
 
@@ -251,7 +252,7 @@ export class Cutters {
       cut: (_leaseMs, signal) => source.turn(channel, "off", signal),
       heal: (signal) => source.turn(channel, "on", signal),
       isByHand: false,
-      advice: `Run "npx adrift heal" to try again, or switch it on by hand at ${source.name}.`,
+      advice: `Run "${adrift} heal" to try again, or switch it on by hand at ${source.name}.`,
     };
   }
 
@@ -295,7 +296,7 @@ export class Cutters {
     const { brokers } = this.#parts.open;
     if (brokers !== null && this.#closing === null) return brokers;
     throw new CutterFailure(
-      'Only Adrift\'s own brokers can withhold messages between two boards. Run them with "npx adrift broker".',
+      `Only Adrift's own brokers can withhold messages between two boards. Run them with "${adrift} broker".`,
     );
   }
 }

@@ -1,6 +1,7 @@
 /** Lists and heals what earlier runs left cut, for `adrift heal` and `adrift doctor`. */
 
 import { messageOf } from "../../../device/errors.ts";
+import { adrift } from "../../invocation.ts";
 import type { Person } from "../cutter-context.ts";
 import { retry } from "../deadline.ts";
 import { defaultLedgerFolder, describeTarget, findAbandoned, readLedger } from "./ledger.ts";
@@ -21,7 +22,7 @@ export async function leftoverCuts(ledgerFolder = defaultLedgerFolder()): Promis
   return [
     ...left.map(({ entry }) => ({
       what: describeTarget(entry),
-      advice: 'A run was killed before it could heal it. "npx adrift heal" does it now.',
+      advice: `A run was killed before it could heal it. "${adrift} heal" does it now.`,
     })),
     ...files.flatMap((file) => (file.entry === null ? [damaged(file.path, file.reason)] : [])),
   ];

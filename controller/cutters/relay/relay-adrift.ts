@@ -1,6 +1,7 @@
 /** The protocol of the relay firmware in `hardware/firmware`: one line for each request and answer. */
 
 import { randomInt } from "node:crypto";
+import { adrift } from "../../invocation.ts";
 import { encodeLine, textsIn } from "./relay-line.ts";
 import type { RelayProtocol } from "./relay-protocol.ts";
 import { ask, type SerialConnection } from "./serial-port.ts";
@@ -18,8 +19,7 @@ export const adriftFirmware: RelayProtocol = {
   channels: { min: 1, max: 6, what: "a relay of the firmware" },
   healsByItself: true,
   startMsMax: 5_000,
-  advice:
-    'Does it run the current relay firmware ("adrift flash relay")? Unplug it, which heals its cables, and plug it in again.',
+  advice: `Does it run the current relay firmware ("${adrift} flash relay")? Unplug it, which heals its cables, and plug it in again.`,
 
   async start(port, signal) {
     const version = await request(port, "version", signal);

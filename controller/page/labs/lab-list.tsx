@@ -27,7 +27,7 @@ export function LabList({ labs }: { readonly labs: readonly TabLab[] }) {
                 <Summary lab={lab} />
                 <p>
                   A part of this lab happens on a real bench, so it needs a terminal:{" "}
-                  <code>npx adrift lab {lab.number}</code>
+                  <code>adrift lab {lab.number}</code>
                 </p>
               </div>
             ) : (

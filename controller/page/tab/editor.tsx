@@ -67,7 +67,7 @@ export function Editor({ player, branch }: { readonly player: Player; readonly b
         <a download={`${shown.name}.yaml`} href={`data:text/yaml;charset=utf-8,${encodeURIComponent(text)}`}>
           Save the file
         </a>
-        <span>Then “npx adrift run {shown.name}.yaml” runs it, also on real boards.</span>
+        <span>Then “adrift run {shown.name}.yaml” runs it, also on real boards.</span>
       </p>
     </Dialog>
   );

@@ -2,6 +2,7 @@
 
 import { isIP, isIPv4 } from "node:net";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
+import { adrift } from "../../invocation.ts";
 import { hostOf } from "../../keys/roster.ts";
 import { UserError } from "../../shell.ts";
 
@@ -53,5 +54,5 @@ function networkOf(address: string): string {
 }
 
 function wrong(what: string): UserError {
-  return new UserError(`In the bench's file ${what}. Change it there, and run "adrift init" again.`);
+  return new UserError(`In the bench's file ${what}. Change it there, and run "${adrift} init" again.`);
 }

@@ -9,6 +9,7 @@ import { formatBoardConfiguration } from "../../../device/board/configuration/fo
 import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, type Board, isOpenedByRelays, type NodeName, relaySpeedMbpsMax } from "../../../hardware/bench.ts";
 import { rackAccess } from "../../cluster/access.ts";
+import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
 import type { CardFile } from "./boot-partition.ts";
 
@@ -94,7 +95,7 @@ function keysOf(folder: string, name: string): readonly CardFile[] {
     readKeys(folder, name);
   } catch (error) {
     if (!(error instanceof KeysError)) throw error;
-    throw new UserError(`${error.message} Keys are made by "adrift init", in the folder of bench.yaml.`);
+    throw new UserError(`${error.message} Keys are made by "${adrift} init", in the folder of bench.yaml.`);
   }
   return files.map((file) => ({
     path: `adrift/keys/${file.slice(folder.length + 1)}`,
@@ -112,7 +113,7 @@ function checkCertificates(bench: Bench, folder: string, brokers: BrokerUrls): v
       certificate = new X509Certificate(readFileSync(file));
     } catch {
       throw new UserError(
-        `${file} is missing or not a certificate. Keys are made by "adrift init", in the folder of bench.yaml.`,
+        `${file} is missing or not a certificate. Keys are made by "${adrift} init", in the folder of bench.yaml.`,
       );
     }
     const host = new URL(url).hostname.replace(/^\[(.*)\]$/, "$1");
@@ -120,7 +121,7 @@ function checkCertificates(bench: Bench, folder: string, brokers: BrokerUrls): v
     if (holds !== undefined) continue;
     throw new UserError(
       `The certificate of ${node} is not valid for ${host}, the address of the broker ${name} in bench.yaml, so no board would ` +
-        `connect. Run "adrift init" in that folder to make a new one.`,
+        `connect. Run "${adrift} init" in that folder to make a new one.`,
     );
   }
 }

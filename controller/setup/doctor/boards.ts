@@ -4,6 +4,7 @@ import { boardOf } from "../../../device/replica/identity.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { BoardRow } from "../../cluster/board-table.ts";
+import { adrift } from "../../invocation.ts";
 import { listed } from "../../words.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
 
@@ -72,15 +73,14 @@ export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[
   const versions = new Set(answering.map(({ status }) => status?.version));
   if (versions.size > 1) {
     const each = answering.map(({ board, status }) => `${board} ${status?.version}`);
-    const cure = 'Bring all to one version: "npx adrift deploy --bench FILE".';
+    const cure = `Bring all to one version: "${adrift} deploy --bench FILE".`;
     findings.push(warning("versions", `boards run different ones (${listed(each)})`, cure));
   }
   const leader = leaderOf(
     new Map(answering.flatMap(({ board, status }) => (status === null ? [] : [[board, status]]))),
   );
   if (leader === null) {
-    const cure =
-      "More than half of the voters must reach each other: see the boards and brokers, and npx adrift status.";
+    const cure = `More than half of the voters must reach each other: see the boards and brokers, and ${adrift} status.`;
     findings.push(wrong("leader", "no board leads, so nothing can be written", cure));
   } else findings.push(ok("leader", `${boardOf(leader.member)}, term ${leader.term}`));
   return findings;
@@ -99,7 +99,7 @@ export function cardsUnchecked(): Finding {
 function logOf(place: BoardPlace): string {
   return place === "service"
     ? "Its log (over SSH: journalctl -u adrift) shows why."
-    : 'Its log shows why: for boards of "npx adrift up --data DIR" it is in DIR/logs.';
+    : `Its log shows why: for boards of "${adrift} up --data DIR" it is in DIR/logs.`;
 }
 
 function roleFindings(board: string, status: BoardStatus | null, place: BoardPlace): Finding[] {
@@ -124,7 +124,7 @@ function roleFindings(board: string, status: BoardStatus | null, place: BoardPla
 function versionFindings(board: string, status: BoardStatus | null, ours: string): Finding[] {
   const theirs = status?.version ?? withoutVersion;
   if (theirs === ours || theirs === withoutVersion) return [];
-  const cure = 'Update it with "npx adrift deploy --bench FILE".';
+  const cure = `Update it with "${adrift} deploy --bench FILE".`;
   return [warning(board, `it runs version ${theirs}, and this machine ${ours}`, cure)];
 }
 

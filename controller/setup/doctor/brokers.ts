@@ -1,6 +1,7 @@
 /** Judges the brokers: whether each accepts us, delivers messages, and is fast enough for Raft. */
 
 import type { Timing } from "../../../hardware/bench.ts";
+import { adrift } from "../../invocation.ts";
 import type { ProbeResult } from "./broker-probe.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
 
@@ -63,7 +64,7 @@ function judgeTimes(where: string, { roundTripMs, burstMs }: Times, heartbeatMs:
 
 function adviceFor(reason: string): string {
   if (/ECONNREFUSED/.test(reason)) {
-    return 'No program listens there. Start it ("npx adrift broker", or Mosquitto), or correct its address in the bench\'s file.';
+    return `No program listens there. Start it ("${adrift} broker", or Mosquitto), or correct its address in the bench's file.`;
   }
   if (/connack timeout/i.test(reason)) return "A program listens there and does not answer. Restart the broker.";
   if (/ENOTFOUND|EAI_AGAIN/.test(reason))
@@ -72,7 +73,7 @@ function adviceFor(reason: string): string {
     return "Is it switched on, is its cable plugged in, and is this machine on the same network?";
   }
   if (/altname|not in the cert/i.test(reason)) {
-    return 'Its certificate is for other addresses: delete it, and "npx adrift init --host ADDRESS" makes one with this.';
+    return `Its certificate is for other addresses: delete it, and "${adrift} init --host ADDRESS" makes one with this.`;
   }
   if (/self.signed|unable to (get|verify)|certificate signature/i.test(reason)) {
     return "Its certificate is from another authority. It needs the keys of this bench's folder.";

@@ -4,6 +4,7 @@ import { messageOf } from "../../../device/errors.ts";
 import type { Cable, Cutter, PowerSource } from "../../../hardware/bench.ts";
 import type { OpenCutter, OpenPowerSource } from "../../cutters/cutter.ts";
 import { callDevice, closeCutter, deviceMsMax } from "../../cutters/deadline.ts";
+import { adrift } from "../../invocation.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
 
 /** Locks and opens the devices of a bench. */
@@ -99,7 +100,7 @@ async function checkCable(
     return [warning(where, "the brokers withhold its messages", cure)];
   }
   if (await access.isLeftCut(cable.name)) {
-    return [wrong(where, "it is cut, and the run that cut it has ended", '"npx adrift heal" heals it.')];
+    return [wrong(where, "it is cut, and the run that cut it has ended", `"${adrift} heal" heals it.`)];
   }
   const cure = "The next run on this rack heals it at its start. Or close the circuit at the device.";
   return [wrong(where, "it is cut, but not by a run of this user", cure)];

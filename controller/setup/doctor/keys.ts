@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import type { Bench } from "../../../hardware/bench.ts";
+import { adrift } from "../../invocation.ts";
 import { authorityFile, rosterOf } from "../../keys/roster.ts";
 import { count } from "../../words.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
@@ -43,7 +44,7 @@ function withoutKeys(folder: string, isOpenToOthers: boolean): Finding {
   return warning(
     folder,
     "there are none, so any machine that reaches the brokers can send messages in any name",
-    'Make some with "npx adrift init" (docs/guide/keys.md), unless this network is yours alone.',
+    `Make some with "${adrift} init" (docs/guide/keys.md), unless this network is yours alone.`,
   );
 }
 
@@ -66,7 +67,7 @@ function checkName(folder: string, name: string, now: Date): readonly Finding[] 
   }
   const end = endOf(certificate);
   if (Date.parse(end) - now.getTime() > noticeDays * dayMs) return [];
-  const cure = `Delete ${certificate}, keep ${privateKey}, run "npx adrift init", and copy the new one to ${name}.`;
+  const cure = `Delete ${certificate}, keep ${privateKey}, run "${adrift} init", and copy the new one to ${name}.`;
   return [warning(name, `its certificate expires on ${end}`, cure)];
 }
 
@@ -81,8 +82,8 @@ function isCertificate(file: string): boolean {
 /** A board's keys may exist only on its card. The controller's are needed here. */
 function missing(folder: string, name: string): Finding {
   const what = `it has no keys in ${folder}`;
-  if (name === controllerName) return wrong(name, what, '"npx adrift init" in the folder of the bench makes them.');
-  return warning(name, what, 'This is fine if they are on its card. Otherwise "npx adrift init" makes them.');
+  if (name === controllerName) return wrong(name, what, `"${adrift} init" in the folder of the bench makes them.`);
+  return warning(name, what, `This is fine if they are on its card. Otherwise "${adrift} init" makes them.`);
 }
 
 /** Checks the authority's certificate and private key. */

@@ -25,7 +25,7 @@ export function Choices({ player, branch }: DialogsProps) {
           </li>
         ))}
       </ul>
-      <p>“npx adrift open RUN RUN” compares two stored runs.</p>
+      <p>“adrift open RUN RUN” compares two stored runs.</p>
     </Dialog>
   );
 }

@@ -1,0 +1,12 @@
+/** The words that start Adrift on the user's machine, for hints. */
+
+/** `cli/main.ts` stores the words in the environment, which child processes inherit. A browser has none. */
+const environment: Readonly<Record<string, string | undefined>> | undefined = Reflect.get(globalThis, "process")?.env;
+
+/** The command as the user called it, such as `adrift`, `npx adrift` or `node bin/adrift.mjs`. */
+export const adrift = environment === undefined ? "adrift" : (environment["ADRIFT_INVOCATION"] ?? "npx adrift");
+
+/** Adapts the commands in a fixed text: one of a lab, or a stored command line. */
+export function asCalled(text: string): string {
+  return text.replaceAll(/^adrift\b|\bnpx adrift\b/g, () => adrift);
+}
