@@ -1,6 +1,7 @@
 /** Limits how many TCP connections a broker sets up at the same time, and how many it holds before they are set up. */
 
 import type { Socket } from "node:net";
+import { resetSocket } from "../mqtt/reset-socket.ts";
 import { brokerLimits } from "./broker-limits.ts";
 
 /** How long to wait for a client's first bytes before its connection is queued without them. */
@@ -18,6 +19,8 @@ const setupMsMax = 100;
  */
 export class BrokerConnections {
   readonly #all = new Map<string, Socket>();
+  /** The socket that is written to: TLS or TCP. Missing during a setup, in which TLS does not reveal its socket. */
+  readonly #streams = new Map<string, Socket>();
   /** Connections that have sent nothing yet, the oldest first. */
   readonly #silent = new Map<string, Socket>();
   /** Connections that wait to be set up, the oldest first. */
@@ -43,6 +46,7 @@ export class BrokerConnections {
   queue(socket: Socket, begin: () => void): void {
     this.add(socket);
     const key = keyOf(socket);
+    this.#streams.set(key, socket);
     const noteBytes = (): void => {
       if (socket.readableLength > 0) this.#silent.delete(key);
     };
@@ -54,6 +58,7 @@ export class BrokerConnections {
       noteBytes();
       this.#waiting.set(key, () => {
         socket.off("readable", noteBytes);
+        this.#streams.delete(key);
         begin();
       });
       this.#endOldest(this.#waiting, brokerLimits.waitingMax);
@@ -67,6 +72,7 @@ export class BrokerConnections {
   /** Call it when the client has sent its first data and the connection is set up. */
   finishSetup(socket: Socket): void {
     const key = keyOf(socket);
+    if (this.#all.has(key)) this.#streams.set(key, socket);
     this.#silent.delete(key);
     this.#isSetUp(key);
   }
@@ -77,9 +83,8 @@ export class BrokerConnections {
   }
 
   resetAll(): void {
-    const all = [...this.#all.values()];
-    for (const map of [this.#all, this.#silent, this.#waiting, this.#beingSetUp]) map.clear();
-    for (const tcp of all) tcp.resetAndDestroy();
+    for (const [key, tcp] of this.#all) this.#end(key, tcp);
+    for (const map of [this.#all, this.#streams, this.#silent, this.#waiting, this.#beingSetUp]) map.clear();
   }
 
   #beginNext(): void {
@@ -107,13 +112,21 @@ export class BrokerConnections {
   #reset(key: string, reason: string): void {
     const tcp = this.#all.get(key);
     if (tcp === undefined) return;
+    this.#end(key, tcp);
     this.#forget(key);
     this.#log(`disconnected ${key}: ${reason}`);
-    tcp.resetAndDestroy();
+  }
+
+  #end(key: string, tcp: Socket): void {
+    const stream = this.#streams.get(key);
+    // During a setup, the kernel has no message that it could send late.
+    if (stream === undefined) tcp.destroy();
+    else resetSocket(tcp, stream);
   }
 
   #forget(key: string): void {
     this.#all.delete(key);
+    this.#streams.delete(key);
     this.#silent.delete(key);
     this.#waiting.delete(key);
     this.#isSetUp(key);

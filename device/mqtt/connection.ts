@@ -16,6 +16,7 @@ import { connect as connectTls, createSecureContext, type SecureContext } from "
 import { type IClientOptions, MqttClient } from "mqtt";
 import { errorCode } from "../errors.ts";
 import type { Keys } from "./keys.ts";
+import { resetSocket } from "./reset-socket.ts";
 
 /** Settings of a `Connection`. */
 export type ConnectionSettings = {
@@ -140,10 +141,9 @@ export class Connection implements BrokerConnection {
 
   /** Sends all published messages, then disconnects without publishing the will. Resets the socket after `withinMs`. */
   async close(withinMs = 500): Promise<void> {
-    const socket = this.#tcpSocket;
     const wasUp = this.#isUp;
     this.#stopReconnecting();
-    const timer = setTimeout(() => socket?.resetAndDestroy(), withinMs);
+    const timer = setTimeout(() => this.#reset(), withinMs);
     await new Promise<void>((resolve) => this.#client.end(!wasUp, () => resolve()));
     clearTimeout(timer);
   }
@@ -152,7 +152,11 @@ export class Connection implements BrokerConnection {
   destroy(): void {
     this.#stopReconnecting();
     this.#client.end(true);
-    this.#tcpSocket?.resetAndDestroy();
+    this.#reset();
+  }
+
+  #reset(): void {
+    if (this.#tcpSocket !== null && this.#socket !== null) resetSocket(this.#tcpSocket, this.#socket);
   }
 
   #stopReconnecting(): void {
@@ -195,7 +199,7 @@ export class Connection implements BrokerConnection {
         : tcpSocket;
     // MQTT.js does not report most errors of the socket, such as a rejected certificate.
     socket.on("error", (error) => this.#onError(error));
-    this.#tcpSocket?.resetAndDestroy();
+    this.#reset();
     this.#tcpSocket = tcpSocket;
     this.#retryAfterMs = retryAfterMs;
     client.options.connectTimeout = this.#connectTimeoutMs;
@@ -227,7 +231,7 @@ export class Connection implements BrokerConnection {
 
   #onClose(): void {
     // MQTT.js closes a timed-out connection normally; the kernel must not send the rest of its buffer after a heal.
-    this.#tcpSocket?.resetAndDestroy();
+    this.#reset();
     clearTimeout(this.#retry);
     if (!this.#isEnded) this.#retry = setTimeout(() => this.#client.connect(), anyOf(this.#retryAfterMs));
     if (!this.#isUp) {

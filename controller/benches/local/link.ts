@@ -7,6 +7,7 @@
  */
 
 import { connect, type Socket } from "node:net";
+import { resetSocket } from "../../../device/mqtt/reset-socket.ts";
 
 /** The open directions of a path. */
 export type Directions = { readonly toBroker: boolean; readonly toClient: boolean };
@@ -63,13 +64,12 @@ export class Link {
     const end = name === "near" ? this.#near : this.#far;
     if (end.socket === null) return;
     this.#lose(end);
-    end.socket.resetAndDestroy();
+    resetSocket(end.socket);
   }
 
   /** Resets both connections. */
   destroy(): void {
-    this.#near.socket?.resetAndDestroy();
-    this.#far.socket?.resetAndDestroy();
+    for (const { socket } of [this.#near, this.#far]) if (socket !== null) resetSocket(socket);
   }
 
   /** Connects to the broker if both directions are open, as a TCP handshake needs. */
@@ -122,7 +122,7 @@ export class Link {
       return;
     }
     if (end.state === "gone") {
-      other.socket.resetAndDestroy();
+      resetSocket(other.socket);
       return;
     }
     if (other.state === "gone") return;
