@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { startBroker } from "../../device/broker/embedded-broker.ts";
 import { Connection } from "../../device/mqtt/connection.ts";
+import { usePatientClock } from "../../device/mqtt/patient-clock.fixture.ts";
 import type { BoardStatus, FlightRecord } from "../../device/transport/envelope.ts";
 import { encodeEvent } from "../../device/transport/event-codec.ts";
 import { encodeReplies } from "../../device/transport/reply-codec.ts";
@@ -9,6 +10,8 @@ import { encodeStatus } from "../../device/transport/status-codec.ts";
 import { parseTopic, topicsOf } from "../../device/transport/topics.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { ClusterObserver } from "./observer.ts";
+
+usePatientClock();
 
 const bench = parseBench("boards: 3", "bench.yaml");
 const topics = topicsOf(bench.cluster);

@@ -3,10 +3,13 @@ import type { RunningBroker } from "../../device/broker/broker.ts";
 import { startBroker } from "../../device/broker/embedded-broker.ts";
 import { createTestAuthority } from "../../device/mqtt/certificates.fixture.ts";
 import type { Keys } from "../../device/mqtt/keys.ts";
+import { usePatientClock } from "../../device/mqtt/patient-clock.fixture.ts";
 import { TestClients } from "../../device/mqtt/test-client.fixture.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { openBrokerCutter } from "./broker.ts";
 import type { PairCutter } from "./cutter.ts";
+
+usePatientClock();
 
 /** Never aborted. */
 const { signal } = new AbortController();
@@ -43,7 +46,6 @@ describe("the brokers as a cutter", () => {
   }
 
   afterEach(async () => {
-    vi.useRealTimers();
     await testClients.close();
     await Promise.all(running.splice(0).map((each) => each.close()));
   });
@@ -146,7 +148,7 @@ describe("the brokers as a cutter", () => {
     await brokers[0]?.close();
     const settings = { host: "127.0.0.1", webSocketPort: null, cluster: bench.cluster, keys: null, boards: [] };
     running.push(await startBroker({ ...settings, name: "left", port: ports[0] ?? 0 }));
-    await vi.waitFor(async () => expect(await cutter.readPairs()).toEqual([{ from: "pi-2", to: "pi-1" }]));
+    await expect.poll(() => cutter.readPairs()).toEqual([{ from: "pi-2", to: "pi-1" }]);
   });
 
   test("given a withheld pair that is delivered while its broker is down, then the broker does not withhold it again", async () => {

@@ -7,10 +7,13 @@ import type { RunningBroker } from "../broker/broker.ts";
 import { startBroker } from "../broker/embedded-broker.ts";
 import { type ClusterClient, connect } from "../mqtt/client.ts";
 import { Connection } from "../mqtt/connection.ts";
+import { usePatientClock } from "../mqtt/patient-clock.fixture.ts";
 import { BoardRuntime } from "./board-runtime.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { provision } from "./disk/data-folder.ts";
 import { createLog } from "./telemetry/log.ts";
+
+usePatientClock();
 
 const names = ["pi-1", "pi-2", "pi-3"];
 

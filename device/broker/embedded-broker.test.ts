@@ -1,9 +1,12 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { createTestAuthority } from "../mqtt/certificates.fixture.ts";
+import { usePatientClock } from "../mqtt/patient-clock.fixture.ts";
 import { eventually, TestClients } from "../mqtt/test-client.fixture.ts";
 import { describeBroker } from "./broker.suite.ts";
 import { BrokerError, type BrokerSettings, type RunningBroker } from "./broker.ts";
 import { startBroker } from "./embedded-broker.ts";
+
+usePatientClock();
 
 describeBroker({
   name: "embedded broker",

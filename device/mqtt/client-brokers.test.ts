@@ -4,7 +4,10 @@ import { startBroker } from "../broker/embedded-broker.ts";
 import { encodeStatus } from "../transport/status-codec.ts";
 import { topicsOf } from "../transport/topics.ts";
 import { type ConnectedClient, connect } from "./client.ts";
+import { usePatientClock } from "./patient-clock.fixture.ts";
 import { eventually, type TestClient, TestClients } from "./test-client.fixture.ts";
+
+usePatientClock();
 
 const cluster = "c";
 const topics = topicsOf(cluster);

@@ -2,7 +2,10 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
 import { ConnectError, type ConnectedClient, type ConnectOptions, connect } from "../../device/mqtt/client.ts";
+import { usePatientClock } from "../../device/mqtt/patient-clock.fixture.ts";
 import { startStandIns } from "./stand-in.fixture.ts";
+
+usePatientClock();
 
 type Bench = Awaited<ReturnType<typeof startStandIns>>;
 

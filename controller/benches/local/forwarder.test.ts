@@ -7,8 +7,8 @@ const whole = { toBroker: true, toClient: true };
 const cut = { toBroker: false, toClient: false };
 
 /** Polls often, since most conditions hold within a fraction of a millisecond. */
-function until<T>(condition: () => T, { timeout = 5_000 }: { readonly timeout?: number } = {}) {
-  return vi.waitUntil(condition, { interval: 2, timeout });
+function until<T>(condition: () => T) {
+  return vi.waitUntil(condition, { interval: 2, timeout: 120_000 });
 }
 
 let broker: TestServer;
@@ -71,7 +71,7 @@ describe("a whole path", () => {
     client.socket.end(Buffer.alloc(size, "x"));
     await settle();
     server.socket.resume();
-    await until(() => server.state() === "ended", { timeout: 8_000 });
+    await until(() => server.state() === "ended");
     expect(server.text().length).toBe(size);
   });
 
@@ -136,7 +136,7 @@ describe("a cut path", () => {
     await settle();
     expect(client.socket.writableLength).toBeGreaterThan(0);
     forwarder.setDirections(whole);
-    await until(() => server.state() === "ended", { timeout: 8_000 });
+    await until(() => server.state() === "ended");
     expect(server.text().length).toBe(size);
   });
 

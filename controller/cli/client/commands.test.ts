@@ -1,8 +1,11 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
 import { startStandIns } from "../../../test/client/stand-in.fixture.ts";
 import { createTestShell, type TestShell } from "../../shell.fixture.ts";
+
+usePatientClock();
 
 let shell: TestShell;
 let bench: Awaited<ReturnType<typeof startStandIns>>;
@@ -193,8 +196,8 @@ describe("the tree at the prompt", () => {
 
 describe("a command that runs with a lock", () => {
   it("given a command, then it gets the fence, and its status is returned", async () => {
-    const write = "echo $ADRIFT_FENCE $ADRIFT_TOKEN > fence; exit 3";
-    expect(await adrift("lock till -- sh -c", write)).toBe("3");
+    const write = `fs.writeFileSync("fence", process.env.ADRIFT_FENCE + " " + process.env.ADRIFT_TOKEN); process.exit(3)`;
+    expect(await adrift("lock till --", process.execPath, "-e", write)).toBe("3");
     const [fence = "", token = ""] = readFileSync(join(shell.folder, "fence"), "utf8").trim().split(" ");
     expect(fence).toMatch(/^\/locks\/till\/.*__lock__0000000000@\d+$/);
     expect(fence.endsWith(`@${token}`)).toBe(true);

@@ -1,8 +1,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
 import { startStandIns } from "../../../test/client/stand-in.fixture.ts";
 import { createTestShell, type TestShell } from "../../shell.fixture.ts";
+
+usePatientClock();
 
 let shell: TestShell;
 

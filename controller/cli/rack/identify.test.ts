@@ -1,6 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
 import { startStandIns } from "../../../test/client/stand-in.fixture.ts";
 import { createTestShell, type TestShell } from "../../shell.fixture.ts";
+
+usePatientClock();
 
 let shell: TestShell;
 let bench: Awaited<ReturnType<typeof startStandIns>>;

@@ -2,10 +2,13 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { CutterFailure } from "../cutter.ts";
 import { type Circuit, LeaseKeeper } from "./lease.ts";
 import { Ledger } from "./ledger.ts";
+
+usePatientClock();
 
 const bench = parseBench("name: rack\nboards: 2\n", "rack.yaml");
 const leaseMs = 150;

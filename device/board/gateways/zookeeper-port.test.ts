@@ -5,7 +5,10 @@ import { type Asked, encodeConnect, encodeRequest } from "../../gateway/zookeepe
 import { TestCluster } from "../../gateway/zookeeper/cluster.fixture.ts";
 import { FrameBuffer } from "../../gateway/zookeeper/frames.ts";
 import { createTestAuthority } from "../../mqtt/certificates.fixture.ts";
+import { usePatientClock } from "../../mqtt/patient-clock.fixture.ts";
 import { ZooKeeperPort } from "./zookeeper-port.ts";
+
+usePatientClock();
 
 /** A port of a cluster that answers at once. It serves clients in turns, as a board does. */
 let port: ZooKeeperPort;

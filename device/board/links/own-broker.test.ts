@@ -4,9 +4,12 @@ import { createTestAuthority } from "../../mqtt/certificates.fixture.ts";
 import type { BrokerConnection } from "../../mqtt/connection.ts";
 import { freePort } from "../../mqtt/free-port.fixture.ts";
 import type { Keys } from "../../mqtt/keys.ts";
+import { usePatientClock } from "../../mqtt/patient-clock.fixture.ts";
 import { eventually, TestClients } from "../../mqtt/test-client.fixture.ts";
 import { encodeWithhold } from "../../transport/withhold-codec.ts";
 import { OwnBroker } from "./own-broker.ts";
+
+usePatientClock();
 
 const authority = createTestAuthority();
 const testClients = new TestClients();
