@@ -42,22 +42,26 @@ const packagesOfPage = {
 const withoutRareParts = {
   name: "without rare parts",
   setup({ onLoad }) {
-    onLoad({ filter: /sim\/mutants\.ts$/ }, () => ({ contents: "export const mutants = [];" }));
-    onLoad({ filter: /controller\/planner\/solve\.ts$/ }, () => ({ contents: "export const solve = () => null;" }));
-    onLoad({ filter: /sim\/coordination\/coordination\.ts$/ }, () => ({ contents: "export class Coordination {}" }));
-    onLoad({ filter: /sim\/applications\/application-client\.ts$/ }, () => {
+    onLoad({ filter: fileFilter("sim/mutants.ts") }, () => ({ contents: "export const mutants = [];" }));
+    onLoad({ filter: fileFilter("controller/planner/solve.ts") }, () => ({
+      contents: "export const solve = () => null;",
+    }));
+    onLoad({ filter: fileFilter("sim/coordination/coordination.ts") }, () => ({
+      contents: "export class Coordination {}",
+    }));
+    onLoad({ filter: fileFilter("sim/applications/application-client.ts") }, () => {
       return { contents: "export class ApplicationClient {}" };
     });
-    onLoad({ filter: /sim\/coordination\/tree-recorder\.ts$/ }, () => {
+    onLoad({ filter: fileFilter("sim/coordination/tree-recorder.ts") }, () => {
       return { contents: "export class TreeRecorder { extend(observer) { return observer; } }" };
     });
-    onLoad({ filter: /controller\/analysis\/coordination\.ts$/ }, () => {
+    onLoad({ filter: fileFilter("controller/analysis/coordination.ts") }, () => {
       return { contents: "export class CoordinationState {} export const withoutPast = () => [];" };
     });
-    onLoad({ filter: /controller\/analysis\/holders\.ts$/ }, () => {
+    onLoad({ filter: fileFilter("controller/analysis/holders.ts") }, () => {
       return { contents: "export const holdersOf = () => []; export const findTwoHolders = () => null;" };
     });
-    onLoad({ filter: /controller\/report\/lock-story\.ts$/ }, () => ({
+    onLoad({ filter: fileFilter("controller/report/lock-story.ts") }, () => ({
       contents: "export const lockStoryOf = () => [];",
     }));
   },
@@ -71,7 +75,7 @@ const withoutRareParts = {
 const withoutExperiments = {
   name: "without experiments",
   setup({ onLoad }) {
-    onLoad({ filter: /controller\/labs\/experiment-checks\.ts$/ }, () => ({
+    onLoad({ filter: fileFilter("controller/labs/experiment-checks.ts") }, () => ({
       contents: "export const gapCheck = null; export const secondBenchCheck = null;",
     }));
   },
@@ -160,4 +164,13 @@ async function reduceFont(earlier) {
  */
 function codes(first, last) {
   return String.fromCodePoint(...Array.from({ length: last - first + 1 }, (_, place) => first + place));
+}
+
+/**
+ * Matches the path of a source file, with the separators of any system.
+ *
+ * @param {string} path relative to the checkout
+ */
+function fileFilter(path) {
+  return new RegExp(`${path.replaceAll(".", "\\.").replaceAll("/", "[/\\\\]")}$`);
 }

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, relative } from "node:path";
+import { dirname, join, posix, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, test } from "vitest";
 
@@ -223,7 +223,7 @@ function importers(room: string): string[] {
 }
 
 function importsOf(file: string, target: string): string {
-  const path = relative(dirname(file), target);
+  const path = posix.relative(dirname(file), target);
   const specifier = path.startsWith(".") ? path : `./${path}`;
   return `import "${specifier}";\nimport type {} from "${specifier}";\n`;
 }
@@ -281,7 +281,7 @@ function lintFolder(folder: string): Complaint[] {
   const found = stdout.matchAll(/^::\w+ title=(?<rule>[^,]+),file=(?<file>[^,]+),line=(?<line>\d+)/gm);
   return Array.from(found, ({ groups }) => ({
     rule: groups?.["rule"] ?? "",
-    file: relative(folder, groups?.["file"] ?? ""),
+    file: relative(folder, groups?.["file"] ?? "").replaceAll(sep, "/"),
     line: Number(groups?.["line"]),
   })).sort((a, b) => a.line - b.line);
 }

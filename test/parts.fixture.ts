@@ -1,7 +1,8 @@
 /** Decides whether system tests can use the real parts that they need. */
 
 import { existsSync } from "node:fs";
-import { delimiter, isAbsolute, join } from "node:path";
+import { isAbsolute } from "node:path";
+import { platform } from "../device/board/platform.ts";
 
 /**
  * Whether tests must be skipped because this computer lacks a part; prints which one. In CI no test is skipped, so it fails
@@ -19,6 +20,5 @@ export function lacks(...parts: readonly string[]): boolean {
 function has(part: string): boolean {
   if (part === "root") return process.getuid?.() === 0;
   if (isAbsolute(part)) return existsSync(part);
-  const folders = (process.env["PATH"] ?? "").split(delimiter);
-  return folders.some((folder) => existsSync(join(folder, part)));
+  return platform.findProgram(part) !== null;
 }

@@ -39,11 +39,12 @@ const seeds = (...numbers: readonly number[]): Job[] => numbers.map((seed) => ({
 describe("the workers of a campaign", () => {
   it("given seeds that end their worker, then these seeds fail and the others still run", async () => {
     const by = "a crash of the simulation";
+    const killed = process.platform === "win32" ? "ended with status 1" : "ended with SIGKILL";
     expect(await answersTo(seeds(1, 2, 3, 5, 6))).toMatchObject([
       { seed: 1, failure: null },
       { seed: 2, crashed: true, failure: { by, detail: "Its thread exited with status 3." } },
       { seed: 3, crashed: true, failure: { by, detail: expect.stringContaining("not caught") } },
-      { seed: 5, crashed: true, failure: { by, detail: expect.stringContaining("ended with SIGKILL") } },
+      { seed: 5, crashed: true, failure: { by, detail: expect.stringContaining(killed) } },
       { seed: 6, failure: null },
     ]);
   });

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, createServer, type TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { platform } from "../../device/board/platform.ts";
 import { keyFiles } from "../../device/mqtt/read-keys.ts";
 import { fillKeyFolder, type KeyFolderSettings } from "./key-folder.ts";
 
@@ -44,7 +45,7 @@ describe("given a new folder of keys", () => {
     await fillKeyFolder(folder, settings);
   });
 
-  it("then only its owner can read its files", () => {
+  it.runIf(platform.hasFileModes)("then only its owner can read its files", () => {
     expect(statSync(folder).mode & 0o777).toBe(0o700);
     const modes = readdirSync(folder).map((file) => statSync(join(folder, file)).mode & 0o777);
     expect(modes).toEqual([0o600, 0o600, 0o600, 0o600, 0o600, 0o600]);
@@ -126,7 +127,7 @@ describe("given a folder of keys, when it is filled again", () => {
     expect(certificate.subjectAltName).toBe(
       "DNS:localhost, IP Address:127.0.0.1, IP Address:0:0:0:0:0:0:0:1, IP Address:192.168.7.2, DNS:rack.example.org, IP Address:FD00:0:0:0:0:0:0:2",
     );
-    expect(statSync(pathOf(folder, "broker")).mode & 0o777).toBe(0o600);
+    if (platform.hasFileModes) expect(statSync(pathOf(folder, "broker")).mode & 0o777).toBe(0o600);
     expect(readdirSync(folder)).toHaveLength(4);
     expect((await fillKeyFolder(folder, at("192.168.7.2"))).kept).toEqual(["authority", "broker"]);
     expect(await handshake(folder, folder, "broker", "broker")).toEqual({ client: "broker", server: "broker" });

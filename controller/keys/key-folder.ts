@@ -9,6 +9,7 @@
 import { X509Certificate } from "node:crypto";
 import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { isIP } from "node:net";
+import { platform } from "../../device/board/platform.ts";
 import { errorCode } from "../../device/errors.ts";
 import { commonNameOf, keyFiles } from "../../device/mqtt/read-keys.ts";
 import { UserError } from "../shell.ts";
@@ -217,7 +218,7 @@ function canonical(place: string): string {
 }
 
 function warnIfOpen(path: string, { warnings }: Report): void {
-  if (process.platform === "win32" || (statSync(path).mode & 0o077) === 0) return;
+  if (!platform.isOpenToOthers(statSync(path))) return;
   warnings.push(`Other users can read ${path}: run "chmod 600 ${path}".`);
 }
 

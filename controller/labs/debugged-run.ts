@@ -1,10 +1,11 @@
 /** A failing run that is repeated in a process of its own, where a debugger can stop it. */
 
 import type { ChildProcess } from "node:child_process";
+import { platform } from "../../device/board/platform.ts";
 import { portsFrom } from "../benches/local/ports.ts";
 import type { EarlierFailure } from "./grade.ts";
 import type { Bundle } from "./learner.ts";
-import { endProcess, startProcess } from "./processes.ts";
+import { startProcess } from "./processes.ts";
 
 /** What the process repeats. */
 export type DebuggedCase = {
@@ -51,6 +52,6 @@ export class DebuggedRun {
 
   /** Ends the run, even if it is paused in a debugger. */
   end(): void {
-    endProcess(this.#child);
+    platform.killGroup(this.#child);
   }
 }

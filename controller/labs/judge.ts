@@ -1,10 +1,11 @@
 /** Runs learners' code in a process of its own, which may hang, crash or use too much memory. */
 
 import type { ChildProcess } from "node:child_process";
+import { platform } from "../../device/board/platform.ts";
 import type { AnswerTo, Job, JudgeMessage, WatchdogReport } from "./jobs.ts";
 import type { Bundle, Mistake } from "./learner.ts";
 import { createPlaceFinder } from "./places.ts";
-import { endProcess, startProcess } from "./processes.ts";
+import { startProcess } from "./processes.ts";
 
 /** The watchdog acts earlier, so that it can report the line. */
 const heapMaxMb = 1_500;
@@ -78,7 +79,7 @@ class JudgeProcess {
   }
 
   end(): void {
-    endProcess(this.#child);
+    platform.killGroup(this.#child);
   }
 }
 

@@ -1,28 +1,19 @@
-/** Starts and ends processes that run learners' code. */
+/** Starts processes that run learners' code. */
 
 import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { platform } from "../../device/board/platform.ts";
 
 const entry = fileURLToPath(new URL("./process-entry.mjs", import.meta.url));
 
 /** Starts a process with a module of this folder. Its file descriptor 3 is a pipe to this process. */
 export function startProcess(module: string, nodeOptions: readonly string[]): ChildProcess {
-  // The child has a process group of its own, so that `endProcess` reaches what the learner's code starts.
+  // The child has a process group of its own, so that `killGroup` reaches what the learner's code starts.
   return fork(entry, [module], {
-    detached: true,
+    ...platform.ownGroup,
     execArgv: [...nodeOptions],
     // An editor's terminal may set NODE_OPTIONS to attach a debugger to every process.
     env: { ...process.env, NODE_OPTIONS: "" },
     stdio: ["ignore", "ignore", "ignore", "pipe", "ipc"],
   });
-}
-
-/** Ends a process, and those that the learner's code started. */
-export function endProcess({ pid }: ChildProcess): void {
-  if (pid === undefined) return;
-  try {
-    process.kill(-pid, "SIGKILL");
-  } catch {
-    // The group has no processes any more.
-  }
 }

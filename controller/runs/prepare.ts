@@ -2,6 +2,7 @@
 
 import { type Bench, parseBench, YamlFileError } from "../../hardware/bench.ts";
 import type { BenchKind } from "../bench.ts";
+import { systemProblems } from "../benches/system-limits.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { problems, workloadProblem } from "../experiment/feasibility/problems.ts";
 import type { Experiment } from "../experiment/model.ts";
@@ -32,6 +33,9 @@ export function prepare(
   const found = [
     ...(workload === null ? [] : [{ line: 1, message: workload }]),
     ...problems(experiment, bench, kind).filter(({ isWiring }) => !(isDryRun && isWiring)),
+    ...experiment.faults.flatMap(({ fault, line }) =>
+      systemProblems(fault, kind).map((message) => ({ line, message })),
+    ),
   ].map(({ line, message }) => ({ file: experimentFile.name, line, column: 1, message }));
   if (found.length > 0) throw new YamlFileError(found);
   return { experiment, bench, experimentFile, benchFile };

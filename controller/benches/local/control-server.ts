@@ -1,14 +1,23 @@
 /** The socket on which a running bench accepts requests of the same user's processes. */
 
 import { createServer, type Server, type Socket } from "node:net";
+import { platform } from "../../../device/board/platform.ts";
+import { UserError } from "../../shell.ts";
 import { type ControlReply, type ControlRequest, lineBytesMax, parseRequest } from "./control-protocol.ts";
+
+/** The address of the socket of a bench. @throws {UserError} if the path of its temporary folder is too long */
+export function controlAddress(runFolder: string): string {
+  const address = platform.socketIn(runFolder, "control");
+  if (address !== null) return address;
+  throw new UserError(`The path ${runFolder} is too long for a socket. Set TMPDIR to a shorter one, such as /tmp.`);
+}
 
 /** Answers requests until it is closed. */
 export class ControlServer {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
 
-  /** @param path the socket's path, in a folder that only this user can open */
+  /** @param path the `controlAddress` of a folder that only this user can open */
   static async open(path: string, carryOut: (request: ControlRequest) => ControlReply): Promise<ControlServer> {
     const control = new ControlServer(carryOut);
     await new Promise<void>((resolve, reject) => {

@@ -9,21 +9,23 @@ import { readyBench } from "../../ready.ts";
 import { type Controllable, carryOutRequest } from "./control.ts";
 import { askBench, NoBenchError } from "./control-client.ts";
 import type { ControlRequest } from "./control-protocol.ts";
-import { ControlServer } from "./control-server.ts";
+import { ControlServer, controlAddress } from "./control-server.ts";
 
 let folder: string;
 let path: string;
 let server: ControlServer;
+let leader: string | null;
 let cuts: Map<string, { readonly direction: CutDirection; readonly leaseMs: number | null }>;
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), "adrift-control-"));
-  path = join(folder, "control");
+  path = controlAddress(folder);
   cuts = new Map();
   const bench = parseBench(readyBench("two-switches")?.text ?? "", "two-switches.yaml");
   const on: Controllable = {
     bench,
     machines: { boards: [] },
+    leader: () => leader,
     cabling: {
       get cuts() {
         return Array.from(cuts, ([cable, { direction, leaseMs }]) => ({ cable, direction, remainingMs: leaseMs }));
@@ -64,6 +66,14 @@ describe("a request over the socket", () => {
       alone: [],
     });
     expect(cuts).toEqual(new Map([["trunk", { direction: "both", leaseMs: 30_000 }]]));
+  });
+
+  test("cuts the cable of the leader, if there is one", async () => {
+    const request: ControlRequest = { do: "cut", names: ["leader"], from: null, ...lease };
+    leader = null;
+    expect(await errorOf(request)).toMatch(/^No board leads/);
+    leader = "pi-4";
+    expect((await did(request)).cables).toEqual(["pi-4"]);
   });
 
   test("cuts one direction, from the named end", async () => {

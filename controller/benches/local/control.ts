@@ -15,6 +15,8 @@ export type Controllable = {
   readonly bench: Bench;
   readonly cabling: Pick<Cabling, "cuts" | "cut" | "heal">;
   readonly machines: Pick<ProcessMachines, "boards">;
+  /** The board that leads; `null` if none does. */
+  leader(): string | null;
 };
 
 /** Carries out one request. */
@@ -31,7 +33,8 @@ export function carryOutRequest(on: Controllable, request: ControlRequest): Cont
 function perform(on: Controllable, request: ControlRequest): ControlResult {
   switch (request.do) {
     case "cut": {
-      const cables = cablesOf(on.bench, request.names);
+      const names = request.names.map((name) => resolveLeader(on, name));
+      const cables = cablesOf(on.bench, names);
       if (cables.length === 0) throw new UserError("Which cable? Name at least one.");
       // All names are checked before the first cut.
       const cuts = cables.map((cable) => ({ cable, direction: directionOf(on.bench, cable, request.from) }));
@@ -63,6 +66,16 @@ function perform(on: Controllable, request: ControlRequest): ControlResult {
 function resultOf({ bench, cabling }: Controllable, cables: readonly string[]): ControlResult {
   const groups = groupsWith(bench, new Set(cabling.cuts.map(({ cable }) => cable)));
   return { cables, groups, alone: [] };
+}
+
+/** Replaces the word `leader` by that board's name, unless the bench itself uses the word as a name. */
+function resolveLeader({ bench, leader }: Controllable, name: string): string {
+  const isNamed = bench.cables.some((cable) => cable.name === name || cable.ends.some(({ node }) => node === name));
+  if (name !== "leader" || isNamed) return name;
+  const board = leader();
+  if (board === null)
+    throw new UserError("No board leads at the moment. Try again after the election, or name a board.");
+  return board;
 }
 
 /** The cables that the names select: one for a cable's name, all its cables for a machine or switch. */

@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as z from "zod/mini";
 import { isAlive, type ProcessIdentity } from "../../../device/board/disk/process-identity.ts";
+import { platform } from "../../../device/board/platform.ts";
 import type { Warden } from "./warden.ts";
 
 /** The prefix of the temporary folders of benches. */
@@ -64,9 +65,8 @@ async function sweep(folder: string): Promise<void> {
 
 /** The remaining processes of a dead bench; `null` if it is alive, or another user's. @throws if it is not a bench */
 async function processesLeft(folder: string): Promise<readonly ProcessIdentity[] | null> {
-  const { uid } = await lstat(folder);
   // The folder is in /tmp, where another user could create one that lists this user's processes.
-  if (uid !== process.getuid?.()) return null;
+  if (!platform.isOwn(await lstat(folder))) return null;
   const found = record.parse(JSON.parse(await readFile(recordIn(folder), "utf8")));
   return (await isAlive(found.owner)) ? null : found.processes;
 }

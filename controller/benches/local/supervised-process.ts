@@ -1,6 +1,7 @@
 /** A child process that is restarted when it dies by itself, a limited number of times. */
 
 import { type ChildProcess, type Serializable, spawn } from "node:child_process";
+import { platform } from "../../../device/board/platform.ts";
 import type { LogFile } from "./log-file.ts";
 import type { Warden } from "./warden.ts";
 
@@ -88,7 +89,7 @@ export class SupervisedProcess {
   /** Sends SIGTERM, and SIGKILL after `withinMs`. A paused process is resumed first, since it could not react. */
   async terminate(withinMs: number): Promise<void> {
     this.#isWanted = false;
-    this.#child?.kill("SIGCONT");
+    if (this.#state === "paused") this.#child?.kill("SIGCONT");
     this.#child?.kill("SIGTERM");
     const timer = setTimeout(() => this.#child?.kill("SIGKILL"), withinMs);
     await this.#gone;
@@ -119,9 +120,9 @@ export class SupervisedProcess {
   #spawn(): void {
     const { command, hasChannel, log, warden } = this.#settings;
     const [program = "", ...args] = command;
-    // Its own session, so that Ctrl-C reaches only the controller, which then ends the boards.
+    // Ctrl-C must reach only the controller, which then ends the boards.
     const child = spawn(program, args, {
-      detached: true,
+      ...platform.ownGroup,
       stdio: ["ignore", "pipe", "pipe", ...(hasChannel ? (["ipc"] as const) : [])],
     });
     this.#child = child;

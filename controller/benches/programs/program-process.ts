@@ -1,8 +1,10 @@
 /** Runs a learner's program as a process, and reports its output, errors and exit. */
 
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
+import spawn from "cross-spawn";
+import { platform } from "../../../device/board/platform.ts";
 import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
 import { NodeFailure } from "./trial-types.ts";
@@ -46,7 +48,8 @@ export class ProgramProcess {
     this.#listener = listener;
     this.#warden = warden;
     const { file, args, folder, environment } = command;
-    const child = spawn(file, args, { cwd: folder, env: environment, stdio: "pipe", detached: true });
+    // Unlike Node's `spawn`, this one also starts `.cmd` files and scripts with `#!` on Windows.
+    const child = spawn(file, args, { cwd: folder, env: environment, ...platform.ownGroup });
     this.#child = child;
     if (child.pid !== undefined) warden.watch(child.pid);
     log.follow(null, child.stderr);
@@ -70,19 +73,8 @@ export class ProgramProcess {
     if (this.#isOver) return;
     this.#isOver = true;
     clearInterval(this.#memoryCheck);
-    this.signal("SIGKILL");
+    platform.killGroup(this.#child);
     if (this.#child.pid !== undefined) this.#warden.forget(this.#child.pid);
-  }
-
-  /** Sends a signal to the process and everything that it started. */
-  signal(signal: NodeJS.Signals): void {
-    const { pid } = this.#child;
-    if (pid === undefined) return;
-    try {
-      process.kill(-pid, signal);
-    } catch {
-      // All of them have ended.
-    }
   }
 
   #read(text: string): void {

@@ -38,20 +38,15 @@ function put(name: string, content: string | Uint8Array): void {
 
 /** These refusals need no mtools, and come before anything is written. */
 describe("adrift flash refuses", () => {
-  it("given an output file that is a device, a folder, or the source image, then it is rejected, even with --yes", async () => {
+  it("given an output file that is a folder or the source image, then it is rejected, even with --yes", async () => {
     mkdirSync(join(shell.folder, "folder"));
     linkSync(join(shell.folder, "stock.img"), join(shell.folder, "hard.img"));
-    symlinkSync("stock.img", join(shell.folder, "soft.img"));
-    symlinkSync("/dev/full", join(shell.folder, "device.img"));
     linkSync(join(shell.folder, "stock.img"), join(shell.folder, "next.img.unfinished"));
     for (const [place, message] of [
-      ["/dev/full", /is a device, not a file/],
-      ["device.img", /is a device, not a file/],
-      ["folder", /folder is a folder: .*folder\/card\.img/],
+      ["folder", /folder is a folder: .*folder.card\.img/],
       ["nowhere/card.img", /nowhere\/card\.img cannot be written: its folder/],
       ["stock.img", /stock\.img is an input file/],
       ["hard.img", /hard\.img is an input file/],
-      ["soft.img", /soft\.img is an input file/],
       ["next.img", /next\.img\.unfinished is an input file/],
     ] as const) {
       const { status, err } = await shell.adrift(["flash", "pi-3", "--image", "stock.img", "--out", place, "--yes"]);
@@ -59,9 +54,23 @@ describe("adrift flash refuses", () => {
       expect(err).toMatch(message);
     }
     expect(readFileSync(join(shell.folder, "stock.img"))).toEqual(Buffer.from(partitionTable()));
-    expect(statSync("/dev/full").isCharacterDevice()).toBe(true);
     const both = ["flash", "pi-2", "pi-3", "--image", "stock.img", "--out", "a.img", "--out", "./a.img"];
     expect((await shell.adrift(both)).err).toContain("./a.img is named twice");
+  });
+
+  it.runIf(existsSync("/dev/full"))("given a device or a symbolic link as output, then it is rejected", async () => {
+    symlinkSync("stock.img", join(shell.folder, "soft.img"));
+    symlinkSync("/dev/full", join(shell.folder, "device.img"));
+    for (const [place, message] of [
+      ["/dev/full", /is a device, not a file/],
+      ["device.img", /is a device, not a file/],
+      ["soft.img", /soft\.img is an input file/],
+    ] as const) {
+      const ended = await shell.adrift(["flash", "pi-3", "--image", "stock.img", "--out", place, "--yes"]);
+      expect(ended).toMatchObject({ status: 64, err: expect.stringMatching(message) });
+    }
+    expect(readFileSync(join(shell.folder, "stock.img"))).toEqual(Buffer.from(partitionTable()));
+    expect(statSync("/dev/full").isCharacterDevice()).toBe(true);
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import type { StateListener } from "../../../device/mqtt/client-session.ts";
 import { runWhileHeld } from "./hold.ts";
 
@@ -24,13 +24,20 @@ async function loseLock(name: string, meanwhile: () => void) {
     { kind: "elect", name, command: ["sh", "-c", script] },
     { token: 1, fence, onState },
   );
-  await vi.waitFor(() => expect(existsSync(join(folder, name))).toBe(true), { timeout: 30_000 });
+  await expect.poll(() => existsSync(join(folder, name))).toBe(true);
   report.state("jeopardy");
   meanwhile();
   return await ended;
 }
 
-test("given a lock in doubt, then the command ends, and an election goes on unless this process has got a signal", async () => {
-  expect(await loseLock("first", () => undefined)).toEqual({ status: 0, isLost: true });
-  expect(await loseLock("second", () => void process.emit("SIGTERM", "SIGTERM"))).toEqual({ status: 0, isLost: false });
-});
+// Windows cannot ask a process to end.
+test.skipIf(process.platform === "win32")(
+  "given a lock in doubt, then the command ends, and an election goes on unless this process has got a signal",
+  async () => {
+    expect(await loseLock("first", () => undefined)).toEqual({ status: 0, isLost: true });
+    expect(await loseLock("second", () => void process.emit("SIGTERM", "SIGTERM"))).toEqual({
+      status: 0,
+      isLost: false,
+    });
+  },
+);

@@ -10,7 +10,8 @@ export function openKeyboard(input: ReadStream): Keyboard & { close(): void } {
   const keys: string[] = [];
   const onData = (data: Buffer): void => {
     for (const key of data.toString()) {
-      if (key === ctrlC) process.kill(process.pid, "SIGINT");
+      // A real signal would kill the process on Windows, and leave the terminal in raw mode.
+      if (key === ctrlC) process.emit("SIGINT", "SIGINT");
       else keys.push(key);
     }
   };

@@ -4,9 +4,9 @@ import { join, resolve } from "node:path";
 import { keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure, type ExperimentBench } from "../../bench.ts";
 import { carryOutRequest } from "../../benches/local/control.ts";
-import { ControlServer } from "../../benches/local/control-server.ts";
+import { ControlServer, controlAddress } from "../../benches/local/control-server.ts";
 import { type LocalBench, type LocalBenchEvent, startLocalBench } from "../../benches/local/local-bench.ts";
 import { connectLocalBench } from "../../benches/local/open.ts";
 import { portsFrom } from "../../benches/local/ports.ts";
@@ -52,12 +52,16 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
   const local = await start(bench, shell.folder, { ...options, keys }, onEvent);
   const toClose: (() => Promise<unknown>)[] = [];
   try {
-    const control = join(local.runFolder, "control");
-    const server = await ControlServer.open(control, (request) => carryOutRequest(local, request));
+    const control = controlAddress(local.runFolder);
+    let connected: Pick<ExperimentBench, "view"> | null = null;
+    const { cabling, machines } = local;
+    const controlled = { bench, cabling, machines, leader: () => connected?.view().leader ?? null };
+    const server = await ControlServer.open(control, (request) => carryOutRequest(controlled, request));
     toClose.push(() => server.close());
     writeUpFileOf(local, shell.folder, keys);
     const identity = keys === null ? null : readKeys(keys, controllerName);
     const running = await connectLocalBench(local, { keys: identity, deaths: [] }, (close) => toClose.unshift(close));
+    connected = running;
     const place = await portsFrom(pagePort)();
     page = await serveBenchPage(running, { place, hasClients: false, person: null });
     toClose.unshift(page.close);
@@ -120,7 +124,7 @@ function writeUpFileOf(local: LocalBench, folder: string, keys: string | null): 
     cluster: local.bench.cluster,
     brokers: local.brokers.map(({ name, url }) => ({ name, url })),
     keys,
-    control: join(local.runFolder, "control"),
+    control: controlAddress(local.runFolder),
   });
 }
 

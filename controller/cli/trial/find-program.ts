@@ -1,7 +1,8 @@
 /** Finds the program that runs on the nodes: a command, or a file with a program for this process. */
 
-import { accessSync, closeSync, constants, openSync, readFileSync, readSync, statSync } from "node:fs";
-import { delimiter, extname, join, resolve } from "node:path";
+import { accessSync, closeSync, constants, existsSync, openSync, readFileSync, readSync, statSync } from "node:fs";
+import { extname, resolve } from "node:path";
+import { platform } from "../../../device/board/platform.ts";
 import type { ProgramCommand } from "../../benches/programs/program-process.ts";
 import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
@@ -32,8 +33,9 @@ export function findCommand(bin: string | undefined, words: readonly string[], f
     );
   }
   const environment = { ...process.env, PYTHONHASHSEED: "0", PYTHONUNBUFFERED: "1" };
-  // `echo.py` is a file, but `python3.11` a command.
-  const isPath = bin !== undefined || /[/\\]|\.[a-z]+$/i.test(name);
+  // `echo.py` is a file, but `python3.11` a command. `python.exe` may be either.
+  const isFileName = platform.hasProgramEnding(name) ? existsSync(resolve(folder, name)) : /\.[a-z]+$/i.test(name);
+  const isPath = bin !== undefined || /[/\\]/.test(name) || isFileName;
   const file = isPath ? checkedFile(resolve(folder, name), name, args) : onPath(name);
   return { file, args, folder, environment };
 }
@@ -50,6 +52,7 @@ function checkedFile(path: string, name: string, args: readonly string[]): strin
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new UserError(`There is no file ${name} in this folder.`);
   if (stats.isDirectory()) throw new UserError(`${name} is a folder. Give the program in it that runs a node.`);
+  if (platform.hasProgramEnding(name)) return path;
   const interpreter = interpreters[extname(name)];
   const instead = interpreter === undefined ? "" : `, or write: -- ${[interpreter, name, ...args].join(" ")}`;
   try {
@@ -76,10 +79,8 @@ function isScriptWithoutInterpreter(path: string): boolean {
 }
 
 function onPath(name: string): string {
-  for (const folder of (process.env["PATH"] ?? "").split(delimiter)) {
-    const path = join(folder, name);
-    if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) return path;
-  }
+  const path = platform.findProgram(name);
+  if (path !== null) return path;
   throw new UserError(
     `There is no command ${name} on this machine. Is it installed? A file needs its path, as in ./${name}.`,
   );

@@ -5,8 +5,8 @@
 
 import { spawn } from "node:child_process";
 import { lstatSync, mkdirSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { platform } from "../../../device/board/platform.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { CommandResult, HostPlace } from "../cutter-context.ts";
 import { quoted } from "./quoted.ts";
@@ -67,7 +67,7 @@ function options(): readonly string[] {
   return [
     ...["-o", "BatchMode=yes", "-o", "ConnectTimeout=3"],
     ...["-o", "ServerAliveInterval=1", "-o", "ServerAliveCountMax=3"],
-    ...["-o", "ControlMaster=auto", "-o", "ControlPersist=60", "-o", `ControlPath=${join(socketFolder(), "%C")}`],
+    ...sharingOptions(),
   ];
 }
 
@@ -75,13 +75,15 @@ function destination({ host, user }: SshPlace): readonly string[] {
   return user === null ? ["--", host] : ["-l", user, "--", host];
 }
 
-/** The folder of the connection sockets, shared by all processes of this user. Socket paths must be short. */
-function socketFolder(): string {
-  const uid = process.getuid?.() ?? 0;
-  const folder = join(tmpdir(), `adrift-ssh-${uid}`);
+/** The options with which all processes of this user share one connection to each machine. */
+function sharingOptions(): readonly string[] {
+  const folder = platform.sshSocketFolder;
+  if (folder === null) return [];
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const found = lstatSync(folder);
-  if (found.isDirectory() && found.uid === uid && (found.mode & 0o077) === 0) return folder;
+  if (found.isDirectory() && platform.isOwn(found) && !platform.isOpenToOthers(found)) {
+    return ["-o", "ControlMaster=auto", "-o", "ControlPersist=60", "-o", `ControlPath=${join(folder, "%C")}`];
+  }
   throw new CutterFailure(
     `${folder} must be a folder that only you have access to. Remove it, and it will be created again.`,
   );

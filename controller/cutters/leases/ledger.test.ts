@@ -13,6 +13,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Folder } from "../../../device/board/disk/folder.ts";
 import { thisProcess } from "../../../device/board/disk/process-identity.ts";
+import { platform } from "../../../device/board/platform.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { CutterFailure } from "../cutter.ts";
 import { absentPerson } from "../person.ts";
@@ -40,7 +41,7 @@ describe("the ledger", () => {
     const path = await ledger.add(written);
     const [found] = await readLedger(ledger.folder);
     expect(found).toMatchObject({ path, entry: written });
-    expect(statSync(ledger.folder).mode & 0o777).toBe(0o700);
+    if (platform.hasFileModes) expect(statSync(ledger.folder).mode & 0o777).toBe(0o700);
     expect(readdirSync(ledger.folder)).toHaveLength(1);
     await ledger.remove(path);
     await ledger.remove(path);
@@ -110,7 +111,7 @@ describe("the ledger", () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  test("given a folder that other users may enter, then it is rejected", async () => {
+  test.runIf(platform.hasFileModes)("given a folder that other users may enter, then it is rejected", async () => {
     chmodSync(folder, 0o755);
     await expect(Ledger.open(folder)).rejects.toThrow(`chmod 700 ${folder}`);
   });

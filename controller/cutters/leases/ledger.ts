@@ -12,6 +12,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { Folder, makeFolder } from "../../../device/board/disk/folder.ts";
 import { isAlive, type ProcessIdentity } from "../../../device/board/disk/process-identity.ts";
+import { platform } from "../../../device/board/platform.ts";
 import { crc32c } from "../../../device/crc32c.ts";
 import { errorCode, messageOf } from "../../../device/errors.ts";
 import type { Bench } from "../../../hardware/bench.ts";
@@ -206,8 +207,8 @@ function checksum(json: string): string {
 
 /** Entries control devices, so no other user may write to the ledger. */
 async function checkPrivate(folder: string): Promise<void> {
-  const { uid, mode } = await stat(folder);
-  if (uid === process.getuid?.() && (mode & 0o077) === 0) return;
+  const stats = await stat(folder);
+  if (platform.isOwn(stats) && !platform.isOpenToOthers(stats)) return;
   throw new CutterFailure(
     `${folder}: other users have access to this folder, which records what is cut. Remove their access: chmod 700 ${folder}`,
   );

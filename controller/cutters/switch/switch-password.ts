@@ -2,6 +2,7 @@
 
 import { readFile, stat } from "node:fs/promises";
 import { resolve } from "node:path";
+import { platform } from "../../../device/board/platform.ts";
 import { messageOf } from "../../../device/errors.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
 import { CutterFailure } from "../cutter.ts";
@@ -23,7 +24,7 @@ const othersMay = 0o066;
 export async function readSecrets(management: SwitchManagement, folder: string): Promise<Secrets> {
   const file = resolve(folder, management.passwordFile);
   const { mode, text } = await readSmallFile(file);
-  if (process.platform !== "win32" && (mode & othersMay) !== 0) {
+  if (platform.isOpenToOthers({ mode: mode & othersMay })) {
     throw new CutterFailure(
       `${file} contains the password of the switch at ${management.address}, and other users of this machine may read or ` +
         `change it. Remove their access: chmod 600 ${file}`,

@@ -2,6 +2,7 @@
 
 import type { Bench } from "../../../hardware/model.ts";
 import type { RealKind } from "../../bench.ts";
+import { systemProblems } from "../../benches/system-limits.ts";
 import { type ActName, effectOf } from "../../experiment/acts.ts";
 import { problemsOf } from "../../experiment/feasibility/problems.ts";
 import type { Refusal } from "../film/opened.ts";
@@ -11,7 +12,8 @@ const boardActs = ["kill", "off", "pause", "slow"] as const satisfies readonly A
 export function refusalsOf(bench: Bench, kind: RealKind): readonly Refusal[] {
   return actsOn(bench).flatMap((act) => {
     const effect = effectOf(act);
-    const why = effect.kind === "begin" ? problemsOf(effect.fault, bench, kind).messages : [];
+    if (effect.kind !== "begin") return [];
+    const why = [...problemsOf(effect.fault, bench, kind).messages, ...systemProblems(effect.fault, kind)];
     return why.length === 0 ? [] : [{ ...act, why: why.join(" ") }];
   });
 }

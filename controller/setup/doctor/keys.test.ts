@@ -2,6 +2,7 @@ import { chmodSync, cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { platform } from "../../../device/board/platform.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { fillKeyFolder } from "../../keys/key-folder.ts";
@@ -45,15 +46,18 @@ describe("the keys beside a bench", () => {
     expect(findings[0]?.advice).toMatch(/Delete .*pi-1\.pem, keep .*pi-1\.key\.pem, run "npx adrift init"/);
   });
 
-  it("given a private key that others may read, then that is wrong, the authority's too", () => {
-    cpSync(good, folder, { recursive: true });
-    chmodSync(keyFiles(folder, "pi-2").privateKey, 0o644);
-    chmodSync(keyFiles(folder, "authority").privateKey, 0o640);
-    expect(findingsOf()).toMatchObject([
-      { condition: "wrong", where: "pi-2", what: expect.stringContaining("chmod 600") },
-      { condition: "wrong", where: "authority", advice: expect.stringContaining("chmod 600") },
-    ]);
-  });
+  it.runIf(platform.hasFileModes)(
+    "given a private key that others may read, then that is wrong, the authority's too",
+    () => {
+      cpSync(good, folder, { recursive: true });
+      chmodSync(keyFiles(folder, "pi-2").privateKey, 0o644);
+      chmodSync(keyFiles(folder, "authority").privateKey, 0o640);
+      expect(findingsOf()).toMatchObject([
+        { condition: "wrong", where: "pi-2", what: expect.stringContaining("chmod 600") },
+        { condition: "wrong", where: "authority", advice: expect.stringContaining("chmod 600") },
+      ]);
+    },
+  );
 
   it("given a board without keys here, then it may have them on its card; a controller needs them here", () => {
     cpSync(good, folder, { recursive: true });

@@ -2,6 +2,7 @@
 
 import { X509Certificate } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { platform } from "../../../device/board/platform.ts";
 import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import type { Bench } from "../../../hardware/bench.ts";
@@ -95,7 +96,7 @@ function checkAuthority(folder: string, now: Date): readonly Finding[] {
     const cure = "Make a new folder of keys, and new cards: all certificates expire with it.";
     findings.push(warning(authorityFile, `its certificate expires on ${end}`, cure));
   }
-  if (existsSync(privateKey) && process.platform !== "win32" && (statSync(privateKey).mode & 0o077) !== 0) {
+  if (existsSync(privateKey) && platform.isOpenToOthers(statSync(privateKey))) {
     const what = `other users can read ${privateKey}, and could use it to issue keys for any name`;
     findings.push(wrong(authorityFile, what, `Run: chmod 600 ${privateKey}`));
   }

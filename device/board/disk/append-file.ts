@@ -20,6 +20,7 @@
  */
 
 import fs from "node:fs";
+import { platform } from "../platform.ts";
 
 /** Called at the end of an operation, with the operating system's error or `null`. */
 export type OnDone = (error: Error | null) => void;
@@ -59,7 +60,7 @@ export class AppendFile {
     try {
       await toPromise((done) => fs.fsync(file, done));
       const sizeBytes = await sizeOf(file);
-      const durableFile = process.platform === "linux" ? await openFile(path, O_WRONLY | O_DSYNC) : null;
+      const durableFile = platform.hasDurableWrites ? await openFile(path, O_WRONLY | O_DSYNC) : null;
       return new AppendFile(file, durableFile, sizeBytes);
     } catch (error) {
       fs.close(file, ignored);

@@ -4,6 +4,7 @@ import { describe, expect, inject, onTestFinished, test } from "vitest";
 import { crc32c } from "../../crc32c.ts";
 import { sealText } from "../../storage/sealed-text.ts";
 import { boot } from "../../storage/storage.fixture.ts";
+import { platform } from "../platform.ts";
 import { type DataFolder, isEmptyDataFolder, openDataFolder, provision } from "./data-folder.ts";
 import { openFileDisk } from "./file-disk.ts";
 import { openReadyLog, save, temporaryFolder } from "./folder.fixture.ts";
@@ -20,7 +21,7 @@ describe("opening a data folder", () => {
   test("given no such folder, then it is created with its content, for this user only", async () => {
     const path = join(temporaryFolder(), "pi-1");
     const { logFolder, flightFolder } = await openFolder(path);
-    expect(statSync(path).mode & 0o777).toBe(0o700);
+    if (platform.hasFileModes) expect(statSync(path).mode & 0o777).toBe(0o700);
     expect(readdirSync(path)).toEqual(["boot", "flight", "lock", "log"]);
     expect([logFolder, flightFolder]).toEqual([join(path, "log"), join(path, "flight")]);
   });

@@ -14,6 +14,7 @@ import { join } from "node:path";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { diskSuite } from "../../storage/disk.suite.ts";
 import type { DiskResult } from "../../storage/disk.ts";
+import { platform } from "../platform.ts";
 import { type FileDisk, type FileDiskOptions, openFileDisk } from "./file-disk.ts";
 import { appendAndFlush, bytes, resultOf, temporaryFolder } from "./folder.fixture.ts";
 
@@ -51,7 +52,7 @@ describe("opening a folder as a disk", () => {
   test("given no such folder, then it is created, for this user only", async () => {
     const folder = join(temporaryFolder(), "card", "log");
     await openDisk(folder);
-    expect(fs.statSync(folder).mode & 0o777).toBe(0o700);
+    if (platform.hasFileModes) expect(fs.statSync(folder).mode & 0o777).toBe(0o700);
   });
 
   test("given a file at its path, or at the path of a parent, then the error says so", async () => {
@@ -65,13 +66,15 @@ describe("opening a folder as a disk", () => {
     }
   });
 
-  test.skipIf(process.getuid?.() === 0)("given a folder without write permission, then the error says so", async () => {
+  const obeysModes = platform.hasFileModes && process.getuid?.() !== 0;
+
+  test.runIf(obeysModes)("given a read-only folder, then the error says so", async () => {
     const folder = temporaryFolder();
     chmodSync(folder, 0o500);
     await expect(openFileDisk(folder)).rejects.toThrow(/this user may not write there/);
   });
 
-  test("given a path where no folder can be created, then the error says so", async () => {
+  test.runIf(existsSync("/proc/self"))("given a path below /proc, then the error says that it is missing", async () => {
     await expect(openFileDisk("/proc/adrift/log")).rejects.toThrow(/^\/proc\/adrift\/log: there is no such folder/);
   });
 

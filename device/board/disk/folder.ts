@@ -3,6 +3,7 @@
 import fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { errorCode } from "../../errors.ts";
+import { platform } from "../platform.ts";
 import { openFile, toPromise, writeAll } from "./append-file.ts";
 
 /** The suffix of an unfinished file that will replace another one. No other file name may end with it. */
@@ -47,6 +48,7 @@ export class Folder {
   /** Makes created, renamed and removed names durable. */
   async flush(): Promise<void> {
     if (this.failure !== null) throw this.failure;
+    if (!platform.canFlushFolders) return;
     try {
       await toPromise((done) => fs.fsync(this.#folder, done));
     } catch (error) {
