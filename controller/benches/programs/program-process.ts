@@ -3,7 +3,7 @@
 import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import spawn from "cross-spawn";
+import { spawn } from "cross-spawn";
 import { platform } from "../../../device/board/platform.ts";
 import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
