@@ -39,9 +39,10 @@ describe("given the package, packed and installed in an empty folder", () => {
     expect(files.filter((file) => /release|page\/tab\//.test(file))).toEqual([]);
   });
 
-  test("then the simulator needs only three packages", () => {
+  test("then the simulator needs only four packages and theirs", () => {
     const packages = readdirSync(join(folder, "node_modules")).filter((name) => !name.startsWith("."));
-    expect(packages).toEqual(["adrift-raft", "commander", "yaml", "zod"]);
+    const ofCrossSpawn = ["cross-spawn", "isexe", "path-key", "shebang-command", "shebang-regex", "which"];
+    expect(packages).toEqual(["adrift-raft", "commander", "yaml", "zod", ...ofCrossSpawn].sort());
     expect(run(process.execPath, [join(installed, "bin/adrift.mjs"), "run", "cut-leader"])).toContain("VALID");
   });
 
