@@ -92,6 +92,7 @@ export class BoardRuntime {
       keys,
       ownBroker,
       disk: faulty?.disk ?? disk,
+      logFolder: folder.logFolder,
       clock,
       flight,
       carrier: () => carrier.state(),

@@ -37,6 +37,8 @@ export type BoardSettings = {
   /** The broker on this board, if there is one. */
   readonly ownBroker: OwnBroker | null;
   readonly disk: Disk;
+  /** The folder of `disk`. */
+  readonly logFolder: string;
   readonly clock: BoardClock;
   readonly flight: FlightRecorder;
   /** Whether a network interface has a carrier; `null`: unknown. */
@@ -177,11 +179,12 @@ export class Board {
   }
 
   #createZooKeeper(): ZooKeeperService {
-    const { configuration, clock, keys, handlers } = this.#settings;
+    const { configuration, clock, keys, logFolder, handlers } = this.#settings;
     return new ZooKeeperService({
       board: configuration.board,
       linearizableReads: configuration.zookeeper?.linearizableReads ?? false,
       keys,
+      logFolder,
       nowUs: () => clock.monotonicUs(),
       replica: () => this.#replica ?? null,
       onInput: () => this.#turn.serveClients(),

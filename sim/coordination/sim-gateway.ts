@@ -88,7 +88,7 @@ export class SimGateway implements BoardGateway, Port {
 
   connected(stream: Stream): void {
     this.#streams.set(stream.id, stream);
-    this.#gateway.connected(stream.id, "10.0.0.1", this.#nowUs);
+    this.#gateway.connected(stream.id, { address: "10.0.0.1", port: stream.id }, this.#nowUs);
   }
 
   received(stream: Stream, bytes: Uint8Array): void {

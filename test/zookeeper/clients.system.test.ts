@@ -1,11 +1,11 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { lacks } from "../parts.fixture.ts";
 import { startBoards, type TestBoards } from "./boards.fixture.ts";
-import { jars, lacksKazoo, linesOf } from "./programs.fixture.ts";
+import { askWord, jars, lacksKazoo, linesOf } from "./programs.fixture.ts";
 
 const folder = fileURLToPath(new URL("clients", import.meta.url));
 
@@ -102,6 +102,32 @@ test.skipIf(lacks("/usr/share/zookeeper/bin/zkServer.sh"))(
     expect(lines.filter((line) => /^\[.*zookeeper.*\]$/.test(line)).at(-1)).not.toContain("cli");
   },
 );
+
+test.skipIf(lacks("/usr/share/zookeeper/bin/zkServer.sh"))(
+  "given a Java client that is configured for SASL, then it reports AuthFailed",
+  async () => {
+    const login = join(classes, "jaas.conf");
+    const module = "org.apache.zookeeper.server.auth.DigestLoginModule";
+    writeFileSync(login, `Client { ${module} required username="alice" password="secret"; };`);
+    const options = [`-Djava.security.auth.login.config=${login}`, "-cp", `${jars}/zookeeper.jar`];
+    expect(await run("java", [...options, join(folder, "Sasl.java")])).toEqual(["SyncConnected", "AuthFailed"]);
+  },
+);
+
+test.skipIf(lacks("/usr/bin/zktop"))("given three boards, then zktop shows their roles and clients", async () => {
+  expect(await run("/usr/bin/python3", [join(folder, "monitoring.py")])).toEqual([
+    "follower follower leader",
+    "127.0.0.1",
+  ]);
+});
+
+test("given three boards, then mntr and dirs report the process, the followers and the disk", async () => {
+  const answers = async (word: string) =>
+    (await Promise.all(boards.addresses.map((address) => askWord(address, word)))).join("");
+  await expect.poll(() => answers("mntr"), { timeout: 30_000 }).toContain("zk_synced_followers\t2\n");
+  expect(await answers("mntr")).toMatch(/^zk_uptime\t[1-9]\d*\nzk_open_file_descriptor_count\t[1-9]/m);
+  expect(await answers("dirs")).toMatch(/^(datadir_size: [1-9]\d*\nlogdir_size: [1-9]\d*\n){3}$/);
+});
 
 /** Runs a program with the boards' addresses. Returns the lines that it prints. */
 function run(program: string, args: readonly string[], lines: readonly string[] = []): Promise<readonly string[]> {

@@ -124,7 +124,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
         type: "multi",
         operations: [
           { type: "create", path: "/m1", data: "1" },
-          { type: "create2", path: "/m1/x", mode: "sequential" },
+          { type: "create", path: "/m1/x", mode: "sequential" },
           { type: "check", path: "/m1", version: 0 },
           { type: "setData", path: "/m1", data: "2" },
           { type: "delete", path: "/m1/x0000000000" },
@@ -147,6 +147,20 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     ["a", { type: "getData", path: "/m1" }],
     ["a", { type: "getChildren2", path: "/m1" }],
     ["a", { type: "multi", operations: [] }],
+    [
+      "a",
+      {
+        type: "multiRead",
+        operations: [
+          { type: "getData", path: "/m1", watch: true },
+          { type: "getData", path: "/none" },
+          { type: "getChildren", path: "/zookeeper" },
+        ],
+      },
+    ],
+    ["a", { type: "setData", path: "/m1", data: "4" }],
+    ["a", { type: "multiRead", operations: [] }],
+    ["a", { type: "multiRead", operations: [{ type: "delete", path: "/m1" }] }],
   ],
   "containers and nodes with a time to live": [
     ["a", { type: "createContainer", path: "/c1", mode: "container" }],
@@ -190,6 +204,32 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     ["a", { type: "setAcl", path: "/q1", acl: [[31, "ip", "10.0.0.0/8"]] }],
     ["b", { type: "setData", path: "/q1", data: "z" }],
     ["b", { type: "auth", scheme: "nosuch", credentials: "x" }],
+  ],
+  "watches and permissions": [
+    ["a", { type: "auth", scheme: "digest", credentials: "alice:secret" }],
+    ["b", { type: "auth", scheme: "ip", credentials: "" }],
+    ["b", { type: "whoAmI" }],
+    ["b", { type: "addWatch", path: "/v1", isRecursive: true }],
+    ["c", { type: "addWatch", path: "/v1", isRecursive: false }],
+    ["d", { type: "exists", path: "/v1/x", watch: true }],
+    ["a", { type: "create", path: "/v1", acl: [[31, "auth", ""]] }],
+    ["a", { type: "create", path: "/v1/x", acl: [[31, "auth", ""]] }],
+    ["a", { type: "create", path: "/v1/open" }],
+    ["a", { type: "setData", path: "/v1/x", data: "1" }],
+    [
+      "b",
+      {
+        type: "multiRead",
+        operations: [
+          { type: "getData", path: "/v1/x" },
+          { type: "getData", path: "/v1/open" },
+        ],
+      },
+    ],
+    ["d", { type: "checkWatches", path: "/v1/x", watch: "data" }],
+    ["a", { type: "delete", path: "/v1/x" }],
+    ["a", { type: "setAcl", path: "/v1", acl: open }],
+    ["a", { type: "create", path: "/v1/y", acl: [[31, "auth", ""]] }],
   ],
   quotas: [
     ["a", { type: "create", path: "/u1", data: "abc" }],

@@ -86,6 +86,7 @@ function describeRecord(asked: Asked, record: RecordReader, zxids: number[]): st
     case "whoAmI":
       return JSON.stringify(record.list((item) => [item.string(), item.string()]).sort());
     case "multi":
+    case "multiRead":
       return describeMulti(asked.operations, record, zxids);
     case "delete":
     case "check":
@@ -96,6 +97,7 @@ function describeRecord(asked: Asked, record: RecordReader, zxids: number[]): st
     case "ping":
     case "closeSession":
     case "reconfig":
+    case "sasl":
       return "";
   }
 }
@@ -104,16 +106,11 @@ function describeMulti(operations: readonly Asked[], record: RecordReader, zxids
   const results: string[] = [];
   for (let at = 0; record.left > 0 && !record.isMalformed; at += 1) {
     const header = [record.int(), record.bool(), record.int()];
-    const operation = withoutStat(operations[at]);
+    const operation = operations[at];
     if (header[1] === true) return `${results.join("; ")} end ${header.join()}`;
     const isError = header[0] === -1;
     const result = isError || operation === undefined ? record.int() : describeRecord(operation, record, zxids);
     results.push(`${header.join()} ${result}`);
   }
   return `${results.join("; ")} without an end`;
-}
-
-/** In a multi, a `create2` has the result of a `create`. */
-function withoutStat(operation: Asked | undefined): Asked | undefined {
-  return operation?.type === "create2" ? { ...operation, type: "create" } : operation;
 }

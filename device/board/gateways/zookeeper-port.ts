@@ -114,7 +114,11 @@ export class ZooKeeperPort {
     const id = this.#nextId;
     this.#nextId += 1;
     this.#sockets.set(id, socket);
-    this.#settings.gateway.connected(id, addressOf(socket), this.#settings.nowUs());
+    this.#settings.gateway.connected(
+      id,
+      { address: addressOf(socket), port: socket.remotePort ?? 0 },
+      this.#settings.nowUs(),
+    );
     socket.setNoDelay(true);
     socket.on("readable", () => this.#wantToRead(id));
     socket.on("drain", () => this.#wantToRead(id));

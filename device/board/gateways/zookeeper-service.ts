@@ -8,6 +8,7 @@ import { createRandom } from "../../random.ts";
 import type { Observer } from "../../replica/host.ts";
 import type { Replica } from "../../replica/replica.ts";
 import type { Reply } from "../../transport/protocol.ts";
+import { createFigures } from "./zookeeper-figures.ts";
 import { ZooKeeperPort } from "./zookeeper-port.ts";
 
 /** Settings of the service. */
@@ -15,6 +16,8 @@ export type ZooKeeperServiceSettings = {
   readonly board: string;
   readonly linearizableReads: boolean;
   readonly keys: Keys | null;
+  /** The folder of the log and the snapshots. */
+  readonly logFolder: string;
   /** Microseconds on the board's monotonic clock. */
   readonly nowUs: () => number;
   /** The board's replica; `null` until it is created. */
@@ -29,6 +32,9 @@ export type ZooKeeperServiceSettings = {
 
 const warnEveryUs = 10_000_000;
 
+/** The time for reads that have waited, after each input of the board. Heartbeats must not wait for many slow reads. */
+const readsMsMax = 4;
+
 /** The service of one board. */
 export class ZooKeeperService implements Pick<Observer, "applied" | "restored"> {
   readonly #settings: ZooKeeperServiceSettings;
@@ -37,6 +43,8 @@ export class ZooKeeperService implements Pick<Observer, "applied" | "restored"> 
   /** The state of a board whose disk is still being read. */
   readonly #emptyTree = new Tree();
   #warnedAtUs = Number.NEGATIVE_INFINITY;
+  /** Reads wait from this time on, until the next `serve` or `settle`. */
+  #readsUntilMs = 0;
   #timer: NodeJS.Timeout | null = null;
   #timerAtUs = Number.POSITIVE_INFINITY;
 
@@ -51,6 +59,8 @@ export class ZooKeeperService implements Pick<Observer, "applied" | "restored"> 
       createPassword: () => randomBytes(16).toString("hex"),
       standing: () => this.#standing,
       isCongested: (connection, furtherBytes) => this.#port.isCongested(connection, furtherBytes),
+      hasTime: () => performance.now() < this.#readsUntilMs,
+      figures: createFigures(settings),
     });
     this.#port = new ZooKeeperPort({ gateway: this.#gateway, nowUs, keys, onInput });
   }
@@ -62,6 +72,7 @@ export class ZooKeeperService implements Pick<Observer, "applied" | "restored"> 
 
   /** Handles what clients have sent, until `untilMs`. Returns whether all was handled. */
   serve(untilMs: number): boolean {
+    this.#readsUntilMs = untilMs;
     return this.#port.serve(untilMs);
   }
 
@@ -89,6 +100,7 @@ export class ZooKeeperService implements Pick<Observer, "applied" | "restored"> 
     const running = replica();
     if (running === null) return;
     if (nowUs() >= this.#gateway.nextWakeUs()) this.#gateway.wake(nowUs());
+    this.#readsUntilMs = performance.now() + readsMsMax;
     // A leader may answer at once, and the answer may have further effects.
     for (let hasRequests = true; hasRequests; ) {
       const effects = this.#gateway.drain(nowUs());

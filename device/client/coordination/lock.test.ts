@@ -9,6 +9,7 @@ import type { Fence } from "../key-value-call.ts";
 import { acquireLock, type Contender, releaseLock, untilLost } from "./lock.ts";
 import type { Recipe } from "./recipe.ts";
 import { openSession, type Session, type SessionState } from "./session.ts";
+import { treeCommand } from "./tree-call.ts";
 
 const second = 1_000_000;
 
@@ -26,6 +27,19 @@ describe("a lock", () => {
     two.release();
     cluster.pass(second);
     expect(tokenOf(three)).toBeGreaterThan(tokenOf(two) ?? Number.POSITIVE_INFINITY);
+  });
+
+  it("given a queue that may be read only with a password, then a contender is refused instead of waiting", () => {
+    const cluster = new TestCluster();
+    contend(cluster, "a");
+    const hide = { op: "setAcl", path: "/locks/l", acl: [[31, "digest", "alice:x"]], version: -1 };
+    cluster.start(
+      "alice",
+      (function* () {
+        yield treeCommand([hide]);
+      })(),
+    );
+    expect(contend(cluster, "b").held).toBe("This client lacks the permission.");
   });
 
   it("given waiting contenders, then each asks only for the node before its own", () => {

@@ -10,6 +10,7 @@ import { briefly, type Recipe } from "./recipe.ts";
 import type { Session } from "./session.ts";
 import {
   errorOf,
+  isUnreadable,
   listOr,
   objectOr,
   parentSteps,
@@ -38,6 +39,7 @@ export function* acquireLock(contender: Contender): Recipe<Fence | string> {
   const { session, folder, prefix } = contender;
   while (session.state !== "expired") {
     const listed = yield treeQuery({ op: "list", path: folder });
+    if (isUnreadable(listed)) return treeErrorText(treeError.noPermission);
     const queue = contendersIn(listed.type === "ok" ? listed.result : []);
     const place = queue.findIndex((name) => name.startsWith(prefix));
     const [own, previous] = [queue[place], queue[place - 1]];
@@ -76,6 +78,8 @@ export function* untilLost({ session }: Contender, { path, czxid }: Fence): Reci
 export function* releaseLock({ session, folder, prefix }: Contender): Recipe<void> {
   while (session.state !== "expired") {
     const listed = yield treeQuery({ op: "list", path: folder });
+    // The contender cannot find its node, but that ends with the session.
+    if (isUnreadable(listed)) session.end();
     // A node whose creation was not answered may have been created again.
     const own = contendersIn(listed.type === "ok" ? listed.result : []).filter((name) => name.startsWith(prefix));
     const steps = own.map((name) => ({ op: "delete", path: `${folder}/${name}`, version: -1, session: session.id }));
@@ -110,7 +114,7 @@ function numberIn(name: string): string {
 
 function* untilDeleted(path: string, session: Session): Recipe<void> {
   while (session.state !== "expired") {
-    // A list needs no permission, and has no result if there is no such node.
+    // The list of a node without children needs no permission, and is `null` if there is no such node.
     const listed = yield treeQuery({ op: "list", path }, "lease");
     if (listed.type === "ok" && listed.result === null) return;
     yield briefly;

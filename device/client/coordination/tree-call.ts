@@ -3,7 +3,7 @@
 import type { Json } from "../../json.ts";
 import type { JsonObject } from "../../transport/fields.ts";
 import type { ReadMode } from "../../transport/protocol.ts";
-import type { Call } from "../client.ts";
+import type { Call, CallOutcome } from "../client.ts";
 
 /** Creates a command, whose steps are executed in order, each on its own. */
 export function treeCommand(steps: readonly JsonObject[]): Call {
@@ -26,8 +26,19 @@ export function errorOf({ error }: JsonObject = {}): number {
   return typeof error === "number" ? error : 0;
 }
 
+/** Whether a query was refused because its node may be read only with a password. A repetition would not help. */
+export function isUnreadable(outcome: CallOutcome): boolean {
+  return outcome.type === "fail" && outcome.error.includes("may be read only with a password");
+}
+
 /** The errors that callers handle, with ZooKeeper's numbers. */
-export const treeError = { noNode: -101, nodeExists: -110, sessionExpired: -112 } as const;
+export const treeError = {
+  noNode: -101,
+  noPermission: -102,
+  nodeExists: -110,
+  notEmpty: -111,
+  sessionExpired: -112,
+} as const;
 
 /** Describes an error. */
 export function treeErrorText(error: number): string {
@@ -37,11 +48,11 @@ export function treeErrorText(error: number): string {
 const errorTexts: ReadonlyMap<number, string> = new Map([
   [-8, "No node can have this path, or this one always exists."],
   [treeError.noNode, "There is no such node."],
-  [-102, "This client lacks the permission."],
+  [treeError.noPermission, "This client lacks the permission."],
   [-103, "The node has another version."],
   [-108, "A node that ends with a session cannot have children."],
   [treeError.nodeExists, "The node exists already."],
-  [-111, "The node has children."],
+  [treeError.notEmpty, "The node has children."],
   [treeError.sessionExpired, "The session has expired."],
   [-118, "The session belongs to another client."],
 ]);

@@ -81,9 +81,10 @@ export class Activity<Connection extends ActiveSession> {
       for (const connection of report.connections) this.#active.add(connection);
       return null;
     }
+    const lost = new Set(outcome.result.filter(isCount));
     for (const connection of report.connections) {
-      connection.confirmedUs = Math.max(connection.confirmedUs, report.sentUs);
+      if (!lost.has(connection.session)) connection.confirmedUs = Math.max(connection.confirmedUs, report.sentUs);
     }
-    return { connections: report.connections, lost: new Set(outcome.result.filter(isCount)) };
+    return { connections: report.connections, lost };
   }
 }

@@ -3,7 +3,7 @@
 import type { Acl, NodeData } from "../../machine/tree/index.ts";
 import { openAcl } from "../../machine/tree/index.ts";
 import { RecordReader, RecordWriter } from "./records.ts";
-import { type OldWatches, requestType, type WatchKind } from "./request.ts";
+import { type OldWatches, requestType, type WatchKind, watchKinds } from "./request.ts";
 import { type EventType, eventXid, writeAcl } from "./response.ts";
 
 /** The modes of a new node, with the protocol's numbers. */
@@ -36,12 +36,12 @@ export type Asked =
       readonly watch?: boolean;
     }
   | { readonly type: "getAcl" | "sync" | "getEphemerals" | "getAllChildrenNumber"; readonly path: string }
-  | { readonly type: "multi"; readonly operations: readonly Asked[] }
+  | { readonly type: "multi" | "multiRead"; readonly operations: readonly Asked[] }
   | { readonly type: "addWatch"; readonly path: string; readonly isRecursive: boolean }
   | { readonly type: "checkWatches" | "removeWatches"; readonly path: string; readonly watch: WatchKind }
   | { readonly type: "setWatches2"; readonly watches: OldWatches }
   | { readonly type: "auth"; readonly scheme: string; readonly credentials: string }
-  | { readonly type: "ping" | "whoAmI" | "closeSession" | "reconfig" };
+  | { readonly type: "ping" | "whoAmI" | "closeSession" | "reconfig" | "sasl" };
 
 /** A node's metadata: zxids, times, versions and sizes. */
 export type Stat = {
@@ -60,7 +60,7 @@ export type Stat = {
 
 /** A message to a client, after the handshake. `record` reads the fields after the header. */
 export type Message =
-  | { readonly kind: "event"; readonly type: EventType; readonly path: string }
+  | { readonly kind: "event"; readonly type: EventType; readonly path: string; readonly zxid: number }
   | {
       readonly kind: "response";
       readonly xid: number;
@@ -116,7 +116,7 @@ export function decodeMessage(frame: Uint8Array): Message {
   if (header.xid !== eventXid) return { kind: "response", ...header, record };
   const type = record.int() as EventType;
   record.int();
-  return { kind: "event", type, path: record.string() };
+  return { kind: "event", type, path: record.string(), zxid: header.zxid };
 }
 
 /** Reads a node's `Stat` from a response. */
@@ -177,6 +177,7 @@ function writeRecord(writer: RecordWriter, asked: Asked): void {
       writer.string(asked.path);
       return;
     case "multi":
+    case "multiRead":
       for (const operation of asked.operations) {
         writeMultiHeader(writer, requestType[operation.type], false);
         writeRecord(writer, operation);
@@ -190,7 +191,7 @@ function writeRecord(writer: RecordWriter, asked: Asked): void {
     case "checkWatches":
     case "removeWatches":
       writer.string(asked.path);
-      writer.int(watchKinds[asked.watch]);
+      writer.int(watchKinds.indexOf(asked.watch) + 1);
       return;
     case "setWatches2": {
       const { zxid, data, exists, child, persistent, recursive } = asked.watches;
@@ -205,6 +206,9 @@ function writeRecord(writer: RecordWriter, asked: Asked): void {
       writer.string(asked.scheme);
       writer.string(asked.credentials);
       return;
+    case "sasl":
+      writer.string("");
+      return;
     case "ping":
     case "whoAmI":
     case "closeSession":
@@ -214,8 +218,6 @@ function writeRecord(writer: RecordWriter, asked: Asked): void {
       asked satisfies never;
   }
 }
-
-const watchKinds: Readonly<Record<WatchKind, number>> = { child: 1, data: 2, any: 3 };
 
 function writeMultiHeader(writer: RecordWriter, type: number, isEnd: boolean): void {
   writer.int(type);

@@ -19,6 +19,7 @@ import { FrameBuffer } from "./frames.ts";
 import { ZooKeeperGateway } from "./gateway.ts";
 import type { GatewayRules } from "./rules.ts";
 import type { GatewayEffects, GatewaySettings } from "./settings.ts";
+import { decodeUtf8, encodeUtf8 } from "./text.ts";
 
 type FixtureBoard = {
   readonly host: MachineHost;
@@ -32,6 +33,7 @@ type TestClusterSettings = {
   readonly rules?: GatewayRules;
   readonly linearizableReads?: boolean;
   readonly isCongested?: GatewaySettings["isCongested"];
+  readonly hasTime?: () => boolean;
 };
 
 /** The boards `a`, `b` and so on. The log and the leader are always available, unless a test changes that. */
@@ -49,7 +51,13 @@ export class TestCluster {
   readonly #boards = new Map<string, FixtureBoard>();
   readonly #clients = new Map<number, TestClient>();
 
-  constructor({ boards = ["a"], rules, linearizableReads = false, isCongested }: TestClusterSettings = {}) {
+  constructor({
+    boards = ["a"],
+    rules,
+    linearizableReads = false,
+    isCongested,
+    hasTime = () => true,
+  }: TestClusterSettings = {}) {
     for (const name of boards) {
       const host = createMachineHost({ machines: createMachines });
       let passwords = 0;
@@ -63,6 +71,7 @@ export class TestCluster {
         },
         standing: () => (name === boards[0] ? "leader" : "follower"),
         linearizableReads,
+        hasTime,
         ...(rules === undefined ? {} : { rules }),
         ...(isCongested === undefined ? {} : { isCongested }),
       });
@@ -82,9 +91,20 @@ export class TestCluster {
   connect(board = "a", session: Session = noSession, lastZxid = 0): TestClient {
     const client = new TestClient(this, this.#clients.size + 1, board);
     this.#clients.set(client.id, client);
-    this.gateway(board).connected(client.id, "127.0.0.1", this.nowUs);
+    this.gateway(board).connected(client.id, { address: "127.0.0.1", port: 40_000 + client.id }, this.nowUs);
     client.sendBytes(encodeConnect({ ...session, lastZxid }));
     return client;
+  }
+
+  /** Sends a command such as `stat`, and returns the answer. */
+  askWord(word: string, board = "a"): string {
+    const gateway = this.gateway(board);
+    gateway.connected(0, { address: "127.0.0.1", port: 40_000 }, this.nowUs);
+    gateway.receive(0, encodeUtf8(word), this.nowUs);
+    return gateway
+      .drain(this.nowUs)
+      .send.map(({ bytes }) => decodeUtf8(bytes))
+      .join("");
   }
 
   /** Makes a board stop applying the log, or catch up. */

@@ -6,16 +6,22 @@ import { RecordWriter } from "./records.ts";
 import type { ClientRequest } from "./request.ts";
 import type { Write } from "./writes.ts";
 
+/** The other end of a connection. */
+export type Peer = { readonly address: string; readonly port: number };
+
 /** One connection. */
 export class Connection {
   readonly id: number;
   /** The client's address, which is one of its identities. */
   readonly address: string;
+  readonly port: number;
   readonly frames: FrameBuffer;
   /** The bytes that wait to be sent to the client. */
   readonly output = new RecordWriter();
   /** The requests without a response, in order. Those whose steps are in flight are no longer in it. */
   readonly requests = new Queue<ClientRequest>();
+  /** When each request without a response arrived, including those in flight. Pings are not in it. */
+  readonly arrivalsUs = new Queue<number>();
   /** `greeting`: the client has not yet asked for a session. `opening`: it has. `closed`: nothing more is handled. */
   state: "greeting" | "opening" | "open" | "closed" = "greeting";
   /** The step that opens or takes over the session, until it is sent. */
@@ -30,12 +36,16 @@ export class Connection {
   syncing = 0;
   /** Whether the first request waits for a command or for the leader's last change. */
   isWaiting = false;
+  /** Whether the step that closes the session was passed on. Never reset. */
+  isClosing = false;
+  /** The number of frames since the start of the connection, or since `crst`. */
   received = 0;
   sent = 0;
 
-  constructor(id: number, address: string, frameBytesMax: number) {
+  constructor(id: number, { address, port }: Peer, frameBytesMax: number) {
     this.id = id;
     this.address = address;
+    this.port = port;
     this.frames = new FrameBuffer(frameBytesMax);
   }
 }

@@ -1,16 +1,15 @@
 /** The connections of a gateway: which session each one has, what is sent to it, and when it is closed. */
 
-import { Connection } from "./connection.ts";
+import { Connection, type Peer } from "./connection.ts";
 import type { GatewayEffects } from "./settings.ts";
-import type { GatewayCounters } from "./words.ts";
+import { Statistics } from "./statistics.ts";
 
 /** How long a client may take to send its first frame. */
 const greetingUsMax = 10_000_000;
 
 /** The connections that are not closed. */
 export class Connections {
-  /** The frames of all connections so far. */
-  readonly counters: GatewayCounters = { received: 0, sent: 0 };
+  readonly statistics = new Statistics();
   readonly #frameBytesMax: number;
   readonly #onClosed: (connection: Connection) => void;
   readonly #byId = new Map<number, Connection>();
@@ -18,6 +17,8 @@ export class Connections {
   /** The connections without a first frame, the oldest first, and when they are closed. */
   readonly #greetings = new Map<Connection, number>();
   readonly #withOutput = new Set<Connection>();
+  /** When the requests arrived that were answered since the last `drain`. */
+  #answeredUs: number[] = [];
   #send: GatewayEffects["send"][number][] = [];
   #close: number[] = [];
 
@@ -54,8 +55,8 @@ export class Connections {
   }
 
   /** Adds a connection whose client has sent nothing yet. */
-  add(id: number, address: string, nowUs: number): void {
-    const connection = new Connection(id, address, this.#frameBytesMax);
+  add(id: number, peer: Peer, nowUs: number): void {
+    const connection = new Connection(id, peer, this.#frameBytesMax);
     this.#byId.set(id, connection);
     this.#greetings.set(connection, nowUs + greetingUsMax);
   }
@@ -76,16 +77,24 @@ export class Connections {
   }
 
   countReceived(connection: Connection): void {
-    this.counters.received += 1;
+    this.statistics.received += 1;
     connection.received += 1;
   }
 
   /** Returns where to write one frame for a client. */
   outputOf(connection: Connection): Connection["output"] {
     this.#withOutput.add(connection);
-    this.counters.sent += 1;
+    this.statistics.sent += 1;
     connection.sent += 1;
     return connection.output;
+  }
+
+  /** Returns where to write the response to a client's oldest unanswered request. */
+  responseTo(connection: Connection): Connection["output"] {
+    const { first } = connection.arrivalsUs;
+    if (first !== undefined) this.#answeredUs.push(first);
+    connection.arrivalsUs.removeFirst();
+    return this.outputOf(connection);
   }
 
   /** Closes the connections whose first frame is overdue. */
@@ -117,7 +126,9 @@ export class Connections {
   }
 
   /** Returns what the host must send and close. The output of a connection is kept while `maySend` returns false. */
-  drain(maySend: (connection: Connection) => boolean): Pick<GatewayEffects, "send" | "close"> {
+  drain(nowUs: number, maySend: (connection: Connection) => boolean): Pick<GatewayEffects, "send" | "close"> {
+    for (const arrivalUs of this.#answeredUs) this.statistics.addResponse(nowUs - arrivalUs);
+    this.#answeredUs = [];
     for (const connection of this.#withOutput) {
       if (!maySend(connection)) continue;
       this.#withOutput.delete(connection);

@@ -252,6 +252,26 @@ describe("sessions", () => {
     expect(client).toMatchObject({ session: null, isClosed: true });
   });
 
+  test("given a client with a session of a cluster that has lost its data, then it learns that the session has expired", () => {
+    const before = new TestCluster();
+    const old = before.connect();
+    for (const path of ["/a", "/b", "/c"]) old.ask({ type: "create", path });
+    const client = new TestCluster().connect("a", old.session ?? undefined, before.tree().lastZxid);
+    expect(client).toMatchObject({ session: { timeoutMs: 0 }, isClosed: true });
+  });
+
+  test("given a follower that learns from the leader that a session has ended, before it has applied its client's close, then it still answers", () => {
+    const cluster = new TestCluster({ boards: ["a", "b"] });
+    const client = cluster.connect("b");
+    cluster.setBehind("b", true);
+    const requests = [encodeRequest(1, { type: "create", path: "/a" }), encodeRequest(2, { type: "closeSession" })];
+    client.sendBytes(Uint8Array.from(requests.flatMap((bytes) => [...bytes])));
+    cluster.pass(200_000);
+    cluster.setBehind("b", false);
+    expect(client.responses.map(({ xid, error }) => `${xid}: ${error}`)).toEqual(["1: 0", "2: 0"]);
+    expect(client.isClosed).toBe(true);
+  });
+
   test("given a board without a leader, then pings get no response, and the connection ends after a third of the timeout", () => {
     const cluster = new TestCluster();
     const client = cluster.connect();
@@ -358,6 +378,25 @@ describe("permissions", () => {
     expect(alice.errorOf({ type: "setData", path: "/a", data: "y" })).toBe(0);
     bob.ask({ type: "auth", scheme: "digest", credentials: identity }, -4);
     expect(bob.ask({ type: "getData", path: "/a" })?.record.data()).toBe("y");
+  });
+
+  test("given watches of each kind, then a client gets events only of the nodes that it may read", () => {
+    const cluster = new TestCluster();
+    const [alice, bob] = [cluster.connect(), cluster.connect()];
+    const acl = [[31, "auth", ""]] as const;
+    alice.ask({ type: "auth", scheme: "digest", credentials: identity });
+    for (const client of [alice, bob]) client.ask({ type: "addWatch", path: "/", isRecursive: true });
+    bob.ask({ type: "addWatch", path: "/a", isRecursive: false });
+    bob.ask({ type: "exists", path: "/a/secret", watch: true });
+    alice.ask({ type: "create", path: "/a", acl });
+    alice.ask({ type: "create", path: "/a/secret", acl });
+    alice.ask({ type: "setData", path: "/a/secret", data: "x" });
+    const [data, child] = [["/a/secret"], ["/a"]];
+    bob.ask({ type: "setWatches2", watches: { zxid: 0, data, exists: data, child, persistent: [], recursive: [] } });
+    alice.ask({ type: "delete", path: "/a/secret" });
+    alice.ask({ type: "create", path: "/a/open" });
+    expect(alice.events).toEqual(["1 /a", "1 /a/secret", "3 /a/secret", "2 /a/secret", "1 /a/open"]);
+    expect(bob.events).toEqual(["1 /a/open"]);
   });
 
   test("given credentials of an unknown scheme, then the client gets an error, and the connection ends", () => {

@@ -10,18 +10,25 @@ import type { Applied } from "../../machine/host.ts";
 import type { AppliedStep } from "../../machine/tree/index.ts";
 import type { Reply, Request } from "../../transport/protocol.ts";
 import { Activity } from "./activity.ts";
-import type { Connection } from "./connection.ts";
+import type { Connection, Peer } from "./connection.ts";
 import { Connections } from "./connections.ts";
 import { type Handshake, handshakeOf, writeHandshake } from "./handshake.ts";
 import { RequestProcessor } from "./processor.ts";
+import { isReadable } from "./reads.ts";
 import { type ConnectRequest, decodeConnect, decodeRequest } from "./request.ts";
-import { type EventType, pingXid, writeEvent, writeResponse } from "./response.ts";
+import { pingXid, writeEvent, writeResponse } from "./response.ts";
 import { type GatewayRules, gatewayRules } from "./rules.ts";
-import { type GatewayEffects, type GatewayLimits, type GatewaySettings, gatewayLimits } from "./settings.ts";
+import {
+  type GatewayEffects,
+  type GatewayLimits,
+  type GatewaySettings,
+  gatewayLimits,
+  type HostFigures,
+} from "./settings.ts";
 import { isTooLong, sizeOf } from "./steps.ts";
 import { Syncs } from "./syncs.ts";
 import { encodeUtf8 } from "./text.ts";
-import type { Watches } from "./watches.ts";
+import type { WatchEvent, Watches } from "./watches.ts";
 import { answerWord } from "./words.ts";
 import { Writes } from "./writes.ts";
 
@@ -68,8 +75,8 @@ export class ZooKeeperGateway {
   }
 
   /** A client has connected. `id` must be new. */
-  connected(id: number, address: string, nowUs: number): void {
-    this.#connections.add(id, address, nowUs);
+  connected(id: number, peer: Peer, nowUs: number): void {
+    this.#connections.add(id, peer, nowUs);
   }
 
   /** Handles bytes from a client. */
@@ -120,7 +127,7 @@ export class ZooKeeperGateway {
     for (const [position, step] of latest.steps.entries()) {
       const write = writes[position];
       if (!this.#rules.eventsFirst()) write?.applied(step);
-      for (const change of step.changes) this.#watches.fire(change, this.#sendEvent);
+      this.#fireWatches(step);
       if (this.#rules.eventsFirst()) write?.applied(step);
       const connection = this.#connections.ofSession(step.session);
       if (connection === undefined) continue;
@@ -183,7 +190,7 @@ export class ZooKeeperGateway {
     this.#activity.send(nowUs);
     this.#syncs.send(nowUs);
     this.#takeClientEffects();
-    const { send, close } = this.#connections.drain(({ confirmedUs, timeoutUs }) =>
+    const { send, close } = this.#connections.drain(nowUs, ({ confirmedUs, timeoutUs }) =>
       this.#rules.mayServe(nowUs, confirmedUs, timeoutUs),
     );
     const requests = this.#requests;
@@ -206,8 +213,10 @@ export class ZooKeeperGateway {
       return;
     }
     if (connection.state === "open") this.#activity.record(connection, nowUs);
-    if (request.body.kind !== "ping") connection.requests.add(request);
-    else if (this.#rules.answersPing(false)) this.#answerPing(connection);
+    if (request.body.kind !== "ping") {
+      connection.requests.add(request);
+      connection.arrivalsUs.add(nowUs);
+    } else if (this.#rules.answersPing(false)) this.#answerPing(connection);
     else connection.pingsUs.push(nowUs);
   }
 
@@ -233,8 +242,10 @@ export class ZooKeeperGateway {
   }
 
   #onConnected(connection: Connection, handshake: Handshake, applied: AppliedStep): void {
-    // A client that has seen a later state than this cluster belongs to another one.
-    if (connection.state === "closed" || this.#rules.isAhead(handshake.request.lastZxid, applied.zxid)) {
+    // A client that has seen a later state than this cluster belongs to another one, or to one that lost its data. It
+    // gets no session. But it must learn that its old one is unknown, or it would try to resume that for ever.
+    const isAhead = this.#rules.isAhead(handshake.request.lastZxid, applied.zxid);
+    if (connection.state === "closed" || (isAhead && !("error" in applied.result))) {
       this.#connections.close(connection);
       return;
     }
@@ -265,7 +276,8 @@ export class ZooKeeperGateway {
   #onConfirmed(confirmed: ReturnType<Activity<Connection>["finished"]>): void {
     for (const connection of confirmed?.connections ?? []) {
       if (confirmed?.lost.has(connection.session) === true) {
-        this.#connections.close(connection);
+        // The leader may have applied the client's own `closeSession` before this board, which must still answer it.
+        if (!connection.isClosing) this.#connections.close(connection);
         continue;
       }
       const waiting = connection.pingsUs.filter((atUs) => atUs > connection.confirmedUs);
@@ -275,18 +287,23 @@ export class ZooKeeperGateway {
     }
   }
 
-  readonly #sendEvent = (connection: Connection, type: EventType, path: string): void => {
-    writeEvent(this.#connections.outputOf(connection), type, path);
-  };
+  #fireWatches({ changes, zxid }: AppliedStep): void {
+    const send = (connection: Connection, { type, path, acl }: WatchEvent): void => {
+      if (!isReadable(acl, this.#settings.tree(), connection)) return;
+      writeEvent(this.#connections.outputOf(connection), type, path, zxid);
+    };
+    for (const change of changes) this.#watches.fire(change, send);
+  }
 
   #onWord(connection: Connection, word: string): void {
     const text = answerWord(word, {
       tree: this.#settings.tree(),
       connections: this.#connections.all(),
       watches: this.#watches,
-      counters: this.#connections.counters,
+      address: connection.address,
+      statistics: this.#connections.statistics,
+      figures: this.#settings.figures ?? noFigures,
       standing: this.#settings.standing(),
-      outstanding: this.#writes.size,
       settings: this.#limits,
     });
     this.#connections.closeAfter(connection, encodeUtf8(text));
@@ -298,6 +315,8 @@ export class ZooKeeperGateway {
     this.#processor.closed(connection);
   }
 }
+
+const noFigures: HostFigures = { monitored: () => ({}), diskBytes: () => 0 };
 
 /** The requests of the second client have numbers from here on, so that a reply shows whose it is. */
 const readerRequestMin = 1_099_511_627_776;

@@ -7,5 +7,6 @@ export {
   type GatewayLimits,
   type GatewaySettings,
   gatewayLimits,
+  type HostFigures,
   type Standing,
 } from "./settings.ts";

@@ -10,7 +10,7 @@ import type { Connection } from "./connection.ts";
 import type { Connections } from "./connections.ts";
 import { read } from "./reads.ts";
 import type { ClientRequest, RequestBody, WriteBody } from "./request.ts";
-import { writeResponse } from "./response.ts";
+import { writeResponse, writeSaslRefusal } from "./response.ts";
 import type { GatewayRules } from "./rules.ts";
 import type { GatewayLimits, GatewaySettings } from "./settings.ts";
 import { isWrite, sizeOf, stepOf, writeStepResponse } from "./steps.ts";
@@ -40,7 +40,7 @@ export class RequestProcessor {
   readonly #syncs: Syncs<Connection>;
   /** The connections with steps to send. */
   readonly #writing = new Set<Connection>();
-  /** The connections with requests that wait until their client has read earlier responses. */
+  /** The connections with requests that wait until their client has read earlier responses, or for a later turn. */
   readonly #congested = new Set<Connection>();
 
   constructor({ settings, limits, rules, connections, watches, writes, syncs }: ProcessorParts) {
@@ -83,6 +83,10 @@ export class RequestProcessor {
         this.#syncs.add(connection);
         return;
       }
+      if (!this.#hasTime()) {
+        this.#congested.add(connection);
+        return;
+      }
       if (connection.syncing > 0) connection.syncing -= 1;
       requests.removeFirst();
       this.#answer(connection, request, body);
@@ -110,7 +114,8 @@ export class RequestProcessor {
 
   /** Continues with congested connections, and passes on the writes that are next in their sessions. */
   flush(): void {
-    for (const connection of [...this.#congested]) this.advance(connection);
+    // A connection that has used up the time goes to the end of the set, so the others are first in the next turn.
+    for (const connection of [...this.#congested]) if (this.#hasTime()) this.advance(connection);
     for (const connection of this.#writing) this.#sendSteps(connection);
   }
 
@@ -123,9 +128,13 @@ export class RequestProcessor {
     return this.#settings.isCongested?.(id, output.length) ?? false;
   }
 
+  #hasTime(): boolean {
+    return this.#settings.hasTime?.() ?? true;
+  }
+
   #answer(connection: Connection, { xid }: ClientRequest, body: Exclude<RequestBody, WriteBody>): void {
     const tree = this.#settings.tree();
-    const output = this.#connections.outputOf(connection);
+    const output = this.#connections.responseTo(connection);
     const zxid = tree.lastZxid;
     switch (body.kind) {
       case "ping":
@@ -134,6 +143,20 @@ export class RequestProcessor {
         return;
       case "reconfig":
         writeResponse(output, { xid, zxid, error: treeError.reconfigDisabled });
+        return;
+      case "auth": {
+        // Every connection already has its address as an identity.
+        const error = body.scheme === "ip" ? 0 : treeError.authenticationFailed;
+        writeResponse(output, { xid, zxid, error });
+        if (error !== 0) this.#connections.closeAfter(connection);
+        return;
+      }
+      case "sasl":
+        writeSaslRefusal(output, xid);
+        this.#connections.closeAfter(connection);
+        return;
+      case "malformed":
+        writeResponse(output, { xid, zxid, error: treeError.marshalling });
         return;
       case "unknown":
         writeResponse(output, { xid, zxid, error: treeError.unimplemented });
@@ -161,9 +184,9 @@ export class RequestProcessor {
       if (request === undefined || !isWrite(request.body)) break;
       const write = this.#writeOf(connection, request, request.body);
       // A large step is sent alone. Together with others it could exceed the maximum size of an entry.
-      if (write !== null && writes.length > 0 && write.bytes > this.#limits.commandBytesMax) break;
+      if (writes.length > 0 && write.bytes > this.#limits.commandBytesMax) break;
       requests.removeFirst();
-      if (write === null) break;
+      connection.isClosing ||= request.body.kind === "closeSession";
       bytes += write.bytes;
       writes.push(write);
     }
@@ -172,19 +195,8 @@ export class RequestProcessor {
     this.#writes.add({ session, writes });
   }
 
-  /** The write for a request. A client with unknown credentials is refused at once, which returns `null`. */
-  #writeOf(connection: Connection, request: ClientRequest, body: WriteBody): Write | null {
+  #writeOf(connection: Connection, request: ClientRequest, body: WriteBody): Write {
     const step = stepOf(body, connection.session);
-    if (step === null) {
-      const { lastZxid: zxid } = this.#settings.tree();
-      writeResponse(this.#connections.outputOf(connection), {
-        xid: request.xid,
-        zxid,
-        error: treeError.authenticationFailed,
-      });
-      this.#connections.closeAfter(connection);
-      return null;
-    }
     const applied = (result: AppliedStep): void => this.#onApplied(connection, request, result);
     return { step, bytes: sizeOf(step), applied, lost: () => this.#connections.close(connection) };
   }
@@ -196,7 +208,7 @@ export class RequestProcessor {
       this.#connections.close(connection);
       return;
     }
-    writeStepResponse(this.#connections.outputOf(connection), request, step);
+    writeStepResponse(this.#connections.responseTo(connection), request, step);
     if (request.body.kind === "closeSession") this.#connections.closeAfter(connection);
   }
 }

@@ -1,6 +1,7 @@
 /** Answers the requests that need no entry in the log, from this board's own state. */
 
 import {
+  type Acl,
   type Identity,
   isPermitted,
   permission,
@@ -11,10 +12,10 @@ import {
   visibleAcl,
 } from "../../machine/tree/index.ts";
 import type { Connection } from "./connection.ts";
-import type { RecordWriter } from "./records.ts";
-import type { OldWatches, ReadBody, WatchKind } from "./request.ts";
-import { eventType, writeAcl, writeEvent, writeStat } from "./response.ts";
-import type { Watches, WatchType } from "./watches.ts";
+import { RecordWriter } from "./records.ts";
+import { type OldWatches, type ReadBody, type ReadOperation, requestType, type WatchKind } from "./request.ts";
+import { eventType, writeAcl, writeEvent, writeMultiHeader, writeStat } from "./response.ts";
+import { type Watches, type WatchType, watchTypes } from "./watches.ts";
 
 /** The tree and the watches of a board, and the client that reads. */
 export type ReadContext = {
@@ -36,6 +37,8 @@ export function read(body: ReadBody, context: ReadContext): Answer {
     case "getChildren":
     case "getChildren2":
       return readNode(body, context);
+    case "multiRead":
+      return multiRead(body.operations, context);
     case "getAcl":
       return getAcl(body.path, context);
     case "getAllChildrenNumber": {
@@ -43,7 +46,8 @@ export function read(body: ReadBody, context: ReadContext): Answer {
       return typeof node === "number" ? node : (writer) => writer.int(descendantsOf(tree, body.path));
     }
     case "getEphemerals": {
-      const paths = [...tree.nodes.ephemeralsOf(connection.session)].filter((path) => path.startsWith(body.path));
+      const prefix = body.path.trim() === "" ? "/" : body.path;
+      const paths = [...tree.nodes.ephemeralsOf(connection.session)].filter((path) => path.startsWith(prefix));
       return (writer) => writer.list(paths, paths.length, (path) => writer.string(path));
     }
     case "addWatch":
@@ -53,7 +57,7 @@ export function read(body: ReadBody, context: ReadContext): Answer {
       return hasWatch(body.path, body.watch, context) ? nothing : treeError.noWatcher;
     case "removeWatches": {
       if (!hasWatch(body.path, body.watch, context)) return treeError.noWatcher;
-      for (const type of typesOf[body.watch]) watches.delete(type, body.path, connection);
+      for (const type of typesOf(body.watch)) watches.delete(type, body.path, connection);
       return nothing;
     }
     case "setWatches":
@@ -70,6 +74,32 @@ export function read(body: ReadBody, context: ReadContext): Answer {
   }
 }
 
+/** Whether a client may read a node with these permissions. */
+export function isReadable(acl: Acl, tree: Tree, { session }: Connection): boolean {
+  return isPermitted(acl, permission.read, tree.sessions.get(session)?.identities ?? []);
+}
+
+/** The maximum size of the response to a `multiRead`. Without a limit, one request could ask for gigabytes. */
+const multiReadBytesMax = 4 * 1_024 * 1_024;
+
+/** Reads several nodes from the same state. Each read succeeds or fails on its own. */
+function multiRead(operations: readonly ReadOperation[], context: ReadContext): Answer {
+  const results = new RecordWriter();
+  for (const { kind, path } of operations) {
+    const answer = readNode({ kind, path, watch: false }, context);
+    if (typeof answer === "number") {
+      writeMultiHeader(results, -1, false, answer);
+      results.int(answer);
+    } else {
+      writeMultiHeader(results, requestType[kind], false, 0);
+      answer(results);
+    }
+    if (results.length > multiReadBytesMax) return treeError.marshalling;
+  }
+  writeMultiHeader(results, -1, true, -1);
+  return (writer) => writer.append(results.take());
+}
+
 /**
  * Restores the watches of a client's previous connection. If a watch missed an event since `zxid`, sends that event
  * instead. A node that was created and deleted in the meantime causes no event.
@@ -77,7 +107,9 @@ export function read(body: ReadBody, context: ReadContext): Answer {
 function restoreWatches(old: OldWatches, { tree, watches, connection }: ReadContext): void {
   const { zxid } = old;
   const missed = (type: keyof typeof eventType, path: string): void => {
-    writeEvent(connection.output, eventType[type], path);
+    const node = tree.nodes.get(path);
+    if (node === undefined || isReadable(node.acl, tree, connection))
+      writeEvent(connection.output, eventType[type], path);
   };
   for (const path of old.data) {
     const node = tree.nodes.get(path);
@@ -101,14 +133,13 @@ function restoreWatches(old: OldWatches, { tree, watches, connection }: ReadCont
 
 const nothing = (): void => undefined;
 
-const typesOf: Readonly<Record<WatchKind, readonly WatchType[]>> = {
-  data: ["data"],
-  child: ["child"],
-  any: ["data", "child", "persistent", "recursive"],
-};
+function typesOf(kind: WatchKind): readonly WatchType[] {
+  return kind === "any" ? watchTypes : [kind];
+}
 
 function exists({ path, watch }: { readonly path: string; readonly watch: boolean }, context: ReadContext): Answer {
   const { tree, watches, connection } = context;
+  if (path.includes("\0")) return treeError.badArguments;
   // The watch waits for the node's creation if there is none.
   if (watch) watches.add("data", path, connection);
   const node = tree.nodes.get(path);
@@ -169,5 +200,5 @@ function descendantsOf(tree: Tree, path: string): number {
 }
 
 function hasWatch(path: string, kind: WatchKind, { watches, connection }: ReadContext): boolean {
-  return typesOf[kind].some((type) => watches.has(type, path, connection));
+  return typesOf(kind).some((type) => watches.has(type, path, connection));
 }

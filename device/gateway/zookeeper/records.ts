@@ -128,6 +128,11 @@ export class RecordWriter {
 
   bytes(value: Uint8Array): void {
     this.int(value.length);
+    this.append(value);
+  }
+
+  /** Writes bytes without their length. */
+  append(value: Uint8Array): void {
     const at = this.#reserve(value.length);
     this.#bytes.set(value, at);
   }

@@ -25,8 +25,10 @@ export const requestType = {
   removeWatches: 18,
   createContainer: 19,
   createTtl: 21,
+  multiRead: 22,
   auth: 100,
   setWatches: 101,
+  sasl: 102,
   getEphemerals: 103,
   getAllChildrenNumber: 104,
   setWatches2: 105,
@@ -47,8 +49,14 @@ export type ConnectRequest = {
   readonly hasReadOnly: boolean;
 };
 
-/** What a watch waits for: `child` for children, `data` for all else, `any` for both. */
-export type WatchKind = "child" | "data" | "any";
+/** The watches that a client asks for or removes: those of one type, or `any`. */
+export type WatchKind = "child" | "data" | "any" | "persistent" | "recursive";
+
+/** The protocol's numbers for them, from 1 on. */
+export const watchKinds: readonly WatchKind[] = ["child", "data", "any", "persistent", "recursive"];
+
+/** One read of a `multiRead`. It sets no watch. */
+export type ReadOperation = { readonly kind: "getData" | "getChildren"; readonly path: string };
 
 /** The watches that a client had on its previous connection. */
 export type OldWatches = {
@@ -67,7 +75,7 @@ export type TypedOperation = { readonly type: number; readonly operation: Operat
 export type WriteBody =
   | ({ readonly kind: "operation" } & TypedOperation)
   | { readonly kind: "multi"; readonly operations: readonly TypedOperation[] }
-  | { readonly kind: "auth"; readonly scheme: string; readonly credentials: Uint8Array }
+  | { readonly kind: "digest"; readonly credentials: Uint8Array }
   | { readonly kind: "closeSession" };
 
 /** A request that a board answers from its own state. */
@@ -81,6 +89,7 @@ export type ReadBody =
   | { readonly kind: "getAcl" | "getAllChildrenNumber" | "getEphemerals"; readonly path: string }
   | { readonly kind: "addWatch"; readonly path: string; readonly isRecursive: boolean }
   | { readonly kind: "checkWatches" | "removeWatches"; readonly path: string; readonly watch: WatchKind }
+  | { readonly kind: "multiRead"; readonly operations: readonly ReadOperation[] }
   | { readonly kind: "setWatches"; readonly watches: OldWatches }
   | { readonly kind: "whoAmI" };
 
@@ -89,7 +98,10 @@ export type RequestBody =
   | WriteBody
   | ReadBody
   | { readonly kind: "sync"; readonly path: string }
-  | { readonly kind: "ping" | "reconfig" | "unknown" };
+  /** Credentials of another scheme than `digest`. */
+  | { readonly kind: "auth"; readonly scheme: string }
+  /** `malformed`: the type is known, but the record is incomplete or has an impossible value. */
+  | { readonly kind: "ping" | "reconfig" | "sasl" | "unknown" | "malformed" };
 
 /** A request, and the id that the client assigned to it. */
 export type ClientRequest = { readonly xid: number; readonly body: RequestBody };
@@ -111,12 +123,14 @@ export function decodeConnect(frame: Uint8Array): ConnectRequest | null {
 /** Replaces the session ids of real ZooKeeper servers, which are larger than ours. They count as expired. */
 const foreignSession = Number.MAX_SAFE_INTEGER;
 
-/** Decodes any other frame; `null` if it is malformed. */
+/** Decodes any other frame; `null` if it lacks the header. */
 export function decodeRequest(frame: Uint8Array): ClientRequest | null {
   const reader = new RecordReader(frame);
   const xid = reader.int();
-  const body = readBody(reader, reader.int());
-  return reader.isMalformed || body === null ? null : { xid, body };
+  const type = reader.int();
+  if (reader.isMalformed) return null;
+  const body = readBody(reader, type);
+  return { xid, body: reader.isMalformed || body === null ? { kind: "malformed" } : body };
 }
 
 function readBody(reader: RecordReader, type: number): RequestBody | null {
@@ -131,8 +145,14 @@ function readBody(reader: RecordReader, type: number): RequestBody | null {
       const operation = readOperation(reader, type);
       return operation === null ? null : { kind: "operation", type, operation };
     }
-    case requestType.multi:
-      return readMulti(reader);
+    case requestType.multi: {
+      const operations = readMulti(reader, readTypedOperation);
+      return operations === null ? null : { kind: "multi", operations };
+    }
+    case requestType.multiRead: {
+      const operations = readMulti(reader, readReadOperation);
+      return operations === null ? null : { kind: "multiRead", operations };
+    }
     case requestType.exists:
       return { kind: "exists", ...readWatched(reader) };
     case requestType.getData:
@@ -150,17 +170,18 @@ function readBody(reader: RecordReader, type: number): RequestBody | null {
     case requestType.sync:
       return { kind: "sync", path: reader.string() };
     case requestType.addWatch:
-      return { kind: "addWatch", path: reader.string(), isRecursive: reader.int() === 1 };
+      return readAddWatch(reader);
     case requestType.checkWatches:
-      return { kind: "checkWatches", path: reader.string(), watch: readWatchKind(reader) };
+      return readWatchKind(reader, "checkWatches");
     case requestType.removeWatches:
-      return { kind: "removeWatches", path: reader.string(), watch: readWatchKind(reader) };
+      return readWatchKind(reader, "removeWatches");
     case requestType.setWatches:
     case requestType.setWatches2:
       return { kind: "setWatches", watches: readOldWatches(reader, type === requestType.setWatches2) };
     case requestType.auth:
-      reader.int();
-      return { kind: "auth", scheme: reader.string(), credentials: reader.bytes() ?? new Uint8Array() };
+      return readAuth(reader);
+    case requestType.sasl:
+      return { kind: "sasl" };
     case requestType.ping:
       return { kind: "ping" };
     case requestType.whoAmI:
@@ -207,15 +228,14 @@ const creations: readonly Pick<Extract<Operation, { op: "create" }>, "kind" | "s
   { kind: "ttl", sequential: true },
 ];
 
-function readCreate(reader: RecordReader, path: string, hasTtl: boolean): Operation | null {
+function readCreate(reader: RecordReader, path: string, hasTtl: boolean): Operation {
   const data: NodeData = reader.data();
   const acl = readAcl(reader);
   const creation = creations[reader.int()];
-  if (creation === undefined) return null;
   const created = { op: "create", path, data, ...(isOpen(acl) ? {} : { acl }), ...creation } as const;
   const ttlMs = hasTtl ? Math.min(Math.max(0, reader.long()), Number.MAX_SAFE_INTEGER) : 0;
-  if (hasTtl === (creation.kind === "ttl")) return hasTtl ? { ...created, ttlMs } : created;
-  // The mode contradicts the type of the request. The tree refuses a time to live of 0 with the right error.
+  if (creation !== undefined && hasTtl === (creation.kind === "ttl")) return hasTtl ? { ...created, ttlMs } : created;
+  // The mode is unknown, or contradicts the type of the request. The tree refuses a time to live of 0 with the right error.
   return { ...created, kind: "ttl", ttlMs: 0 };
 }
 
@@ -228,27 +248,56 @@ function isOpen([entry, ...others]: Acl): boolean {
   return entry?.[0] === 31 && entry[1] === "world" && entry[2] === "anyone" && others.length === 0;
 }
 
-function readMulti(reader: RecordReader): RequestBody | null {
-  const operations: TypedOperation[] = [];
+/** Reads the operations of a `multi` or `multiRead`; `null` if `read` refuses one. */
+function readMulti<Item>(
+  reader: RecordReader,
+  read: (reader: RecordReader, type: number) => Item | null,
+): Item[] | null {
+  const operations: Item[] = [];
   while (!reader.isMalformed) {
     const type = reader.int();
     const isEnd = reader.bool();
     reader.int();
-    if (isEnd) return { kind: "multi", operations };
-    const operation = readOperation(reader, type);
+    if (isEnd) return operations;
+    const operation = read(reader, type);
     if (operation === null) return null;
-    operations.push({ type, operation });
+    operations.push(operation);
   }
   return null;
+}
+
+function readTypedOperation(reader: RecordReader, type: number): TypedOperation | null {
+  const operation = readOperation(reader, type);
+  return operation === null ? null : { type, operation };
+}
+
+function readReadOperation(reader: RecordReader, type: number): ReadOperation | null {
+  const { path } = readWatched(reader);
+  if (type === requestType.getData) return { kind: "getData", path };
+  return type === requestType.getChildren ? { kind: "getChildren", path } : null;
+}
+
+function readAuth(reader: RecordReader): RequestBody {
+  reader.int();
+  const scheme = reader.string();
+  const credentials = reader.bytes() ?? new Uint8Array();
+  return scheme === "digest" ? { kind: "digest", credentials } : { kind: "auth", scheme };
+}
+
+function readAddWatch(reader: RecordReader): RequestBody | null {
+  const path = reader.string();
+  const mode = reader.int();
+  return mode === 0 || mode === 1 ? { kind: "addWatch", path, isRecursive: mode === 1 } : null;
 }
 
 function readWatched(reader: RecordReader): { readonly path: string; readonly watch: boolean } {
   return { path: reader.string(), watch: reader.bool() };
 }
 
-function readWatchKind(reader: RecordReader): WatchKind {
-  const kind = reader.int();
-  return kind === 1 ? "child" : kind === 2 ? "data" : "any";
+function readWatchKind(reader: RecordReader, kind: "checkWatches" | "removeWatches"): RequestBody | null {
+  const path = reader.string();
+  const watch = watchKinds[reader.int() - 1];
+  return watch === undefined ? null : { kind, path, watch };
 }
 
 function readOldWatches(reader: RecordReader, hasPersistent: boolean): OldWatches {

@@ -1,6 +1,6 @@
 /** Encodes the responses to ZooKeeper's clients, and the events of their watches. */
 
-import { type Acl, type AppliedOperation, dataLengthOf, type TreeNode } from "../../machine/tree/index.ts";
+import { type Acl, type AppliedOperation, dataLengthOf, type TreeNode, treeError } from "../../machine/tree/index.ts";
 import type { RecordWriter } from "./records.ts";
 import { requestType } from "./request.ts";
 
@@ -48,11 +48,21 @@ export function writeResponse(
   });
 }
 
-/** Writes the event of a watch. */
-export function writeEvent(writer: RecordWriter, type: EventType, path: string): void {
+/** Refuses SASL. Java's client ignores the error, and reports the failure when it finds no token after the header. */
+export function writeSaslRefusal(writer: RecordWriter, xid: number): void {
+  writer.frame(() => {
+    writer.int(xid);
+    writer.long(0);
+    writer.int(treeError.authenticationFailed);
+    writer.data(null);
+  });
+}
+
+/** Writes the event of a watch. `zxid` is that of the change; -1 if it is unknown. */
+export function writeEvent(writer: RecordWriter, type: EventType, path: string, zxid = -1): void {
   writer.frame(() => {
     writer.int(eventXid);
-    writer.long(-1);
+    writer.long(zxid);
     writer.int(0);
     writer.int(type);
     // The state of the connection: connected.
@@ -115,14 +125,14 @@ export function writeAcl(writer: RecordWriter, acl: Acl): void {
   });
 }
 
-function writeMultiHeader(writer: RecordWriter, type: number, isEnd: boolean, error: number): void {
+/** Writes the header of one result in a multi, or its end. */
+export function writeMultiHeader(writer: RecordWriter, type: number, isEnd: boolean, error: number): void {
   writer.int(type);
   writer.bool(isEnd);
   writer.int(error);
 }
 
-/** The type of a result in a multi. There, ZooKeeper returns a stat only for containers and nodes with a time to live. */
+/** The type of a result in a multi. There, all creations that return a stat have the same type. */
 function resultTypeOf(type: number): number {
-  if (type === requestType.create2) return requestType.create;
   return type === requestType.createContainer || type === requestType.createTtl ? requestType.create2 : type;
 }

@@ -8,6 +8,14 @@ import type { GatewayRules } from "./rules.ts";
 /** A board's role in the cluster, as its clients may see it. */
 export type Standing = "leader" | "follower" | "none";
 
+/** What only the gateway's host can measure, for the commands `mntr` and `dirs`. */
+export type HostFigures = {
+  /** Further lines of `mntr`, by their names without `zk_`. */
+  monitored(): Readonly<Record<string, number>>;
+  /** The size of the log and the snapshots on the disk. */
+  diskBytes(): number;
+};
+
 /** Settings of a gateway. */
 export type GatewaySettings = {
   /** This gateway's client name in the cluster. It must be different after each start. */
@@ -26,6 +34,10 @@ export type GatewaySettings = {
    * `drain`. Default: never.
    */
   readonly isCongested?: (connection: number, furtherBytes: number) => boolean;
+  /** Whether the host has time for another read in this turn. If not, reads wait for a later `drain`. Default: always. */
+  readonly hasTime?: () => boolean;
+  /** Default: none. */
+  readonly figures?: HostFigures;
   readonly limits?: Partial<GatewayLimits>;
   /** Default: the correct rules. */
   readonly rules?: GatewayRules;

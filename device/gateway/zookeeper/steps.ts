@@ -10,11 +10,11 @@ import { decodeUtf8, encodeBase64 } from "./text.ts";
 
 /** Whether a request needs an entry in the log. */
 export function isWrite(body: RequestBody): body is WriteBody {
-  return body.kind === "operation" || body.kind === "multi" || body.kind === "auth" || body.kind === "closeSession";
+  return body.kind === "operation" || body.kind === "multi" || body.kind === "digest" || body.kind === "closeSession";
 }
 
-/** The step for a request; `null` if the client's credentials are of an unknown kind. */
-export function stepOf(body: WriteBody, session: number): Step | null {
+/** The step for a request. */
+export function stepOf(body: WriteBody, session: number): Step {
   switch (body.kind) {
     case "operation":
       return { session, ...body.operation };
@@ -22,9 +22,8 @@ export function stepOf(body: WriteBody, session: number): Step | null {
       return { op: "multi", session, operations: body.operations.map(({ operation }) => operation) };
     case "closeSession":
       return { op: "close", session };
-    case "auth": {
+    case "digest": {
       const user = decodeUtf8(body.credentials).split(":", 1)[0] ?? "";
-      if (body.scheme !== "digest" || user === "") return null;
       return { op: "identify", session, identity: ["digest", `${user}:${encodeBase64(sha1(body.credentials))}`] };
     }
   }
@@ -43,7 +42,6 @@ const longFrameBytesMin = 200_000;
 export function isTooLong(body: RequestBody, frameBytes: number): boolean {
   if (frameBytes < longFrameBytesMin || !isWrite(body)) return false;
   const step = stepOf(body, Number.MAX_SAFE_INTEGER);
-  if (step === null) return false;
   return toAsciiJson(step).length > stepBytesMax || sentBytesOf(newPathsOf(step)) > newPathsBytesMax;
 }
 

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { openAcl } from "../../machine/tree/index.ts";
 import { Watches } from "./watches.ts";
 
 test("given a client that watches ever new paths, when its watches have fired or were removed, then nothing of them is kept", () => {
@@ -8,7 +9,8 @@ test("given a client that watches ever new paths, when its watches have fired or
   for (const type of ["data", "child"] as const) watches.add(type, "/a/1", "alice");
   watches.add("data", "/a/2", "alice");
   expect(watches.spread).toEqual({ watchers: 1, paths: 3 });
-  watches.fire({ kind: "deleted", path: "/a/1" }, (_, type, path) => events.push(`${type} ${path}`));
+  const change = { kind: "deleted", path: "/a/1", acl: openAcl, parentAcl: openAcl } as const;
+  watches.fire(change, (_, { type, path }) => events.push(`${type} ${path}`));
   expect(events).toEqual(["2 /a/1", "4 /a"]);
   watches.delete("data", "/a/2", "alice");
   expect(watches.spread).toEqual({ watchers: 1, paths: 1 });

@@ -1,6 +1,6 @@
 /** The watches of one board's clients. They are not in the log: each board matches changes against its own watches. */
 
-import { ancestorsOf, type NodeChange, parentOf } from "../../machine/tree/index.ts";
+import { type Acl, ancestorsOf, type NodeChange, parentOf } from "../../machine/tree/index.ts";
 import { type EventType, eventType } from "./response.ts";
 
 /**
@@ -9,7 +9,11 @@ import { type EventType, eventType } from "./response.ts";
  */
 export type WatchType = "data" | "child" | "persistent" | "recursive";
 
-const types: readonly WatchType[] = ["data", "child", "persistent", "recursive"];
+/** All kinds of watches. */
+export const watchTypes: readonly WatchType[] = ["data", "child", "persistent", "recursive"];
+
+/** The event of a change. Only clients that may read a node with `acl` receive it. */
+export type WatchEvent = { readonly type: EventType; readonly path: string; readonly acl: Acl };
 
 /** The registered watches. A `Watcher` object identifies each client. */
 export class Watches<Watcher> {
@@ -25,7 +29,7 @@ export class Watches<Watcher> {
   /** The number of watches. */
   get size(): number {
     let size = 0;
-    for (const type of types) for (const watchers of this.#byType[type].values()) size += watchers.size;
+    for (const type of watchTypes) for (const watchers of this.#byType[type].values()) size += watchers.size;
     return size;
   }
 
@@ -33,6 +37,11 @@ export class Watches<Watcher> {
   get spread(): { readonly watchers: number; readonly paths: number } {
     const paths = new Set([...this.#pathsOf.values()].flatMap((watched) => [...watched]));
     return { watchers: this.#pathsOf.size, paths: paths.size };
+  }
+
+  /** By client: the paths that it watches. */
+  get paths(): ReadonlyMap<Watcher, ReadonlySet<string>> {
+    return this.#pathsOf;
   }
 
   /** Several watches of one type on one path count as one. */
@@ -55,12 +64,12 @@ export class Watches<Watcher> {
   /** Removes all watches of a client. */
   forget(watcher: Watcher): void {
     for (const path of this.#pathsOf.get(watcher) ?? []) {
-      for (const type of types) this.delete(type, path, watcher);
+      for (const type of watchTypes) this.delete(type, path, watcher);
     }
   }
 
   /** Calls `notify` for each event of a change, once for each client, and removes the one-shot watches. */
-  fire({ kind, path }: NodeChange, notify: (watcher: Watcher, type: EventType, path: string) => void): void {
+  fire({ kind, path, acl, parentAcl }: NodeChange, notify: (watcher: Watcher, event: WatchEvent) => void): void {
     const own = new Set<Watcher>();
     this.#takeOnce("data", path, own);
     if (kind === "deleted") this.#takeOnce("child", path, own);
@@ -69,13 +78,13 @@ export class Watches<Watcher> {
       this.#addAll("recursive", path, own);
       for (const ancestor of ancestorsOf(path)) this.#addAll("recursive", ancestor, own);
     }
-    for (const watcher of own) notify(watcher, eventOf[kind], path);
-    if (kind === "changed") return;
+    for (const watcher of own) notify(watcher, { type: eventOf[kind], path, acl });
+    if (parentAcl === null) return;
     const parent = parentOf(path);
     const others = new Set<Watcher>();
     this.#takeOnce("child", parent, others);
     this.#addAll("persistent", parent, others);
-    for (const watcher of others) notify(watcher, eventType.childrenChanged, parent);
+    for (const watcher of others) notify(watcher, { type: eventType.childrenChanged, path: parent, acl: parentAcl });
   }
 
   #takeOnce(type: "data" | "child", path: string, to: Set<Watcher>): void {
@@ -89,7 +98,7 @@ export class Watches<Watcher> {
 
   #forgetIfUnwatched(path: string, watcher: Watcher): void {
     const paths = this.#pathsOf.get(watcher);
-    if (paths === undefined || types.some((type) => this.has(type, path, watcher))) return;
+    if (paths === undefined || watchTypes.some((type) => this.has(type, path, watcher))) return;
     paths.delete(path);
     if (paths.size === 0) this.#pathsOf.delete(watcher);
   }

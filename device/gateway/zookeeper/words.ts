@@ -1,25 +1,24 @@
 /** The four-letter commands that people, scripts and monitoring tools send instead of a frame. */
 
-import type { Tree } from "../../machine/tree/index.ts";
+import { ancestorsOf, isPermitted, permission, type Tree } from "../../machine/tree/index.ts";
 import type { Connection } from "./connection.ts";
-import type { Standing } from "./settings.ts";
+import type { HostFigures, Standing } from "./settings.ts";
+import type { Statistics } from "./statistics.ts";
 import type { Watches } from "./watches.ts";
 
 /** The version that clients see. Some of them select features by it. */
 const version = "3.8.0-adrift";
-
-/** The number of messages since the gateway started. */
-export type GatewayCounters = { received: number; sent: number };
 
 /** The state that the commands report. */
 export type WordContext = {
   readonly tree: Tree;
   readonly connections: readonly Connection[];
   readonly watches: Watches<Connection>;
-  readonly counters: GatewayCounters;
+  /** The address of the client that asks: its only identity. */
+  readonly address: string;
+  readonly statistics: Statistics;
+  readonly figures: HostFigures;
   readonly standing: Standing;
-  /** The number of requests without a response. */
-  readonly outstanding: number;
   /** The settings that `conf` prints. */
   readonly settings: Readonly<Record<string, string | number>>;
 };
@@ -52,6 +51,24 @@ export function answerWord(word: string, context: WordContext): string {
       const { watchers, paths } = context.watches.spread;
       return linesOf([`${watchers} connections watching ${paths} paths`, `Total watches:${context.watches.size}`]);
     }
+    case "wchc":
+      return groupsOf(watchesOf(context));
+    case "wchp":
+      return groupsOf(watchesOf(context).map(([session, path]) => [path, session]));
+    case "dirs": {
+      // A real server reports the same size twice, too, if its log and its snapshots share a folder.
+      const bytes = context.figures.diskBytes();
+      return linesOf([`datadir_size: ${bytes}`, `logdir_size: ${bytes}`]);
+    }
+    case "srst":
+      context.statistics.reset();
+      return "Server stats reset.\n";
+    case "crst":
+      for (const connection of context.connections) {
+        connection.received = 0;
+        connection.sent = 0;
+      }
+      return "Connection stats reset.\n";
     default:
       return `${word} is not executed because it is not a command of this server.\n`;
   }
@@ -61,42 +78,79 @@ function requireLeader({ standing }: WordContext, lines: () => readonly string[]
   return standing === "none" ? "This ZooKeeper instance is not currently serving requests\n" : linesOf(lines());
 }
 
-function serverLines({ tree, connections, counters, standing, outstanding }: WordContext): readonly string[] {
+function serverLines({ tree, connections, statistics, standing }: WordContext): readonly string[] {
+  const { min, average, max } = statistics.latency;
   return [
     `Zookeeper version: ${version}`,
-    "Latency min/avg/max: 0/0.0/0",
-    `Received: ${counters.received}`,
-    `Sent: ${counters.sent}`,
+    `Latency min/avg/max: ${min}/${average}/${max}`,
+    `Received: ${statistics.received}`,
+    `Sent: ${statistics.sent}`,
     `Connections: ${connections.length}`,
-    `Outstanding: ${outstanding}`,
+    `Outstanding: ${outstandingOf(connections)}`,
     `Zxid: 0x${tree.lastZxid.toString(16)}`,
     `Mode: ${standing}`,
     `Node count: ${tree.nodes.size}`,
   ];
 }
 
-function monitorLines({ tree, connections, watches, counters, standing, outstanding }: WordContext): readonly string[] {
+function monitorLines({ tree, connections, watches, statistics, standing, figures }: WordContext): readonly string[] {
+  const { latency } = statistics;
   const values = {
     version,
     server_state: standing,
-    packets_received: counters.received,
-    packets_sent: counters.sent,
+    avg_latency: latency.average,
+    max_latency: latency.max,
+    min_latency: latency.min,
+    packets_received: statistics.received,
+    packets_sent: statistics.sent,
     num_alive_connections: connections.length,
-    outstanding_requests: outstanding,
+    outstanding_requests: outstandingOf(connections),
     znode_count: tree.nodes.size,
     watch_count: watches.size,
     ephemerals_count: tree.nodes.ephemeralCount,
+    approximate_data_size: tree.nodes.contentBytes,
     global_sessions: tree.sessions.size,
+    local_sessions: 0,
+    ...figures.monitored(),
   };
   return Object.entries(values).map(([name, value]) => `zk_${name}\t${value}`);
 }
 
-function clientLine({ address, requests, received, sent, session, timeoutUs }: Connection): string {
-  const name = session === 0 ? "" : `,sid=0x${session.toString(16)},to=${timeoutUs / 1_000}`;
-  return ` /${address}[1](queued=${requests.size},recved=${received},sent=${sent}${name})`;
+/** The number of requests without a response. */
+function outstandingOf(connections: readonly Connection[]): number {
+  return connections.reduce((sum, { arrivalsUs }) => sum + arrivalsUs.size, 0);
 }
 
-function dumpLines({ tree }: WordContext): readonly string[] {
+function clientLine({ address, port, arrivalsUs, received, sent, session, timeoutUs }: Connection): string {
+  const name = session === 0 ? "" : `,sid=0x${session.toString(16)},to=${timeoutUs / 1_000}`;
+  return ` /${address}:${port}[1](queued=${arrivalsUs.size},recved=${received},sent=${sent}${name})`;
+}
+
+/** The watched paths that the client may see, each with the session of its watcher. */
+function watchesOf(context: WordContext): readonly (readonly [session: string, path: string])[] {
+  return [...context.watches.paths].flatMap(([{ session }, paths]) =>
+    visible(paths, context).map((path) => [`0x${session.toString(16)}`, path] as const),
+  );
+}
+
+/** Prints each heading once, with its items indented below it. */
+function groupsOf(pairs: readonly (readonly [heading: string, item: string])[]): string {
+  const groups = new Map<string, string>();
+  for (const [heading, item] of pairs) groups.set(heading, `${groups.get(heading) ?? heading}\n\t${item}`);
+  return linesOf([...groups.values(), ""]);
+}
+
+/** Omits the paths at and below nodes that the client may not read, since commands need no password. */
+function visible(paths: Iterable<string>, { tree, address }: WordContext): readonly string[] {
+  const isHidden = (path: string): boolean => {
+    const node = tree.nodes.get(path);
+    return node !== undefined && !isPermitted(node.acl, permission.read, [["ip", address]]);
+  };
+  return [...paths].filter((path) => ![path, ...ancestorsOf(path)].some(isHidden));
+}
+
+function dumpLines(context: WordContext): readonly string[] {
+  const { tree } = context;
   const owners = [...tree.sessions.keys()].filter((session) => tree.nodes.ephemeralsOf(session).size > 0);
   return [
     `Global Sessions(${tree.sessions.size}):`,
@@ -104,7 +158,7 @@ function dumpLines({ tree }: WordContext): readonly string[] {
     `Sessions with Ephemerals (${owners.length}):`,
     ...owners.flatMap((session) => [
       `0x${session.toString(16)}:`,
-      ...Array.from(tree.nodes.ephemeralsOf(session), (path) => `\t${path}`),
+      ...visible(tree.nodes.ephemeralsOf(session), context).map((path) => `\t${path}`),
     ]),
   ];
 }

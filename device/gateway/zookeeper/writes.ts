@@ -61,14 +61,6 @@ export class Writes {
     this.#rules = rules;
   }
 
-  /** The number of steps without a result. */
-  get size(): number {
-    let size = 0;
-    for (const { parts } of this.#commands) for (const { writes } of parts) size += writes.length;
-    for (const { writes } of this.#waiting) size += writes.length;
-    return size;
-  }
-
   /** Whether further steps of this session must wait. */
   isBusy(session: number): boolean {
     return session !== 0 && this.#rules.waitsForCommand(this.#busy.has(session));

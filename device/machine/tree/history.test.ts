@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../json.ts";
 import { ChangeHistory } from "./history.ts";
-import { zxidOf } from "./node.ts";
+import { openAcl, zxidOf } from "./node.ts";
 import { Tree } from "./tree.ts";
 
 /** Applies each step as an entry of its own, beginning with the entry 1. */
@@ -21,6 +21,17 @@ function changes(tree: Tree, path: string, after: number): Json {
 const create = (path: string) => ({ op: "create", path, data: "" });
 
 describe("the changes of a tree", () => {
+  it("given nodes that need a password, then neither changes nor lists show their names", () => {
+    const acl = [
+      [31, "digest", "alice:x"],
+      [4, "world", "anyone"],
+    ];
+    const tree = treeWith({ ...create("/a"), acl }, { ...create("/a/secret"), acl });
+    expect(changes(tree, "/", 0)).toEqual({ zxid: zxidOf(2, 0), changes: [] });
+    expect(tree.query({ op: "list", path: "/a" })).toMatchObject({ ok: false });
+    expect(tree.query({ op: "list", path: "/a/secret" })).toEqual({ ok: true, value: [] });
+  });
+
   it("given a client that has seen the second change, then it gets all later ones of its part of the tree", () => {
     const tree = treeWith(
       create("/a"),
@@ -54,8 +65,8 @@ describe("the changes of a tree", () => {
     const last = 70_000;
     for (let zxid = 1; zxid <= last; zxid += 1) {
       history.add(zxid, [
-        { kind: "created", path: "/a" },
-        { kind: "deleted", path: "/a" },
+        { kind: "created", path: "/a", acl: openAcl, parentAcl: openAcl },
+        { kind: "deleted", path: "/a", acl: openAcl, parentAcl: openAcl },
       ]);
     }
     const { oldest } = history.since(0, "/", last) as { oldest: number };

@@ -4,6 +4,8 @@
  */
 
 import type { Json } from "../../json.ts";
+import { isPermitted } from "./acl.ts";
+import { permission } from "./node.ts";
 import type { NodeChange } from "./operations.ts";
 
 /** When this many changes are kept, the older half is removed. */
@@ -12,16 +14,17 @@ const changesMax = 65_536;
 /** An answer has about this many changes. Those of one zxid are never separated. */
 const changesPerAnswer = 1_000;
 
-type PastChange = NodeChange & { readonly zxid: number };
+type PastChange = Pick<NodeChange, "kind" | "path"> & { readonly zxid: number };
 
-/** The latest changes of one board's tree. */
+/** The latest changes of one board's tree. Its clients have no identities, so it omits nodes that need one to be read. */
 export class ChangeHistory {
   #changes: PastChange[] = [];
   /** The history is complete after this zxid. */
   #completeAfter = 0;
 
   add(zxid: number, changes: readonly NodeChange[]): void {
-    for (const { kind, path } of changes) this.#changes.push({ zxid, kind, path });
+    const readable = changes.filter(({ acl }) => isPermitted(acl, permission.read, []));
+    for (const { kind, path } of readable) this.#changes.push({ zxid, kind, path });
     if (this.#changes.length < changesMax) return;
     const removed = this.#changes.splice(0, changesMax / 2);
     this.#completeAfter = removed.at(-1)?.zxid ?? this.#completeAfter;

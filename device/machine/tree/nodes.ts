@@ -1,7 +1,7 @@
 /** The nodes by path, with indexes derived from them. */
 
 import { CopyOnWriteMap } from "../copy-on-write-map.ts";
-import type { TreeNode } from "./node.ts";
+import { dataLengthOf, type TreeNode } from "./node.ts";
 import { nameOf, parentOf } from "./paths.ts";
 
 const noNames: ReadonlySet<string> = new Set();
@@ -13,6 +13,7 @@ export class Nodes {
   readonly #ephemerals = new Map<number, Set<string>>();
   /** The nodes that the leader's upkeep may delete. */
   readonly #ending = new Set<string>();
+  #contentBytes = 0;
   /** The undo log: each changed path with its previous node; `null` outside `atomically`. */
   #undo: (readonly [path: string, before: TreeNode | null])[] | null = null;
 
@@ -41,6 +42,11 @@ export class Nodes {
     return count;
   }
 
+  /** The total length of all paths and data. */
+  get contentBytes(): number {
+    return this.#contentBytes;
+  }
+
   /** The paths of containers, of nodes with a time to live, and of those that remain for a lock-delay. */
   get ending(): ReadonlySet<string> {
     return this.#ending;
@@ -53,6 +59,7 @@ export class Nodes {
     if (node === null) this.#byPath.delete(path);
     else this.#byPath.set(path, node);
     if ((before === null) !== (node === null)) this.#link(path, node !== null);
+    this.#contentBytes += contentBytesOf(path, node) - contentBytesOf(path, before);
     if (before?.lifetime !== node?.lifetime) this.#index(path, before, node);
   }
 
@@ -83,6 +90,10 @@ export class Nodes {
     if (kind === "container" || kind === "ttl" || kind === "delayed") this.#ending.add(path);
     else this.#ending.delete(path);
   }
+}
+
+function contentBytesOf(path: string, node: TreeNode | null): number {
+  return node === null ? 0 : path.length + dataLengthOf(node.data);
 }
 
 function change<Key>(sets: Map<Key, Set<string>>, key: Key, item: string, isMember: boolean): void {

@@ -10,7 +10,14 @@ import { Quotas } from "./quotas.ts";
 import type { TreeRules } from "./rules.ts";
 
 /** A change of a node that watches may wait for. */
-export type NodeChange = { readonly kind: "created" | "deleted" | "changed"; readonly path: string };
+export type NodeChange = {
+  readonly kind: "created" | "deleted" | "changed";
+  readonly path: string;
+  /** The permissions of the node at the time of the change. Only its readers may learn of the change. */
+  readonly acl: Acl;
+  /** The same for the parent; `null` if its children have not changed. */
+  readonly parentAcl: Acl | null;
+};
 
 /** The change that an operation is part of, and the client for which it is executed. */
 export type OperationContext = {
@@ -72,7 +79,7 @@ export class Operations {
     const parentPath = parentOf(path);
     const parent = this.#nodes.get(parentPath);
     if (parent !== undefined) this.#nodes.put(parentPath, { ...parent, pzxid: zxid });
-    changes.push({ kind: "deleted", path });
+    changes.push({ kind: "deleted", path, acl: node.acl, parentAcl: parent?.acl ?? null });
   }
 
   /** Returns the shared copy of a list of permissions. */
@@ -116,7 +123,7 @@ export class Operations {
     };
     this.#nodes.put(parentPath, { ...parent, pzxid: zxid, childrenCreated: parent.childrenCreated + 1 });
     this.#nodes.put(path, node);
-    changes.push({ kind: "created", path });
+    changes.push({ kind: "created", path, acl: node.acl, parentAcl: parent.acl });
     const exceeded = this.#quotas.changed(path, 1, dataLengthOf(data));
     return { result: { path }, node, childCount: 0, exceeded };
   }
@@ -146,7 +153,7 @@ export class Operations {
     const { zxid: mzxid, timeMs: mtimeMs, changes } = context;
     const changed = { ...node, data, version: node.version + 1, mzxid, mtimeMs };
     this.#nodes.put(path, changed);
-    changes.push({ kind: "changed", path });
+    changes.push({ kind: "changed", path, acl: node.acl, parentAcl: null });
     const exceeded = this.#quotas.changed(path, 0, dataLengthOf(data) - dataLengthOf(node.data));
     return this.#applied(path, changed, exceeded);
   }

@@ -86,7 +86,7 @@ export class Tree implements Machine {
   }
 
   /** The nodes, for reading only. */
-  get nodes(): Pick<Nodes, "get" | "childrenOf" | "ephemeralsOf" | "size" | "ephemeralCount"> {
+  get nodes(): Pick<Nodes, "get" | "childrenOf" | "ephemeralsOf" | "size" | "ephemeralCount" | "contentBytes"> {
     return this.#nodes;
   }
 
@@ -110,10 +110,8 @@ export class Tree implements Machine {
     switch (query.op) {
       case "get":
         return this.#get(query.path);
-      case "list": {
-        const names = this.#nodes.get(query.path) === undefined ? null : [...this.#nodes.childrenOf(query.path)].sort();
-        return { ok: true, value: names };
-      }
+      case "list":
+        return this.#list(query.path);
       case "last":
         return { ok: true, value: this.#lastZxid };
       case "changes":
@@ -256,12 +254,19 @@ export class Tree implements Machine {
     return emptyResult;
   }
 
+  #list(path: string): MachineResult {
+    const node = this.#nodes.get(path);
+    if (node === undefined) return { ok: true, value: null };
+    const names = this.#nodes.childrenOf(path);
+    // The number of children is no secret, and the contenders for a lock wait for each other's nodes with this query.
+    if (names.size > 0 && !isPermitted(node.acl, permission.read, noIdentities)) return unreadable(path);
+    return { ok: true, value: [...names].sort() };
+  }
+
   #get(path: string): MachineResult {
     const node = this.#nodes.get(path);
     if (node === undefined) return { ok: true, value: null };
-    if (!isPermitted(node.acl, permission.read, noIdentities)) {
-      return { ok: false, error: `${path} may be read only with a password, which this client has not given.` };
-    }
+    if (!isPermitted(node.acl, permission.read, noIdentities)) return unreadable(path);
     const { data, version, czxid, mzxid, ctimeMs, mtimeMs, lifetime } = node;
     const session = "session" in lifetime ? lifetime.session : null;
     const children = this.#nodes.childrenOf(path).size;
@@ -389,6 +394,10 @@ const permanentNode: TreeNode = {
 
 /** `/zookeeper/config` is read-only, since cluster membership cannot be changed through the tree. */
 const readOnlyAcl: Acl = [[permission.read, "world", "anyone"]];
+
+function unreadable(path: string): MachineResult {
+  return { ok: false, error: `${path} may be read only with a password, which this client has not given.` };
+}
 
 function failed({ zxid }: StepContext, session: number, error: TreeError): AppliedStep {
   return { ...nothing, zxid, session, result: { error } };
