@@ -3,6 +3,7 @@
 import { latestChange, nextChanges, type TreeChange } from "../client/coordination/changes.ts";
 import {
   errorOf,
+  listOr,
   objectOr,
   parentSteps,
   stepResultsOf,
@@ -14,7 +15,7 @@ import {
 import type { Json } from "../json.ts";
 import type { JsonObject } from "../transport/fields.ts";
 import type { ReadMode } from "../transport/protocol.ts";
-import { DefiniteError, resultOf } from "./client-errors.ts";
+import { DefiniteError, IndefiniteError, resultOf } from "./client-errors.ts";
 import type { RecipeDriver } from "./recipe-driver.ts";
 
 /** A node of the tree. */
@@ -43,6 +44,11 @@ export type TreeNodes = {
   set(path: string, data: string, options?: { readonly version?: number }): Promise<void>;
   /** Deletes a node without children. */
   delete(path: string, options?: { readonly version?: number }): Promise<void>;
+  /**
+   * Deletes a node and all below it. A large subtree takes several commands: if a later one fails, it rejects with an
+   * `IndefiniteError` that says how many nodes were deleted.
+   */
+  deleteAll(path: string): Promise<void>;
   /**
    * Returns all changes of a node and of those below it, in order and without gaps, until the client is closed.
    *
@@ -114,6 +120,26 @@ export class ClientTree implements TreeNodes {
     if (error !== 0) throw refusal("delete", path, error);
   }
 
+  async deleteAll(path: string): Promise<void> {
+    // The first attempt also finds a node that cannot be deleted at all, before anything below it is.
+    const error = await this.#execute("delete", path, [{ op: "delete", path, version: anyVersion }]);
+    if (error === 0) return;
+    if (error !== treeError.notEmpty) throw refusal("delete", path, error);
+    const paths = (await this.#subtreeOf(path)).reverse();
+    let deleted = 0;
+    for (const batch of batchesOf(paths)) {
+      const operations = batch.map((each) => ({ op: "delete", path: each, version: anyVersion }));
+      try {
+        const failed = await this.#execute("delete", path, [{ op: "multi", operations }]);
+        if (failed !== 0) throw refusal("delete", path, failed);
+      } catch (failure) {
+        if (deleted === 0 || !(failure instanceof DefiniteError)) throw failure;
+        throw new IndefiniteError(`${deleted} of ${paths.length} nodes were deleted. Then ${failure.message}`);
+      }
+      deleted += batch.length;
+    }
+  }
+
   async *watch(path: string, { after }: { readonly after?: number } = {}): AsyncGenerator<TreeChange, void> {
     for (let seen = after ?? (await this.#driver.run(latestChange())); seen !== null; ) {
       const next = await this.#driver.run(nextChanges(path, seen));
@@ -124,6 +150,18 @@ export class ClientTree implements TreeNodes {
     }
   }
 
+  /** The paths of a node and of all below it, each parent before its children. */
+  async #subtreeOf(top: string): Promise<string[]> {
+    const paths = [top];
+    for (let listed = 0; listed < paths.length; ) {
+      const parents = paths.slice(listed, listed + listsAtOnceMax);
+      const lists = await Promise.all(parents.map((parent) => this.list(parent)));
+      for (const [at, names] of lists.entries()) for (const name of names ?? []) paths.push(`${parents[at]}/${name}`);
+      listed += parents.length;
+    }
+    return paths;
+  }
+
   async #query(what: string, query: JsonObject, mode?: ReadMode): Promise<Json> {
     return resultOf(await this.#driver.submit(treeQuery(query, mode)), what, "Try again.", "failed");
   }
@@ -132,11 +170,31 @@ export class ClientTree implements TreeNodes {
   async #execute(what: string, path: string, steps: readonly JsonObject[]): Promise<number> {
     const outcome = await this.#driver.submit(treeCommand(steps));
     const result = resultOf(outcome, `${what} ${path}`, `Read ${path} before you do it again.`);
-    return errorOf(stepResultsOf(result).at(-1));
+    const last = stepResultsOf(result).at(-1) ?? {};
+    const results = [last, ...listOr(last["operations"] ?? []).map(objectOr)];
+    return results.map(errorOf).find((error) => error !== 0) ?? 0;
   }
 }
 
 const anyVersion = -1;
+const listsAtOnceMax = 64;
+
+/** The approximate size of one command of `deleteAll`, in characters. Each deletion adds 40 to its path. */
+const batchLengthMax = 64 * 1_024;
+
+function* batchesOf(paths: readonly string[]): Generator<readonly string[]> {
+  let batch: string[] = [];
+  let length = 0;
+  for (const path of paths) {
+    batch.push(path);
+    length += 40 + path.length;
+    if (length < batchLengthMax) continue;
+    yield batch;
+    batch = [];
+    length = 0;
+  }
+  if (batch.length > 0) yield batch;
+}
 
 function refusal(what: string, path: string, error: number): DefiniteError {
   return new DefiniteError(`${what} ${path} had no effect: ${treeErrorText(error)}`);

@@ -180,7 +180,26 @@ describe("the tree at the prompt", () => {
     });
   });
 
+  it("given nodes below each other, then a leaf can be deleted, and a subtree only with --recursive", async () => {
+    for (const path of ["/old/a/1", "/old/a/2", "/old/b", "/older"]) await adrift(`tree set ${path} x`);
+    expect(await adrift("tree delete /old/b")).toBe("0 ok");
+    expect(await adrift("tree delete /old")).toBe("1 delete /old had no effect: The node has children.");
+    expect(await adrift("tree delete --recursive")).toMatch(/^1 delete \/ had no effect: .* always exists\.$/);
+    expect(await adrift("tree ls /old")).toBe("0 a");
+    expect(await adrift("tree delete /old --recursive")).toBe("0 ok");
+    expect(await adrift("tree get /old")).toBe("1 There is no node /old.");
+    expect(await adrift("tree get /older")).toBe("0 x");
+  });
+
+  it("given a subtree that is too large for one command, then --recursive deletes all of it", async () => {
+    expect(await adrift(`tree set /deep${`/${"n".repeat(500)}`.repeat(25)} x`)).toBe("0 ok");
+    expect(await adrift("tree delete /deep --recursive")).toBe("0 ok");
+    expect(await adrift("tree get /deep")).toBe("1 There is no node /deep.");
+  });
+
   it.each([
+    ["tree delete /nothing", "1 delete /nothing had no effect: There is no such node."],
+    ["tree ls --recursive", "64 Only delete has the option --recursive."],
     ["tree get /nothing", "1 There is no node /nothing."],
     ["tree get shop", '64 A path of the tree begins with "/": try /shop.'],
     ["tree set /shop", '64 Add the data: adrift tree set PATH DATA, with "" for none.'],

@@ -78,10 +78,11 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
     );
 
   addOptions(program.command("tree"))
-    .description("read, set or watch the nodes that ZooKeeper's clients see")
-    .addArgument(new Argument("<action>", "what to do").choices(["ls", "get", "set", "watch"]))
+    .description("read, set, delete or watch the nodes that ZooKeeper's clients see")
+    .addArgument(new Argument("<action>", "what to do").choices(["ls", "get", "set", "delete", "watch"]))
     .argument("[path]", "the node", "/")
     .argument("[data]", "for set: its new data")
+    .option("--recursive", "for delete: also all nodes below it")
     .option("--after <zxid>", "for watch: the last change that you have seen", changeOption)
     .action((action: string, path: string, data: string | undefined, options: TreeOptions) =>
       exitWith(import("./tree.ts").then(({ tree }) => tree(shell, { action, path, data }, options))),

@@ -1,4 +1,4 @@
-/** `adrift tree`: reads, sets and watches nodes of the tree. */
+/** `adrift tree`: reads, sets, deletes and watches nodes of the tree. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { ChangesLostError, ConnectError, DefiniteError, type TreeChange } from "../../../device/mqtt/client.ts";
@@ -10,7 +10,7 @@ import type { ClientOptions } from "./options.ts";
 import { typedText } from "./typed.ts";
 
 /** The options of this command. `after` is the last change that a watch need not print. */
-export type TreeOptions = ClientOptions & { readonly after?: number };
+export type TreeOptions = ClientOptions & { readonly after?: number; readonly recursive?: true };
 
 /** The arguments of this command, as they were typed. */
 export type TreeArguments = {
@@ -29,6 +29,7 @@ export async function tree(shell: Shell, given: TreeArguments, options: TreeOpti
       data === undefined ? `Add the data: ${adrift} tree set PATH DATA, with "" for none.` : "Only set needs data.",
     );
   }
+  if (options.recursive === true && action !== "delete") throw new UserError("Only delete has the option --recursive.");
   if (action === "watch") return await watch(shell, path, options);
   const text = data === undefined ? "" : typedText(data);
   let printed = "ok\n";
@@ -36,6 +37,10 @@ export async function tree(shell: Shell, given: TreeArguments, options: TreeOpti
     async ({ tree: nodes }) => {
       if (action === "set") {
         await nodes.set(path, text);
+        return null;
+      }
+      if (action === "delete") {
+        await (options.recursive === true ? nodes.deleteAll(path) : nodes.delete(path));
         return null;
       }
       if (action === "ls") {
