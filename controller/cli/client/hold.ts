@@ -1,6 +1,5 @@
 /** `adrift lock`, `adrift elect`: run a command while this client has a lock or leads. */
 
-import { spawn } from "node:child_process";
 import { constants, hostname } from "node:os";
 import { messageOf } from "../../../device/errors.ts";
 import {
@@ -12,6 +11,7 @@ import {
 } from "../../../device/mqtt/client.ts";
 import { exitStatus, type Shell } from "../../shell.ts";
 import { connectTo, findCluster } from "./find-cluster.ts";
+import { spawnGuarded } from "./guarded-command.ts";
 import { type ClientOptions, fenceText } from "./options.ts";
 
 /** The options of these commands. `session` is the session's timeout in milliseconds. */
@@ -98,7 +98,7 @@ async function runInTurn(shell: Shell, held: Held, session: CoordinationSession)
 
 const patienceMs = 500;
 
-/** Runs the command, and stops it when the lock is in doubt. */
+/** Runs the command, and stops it when the lock is in doubt or this process ends. */
 export async function runWhileHeld(
   shell: Pick<Shell, "folder" | "err">,
   { name, command }: Held,
@@ -106,7 +106,7 @@ export async function runWhileHeld(
 ): Promise<Ended> {
   const [program = "", ...args] = command;
   const token = { ADRIFT_TOKEN: String(lock.token), ADRIFT_FENCE: fenceText(lock.fence) };
-  const child = spawn(program, args, { cwd: shell.folder, env: { ...process.env, ...token }, stdio: "inherit" });
+  const child = spawnGuarded(program, args, { cwd: shell.folder, env: { ...process.env, ...token }, stdio: "inherit" });
   let isInDoubt = false;
   let isSignalled = false;
   const stopListening = lock.onState((state) => {
@@ -118,17 +118,19 @@ export async function runWhileHeld(
         ? (["in doubt: the cluster no longer confirms it", "SIGTERM"] as const)
         : (["lost", "SIGKILL"] as const);
     shell.err.write(`${name} is ${reason}. Stopping the command with ${signal}.\n`);
-    child.kill(signal);
+    child.signal(signal);
   });
   const restore = onEndSignals((signal) => {
     isSignalled = true;
     // A terminal sends Ctrl-C to the command, too.
-    if (signal !== "SIGINT" || !process.stdin.isTTY) child.kill(signal);
+    if (signal !== "SIGINT" || !process.stdin.isTTY) child.signal(signal);
   });
   try {
     const status = await new Promise<number>((resolve, reject) => {
-      child.once("error", reject);
-      child.once("exit", (code, signal) => resolve(code ?? signalStatusBase + constants.signals[signal ?? "SIGKILL"]));
+      child.process.once("error", reject);
+      child.process.once("exit", (code, signal) =>
+        resolve(code ?? signalStatusBase + constants.signals[signal ?? "SIGKILL"]),
+      );
     });
     return { status, isLost: isInDoubt && !isSignalled };
   } catch (error) {
