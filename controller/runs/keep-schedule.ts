@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import { messageOf } from "../../device/errors.ts";
 import { defaultRaftOptions } from "../../device/raft/index.ts";
-import type { Schedule } from "../../sim/hostile/steps.ts";
+import { type Schedule, trialNames } from "../../sim/hostile/steps.ts";
 import type { Transcript } from "../../sim/hostile/transcript.ts";
 import { renderScheduleReport } from "../report/schedule-html.ts";
 import { type Shell, UserError } from "../shell.ts";
@@ -96,6 +96,7 @@ const scheduleSchema = z.object({
     voters: boards.min(1),
     options: z.record(z.string(), z.union([amount, z.boolean()])),
     snapshotParts: amount.min(1),
+    trial: z.literal(trialNames),
   }),
   steps: z.array(
     z.discriminatedUnion("kind", [

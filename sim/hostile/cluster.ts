@@ -105,7 +105,7 @@ export class HostileCluster {
         this.#isAccepted(raft.transfer(step.to));
         return;
       case "changeMembers":
-        if (this.#isAppended(board, raft.changeMembers(step, step.autoLeave))) checkTarget(step, raft.configuration);
+        this.#changeMembers(board, step);
         return;
       case "leaveJoint":
         this.#isAppended(board, raft.leaveJoint());
@@ -142,6 +142,14 @@ export class HostileCluster {
     const entry = board.raft.entryAt(proposed.index);
     if (entry?.kind === "command" && entry.data === data) return;
     report("a request has the effect that it asks for", `entry ${proposed.index} is not the proposed command`);
+  }
+
+  /** Consensus only stores the pinned boards, so any names serve: a change to an odd number of voters sets them. */
+  #changeMembers(board: Board, { voters, learners, autoLeave }: Extract<Step, { kind: "changeMembers" }>): void {
+    const { raft } = board;
+    const target = { voters, learners, ...(voters.length % 2 === 1 && { pinned: [`board ${voters.length}`] }) };
+    const expected = { pinned: raft.configuration.pinned, ...target };
+    if (this.#isAppended(board, raft.changeMembers(target, autoLeave))) checkTarget(expected, raft.configuration);
   }
 
   #compact(board: Board, trailing: number, stateBytes: number): void {

@@ -24,8 +24,8 @@ export function checkChange(log: Prefix, entry: Extract<Entry, { kind: "configur
 }
 
 /** Checks that a configuration leads to the members that were requested. */
-export function checkTarget({ voters, learners }: Target, next: Configuration): void {
-  if (areSame(next.voters, voters) && areSame(futureLearners(next), learners)) return;
+export function checkTarget({ voters, learners, pinned = [] }: Target, next: Configuration): void {
+  if (areSame(next.voters, voters) && areSame(futureLearners(next), learners) && areSame(next.pinned, pinned)) return;
   const detail = `it was asked for voters [${voters.join(", ")}] and learners [${learners.join(", ")}]`;
   report("a request has the effect that it asks for", `${detail}, and appends ${JSON.stringify(next)}`);
 }

@@ -22,6 +22,8 @@ type Reads = {
 
 /** Observes the reads of one schedule. */
 export class ReadChecks {
+  /** The number of reads that were ready. */
+  served = 0;
   readonly #reads = new Map<Process, Reads>();
 
   /** The number of accepted reads that have no result yet. */
@@ -61,6 +63,7 @@ export class ReadChecks {
     if (request === undefined) report("a request has the effect that it asks for", `read ${result.id} is not pending`);
     waiting.delete(result.id);
     if (!result.ready) return;
+    this.served += 1;
     if (result.index < request.committed) {
       const detail = `it reads at ${result.index}; entry ${request.committed} was committed before the request`;
       report("a read sees what was committed before it", detail);

@@ -1,113 +1,148 @@
 /**
- * The end of each schedule: the scheduler becomes fair. Clocks run together, and every new message and save completes at
- * once. Whatever state the schedule has left, the cluster must come to rest and serve again.
+ * The end of each schedule: the scheduler becomes fair. Whatever state the schedule has left, the cluster must come to
+ * rest, serve requests, and then pass one more trial.
  */
 
-import { isMember } from "../../device/raft/index.ts";
-import { hangTimeoutUs } from "../../device/raft/options.ts";
+import { isQuorum } from "../quorum.ts";
 import type { Board } from "./board.ts";
 import { report } from "./broken.ts";
 import type { HostileCluster } from "./cluster.ts";
-import { delivery } from "./mail.ts";
-import type { Input } from "./steps.ts";
-
-/** Far more steps than a recovery needs. Boards that answer each other without end would never let time pass. */
-const stepsMax = 200_000;
+import { FairRun } from "./fair-run.ts";
+import type { Trial } from "./steps.ts";
 
 /** Checks that the cluster recovers. @throws {Broken} if it does not. */
 export function demandRecovery(cluster: HostileCluster): void {
-  new Recovery(cluster).demand();
+  const run = new FairRun(cluster);
+  for (const board of run.boards) run.execute(board, { kind: "tick", us: 0 });
+  // Timers that began during the faults may still depose a leader.
+  run.passElectionTimeout();
+  const leader = awaitRest(cluster, run);
+  demandCommit(run, leader);
+  for (const board of membersOf(leader, run)) {
+    const { served } = cluster.reads;
+    run.execute(board, { kind: "read" });
+    demand(run.waitFor(() => (cluster.reads.served > served ? null : `a read at ${board.id} fails`)));
+  }
+  demandStability(run, leader);
+  awaitRest(cluster, run);
+  trials[cluster.setup.trial](cluster, run, leader);
 }
 
-class Recovery {
-  readonly #cluster: HostileCluster;
-  readonly #boards: readonly Board[];
-  readonly #lastStep: number;
-  /** Earlier messages are lost. */
-  #delivered: number;
-  #nowUs = 0;
+const trials: Record<Trial, (cluster: HostileCluster, run: FairRun, leader: Board) => void> = {
+  transfer(cluster, run, leader) {
+    const to = leader.raft.configuration.voters.find((id) => id !== leader.id);
+    if (to === undefined) return;
+    run.execute(leader, { kind: "propose", bytes: 1 });
+    run.execute(leader, { kind: "transfer", to });
+    if (awaitRest(cluster, run).id !== to) demand(`${to} does not take over from ${leader.id}`);
+  },
 
-  constructor(cluster: HostileCluster) {
-    this.#cluster = cluster;
-    this.#boards = [...cluster.boards.values()];
-    this.#lastStep = cluster.steps + stepsMax;
-    this.#delivered = cluster.mail.all.length;
-  }
-
-  demand(): void {
-    for (const board of this.#boards) this.#execute(board, { kind: "tick", us: 0 });
-    // Timers that began during the faults may still depose a leader.
-    this.#passElectionTimeout();
-    const leader = this.#awaitRest();
-    const { term, lastIndex } = leader.raft;
-    this.#execute(leader, { kind: "propose", bytes: 1 });
-    if (leader.raft.lastIndex === lastIndex) report("a healed cluster serves", `${leader.id} refuses a command`);
-    for (const board of this.#boards) this.#execute(board, { kind: "read" });
-    this.#passElectionTimeout();
-    if (this.#awaitRest() !== leader || leader.raft.term !== term) {
-      report("a healed cluster serves", `${leader.id} has lost term ${term} without a fault`);
+  /** All boards become members, and then the last two the only voters. */
+  changeMembers(cluster, run, leader) {
+    const { boards } = cluster.setup;
+    run.execute(leader, { kind: "leaveJoint" });
+    for (const voters of [leader.raft.configuration.voters, boards.slice(-2)]) {
+      const learners = boards.filter((id) => !voters.includes(id));
+      run.execute(awaitRest(cluster, run), { kind: "changeMembers", voters, learners, autoLeave: true });
+      const { configuration } = awaitRest(cluster, run).raft;
+      if (`${configuration.voters}/${configuration.learners}` === `${voters}/${learners}`) continue;
+      demand(`the members do not change to the voters [${voters.join(", ")}]`);
     }
-  }
+  },
 
-  #passElectionTimeout(): void {
-    const untilUs = this.#nowUs + this.#cluster.setup.options.electionTimeoutMaxUs;
-    while (this.#nowUs < untilUs) this.#advance();
-  }
+  /** The leader and as many others as possible are cut off. */
+  isolate(_cluster, run, leader) {
+    const failed = spareBoards(leader, [leader, ...run.boards]);
+    run.isCut = ({ from, to }) => failed.some(({ id }) => id === from || id === to);
+    demandLeader(run, failed);
+  },
 
-  /** Returns the leader once nothing is pending. */
-  #awaitRest(): Board {
-    const untilUs = this.#nowUs + 5 * hangTimeoutUs(this.#cluster.setup.options);
-    for (;;) {
-      this.#settle();
-      const [leader, rival] = this.#boards.filter(({ raft }) => raft.role === "leader");
-      const unfinished = leader === undefined || rival !== undefined ? "no single leader" : this.#unfinished(leader);
-      if (leader !== undefined && unfinished === null) return leader;
-      if (this.#nowUs >= untilUs) report("a healed cluster comes to rest", `${unfinished}`);
-      this.#advance();
-    }
-  }
+  /** These boards still send, so the leader must notice that it has no majority (§6.2). */
+  cutIncoming(_cluster, run, leader) {
+    const failed = spareBoards(leader, [leader, ...run.boards]);
+    run.isCut = ({ to }) => failed.some(({ id }) => id === to);
+    demandLeader(run, failed);
+  },
 
-  #unfinished({ id: leader, raft: { configuration, lastIndex } }: Board): string | null {
-    for (const board of this.#boards) {
-      const { id, raft, process } = board;
-      if (this.#cluster.reads.waitingAt(board) > 0) return `a read waits at ${id}`;
-      if (id !== leader && !isMember(configuration, id)) continue;
-      if (raft.leader !== leader) return `${id} does not follow ${leader}`;
-      if (process.machine.state.index !== lastIndex) return `${id} has not applied entry ${lastIndex}`;
-      if (process.held.length > 0 || raft.durableIndex < lastIndex) return `${id} waits for its idle disk`;
-      for (const [name, count] of Object.entries(raft.pending)) if (count !== 0) return `${id} has ${name}: ${count}`;
-    }
-    return null;
-  }
+  /** Boards that miss the leader's heartbeats and entries must not depose it while it has a majority (§4.2.3, §9.6). */
+  cutFollowers(_cluster, run, leader) {
+    const others = run.boards.filter((board) => board !== leader);
+    const failed = spareBoards(leader, others);
+    run.isCut = ({ type, to }) => (type === "heartbeat" || type === "append") && failed.some(({ id }) => id === to);
+    demandStability(run, leader);
+    demandCommit(run, leader);
+  },
 
-  /** Advances all clocks to the next deadline. Only boards whose deadline has come are ticked, as on real boards. */
-  #advance(): void {
-    const waitsUs = this.#boards.map(({ raft, process }) => raft.nextDeadline() - process.nowUs);
-    const us = Math.max(0, Math.min(...waitsUs, this.#cluster.setup.options.electionTimeoutMaxUs));
-    this.#nowUs += us;
-    for (const [place, board] of this.#boards.entries()) {
-      this.#execute(board, { kind: (waitsUs[place] ?? 0) <= us ? "tick" : "pause", us });
-    }
-    this.#settle();
-  }
+  /** As many disks as possible hang, and the leader restarts. */
+  stall(_cluster, run, leader) {
+    run.stalled = spareBoards(leader, run.boards);
+    run.execute(leader, { kind: "propose", bytes: 1 });
+    run.execute(leader, { kind: "restart", records: 0 });
+    demandLeader(run);
+  },
+};
 
-  #settle(): void {
-    const { mail } = this.#cluster;
-    while (this.#cluster.steps < this.#lastStep) {
-      const letter = mail.all[this.#delivered];
-      if (letter !== undefined) {
-        this.#delivered += 1;
-        this.#cluster.execute(delivery(letter));
-        continue;
-      }
-      const saving = this.#boards.find(({ disk }) => disk.pending.length > 0);
-      if (saving === undefined) return;
-      this.#execute(saving, { kind: "flush", saves: saving.disk.pending.length });
-    }
-    report("a healed cluster comes to rest", `the boards are still busy after ${stepsMax} steps`);
+/** The first of these boards that can all fail without the loss of the leader's quorum. */
+function spareBoards({ raft }: Board, boards: readonly Board[]): readonly Board[] {
+  const spare: Board[] = [];
+  for (const board of boards) {
+    const works = (voter: string): boolean => voter !== board.id && !spare.some(({ id }) => id === voter);
+    if (isQuorum(raft.configuration, works)) spare.push(board);
   }
+  return spare;
+}
 
-  #execute({ id }: Board, input: Input): void {
-    this.#cluster.execute({ ...input, board: id, isBatched: false });
+function demandStability(run: FairRun, { id, raft }: Board): void {
+  const { term } = raft;
+  run.passElectionTimeout();
+  if (raft.role !== "leader" || raft.term !== term) demand(`${id} loses term ${term} although it has a majority`);
+}
+
+function demandLeader(run: FairRun, failed: readonly Board[] = []): void {
+  const working = run.boards.filter((board) => !failed.includes(board));
+  const find = () => working.find(({ raft }) => raft.role === "leader" && raft.commitIndex === raft.lastIndex);
+  demand(run.waitFor(() => (find() === undefined ? "a working majority has no leader" : null)));
+  const leader = find();
+  if (leader !== undefined) demandCommit(run, leader);
+}
+
+function demandCommit(run: FairRun, leader: Board): void {
+  const { lastIndex } = leader.raft;
+  run.execute(leader, { kind: "propose", bytes: 1 });
+  demand(run.waitFor(() => (leader.raft.appliedIndex > lastIndex ? null : `${leader.id} commits no command`)));
+}
+
+function demand(missing: string | null): void {
+  if (missing !== null) report("a healed cluster serves", missing);
+}
+
+/** Returns the leader once nothing is pending. */
+function awaitRest(cluster: HostileCluster, run: FairRun): Board {
+  const leaders = () => run.boards.filter(({ raft }) => raft.role === "leader");
+  const missing = run.waitFor(() => {
+    const [leader, rival] = leaders();
+    return leader === undefined || rival !== undefined ? "no single leader" : unfinished(cluster, run, leader);
+  });
+  const [leader] = leaders();
+  return missing === null && leader !== undefined ? leader : report("a healed cluster comes to rest", `${missing}`);
+}
+
+function unfinished({ reads }: HostileCluster, run: FairRun, leader: Board): string | null {
+  const reading = run.boards.find((board) => reads.waitingAt(board) > 0);
+  if (reading !== undefined) return `a read waits at ${reading.id}`;
+  const { lastIndex } = leader.raft;
+  for (const { id, raft, process } of membersOf(leader, run)) {
+    if (raft.leader !== leader.id) return `${id} does not follow ${leader.id}`;
+    if (process.machine.state.index !== lastIndex) return `${id} has not applied entry ${lastIndex}`;
+    if (process.held.length > 0 || raft.durableIndex < lastIndex) return `${id} waits for its idle disk`;
+    for (const [name, count] of Object.entries(raft.pending)) if (count !== 0) return `${id} has ${name}: ${count}`;
   }
+  return null;
+}
+
+/** The leader, and the boards that get its log. */
+function membersOf(leader: Board, { boards }: FairRun): readonly Board[] {
+  const { voters, votersOutgoing, learners } = leader.raft.configuration;
+  const members = [leader.id, ...voters, ...votersOutgoing, ...learners];
+  return boards.filter(({ id }) => members.includes(id));
 }

@@ -5,7 +5,7 @@
 
 import { defaultRaftOptions, type RaftOptions } from "../../device/raft/index.ts";
 import type { Random } from "../../device/random.ts";
-import type { Setup } from "./steps.ts";
+import { type Setup, trialNames } from "./steps.ts";
 
 /** What the scheduler can do besides delivering, flushing and letting time pass. */
 export const moves = [
@@ -90,7 +90,8 @@ export function drawTemper(random: Random): Temper {
 export function drawSetup(random: Random, seed: string): Setup {
   const boards = ["a", "b", "c", "d", "e", "f"].slice(0, random.pick([2, 3, 3, 3, 3, 4, 4, 5, 5, 5, 6]));
   const voters = random.chance(2, 3) ? boards : boards.slice(0, random.between(1, boards.length));
-  return { seed, boards, voters, options: drawOptions(random), snapshotParts: random.pick([1, 1, 2, 3, 6]) };
+  const snapshotParts = random.pick([1, 1, 2, 3, 6]);
+  return { seed, boards, voters, options: drawOptions(random), snapshotParts, trial: random.pick(trialNames) };
 }
 
 /** Each limit is often so small that a few entries reach it. */
