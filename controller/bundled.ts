@@ -1,7 +1,7 @@
 /** Finds bundled files. The package contains them; in a checkout they are bundled on demand. */
 
 import { execFile } from "node:child_process";
-import { readdirSync, statSync } from "node:fs";
+import { accessSync, constants, mkdirSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -28,7 +28,11 @@ export async function findBundle({ script, files, sources, folder }: Bundle): Pr
   const scriptFile = join(top, script);
   const newestMs = Math.max(...[join(top, "package.json"), scriptFile, ...sources.flatMap(filesIn)].map(changedMs));
   const isFresh = files.every((file) => changedMs(join(cache, file)) > newestMs);
-  if (!isFresh) await promisify(execFile)(process.execPath, [scriptFile, cache]);
+  if (isFresh) return cache;
+  // In a checkout that cannot be written, fail with an error that names the folder.
+  mkdirSync(cache, { recursive: true });
+  accessSync(cache, constants.W_OK);
+  await promisify(execFile)(process.execPath, [scriptFile, cache]);
   return cache;
 }
 

@@ -11,6 +11,7 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -166,11 +167,19 @@ const latestName = "latest";
 /** Points `latest` to this run, with a symbolic link or, where links are not allowed, a file with its name. */
 export function pointToLatest(runs: string, path: string): void {
   const latest = join(runs, latestName);
-  rmSync(latest, { force: true, recursive: true });
+  // Renaming replaces the old link in one step, also while another command does the same.
+  const next = join(path, latestName);
   try {
-    symlinkSync(basename(path), latest, "dir");
+    symlinkSync(basename(path), next, "dir");
   } catch {
-    writeFileSync(latest, `${basename(path)}\n`);
+    writeFileSync(next, `${basename(path)}\n`);
+  }
+  try {
+    renameSync(next, latest);
+  } catch {
+    // A copy of the runs may have turned the link into a folder. Windows does not replace links to folders either.
+    rmSync(latest, { force: true, recursive: true });
+    renameSync(next, latest);
   }
 }
 

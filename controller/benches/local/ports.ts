@@ -1,6 +1,8 @@
 /** Finds free ports on loopback. */
 
 import { randomInt } from "node:crypto";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 import { errorCode } from "../../../device/errors.ts";
 import { BenchFailure } from "../../bench.ts";
@@ -10,6 +12,8 @@ const reservedPorts = { from: 20_000, below: 32_000 };
 const triesMax = 100;
 /** The ports that this process has given out. The programs that need them may not listen there yet. */
 const given = new Set<number>();
+/** The ports that other processes of Adrift skip, until this one ends. */
+const claimed = new Set<number>();
 
 /** Starts a server on 127.0.0.1 and returns its port. @throws an error with code EADDRINUSE if it is taken. */
 export function listen(server: Server, port: number): Promise<number> {
@@ -56,9 +60,25 @@ async function firstFreePort(first: number): Promise<number> {
 async function take(port: number): Promise<boolean> {
   if (given.has(port)) return false;
   given.add(port);
-  if (await isFree(port)) return true;
+  if (claimed.has(port) ? await isFree(port) : await claim(port)) return true;
   given.delete(port);
   return false;
+}
+
+/**
+ * Claims a port if it is free. Two commands that start together would both find it free, so each first binds the UDP port of the
+ * same number. That succeeds in only one process, leaves the TCP port unused, and needs no cleanup after a crash.
+ */
+async function claim(port: number): Promise<boolean> {
+  const socket = createSocket("udp4").unref().bind(port, "127.0.0.1");
+  // Any other error, such as a missing permission, is reported for the TCP port.
+  const error: unknown = await once(socket, "listening").catch((refusal: unknown) => refusal);
+  try {
+    if (errorCode(error) !== "EADDRINUSE" && (await isFree(port))) claimed.add(port);
+  } finally {
+    if (!claimed.has(port)) socket.close();
+  }
+  return claimed.has(port);
 }
 
 async function isFree(port: number): Promise<boolean> {

@@ -35,7 +35,7 @@ export async function init(shell: Shell, given: string, options: InitOptions): P
     const isNew = newText !== null;
     const clients = options.client ?? (isNew ? [defaultKeyName] : []);
     const subjects = rosterOf(bench, { clients, hosts: options.host ?? [] });
-    if (newText !== null) createFile(join(folder, "bench.yaml"), newText, 0o644);
+    if (newText !== null) createBenchFile(folder, given, newText);
     ignorePrivateFolders(folder);
     const keys = await fillKeyFolder(join(folder, "keys"), {
       authorityName: `authority of ${bench.name}`,
@@ -48,6 +48,15 @@ export async function init(shell: Shell, given: string, options: InitOptions): P
     return exitStatus.done;
   } catch (error) {
     throw unwritable(given, error);
+  }
+}
+
+function createBenchFile(folder: string, given: string, text: string): void {
+  try {
+    createFile(join(folder, "bench.yaml"), text, 0o644);
+  } catch (error) {
+    if (errorCode(error) !== "EEXIST") throw error;
+    throw new UserError(`${given}: another command writes there. Run this one again when it has ended.`);
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { messageOf } from "../../../device/errors.ts";
+import { errorCode, messageOf } from "../../../device/errors.ts";
 import { Fields, parseObject } from "../../../device/transport/fields.ts";
 import { askBench, NoBenchError } from "../../benches/local/control-client.ts";
 import type { ControlReply, ControlRequest } from "../../benches/local/control-protocol.ts";
@@ -54,13 +54,23 @@ function parseUpFile(json: string): UpFile | null {
   return fields.whole("format") === content.format && fields.problem === null ? content : null;
 }
 
-/** Writes the file, readable only by its owner. @throws {UserError} if that fails. */
-export function writeUpFile(folder: string, content: UpFile): void {
+/**
+ * Writes the file, readable only by its owner. Of two benches that start together in a folder, only one can create it.
+ *
+ * @throws {UserError} if another bench runs in the folder, or the file cannot be written.
+ */
+export async function writeUpFile(folder: string, content: UpFile): Promise<void> {
   const path = upFilePath(folder);
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    writeFileSync(path, `${JSON.stringify(content, null, 2)}\n`, { mode: 0o600 });
+    while (!createFile(path, `${JSON.stringify(content, null, 2)}\n`)) {
+      const left = readUpFile(folder);
+      await requireNoneRunning(folder);
+      // The file is that of a dead bench, unless another one has replaced it meanwhile.
+      if (readUpFile(folder)?.control === left?.control) rmSync(path, { force: true });
+    }
   } catch (error) {
+    if (error instanceof UserError) throw error;
     const cause = messageOf(error);
     throw new UserError(
       `Other commands find the bench by ${path}, which cannot be written (${cause}). Remove what blocks it, or start ` +
@@ -69,8 +79,20 @@ export function writeUpFile(folder: string, content: UpFile): void {
   }
 }
 
-/** Removes the file, and its folder if nothing else is in it. */
+/** Returns false if the file exists. */
+function createFile(path: string, text: string): boolean {
+  try {
+    writeFileSync(path, text, { mode: 0o600, flag: "wx" });
+    return true;
+  } catch (error) {
+    if (errorCode(error) === "EEXIST") return false;
+    throw error;
+  }
+}
+
+/** Removes the file if this process wrote it, and its folder if nothing else is in it. */
 export function removeUpFile(folder: string): void {
+  if (readUpFile(folder)?.pid !== process.pid) return;
   const path = upFilePath(folder);
   try {
     rmSync(path, { force: true });
@@ -78,6 +100,15 @@ export function removeUpFile(folder: string): void {
   } catch {
     // The folder is not empty, or the file is already gone.
   }
+}
+
+/** @throws {UserError} if a bench runs in this folder. */
+export async function requireNoneRunning(folder: string): Promise<void> {
+  const running = await findRunning(folder);
+  if (running === null) return;
+  throw new UserError(
+    `${running.bench} already runs in ${folder} (process ${running.pid}). Stop it with Ctrl-C, or start this one in another folder.`,
+  );
 }
 
 /** The bench that runs in this folder, confirmed by its answer; `null` if there is none. */

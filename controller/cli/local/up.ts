@@ -20,7 +20,7 @@ import { untilInterrupted } from "../interruption.ts";
 import { pagePort } from "../options.ts";
 import { clientWithKeys, defaultKeyName } from "./client-with-keys.ts";
 import { Ticker } from "./ticker.ts";
-import { findRunning, removeUpFile, upFilePath, writeUpFile } from "./up-file.ts";
+import { removeUpFile, requireNoneRunning, upFilePath, writeUpFile } from "./up-file.ts";
 
 /** The options of `adrift up`. */
 export type UpOptions = {
@@ -58,7 +58,7 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
     const controlled = { bench, cabling, machines, leader: () => connected?.view().leader ?? null };
     const server = await ControlServer.open(control, (request) => carryOutRequest(controlled, request));
     toClose.push(() => server.close());
-    writeUpFileOf(local, shell.folder, keys);
+    await writeUpFileOf(local, shell.folder, keys);
     const identity = keys === null ? null : readKeys(keys, controllerName);
     const running = await connectLocalBench(local, { keys: identity, deaths: [] }, (close) => toClose.unshift(close));
     connected = running;
@@ -84,14 +84,6 @@ function dataText({ data }: UpOptions): string {
   return data === undefined ? "" : ` The boards' data is in ${data}.`;
 }
 
-async function requireNoneRunning(folder: string): Promise<void> {
-  const running = await findRunning(folder);
-  if (running === null) return;
-  throw new UserError(
-    `${running.bench} already runs in ${folder} (process ${running.pid}). Stop it with Ctrl-C, or start this one in another folder.`,
-  );
-}
-
 type Start = { readonly data?: string; readonly port: number; readonly keys: string | null };
 
 async function start(
@@ -115,9 +107,9 @@ async function start(
   }
 }
 
-function writeUpFileOf(local: LocalBench, folder: string, keys: string | null): void {
+async function writeUpFileOf(local: LocalBench, folder: string, keys: string | null): Promise<void> {
   local.removeAtEnd(upFilePath(folder));
-  writeUpFile(folder, {
+  await writeUpFile(folder, {
     format: 1,
     pid: process.pid,
     bench: local.bench.name,

@@ -3,11 +3,12 @@
  * A second one must not, because the board has lost the votes and entries that it had acknowledged.
  */
 
-import { chownSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { chownSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as z from "zod/mini";
 import { errorCode } from "../../../device/errors.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
+import { replaceFile } from "../../keys/new-file.ts";
 import { UserError } from "../../shell.ts";
 
 const record = z.object({
@@ -65,6 +66,10 @@ export function decideFounding(folder: string, bench: Bench, boards: readonly No
     missing: () => founders.filter((board) => !written.has(board)),
     founds: (board) => intent !== "join" && founders.includes(board),
     note(board, now) {
+      // A command in another terminal may have written cards meanwhile.
+      for (const [other, time] of Object.entries(readRecord(path)?.written ?? {})) {
+        if (time !== before?.written[other]) written.set(other, time);
+      }
       written.set(board, now.toISOString());
       const changed: CardRecord = {
         format: 1,
@@ -73,8 +78,7 @@ export function decideFounding(folder: string, bench: Bench, boards: readonly No
         written: Object.fromEntries(written),
       };
       mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(`${path}.new`, `${JSON.stringify(changed, null, 2)}\n`);
-      renameSync(`${path}.new`, path);
+      replaceFile(path, `${JSON.stringify(changed, null, 2)}\n`, 0o644);
       leaveToOwner(folder, [dirname(path), path]);
     },
   };

@@ -1,0 +1,19 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { parseBench } from "../../../hardware/bench.ts";
+import { readyBench } from "../../ready.ts";
+import { decideFounding } from "./card-record.ts";
+
+test("given two commands that write cards at the same time, then neither card can get a vote again by accident", () => {
+  const folder = mkdtempSync(join(tmpdir(), "adrift-cards-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const bench = parseBench(readyBench("three-boards")?.text ?? "", "bench.yaml");
+  const decide = (board: string) => decideFounding(folder, bench, [board], null);
+  const [first, second] = [decide("pi-1"), decide("pi-2")];
+  first.note("pi-1", new Date(0));
+  second.note("pi-2", new Date(0));
+  expect(second.missing()).toEqual(["pi-3"]);
+  for (const board of ["pi-1", "pi-2"]) expect(() => decide(board)).toThrow(`A card of ${board} was written before`);
+});
