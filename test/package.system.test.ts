@@ -1,32 +1,109 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { delimiter, join } from "node:path";
+import { createInterface } from "node:readline";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { build } from "esbuild";
+import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
+import { rooms } from "../controller/compile.mjs";
 import { cutCableAt, lacksBrowser } from "./browser.fixture.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-package-")));
+const top = realpathSync(mkdtempSync(join(tmpdir(), "adrift-package-")));
+/** The project that has installed the tarball. */
+const folder = join(top, "tarball");
 const installed = join(folder, "node_modules/adrift-raft");
+const globalPrefix = join(top, "prefix");
+
+/** The environment of a user's shell, without what npm adds for the script that runs these tests. */
+const env = {
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_(?!config_(?:reg|cache))/.test(name))),
+  PATH: [join(globalPrefix, "bin"), ...(process.env["PATH"] ?? "").split(delimiter)]
+    .filter((path) => !path.endsWith(".bin"))
+    .join(delimiter),
+  NODE_EXTRA_CA_CERTS: inject("extraCertificates"),
+};
 
 beforeAll(() => {
-  run("npm", ["pack", "--pack-destination", folder], root);
-  const tarball = readdirSync(folder).find((file) => file.endsWith(".tgz")) ?? "no tarball";
-  write("package.json", JSON.stringify({ private: true, type: "module" }));
-  run("npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", `./${tarball}`]);
+  run("npm", ["pack", "--pack-destination", top], root);
+  const tarball = join(top, readdirSync(top).find((file) => file.endsWith(".tgz")) ?? "no tarball");
+  install("tarball", tarball);
+  install("global", "--global", "--prefix", globalPrefix, tarball);
+  install("git", `git+${pathToFileURL(commitCheckout())}`);
 });
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(top, { recursive: true, force: true }));
 
-describe("given the package, packed and installed in an empty folder", () => {
-  test("then the command prints its help", () => {
-    expect(run(join(folder, "node_modules/.bin/adrift"), ["--help"])).toContain("Usage: adrift");
+describe.each([
+  { kind: "tarball", called: "npx adrift" },
+  { kind: "git", called: "npx adrift" },
+  { kind: "global", called: "adrift" },
+])("given the $kind installation, called as $called", ({ kind, called }) => {
+  const cwd = join(top, kind);
+  const [program = "", ...words] = called.split(" ");
+  const adrift = (...args: readonly string[]) =>
+    spawnSync(program, [...words, ...args], { cwd, env, encoding: "utf8" });
+
+  /** Runs a command until it has printed the address of its page. It ends with the test. */
+  async function start(...args: readonly string[]): Promise<string> {
+    const child = spawn(program, [...words, ...args], {
+      cwd,
+      env,
+      detached: true,
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    const ended = once(child, "close");
+    onTestFinished(async () => {
+      // Ctrl-C reaches the whole process group.
+      if (child.exitCode === null) process.kill(-(child.pid ?? Number.NaN), "SIGINT");
+      await ended;
+    });
+    for await (const line of createInterface({ input: child.stdout })) {
+      const [address] = /http:\S+/.exec(line) ?? [];
+      if (address !== undefined) return address;
+    }
+    throw new Error(`${called} ${args.join(" ")} ended without an address.`);
+  }
+
+  test("then the demo is valid, and its hints can be typed as they are", () => {
+    expect(adrift("demo")).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining(`\n  ${called} run trunk-split `),
+      stderr: "",
+    });
   });
 
+  test("then a local bench returns what was put", async () => {
+    await start("up", "--bench", "three-boards");
+    expect(adrift("put", "x", "one", "--timeout", "2m")).toMatchObject({ status: 0, stderr: "" });
+    expect(adrift("get", "x", "--timeout", "2m").stdout).toBe("one\n");
+  });
+
+  test("then the page is served with its program", async () => {
+    const address = await start("open", "--no-browser");
+    for (const file of ["", "tab.js", "worker.js"]) expect((await fetch(address + file)).status).toBe(200);
+  });
+
+  test("then a lab shows the failure of its starting point", () => {
+    expect(adrift("lab", "14")).toMatchObject({ status: 1, stdout: expect.stringContaining("never delivered") });
+  });
+
+  test("then a learner's program in TypeScript can import Adrift, and is tested", () => {
+    const source =
+      'export { serve } from "adrift-raft/node";\nexport default () => ({ echo: ({ echo }: { echo: string }) => ({ echo }) });';
+    writeFileSync(join(cwd, "echo.ts"), source);
+    expect(adrift("test", "-w", "echo", "--time-limit", "1", "echo.ts")).toMatchObject({
+      status: 0,
+      stdout: expect.stringMatching(/^VALID/m),
+    });
+  });
+});
+
+describe("given the package, packed and installed in an empty folder", () => {
   test("then it contains the command's files, but no sources or tests", () => {
     const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
     expect(files).toEqual(
@@ -39,21 +116,23 @@ describe("given the package, packed and installed in an empty folder", () => {
     expect(files.filter((file) => /release|page\/tab\//.test(file))).toEqual([]);
   });
 
-  test("then the simulator needs only four packages and theirs", () => {
-    const packages = readdirSync(join(folder, "node_modules")).filter((name) => !name.startsWith("."));
-    const ofCrossSpawn = ["cross-spawn", "isexe", "path-key", "shebang-command", "shebang-regex", "which"];
-    expect(packages).toEqual(["adrift-raft", "commander", "yaml", "zod", ...ofCrossSpawn].sort());
-    expect(run(process.execPath, [join(installed, "bin/adrift.mjs"), "run", "cut-leader"])).toContain("VALID");
+  test("then it declares every package that its modules import", async () => {
+    const { dependencies, optionalDependencies } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
+    const { metafile } = await build({
+      entryPoints: rooms.map((room) => join(installed, "dist", room, "**/*.js")),
+      external: ["*"],
+      bundle: true,
+      format: "esm",
+      outdir: top,
+      write: false,
+      metafile: true,
+    });
+    const imported = Object.values(metafile.inputs).flatMap(({ imports }) => imports.map(({ path }) => path));
+    const names = imported.flatMap((path) => /^(?!node:)(?:@[\w-]+\/)?\w[\w-]*/.exec(path) ?? []);
+    expect(new Set(names)).toEqual(new Set(Object.keys({ ...dependencies, ...optionalDependencies })));
   });
 
-  test("then a command that needs another package names it and says how to install it", () => {
-    const up = spawnSync(join(folder, "node_modules/.bin/adrift"), ["up"], { cwd: folder, encoding: "utf8" });
-    expect(up.stderr).toContain("This needs the package mqtt, which is not installed");
-    expect(up.stderr).toMatch(/npm install --ignore-scripts mqtt@5 aedes@1 /);
-    expect(up.status).toBe(1);
-  });
-
-  const entrances = ["adrift-raft", "adrift-raft/raft", "adrift-raft/check"];
+  const entrances = ["adrift-raft", "adrift-raft/raft", "adrift-raft/check", "adrift-raft/client", "adrift-raft/node"];
 
   test.each(entrances)("then %s can be imported", (entrance) => {
     const names: unknown = JSON.parse(
@@ -64,11 +143,6 @@ describe("given the package, packed and installed in an empty folder", () => {
       ]),
     );
     expect(names).not.toEqual([]);
-  });
-
-  test("given mqtt beside it, then the client library can be imported", () => {
-    run("npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts", "mqtt@5"]);
-    expect(run(process.execPath, ["--input-type=module", "--eval", 'await import("adrift-raft/client");'])).toBe("");
   });
 
   test("then its types are valid in a strict project", () => {
@@ -107,6 +181,24 @@ describe.skipIf(lacksBrowser)("given the page of the installed package, in a bro
   });
 });
 
+/** Runs `npm install` in a new project. */
+function install(project: string, ...args: readonly string[]): void {
+  mkdirSync(join(top, project));
+  writeFileSync(join(top, project, "package.json"), JSON.stringify({ private: true, type: "module" }));
+  run("npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", ...args], join(top, project));
+}
+
+/** Commits the checkout as it is now to a new repository, and returns its path. */
+function commitCheckout(): string {
+  const repository = join(top, "adrift.git");
+  const author = ["-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false"];
+  const git = (...args: readonly string[]) => run("git", [...author, "--git-dir", repository, ...args], root);
+  git("init", "--bare");
+  git("--work-tree", root, "add", "--all");
+  git("--work-tree", root, "commit", "--message", "The checkout");
+  return repository;
+}
+
 function write(file: string, text: string): void {
   writeFileSync(join(folder, file), text);
 }
@@ -114,7 +206,6 @@ function write(file: string, text: string): void {
 /** Runs a program and returns its standard output. If it fails, the error contains all output. */
 function run(command: string, options: readonly string[], cwd = folder): string {
   try {
-    const env = { ...process.env, NODE_EXTRA_CA_CERTS: inject("extraCertificates") };
     return execFileSync(command, options, { cwd, env, encoding: "utf8", stdio: "pipe" });
   } catch (error) {
     const { stdout = "", stderr = "" } = error as { stdout?: string; stderr?: string };

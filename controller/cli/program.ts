@@ -7,9 +7,9 @@ import { stackOf } from "../../device/errors.ts";
 import { KeysError } from "../../device/mqtt/read-keys.ts";
 import { YamlFileError } from "../../hardware/yaml-file-error.ts";
 import { HistoryError } from "../check/history.ts";
-import { explainMissingPackage } from "../missing-package.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
 import { version } from "../version.ts";
+import { explainFileError } from "./file-error.ts";
 
 /** Awaits a command; the program then ends with its exit status: an `ExitStatus`, or that of a program which it ran. */
 export type ExitWith = (command: Promise<number>) => Promise<void>;
@@ -53,10 +53,10 @@ function explain(error: unknown, shell: Shell): ExitStatus {
     shell.err.write(`${error.message}\n`);
     return exitStatus[error instanceof UserError ? error.kind : "usage"];
   }
-  const missingPackage = explainMissingPackage(error);
-  if (missingPackage !== null) {
-    shell.err.write(`${missingPackage}\n`);
-    return exitStatus.failed;
+  const fileProblem = explainFileError(error);
+  if (fileProblem !== null) {
+    shell.err.write(`${fileProblem}\n`);
+    return exitStatus.usage;
   }
   shell.err.write(
     `This is an error in Adrift, not in your input. Please report it with these lines:\n\n` +

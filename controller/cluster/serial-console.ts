@@ -7,7 +7,7 @@ import { stat } from "node:fs/promises";
 import type { SerialPort } from "serialport";
 import { messageOf } from "../../device/errors.ts";
 import { type ConsoleStatus, consoleLineBytesMax, decodeConsoleLine } from "../../device/transport/console-codec.ts";
-import { explainMissingPackage } from "../missing-package.ts";
+import { loadSerialPort } from "../serial-library.ts";
 
 export type { ConsoleStatus } from "../../device/transport/console-codec.ts";
 
@@ -43,16 +43,15 @@ export function readSerialConsole(settings: SerialConsoleSettings): SerialConsol
 
   function start(): void {
     open().catch((error: unknown) => {
-      if (!isClosed) report(explainMissingPackage(error) ?? messageOf(error));
+      if (!isClosed) report(messageOf(error));
     });
   }
 
   async function open(): Promise<void> {
-    // Loaded on first use, as it contains native code.
-    const library = await import("serialport");
+    const Port = await loadSerialPort();
     if (isClosed) return;
     const lines = new ConsoleLines();
-    const opened = new library.SerialPort({ path, baudRate, autoOpen: false });
+    const opened = new Port({ path, baudRate, autoOpen: false });
     port = opened;
     opened.on("data", (bytes: Buffer) => {
       if (!isClosed) for (const status of lines.take(bytes)) onStatus(status);

@@ -2,24 +2,18 @@
 
 import type { Cutter, PowerSource } from "../../hardware/bench.ts";
 import { adrift } from "../invocation.ts";
-import { explainMissingPackage } from "../missing-package.ts";
 import { CutterFailure, type OpenCutter, type OpenPowerSource } from "./cutter.ts";
 import type { CutterContext } from "./cutter-context.ts";
 import { callDevice, openMsMax } from "./deadline.ts";
 
-/** Opens a cutter. @throws {CutterFailure} if its device does not answer, or a package that its driver needs is missing */
+/** Opens a cutter. @throws {CutterFailure} if its device does not answer */
 export async function openCutter(cutter: Cutter, context: CutterContext): Promise<OpenCutter> {
-  return await callDevice(cutter.name, openMsMax, (signal) => loadCutter(cutter, context, signal).catch(rethrow));
+  return await callDevice(cutter.name, openMsMax, (signal) => loadCutter(cutter, context, signal));
 }
 
-/** Opens a power source. @throws {CutterFailure} for the same reasons */
+/** Opens a power source. @throws {CutterFailure} if its device does not answer */
 export async function openPowerSource(source: PowerSource, context: CutterContext): Promise<OpenPowerSource> {
-  return await callDevice(source.name, openMsMax, (signal) => loadPowerSource(source, context, signal).catch(rethrow));
-}
-
-function rethrow(error: unknown): never {
-  const missingPackage = explainMissingPackage(error);
-  throw missingPackage === null ? error : new CutterFailure(missingPackage);
+  return await callDevice(source.name, openMsMax, (signal) => loadPowerSource(source, context, signal));
 }
 
 async function loadCutter(cutter: Cutter, context: CutterContext, signal: AbortSignal): Promise<OpenCutter> {

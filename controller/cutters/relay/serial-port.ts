@@ -3,8 +3,8 @@
 import { stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isMainThread } from "node:worker_threads";
-import { SerialPort } from "serialport";
 import { messageOf } from "../../../device/errors.ts";
+import { loadSerialPort } from "../../serial-library.ts";
 import { CutterFailure } from "../cutter.ts";
 
 /** An open port, until it is closed or the device is unplugged. */
@@ -32,6 +32,9 @@ export async function connectSerial(path: string, baudRate: number): Promise<Ser
       `There is no serial port ${path}. Plug the device in, or write its port (ls /dev/serial/by-id) in the bench's file.`,
     );
   }
+  const SerialPort = await loadSerialPort().catch((error) => {
+    throw new CutterFailure(messageOf(error));
+  });
   const port = new SerialPort({ path, baudRate, autoOpen: false, lock: true });
   // Without a listener an error between two calls would end the process. Errors of a call go to its callback.
   port.on("error", () => {});
