@@ -1,7 +1,6 @@
 /** A fair scheduler: clocks run together, and every new message and save completes at once. */
 
 import type { Message } from "../../device/raft/index.ts";
-import { hangTimeoutUs } from "../../device/raft/options.ts";
 import type { Board } from "./board.ts";
 import { report } from "./broken.ts";
 import type { HostileCluster } from "./cluster.ts";
@@ -43,7 +42,7 @@ export class FairRun {
 
   /** Lets time pass while `missing` describes something, at most 50 election timeouts. Returns its last result. */
   waitFor(missing: () => string | null): string | null {
-    const untilUs = this.#nowUs + 5 * hangTimeoutUs(this.#cluster.setup.options);
+    const untilUs = this.#nowUs + 50 * this.#cluster.setup.options.electionTimeoutMaxUs;
     while (this.#nowUs < untilUs && missing() !== null) this.#advance();
     return missing();
   }
