@@ -214,11 +214,14 @@ const snapshotInterrupted: Story = (random, { bench }, beginUs) => {
  * leader's lease (§6.4.1).
  */
 const restartsWithinALease: Story = (random, { bench }, beginUs) => {
+  const [asker = "", ...others] = shuffled(random, bench);
   const restartUs = beginUs + random.between(400_000, 650_000);
-  const deaf = { kind: "one-way", target: named(random.pick(bench.boards).name), loses: "incoming" } as const;
+  const deaf = { kind: "one-way", target: named(asker), loses: "incoming" } as const;
+  // If the leader restarts too, no heartbeat renews the promises that the others may have forgotten.
+  const restarted = { kind: "named", names: random.chance(1, 3) ? others.slice(0, 1) : others } as const;
   return [
     once(deaf, beginUs, restartUs - beginUs + random.between(30_000, 200_000)),
-    once({ kind: "crash", target: { kind: "minority" } }, restartUs, random.between(1_000, 30_000)),
+    once({ kind: "crash", target: restarted }, restartUs, random.between(1_000, 30_000)),
   ];
 };
 
