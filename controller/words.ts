@@ -32,3 +32,9 @@ export function listed(names: readonly string[]): string {
 export function capitalized(text: string): string {
   return /^[a-z]+-?\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
+
+/** How much of a quota is used: `12.3 of 64.0 MB`. */
+export function megabytesOf(usedBytes: number, quotaBytes: number): string {
+  const rounded = (bytes: number): string => (quotaBytes < 1e8 ? (bytes / 1e6).toFixed(1) : grouped(bytes / 1e6));
+  return `${rounded(usedBytes)} of ${rounded(quotaBytes)} MB`;
+}

@@ -17,6 +17,8 @@ export type Bench = {
   /** The cluster's name in MQTT topics (`adrift/<cluster>/...`). */
   readonly cluster: string;
   readonly timing: Timing;
+  /** The size beyond which the state may not grow. Missing: what the smallest board's memory allows. */
+  readonly quotaMegabytes?: number | undefined;
   readonly boards: readonly Board[];
   readonly brokers: readonly Broker[];
   readonly switches: readonly Switch[];

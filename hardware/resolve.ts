@@ -59,7 +59,8 @@ export function resolveBench(file: BenchFile, fileName: string, problems: Proble
   const cluster = file.cluster ?? name;
   const plainCables = cables.map(({ entry }) => entry);
   const parts = { boards, brokers, switches, cables: plainCables, cutters, powerSources };
-  const bench = { name, cluster, timing, ...parts, controller };
+  const quota = file.quotaMegabytes === undefined ? {} : { quotaMegabytes: file.quotaMegabytes };
+  const bench = { name, cluster, timing, ...quota, ...parts, controller };
   checkConnections(bench, boardEntries, problems);
   problems.throwIfAny();
   return bench;

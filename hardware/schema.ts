@@ -186,6 +186,9 @@ export const benchFile = z
     name: name.optional().describe("The bench's name; by default the name of the file"),
     cluster: name.optional().describe("The cluster's name in MQTT topics; by default the name of the bench"),
     timing: timing.optional(),
+    quotaMegabytes: count(1, 1_000_000, "of megabytes")
+      .optional()
+      .describe("The size beyond which the state may not grow; by default what the smallest board's memory allows"),
     boards: z
       .union([count(1, 32, "of boards"), z.array(board).min(1).max(32)], {
         error: "a whole number of boards, 1 to 32, or a list of boards",

@@ -92,10 +92,11 @@ function directWiring(count: number): string {
   ].join("\n");
 }
 
-function replicaOptions({ timing }: Bench, { raft, replica }: SimulateOptions): ReplicaOptions {
+function replicaOptions({ timing, quotaMegabytes }: Bench, { raft, replica }: SimulateOptions): ReplicaOptions {
   return {
     ...defaultReplicaOptions,
     rejoinAfterDamage: true,
+    ...(quotaMegabytes === undefined ? {} : { quotaBytes: quotaMegabytes * 1_000_000 }),
     ...replica,
     raft: {
       ...defaultReplicaOptions.raft,

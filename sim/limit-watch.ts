@@ -1,5 +1,6 @@
 /** Recognizes the situations in which a board reaches one of its limits, from what it sends and applies. */
 
+import { refusalErrors } from "../device/machine/refusal.ts";
 import type { Raft, RaftOptions } from "../device/raft/index.ts";
 import { sizeOf } from "../device/raft/log.ts";
 import type { PeerMessage, Reply } from "../device/transport/protocol.ts";
@@ -28,6 +29,8 @@ export class LimitWatch {
 
   /** Call with each reply to a client. */
   replied({ outcome }: Reply): void {
+    if (outcome.kind === "refused" && outcome.error === refusalErrors.full)
+      this.#situations.add("the state reaches its quota");
     if (outcome.kind !== "retry") return;
     for (const [text, situation] of refusals) if (outcome.error.includes(text)) this.#situations.add(situation);
   }

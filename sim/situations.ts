@@ -30,6 +30,7 @@ export const situations = [
   "a learner lags too far to become a voter",
   "a backlog is applied in several steps",
   "the log in memory reaches its limit",
+  "the state reaches its quota",
 ] as const;
 
 /** The name of a situation. */

@@ -51,7 +51,7 @@ export function createStandIn(
   const world = new World({
     bench,
     seed: 1,
-    replica: replicaOptionsOf({ timing: bench.timing, raft: experiment.raft, rejoinAfterDamage: true }),
+    replica: replicaOptionsOf({ ...bench, raft: experiment.raft, rejoinAfterDamage: true }),
     workload: experiment.workload,
     onEvent: record,
     watch: { arrived: (message) => watchers.map((watcher) => watcher.message?.(message)) },

@@ -40,6 +40,11 @@ export function leaseOption(text: string): number {
   throw new InvalidArgumentError("It must be a duration from 1ms to 24h, such as 500ms, 30s or 2m.");
 }
 
+/** A quota in megabytes. */
+export function quotaOption(text: string): number {
+  return wholeNumber(text, 1, 1_000_000);
+}
+
 /** A port number. */
 export function portOption(text: string): number {
   return wholeNumber(text, 1, 65_535);

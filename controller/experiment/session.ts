@@ -90,7 +90,7 @@ export class Session {
     const { seed, laws = lawful, showsDamage = false, adversarial = false } = settings;
     const { network, disk, coordination } = settings;
     const replica = {
-      ...replicaOptionsOf({ timing: bench.timing, raft: experiment.raft, rejoinAfterDamage: true }),
+      ...replicaOptionsOf({ ...bench, raft: experiment.raft, rejoinAfterDamage: true }),
       ...settings.replica,
     };
     this.#settings = settings;

@@ -202,5 +202,12 @@ function drawReplica(random: Random, vary: Vary, hasSessions: boolean): Partial<
     snapshotAfterBytes: vary(usual.snapshotAfterBytes, 1, 16_384),
     snapshotPartBytes: random.pick([64, 256, 4_096, 65_536]),
     pendingRequestsMax: vary(usual.pendingRequestsMax, 1, 16),
+    // Applications cannot reach their aims without new nodes.
+    ...(hasSessions ? {} : drawQuota(random.fork("quota"))),
   };
+}
+
+/** The empty state takes about 1,300 bytes and a key about 200, so some writes fit and deletions make room again. */
+function drawQuota(random: Random): Partial<ReplicaOptions> {
+  return random.chance(1, 6) ? { quotaBytes: random.between(1_400, 3_000) } : {};
 }

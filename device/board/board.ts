@@ -10,7 +10,7 @@ import { createMachines } from "../machine/machines.ts";
 import type { Keys } from "../mqtt/keys.ts";
 import { createRandom } from "../random.ts";
 import type { Observer, Via } from "../replica/host.ts";
-import { replicaOptionsOf } from "../replica/options.ts";
+import { defaultsForHeap, type ReplicaOptions, replicaOptionsOf } from "../replica/options.ts";
 import { Replica } from "../replica/replica.ts";
 import type { Disk } from "../storage/index.ts";
 import { DropCounters } from "../transport/drop-counters.ts";
@@ -23,6 +23,7 @@ import { ZooKeeperService } from "./gateways/zookeeper-service.ts";
 import { Links } from "./links/links.ts";
 import type { OwnBroker } from "./links/own-broker.ts";
 import { type RequestPayload, RequestQueue } from "./links/request-queue.ts";
+import { usableHeapBytes } from "./memory.ts";
 import type { FlightRecorder } from "./telemetry/flight-recorder.ts";
 import type { Happening } from "./telemetry/happening.ts";
 import { ReplicaRecorder } from "./telemetry/replica-recorder.ts";
@@ -70,6 +71,7 @@ const requestBytes = 512;
 export class Board {
   readonly drops = new DropCounters();
   readonly #settings: BoardSettings;
+  readonly #options: ReplicaOptions;
   readonly #links: Links;
   readonly #replica: Replica;
   readonly #recorder: ReplicaRecorder;
@@ -95,6 +97,7 @@ export class Board {
   constructor(settings: BoardSettings) {
     const { configuration, boot, keys, ownBroker, clock, handlers } = settings;
     this.#settings = settings;
+    this.#options = replicaOptionsOf(configuration, defaultsForHeap(usableHeapBytes()));
     this.#recorder = new ReplicaRecorder({
       nowUs: () => clock.monotonicUs(),
       record: (happening) => this.record(happening),
@@ -112,6 +115,7 @@ export class Board {
         peer: (messages) => this.#turn.input(() => this.#receive(messages)),
         requests: (payload) => this.#queue(payload),
         gone: (board) => this.#turn.input(() => this.#replica.boardGone(board)),
+        quota: (board, bytes) => this.#replica.quotaReported(board, bytes),
         connection: (broker, up) => this.record({ kind: "connection", broker, up }),
         failed: handlers.unreachable,
       },
@@ -139,6 +143,11 @@ export class Board {
       voters: configuration?.voters ?? [],
       learners: configuration?.learners ?? [],
       ...(pinned.length === 0 ? {} : { pinned }),
+      space: {
+        stateBytes: this.#replica.machines?.sizeBytes() ?? 0,
+        quotaBytes: this.#replica.quotaBytes,
+        ownQuotaBytes: this.#options.quotaBytes,
+      },
       version,
       carrier: this.#settings.carrier(),
     };
@@ -214,7 +223,7 @@ export class Board {
       },
       // Different in each boot, so that late replies to an earlier boot match no request.
       random: createRandom(randomBytes(16).toString("hex")),
-      options: replicaOptionsOf(configuration),
+      options: this.#options,
       machines: createMachines,
       observer: this.#zookeeper === null ? this.#recorder : both(this.#recorder, this.#zookeeper),
     });

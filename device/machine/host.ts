@@ -11,9 +11,11 @@
 import { type Json, toAsciiJson } from "../json.ts";
 import { checkFence, refusedByFence } from "./fence.ts";
 import { isCount, isList, isObject } from "./json-shape.ts";
-import { decodeCommand, type LogCommand } from "./log-command.ts";
+import { decodeCommand, type LogCommand, type SessionCommand } from "./log-command.ts";
 import type { Machine, MachineResult } from "./machine.ts";
+import { refusalName, refusedFor } from "./refusal.ts";
 import {
+  type AnswerSizes,
   createSessionTable,
   sessionRules as defaultRules,
   type SessionLimits,
@@ -82,6 +84,12 @@ export type MachineHost = {
   /** The current machines by name, for readers on the same board. Restoring a snapshot replaces them. */
   readonly machines: ReadonlyMap<string, Machine>;
 
+  /** The estimated bytes of heap that all machines take. */
+  sizeBytes(): number;
+
+  /** The memory that the sessions' stored answers take. */
+  readonly answers: AnswerSizes;
+
   /**
    * Returns why a command would be refused in every state, so that it must not enter the log; otherwise `null`. Call it
    * before `encodeCommand`, which cannot encode deeply nested values.
@@ -102,9 +110,9 @@ export type MachineHost = {
 /** Creates a host with empty machines. Throws if two machines have the same name. */
 export function createMachineHost(options: MachineHostOptions): MachineHost {
   const names = options.machines().map(({ name }) => name);
-  if (new Set([...names, sessionsName]).size <= names.length) {
+  if (new Set([...names, sessionsName, refusalName]).size < names.length + 2) {
     throw new Error(
-      `Each machine needs a unique name other than "${sessionsName}"; the names are ${names.join(", ")}.`,
+      `Each machine needs a unique name other than "${sessionsName}" and "${refusalName}"; the names are ${names.join(", ")}.`,
     );
   }
   let state = emptyState(options);
@@ -114,9 +122,9 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
     return { kind: "registered", session: index, outcome: { kind: "ok", value: index } };
   }
 
-  function applyCommand(index: number, entry: LogCommand & { readonly kind: "command" }): Applied {
+  function applyCommand(index: number, entry: SessionCommand): Applied {
     const { session, request } = entry;
-    const { sessions, machines, nowMs } = state;
+    const { sessions, nowMs } = state;
     const admission = sessions.admit(entry, nowMs);
     switch (admission.kind) {
       case "expired":
@@ -126,16 +134,19 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
       case "repeated":
         return { kind: "repeated", session, request, outcome: outcomeOf(admission.answer) };
       case "new": {
-        const machine = machines.get(entry.machine);
-        const answer =
-          machine === undefined
-            ? unknownMachine(entry.machine)
-            : (refusedByFence(entry.command, machines.get("tree")) ??
-              machine.apply(entry.command, { index, timeMs: nowMs, client: entry.client }));
-        admission.session.answers.set(request, answer);
+        const answer = execute(index, entry);
+        sessions.store(admission.session, request, answer);
         return { kind: "executed", session, request, outcome: outcomeOf(answer) };
       }
     }
+  }
+
+  function execute(index: number, { machine: name, command, client }: SessionCommand): MachineResult {
+    if (name === refusalName) return refusedFor(command);
+    const { machines, nowMs: timeMs } = state;
+    const machine = machines.get(name);
+    if (machine === undefined) return unknownMachine(name);
+    return refusedByFence(command, machines.get("tree")) ?? machine.apply(command, { index, timeMs, client });
   }
 
   function maintain(index: number, { machine, command }: LogCommand & { readonly kind: "upkeep" }): Applied {
@@ -171,6 +182,17 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
     query(name, question, client = "") {
       const machine = state.machines.get(name);
       return machine ? machine.query(question, client) : unknownMachine(name);
+    },
+
+    sizeBytes() {
+      let bytes = 0;
+      for (const { footprint } of state.machines.values()) bytes += footprint?.sizeBytes() ?? 0;
+      return bytes;
+    },
+
+    answers: {
+      totalBytes: () => state.sessions.totalBytes(),
+      bytesFrom: (session, firstPending) => state.sessions.bytesFrom(session, firstPending),
     },
 
     check(name, command) {

@@ -7,6 +7,7 @@
 
 import { type Json, toAsciiJson } from "../json.ts";
 import { CopyOnWriteMap } from "./copy-on-write-map.ts";
+import { heapBytesOf } from "./heap-size.ts";
 import { isEqual } from "./json-equal.ts";
 import { isObject } from "./json-shape.ts";
 import {
@@ -26,22 +27,31 @@ import type { Machine, MachineResult } from "./machine.ts";
 export function createKeyValue(limits: Partial<KeyValueLimits> = {}): Machine {
   const bounds = { ...keyValueLimits, ...limits };
   const cells = new CopyOnWriteMap<Cell>();
+  let sizeBytes = 0;
+
+  function storedValue(key: string): Json {
+    return (cells.get(key) ?? absent).value;
+  }
+
+  /** Replaces the cell of a key; a value of `null` removes it. */
+  function store(key: string, cell: Cell): void {
+    sizeBytes += bytesOf(key, cell.value) - bytesOf(key, storedValue(key));
+    if (cell.value === null) cells.delete(key);
+    else cells.set(key, cell);
+  }
 
   /** Stores a value and returns `answer`, or refuses without a change. */
   function put(key: string, value: Json, version: number, answer: Json): MachineResult {
-    if (value === null) {
-      cells.delete(key);
-    } else if (cells.size < bounds.keysMax || cells.has(key)) {
-      cells.set(key, { value, version });
-    } else {
+    if (value !== null && cells.size >= bounds.keysMax && !cells.has(key)) {
       return refuse(key, `is one too many: ${bounds.keysMax} keys are stored; delete one first`);
     }
+    store(key, { value, version });
     return { ok: true, value: answer };
   }
 
   function execute(command: KeyValueCommand, index: number): MachineResult {
     const { key } = command;
-    const { value: present } = cells.get(key) ?? absent;
+    const present = storedValue(key);
     switch (command.op) {
       case "write":
         return put(key, command.value, index, null);
@@ -61,7 +71,7 @@ export function createKeyValue(limits: Partial<KeyValueLimits> = {}): Machine {
         return isExact(sum) ? put(key, sum, index, sum) : refuse(key, `would leave the numbers up to ${exactRange}`);
       }
       case "delete":
-        return { ok: true, value: cells.delete(key) };
+        return put(key, null, index, present !== null);
     }
   }
 
@@ -90,11 +100,25 @@ export function createKeyValue(limits: Partial<KeyValueLimits> = {}): Machine {
       if (typeof key !== "string" || typeof version !== "number" || value === null || cells.has(key)) {
         throw new Error(`This is not an item of kv's state: ${toAsciiJson(item)}.`);
       }
-      cells.set(key, { value, version });
+      store(key, { value, version });
     },
 
     check(command) {
       return checkCommand(command, bounds);
+    },
+
+    footprint: {
+      sizeBytes: () => sizeBytes,
+
+      fit(command, roomBytes) {
+        const checked = command as KeyValueCommand;
+        const present = storedValue(checked.key);
+        const growthBytes = Math.max(
+          0,
+          bytesOf(checked.key, valueAfter(checked, present)) - bytesOf(checked.key, present),
+        );
+        return growthBytes <= roomBytes ? { command, growthBytes } : null;
+      },
     },
   };
 }
@@ -103,6 +127,28 @@ export function createKeyValue(limits: Partial<KeyValueLimits> = {}): Machine {
 type Cell = { readonly value: Json; readonly version: number };
 
 const absent: Cell = { value: null, version: 0 };
+
+/** A cell and its entry in the map. */
+const cellBytes = 96;
+
+function bytesOf(key: string, value: Json): number {
+  return value === null ? 0 : cellBytes + heapBytesOf(key) + heapBytesOf(value);
+}
+
+/** A value as large as the one that a command stores. Assumes success, since entries before it may change the key. */
+function valueAfter(command: KeyValueCommand, present: Json): Json {
+  switch (command.op) {
+    case "write":
+    case "add":
+      return command.value;
+    case "cas":
+      return command.value[1];
+    case "append":
+      return typeof present === "string" ? present + command.value : command.value;
+    case "delete":
+      return null;
+  }
+}
 
 function refuse(key: string, reason: string): MachineResult {
   return { ok: false, error: `The key ${toAsciiJson(key)} ${reason}.` };

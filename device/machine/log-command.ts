@@ -31,6 +31,9 @@ export type LogCommand =
   /** The leader's own command for a machine, because time has passed: see `Upkeep`. */
   | { readonly kind: "upkeep"; readonly machine: string; readonly command: Json; readonly timeMs: number };
 
+/** A client's command for a machine. */
+export type SessionCommand = Extract<LogCommand, { readonly kind: "command" }>;
+
 /** The maximum length of a client's name, in characters. */
 export const clientNameLengthMax = 128;
 

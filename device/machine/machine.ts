@@ -45,7 +45,25 @@ export interface Machine {
 
   /** What the machine needs from the leader as time passes. Left out: nothing. */
   readonly upkeep?: Upkeep;
+
+  /** The memory that the machine takes. Left out: it does not count against the quota. */
+  readonly footprint?: Footprint;
 }
+
+/** The size of a machine's state, for the quota. Only the leader applies the quota, before a command enters the log. */
+export interface Footprint {
+  /** The estimated bytes of heap that the state takes. Called for each command, so it must be cheap. */
+  sizeBytes(): number;
+
+  /**
+   * Fits a command that has passed `check` into `roomBytes`. Returns the same command if it grows the current state by
+   * no more than that. Otherwise returns `null` to refuse it, or another command in which the parts that do not fit fail.
+   */
+  fit(command: Json, roomBytes: number): Fitted | null;
+}
+
+/** A command for the log, and the most that it adds to the state. */
+export type Fitted = { readonly command: Json; readonly growthBytes: number };
 
 /**
  * The part of a machine that depends on the passing of time. Only the leader decides that a time has come, and writes an

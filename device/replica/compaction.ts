@@ -40,7 +40,8 @@ export class Compaction {
     if (this.#isSaving || index <= this.#raft.snapshotIndex || !this.#isDue()) return;
     const { snapshotPartBytes } = this.#options;
     // Keep at most as many log bytes as the state has: for a follower that needs more, a snapshot is faster.
-    const snapshot = this.#raft.compact(index, this.#options.trailingEntries, this.#stateBytes());
+    const trailingBytes = Math.min(this.#stateBytes(), this.#options.trailingBytesMax);
+    const snapshot = this.#raft.compact(index, this.#options.trailingEntries, trailingBytes);
     const trailingEntries = Math.min(this.#options.trailingEntries, index - this.#raft.baseIndex);
     this.#entries = 0;
     this.#isSaving = true;
@@ -54,7 +55,9 @@ export class Compaction {
   /** A snapshot is due when the log has grown to the size of the state, so that snapshots at most double the writes. */
   #isDue(): boolean {
     if (this.#entries >= this.#options.snapshotAfterEntries) return true;
-    return this.#storage.statistics().logBytesSinceSnapshot >= this.#stateBytes();
+    return (
+      this.#storage.statistics().logBytesSinceSnapshot >= Math.min(this.#stateBytes(), this.#options.replayBytesMax)
+    );
   }
 
   /** The size of the last snapshot, but at least `snapshotAfterBytes`. */

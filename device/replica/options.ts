@@ -21,6 +21,14 @@ export type ReplicaOptions = {
   readonly trailingEntries: number;
   /** The maximum number of pending requests at a leader. */
   readonly pendingRequestsMax: number;
+  /** The largest state that this board can hold, in bytes of heap. A leader applies the smallest quota of all members. */
+  readonly quotaBytes: number;
+  /** Beyond this size of all sessions' stored answers, a leader refuses the commands of sessions that keep many. */
+  readonly answerBytesMax: number;
+  /** A snapshot is due at this size of the log however large the state is, because a start reads the log into memory. */
+  readonly replayBytesMax: number;
+  /** The most log bytes kept in memory for slow followers however large the state is; twice that during a transfer. */
+  readonly trailingBytesMax: number;
   /** Whether a board with a damaged disk formats it and rejoins as a new member. Otherwise it stops. */
   readonly rejoinAfterDamage: boolean;
 };
@@ -35,6 +43,10 @@ export const defaultReplicaOptions: ReplicaOptions = {
   snapshotPartBytes: 256 * 1024,
   trailingEntries: 4_000,
   pendingRequestsMax: 10_000,
+  quotaBytes: Number.POSITIVE_INFINITY,
+  answerBytesMax: Number.POSITIVE_INFINITY,
+  replayBytesMax: Number.POSITIVE_INFINITY,
+  trailingBytesMax: Number.POSITIVE_INFINITY,
   rejoinAfterDamage: false,
 };
 
@@ -55,6 +67,8 @@ export type ReplicaChoices = {
     /** The maximum number of unacknowledged entries per follower. Missing: the default. */
     readonly entriesInFlightMax?: number | undefined;
   };
+  /** Missing: as much as the board's heap allows. */
+  readonly quotaMegabytes?: number | undefined;
   readonly rejoinAfterDamage: boolean;
 };
 
@@ -70,9 +84,31 @@ export function raftTimersOf({ heartbeatMs, electionMinMs, electionMaxMs, batchM
   };
 }
 
+/** The heap that a board needs for its code, its connections and the payloads on their way. */
+const baseBytes = 32_000_000;
+
+/**
+ * The default settings for a board with a heap of this size. The state gets a third, because it exists twice while a
+ * snapshot is received, or while it is overwritten during a snapshot. The log and the stored answers share the last third.
+ */
+export function defaultsForHeap(heapBytes: number): ReplicaOptions {
+  const { raft } = defaultReplicaOptions;
+  const share = (parts: number): number => Math.floor(Math.max(heapBytes - baseBytes, baseBytes / 4) / parts);
+  // The largest command must always fit.
+  const uncommittedBytesMax = Math.min(raft.uncommittedBytesMax, Math.max(share(20), 2 * raft.entryBytesMax));
+  return {
+    ...defaultReplicaOptions,
+    raft: { ...raft, uncommittedBytesMax, logBytesMax: Math.min(raft.logBytesMax, share(10)) },
+    quotaBytes: share(3),
+    answerBytesMax: share(20),
+    replayBytesMax: share(3),
+    trailingBytesMax: share(10),
+  };
+}
+
 /** Combines these choices with the defaults. */
-export function replicaOptionsOf({ timing, raft, rejoinAfterDamage }: ReplicaChoices): ReplicaOptions {
-  const defaults = defaultReplicaOptions;
+export function replicaOptionsOf(choices: ReplicaChoices, defaults = defaultReplicaOptions): ReplicaOptions {
+  const { timing, raft, quotaMegabytes, rejoinAfterDamage } = choices;
   return {
     ...defaults,
     raft: {
@@ -86,6 +122,7 @@ export function replicaOptionsOf({ timing, raft, rejoinAfterDamage }: ReplicaCho
     },
     snapshotAfterEntries: raft.snapshotAfterEntries ?? defaults.snapshotAfterEntries,
     trailingEntries: raft.trailingEntries ?? defaults.trailingEntries,
+    quotaBytes: quotaMegabytes === undefined ? defaults.quotaBytes : quotaMegabytes * 1_000_000,
     rejoinAfterDamage,
   };
 }

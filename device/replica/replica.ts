@@ -8,62 +8,36 @@
 
 import { messageOf } from "../errors.ts";
 import { createMachineHost, type MachineHost, type RestorePart, type StatePart } from "../machine/host.ts";
-import type { Machine } from "../machine/machine.ts";
-import type { SessionRules } from "../machine/sessions.ts";
 import {
   type Effects,
   type Entry,
   InvariantViolation,
   LostEntries,
   Raft,
-  type Rules,
   type Save,
   simpleConfiguration,
 } from "../raft/index.ts";
-import type { Random } from "../random.ts";
-import { type BootRecord, type Disk, declareIncomplete, type Recovered, type Storage } from "../storage/index.ts";
+import { type BootRecord, declareIncomplete, type Recovered, type Storage } from "../storage/index.ts";
 import type { Administration, JoinRequest, PeerMessage, Reply, Request } from "../transport/protocol.ts";
 import { CommitNotices } from "./commit-notices.ts";
 import { Compaction } from "./compaction.ts";
-import type { Clock, Observer, ReplicaEvent, Status, Via, Wire } from "./host.ts";
+import type { ReplicaEvent, Status, Via } from "./host.ts";
 import { type BoardId, boardOf, createIncarnation } from "./identity.ts";
 import { Joining } from "./joining.ts";
-import { answerJoin, type MemberRules, memberRules, promoteLearners } from "./members.ts";
+import { answerJoin, memberRules, promoteLearners } from "./members.ts";
 import { open } from "./opening.ts";
-import type { ReplicaOptions } from "./options.ts";
 import { OutgoingSnapshots } from "./outgoing-snapshots.ts";
+import { Quota } from "./quota.ts";
 import { Requests } from "./requests.ts";
-import { Upkeep, type UpkeepRules, upkeepRules } from "./upkeep.ts";
-
-/** Settings of a replica. */
-export type ReplicaSettings = {
-  readonly board: BoardId;
-  readonly cluster: string;
-  /** The boards with which the cluster was created. They never change and are the same on every board. */
-  readonly founders: readonly BoardId[];
-  /** All boards of the bench, to which this one may send requests to join. */
-  readonly boards: readonly BoardId[];
-  readonly clock: Clock;
-  readonly disk: Disk;
-  readonly wire: Wire;
-  /** Must not repeat its numbers after a restart, because they identify requests and late replies. */
-  readonly random: Random;
-  readonly options: ReplicaOptions;
-  /** Creates the empty machines. */
-  readonly machines: () => readonly Machine[];
-  readonly observer: Observer;
-  /** Default: the correct rules. Mutants replace one of them. */
-  readonly rules?: Rules;
-  readonly sessionRules?: SessionRules;
-  readonly memberRules?: MemberRules;
-  readonly upkeepRules?: UpkeepRules;
-};
+import type { ReplicaSettings } from "./settings.ts";
+import { Upkeep, upkeepRules } from "./upkeep.ts";
 
 /** The parts of a replica that exist once storage is open. */
 type Running = {
   readonly raft: Raft;
   readonly storage: Storage;
   readonly requests: Requests;
+  readonly quota: Quota;
   readonly compaction: Compaction;
   readonly outgoingSnapshots: OutgoingSnapshots;
   readonly joining: Joining;
@@ -81,6 +55,8 @@ type Published = Pick<Status, "role" | "term" | "leader">;
 export class Replica {
   readonly #settings: ReplicaSettings;
   readonly #machines: MachineHost;
+  /** The last quota that each other board has reported during this boot. It still counts while that board is down. */
+  readonly #reportedQuotas = new Map<BoardId, number>();
   /** Receives the parts of a snapshot that is being read or received; `null` if there is none. */
   #restorePart: RestorePart | null = null;
   #running: Running | null = null;
@@ -128,6 +104,11 @@ export class Replica {
   /** The machines, for inspection only; `null` until the disk is open. */
   get machines(): MachineHost | null {
     return this.#running === null ? null : this.#machines;
+  }
+
+  /** The smallest quota of the members, in bytes. As the leader, this board keeps the state within it. */
+  get quotaBytes(): number {
+    return this.#running?.quota.bytes ?? this.#settings.options.quotaBytes;
   }
 
   /** The number of pending client requests. */
@@ -210,6 +191,11 @@ export class Replica {
     this.#input(onBoardGone, board);
   }
 
+  /** Notes the quota that another board has reported for itself. */
+  quotaReported(board: BoardId, bytes: number): void {
+    if (board !== this.#settings.board) this.#reportedQuotas.set(board, bytes);
+  }
+
   /**
    * Handles every input: sets the time, passes the input on and executes the effects. A violated invariant stops this
    * replica; any other error is thrown.
@@ -287,9 +273,11 @@ export class Replica {
       rules: this.#settings.upkeepRules ?? upkeepRules,
       onActive: (session, silentUs) => this.#settings.observer.sessionActive?.(session, silentUs),
     });
+    const quota = new Quota(raft, machines, options, this.#reportedQuotas);
     const requests = new Requests({
       raft,
       machines,
+      quota,
       reply: (via, reply) => (via < 0 ? this.#replyToBoard(raft, via, reply) : wire.reply(via, reply)),
       recordActivity: (query) => upkeep.recordActivity(query),
       wallMs: () => clock.wallMs(),
@@ -309,7 +297,7 @@ export class Replica {
       clock.monotonicUs(),
     );
     const commitNotices = new CommitNotices(raft);
-    return { raft, storage, requests, compaction, outgoingSnapshots, joining, upkeep, commitNotices };
+    return { raft, storage, requests, quota, compaction, outgoingSnapshots, joining, upkeep, commitNotices };
   }
 
   /** Executes the effects of an input. This creates no new input for the core, so one drain is enough. */

@@ -4,6 +4,8 @@ import { createKeyValue } from "../machine/key-value.ts";
 import { simpleConfiguration } from "../raft/index.ts";
 import { Cluster } from "../raft/testing/cluster.ts";
 import { startBoard } from "./board.fixture.ts";
+import { defaultReplicaOptions } from "./options.ts";
+import { Quota } from "./quota.ts";
 import { Requests } from "./requests.ts";
 
 test.each([
@@ -15,9 +17,11 @@ test.each([
     const cluster = new Cluster({ initial: simpleConfiguration(["a", "b", "c"]), options: { leaseReads: true } });
     cluster.elect("a");
     const raft = cluster.raft("a");
+    const machines = createMachineHost({ machines: () => [createKeyValue()] });
     const requests = new Requests({
       raft,
-      machines: createMachineHost({ machines: () => [createKeyValue()] }),
+      machines,
+      quota: new Quota(raft, machines, defaultReplicaOptions, new Map()),
       recordActivity: () => true,
       reply: () => undefined,
       wallMs: () => 0,

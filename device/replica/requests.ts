@@ -7,6 +7,7 @@ import type { Administration, Outcome, Reply, Request } from "../transport/proto
 import type { Via } from "./host.ts";
 import { setMembers } from "./members.ts";
 import { PendingRequests } from "./pending.ts";
+import type { Quota } from "./quota.ts";
 
 type Query = Extract<Request, { type: "query" }>;
 
@@ -14,6 +15,7 @@ type Query = Extract<Request, { type: "query" }>;
 export type RequestsSettings = {
   readonly raft: Raft;
   readonly machines: MachineHost;
+  readonly quota: Quota;
   readonly reply: (via: Via, reply: Reply) => void;
   /** The wall clock in milliseconds, which a leader writes into the log. */
   readonly wallMs: () => number;
@@ -75,6 +77,7 @@ export class Requests {
 
   /** Call after an entry was applied. Answers the request that waits for it. */
   applied(entry: Entry, applied: Applied | null): void {
+    this.#settings.quota.applied(entry.index);
     this.#pending.applied(entry.index, entry.term, applied === null ? null : applied.outcome);
   }
 
@@ -102,14 +105,24 @@ export class Requests {
 
   #propose(request: Request, via: Via, command: LogCommand): void {
     if (this.#pending.updateRoute(request, via)) return;
-    const data = encodeCommand(command);
+    const { quota, raft } = this.#settings;
+    const admitted = command.kind === "command" ? quota.admit(command) : { entry: command, growthBytes: 0 };
+    if (admitted === null) {
+      this.#retry(request, via, "the cluster is nearly full, and earlier writes are not applied yet");
+      return;
+    }
+    const data = encodeCommand(admitted.entry);
     if (!this.#pending.hasRoom(request.client, data.length)) {
       this.#retry(request, via, this.#overload(request));
       return;
     }
-    const proposed = this.#settings.raft.propose(data);
-    if (proposed.ok) this.#pending.addCommand(request, via, proposed, data.length);
-    else this.#retry(request, via, proposed.reason);
+    const proposed = raft.propose(data);
+    if (!proposed.ok) {
+      this.#retry(request, via, proposed.reason);
+      return;
+    }
+    quota.reserve(proposed.index, admitted.growthBytes);
+    this.#pending.addCommand(request, via, proposed, data.length);
   }
 
   #read(query: Query, via: Via): void {

@@ -85,10 +85,21 @@ export type BoardStatus = {
   readonly learners: readonly string[];
   /** Boards that an operator has demoted or removed. Omitted if there are none. */
   readonly pinned?: readonly string[];
+  /** How full the board is. Omitted by versions without a quota. */
+  readonly space?: Space;
   /** The version of the board's software. */
   readonly version: string;
   /** Whether its network interface has a carrier; `null` if unknown. */
   readonly carrier: boolean | null;
+};
+
+/** The size of a board's state and its limits, in estimated bytes of heap. */
+export type Space = {
+  readonly stateBytes: number;
+  /** The cluster's quota: the smallest `ownQuotaBytes` of the members, as far as this board has received them. */
+  readonly quotaBytes: number;
+  /** The quota from this board's configuration, or else from its memory. */
+  readonly ownQuotaBytes: number;
 };
 
 /** `adrift/<cluster>/board/<id>/event`: one new record of the flight recorder. */

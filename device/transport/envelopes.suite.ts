@@ -243,6 +243,7 @@ const statusWithoutPlace = fc.record({
       learners: sortedMembers,
       version: shortText,
       carrier: fc.option(fc.boolean()),
+      space: fc.record({ stateBytes: whole, quotaBytes: whole, ownQuotaBytes: whole }),
     }),
   ),
 });

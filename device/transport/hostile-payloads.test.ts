@@ -147,6 +147,7 @@ function receivingBoard() {
       if (decoded.ok) passed.requests += 1;
       else drops.count(decoded.reason);
     },
+    quota: () => undefined,
     gone: () => {
       passed.gone += 1;
     },

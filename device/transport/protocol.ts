@@ -105,7 +105,7 @@ export type Reply = {
 export type Outcome =
   /** Executed, with the machine's result. */
   | { readonly kind: "ok"; readonly value: Json }
-  /** The machine refused it, and nothing changed. Final. */
+  /** The machine or the quota refused it, and nothing changed. Final: no copy of the request takes effect. */
   | { readonly kind: "refused"; readonly error: string }
   /**
    * This board cannot answer, because it does not lead (any more) or is overloaded. The client may retry. Other copies

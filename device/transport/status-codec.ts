@@ -2,7 +2,7 @@
 
 import { toAsciiJson } from "../json.ts";
 import type { Decoded } from "./decoded.ts";
-import type { BoardStatus, StatusEnvelope } from "./envelope.ts";
+import type { BoardStatus, Space, StatusEnvelope } from "./envelope.ts";
 import type { Fields } from "./fields.ts";
 import { openPayload, validated, wrongSender } from "./payload.ts";
 import { wireVersion } from "./topics.ts";
@@ -66,7 +66,16 @@ export function readStatus(fields: Fields): BoardStatus {
     voters: fields.members("voters"),
     learners: fields.members("learners"),
     ...(fields.has("pinned") ? { pinned: fields.members("pinned") } : {}),
+    ...(fields.has("space") ? { space: readSpace(fields.object("space")) } : {}),
     version: fields.text("version", 64),
     carrier: fields.isNull("carrier") ? null : fields.boolean("carrier"),
+  };
+}
+
+function readSpace(fields: Fields): Space {
+  return {
+    stateBytes: fields.whole("stateBytes"),
+    quotaBytes: fields.whole("quotaBytes"),
+    ownQuotaBytes: fields.whole("ownQuotaBytes"),
   };
 }

@@ -621,7 +621,7 @@ components:
           properties:
             kind: { const: ok }
             value: {}
-        - description: The machine refused the request, and nothing changed. This is final.
+        - description: The machine or the quota refused the request, and nothing changed. This is final.
           type: object
           additionalProperties: false
           required: [kind, error]
@@ -687,6 +687,19 @@ components:
         pinned:
           description: Boards that an operator has demoted or removed. Missing if there are none.
           $ref: "#/components/schemas/members"
+        space:
+          description: How full the board is, in estimated bytes of heap. Missing from versions without a quota.
+          type: object
+          additionalProperties: false
+          required: [stateBytes, quotaBytes, ownQuotaBytes]
+          properties:
+            stateBytes: { $ref: "#/components/schemas/whole" }
+            quotaBytes:
+              description: The cluster's quota, which is the smallest ownQuotaBytes of the members.
+              $ref: "#/components/schemas/whole"
+            ownQuotaBytes:
+              description: The quota from this board's configuration, or else from its memory.
+              $ref: "#/components/schemas/whole"
         version: { description: The version of the board's software., type: string, maxLength: 64 }
         carrier:
           description: Whether the board's network interface has a carrier; null if unknown.

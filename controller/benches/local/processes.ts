@@ -198,6 +198,7 @@ function configurationOf(
     brokers: layout.brokersFor(name),
     serves: own === undefined ? null : { broker: own.name, ...layout.endpointOf(own) },
     timing: bench.timing,
+    quotaMegabytes: bench.quotaMegabytes,
     raft: settings.raft ?? noRaftSettings,
     rejoinAfterDamage: settings.rejoinAfterDamage ?? false,
     keys: keys === null ? null : keyFiles(resolve(keys), name),

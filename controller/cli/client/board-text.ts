@@ -2,7 +2,7 @@
 
 import type { BoardRow } from "../../cluster/board-table.ts";
 import type { Colour, Paint } from "../../report/paint.ts";
-import { grouped } from "../../words.ts";
+import { grouped, megabytesOf } from "../../words.ts";
 
 type Cell = { readonly text: string; readonly colour?: Colour };
 
@@ -15,6 +15,15 @@ export function tableOf(boards: readonly BoardRow[], paint: Paint, columns: numb
   const rows: readonly (readonly Cell[])[] = [headings.map((text) => ({ text, colour: "dim" })), ...boards.map(rowOf)];
   const widths = headings.map((_heading, at) => Math.max(...rows.map((row) => row[at]?.text.length ?? 0)));
   return rows.map((row) => lineOf(row, widths, paint, columns));
+}
+
+/** How full the cluster is, according to its leader; `null` if no leader reports it. */
+export function spaceOf(boards: readonly BoardRow[]): string | null {
+  const space = boards.find(({ presence, status }) => presence === "online" && status?.role === "leader")?.status
+    ?.space;
+  if (space === undefined) return null;
+  const { stateBytes, quotaBytes } = space;
+  return `The state takes ${megabytesOf(stateBytes, quotaBytes)} (${Math.floor((100 * stateBytes) / quotaBytes)} % of the quota).`;
 }
 
 /** A board as one line of text, for logs. */

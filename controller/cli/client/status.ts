@@ -6,7 +6,7 @@ import type { RunningCluster } from "../../cluster/access.ts";
 import { type BoardRow, BoardTable } from "../../cluster/board-table.ts";
 import { painter } from "../../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
-import { tableOf } from "./board-text.ts";
+import { spaceOf, tableOf } from "./board-text.ts";
 import { connectTo, findCluster } from "./find-cluster.ts";
 import type { ClientOptions } from "./options.ts";
 
@@ -57,6 +57,8 @@ function print(
     return;
   }
   out.write(`${tableOf(rows, painter(out.isColoured), out.columns).join("\n")}\n`);
+  const space = spaceOf(rows);
+  if (space !== null) out.write(`${space}\n`);
   if (!rows.some(isLeading)) err.write("No board leads.\n");
 }
 

@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 import type { Shell } from "../../shell.ts";
-import { folderOption, leaseOption, portOption } from "../options.ts";
+import { folderOption, leaseOption, portOption, quotaOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BrokerOptions } from "./broker.ts";
 import type { CutOptions, PartitionOptions } from "./faults.ts";
@@ -29,6 +29,7 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
     .option("--data <dir>", "store the boards' data and logs in this folder, and keep it", folderOption)
     .option("--port <port>", "the first broker's port, or the next free one", portOption, defaultPort)
     .option("--keys <dir>", "a folder of keys, for TLS with client certificates")
+    .option("--quota <megabytes>", "the size beyond which the state may not grow (default: by the memory)", quotaOption)
     .action((options: UpOptions) => exitWith(import("./up.ts").then(({ up }) => up(shell, options))));
 
   program

@@ -28,6 +28,8 @@ export type UpOptions = {
   readonly data?: string;
   readonly port: number;
   readonly keys?: string;
+  /** In megabytes. Overrides the bench's. */
+  readonly quota?: number;
 };
 
 /** ZooKeeper's own port, for the first board. */
@@ -37,7 +39,10 @@ const zookeeperPort = 2_181;
 export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> {
   const interruption = shell.noteInterruption();
   const { name, text } = findBenchHere(options.bench, shell.folder);
-  const bench = parseBench(text, name);
+  const bench = {
+    ...parseBench(text, name),
+    ...(options.quota === undefined ? {} : { quotaMegabytes: options.quota }),
+  };
   await requireNoneRunning(shell.folder);
   const keys = options.keys === undefined ? null : resolve(shell.folder, options.keys);
   const ticker = new Ticker(shell.out, bench);

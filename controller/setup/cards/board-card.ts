@@ -76,6 +76,7 @@ function configurationOf(
     brokers,
     serves: own === undefined ? null : { broker: own.name, host: "0.0.0.0", port, webSocketPort: null },
     timing: bench.timing,
+    quotaMegabytes: bench.quotaMegabytes,
     raft: { leaseReads: false, clockDriftPpmMax: null, snapshotAfterEntries: null, trailingEntries: null },
     rejoinAfterDamage: false,
     keys: keyFiles(keysOnBoard, name),

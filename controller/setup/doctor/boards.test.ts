@@ -73,6 +73,16 @@ describe("a board", () => {
       { condition: "ok", what: "pi-2, term 4" },
     ]);
   });
+
+  it.each([
+    [12_300_000, { condition: "ok", what: "12.3 of 64.0 MB are used" }],
+    [63_000_000, { condition: "warning", advice: expect.stringContaining('"quotaMegabytes" for pi-2 ') }],
+  ])("given a state of %d bytes, then it is compared with the quota of the smallest board", (stateBytes, finding) => {
+    const space = { stateBytes, quotaBytes: 64e6, ownQuotaBytes: 64e6 };
+    const large = { ...status, role: "leader", space: { ...space, ownQuotaBytes: 1e9 } } as const;
+    const small = { ...well, board: "pi-2", status: { ...status, member: "pi-2", space } };
+    expect(judgeCluster([{ ...well, status: large }, small])).toMatchObject([{ where: "leader" }, finding]);
+  });
 });
 
 function conditionsOf(findings: readonly Finding[]): readonly string[] {

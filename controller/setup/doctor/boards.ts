@@ -5,7 +5,7 @@ import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { BoardRow } from "../../cluster/board-table.ts";
 import { adrift } from "../../invocation.ts";
-import { listed } from "../../words.ts";
+import { listed, megabytesOf } from "../../words.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
 
 /** What the brokers and a board report. `clock` is `null` if the board does not answer. */
@@ -26,6 +26,8 @@ const aheadMsMax = 1_000;
 const aheadMsOfCertificates = 3_600_000;
 /** A board that started less than this ago may be restarting repeatedly. */
 const youngMs = 30_000;
+/** From this share of the quota on, the cluster is nearly full. */
+const nearlyFull = 0.8;
 /** The version of a program that was not bundled. */
 const withoutVersion = "unbundled";
 
@@ -82,7 +84,9 @@ export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[
   if (leader === null) {
     const cure = `More than half of the voters must reach each other: see the boards and brokers, and ${adrift} status.`;
     findings.push(wrong("leader", "no board leads, so nothing can be written", cure));
-  } else findings.push(ok("leader", `${boardOf(leader.member)}, term ${leader.term}`));
+  } else {
+    findings.push(ok("leader", `${boardOf(leader.member)}, term ${leader.term}`), ...quotaFindings(leader, answering));
+  }
   return findings;
 }
 
@@ -100,6 +104,20 @@ function logOf(place: BoardPlace): string {
   return place === "service"
     ? "Its log (over SSH: journalctl -u adrift) shows why."
     : `Its log shows why: for boards of "${adrift} up --data DIR" it is in DIR/logs.`;
+}
+
+/** Judges the state by the leader's numbers, since the leader applies the quota. Older versions report none. */
+function quotaFindings({ space }: BoardStatus, reports: readonly BoardReport[]): Finding[] {
+  if (space === undefined) return [];
+  const { stateBytes, quotaBytes } = space;
+  const used = `${megabytesOf(stateBytes, quotaBytes)} are used`;
+  if (stateBytes < nearlyFull * quotaBytes) return [ok("quota", used)];
+  const smallest = reports
+    .filter(({ status }) => status?.space?.ownQuotaBytes === quotaBytes)
+    .map(({ board }) => board);
+  const where = smallest.length === 0 ? "the smallest board" : listed(smallest);
+  const cure = `Delete data, or raise "quotaMegabytes" for ${where} as far as the memory allows.`;
+  return [warning("quota", `${used}, and writes that need more are refused`, cure)];
 }
 
 function roleFindings(board: string, status: BoardStatus | null, place: BoardPlace): Finding[] {

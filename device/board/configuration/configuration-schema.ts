@@ -64,6 +64,7 @@ export const boardFile = mapping({
     }),
     { leaseReads: false, clockDriftPpmMax: null, snapshotAfterEntries: null, trailingEntries: null },
   ),
+  quotaMegabytes: z.optional(count(1, 1_000_000, "of megabytes")),
   rejoinAfterDamage: z._default(flag(), false),
   keys: orNull(mapping({ authority: path, certificate: path, privateKey: path })),
   metricsPort: orNull(metricsPort),

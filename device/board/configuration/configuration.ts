@@ -34,6 +34,8 @@ export type BoardConfiguration = {
   } | null;
   readonly timing: ReplicaChoices["timing"];
   readonly raft: ReplicaChoices["raft"];
+  /** The largest state, in megabytes of heap. Missing: about a third of the heap that the board may use. */
+  readonly quotaMegabytes?: number | undefined;
   /** Whether a board with a damaged log joins again by itself, as a new member. Otherwise it waits for an operator. */
   readonly rejoinAfterDamage: boolean;
   /** Paths of PEM files; `null`: no TLS, and brokers on loopback only. */

@@ -21,7 +21,12 @@ function startInbound() {
     gate: new PeerGate({ boards: ["pi-1", "pi-2", "pi-3", "pi-4"] }),
     drops: new DropCounters(),
     nowMs: () => 0,
-    handlers: { peer: () => undefined, requests: () => undefined, gone: (board) => gone.push(board) },
+    handlers: {
+      peer: () => undefined,
+      requests: () => undefined,
+      gone: (board) => gone.push(board),
+      quota: () => undefined,
+    },
   });
   const online = (board: string, broker: string, ownBroker: boolean): void => {
     const place = ownBroker ? { ownBroker } : {};

@@ -32,6 +32,8 @@ export type InboundHandlers = {
   requests(payload: RequestPayload): void;
   /** A board is offline, according to the broker of its inbox, or because that broker ended with the board. */
   gone(board: BoardId): void;
+  /** A board's status has named its own quota. */
+  quota(board: BoardId, bytes: number): void;
 };
 
 /** Dispatches payloads by their topics. */
@@ -116,6 +118,7 @@ export class Inbound {
     }
     this.#statuses.set(board, status);
     if (!status.online) handlers.gone(board);
+    if (status.status?.space !== undefined) handlers.quota(board, status.status.space.ownQuotaBytes);
   }
 
   #drop(reason: DropReason): void {

@@ -44,6 +44,8 @@ export type LinksHandlers = {
   requests(payload: RequestPayload): void;
   /** A board is offline, according to the broker of its inbox. */
   gone(board: BoardId): void;
+  /** A board's status has named its own quota. */
+  quota(board: BoardId, bytes: number): void;
   connection(broker: string, up: boolean): void;
   /** A broker cannot be reached. */
   failed(broker: string, reason: string): void;
@@ -93,6 +95,7 @@ export class Links {
         peer: handlers.peer,
         requests: handlers.requests,
         gone: handlers.gone,
+        quota: handlers.quota,
       },
     });
     this.#links = brokers.map(({ name, url }) => this.#open(name, url, inbound));

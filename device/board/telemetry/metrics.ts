@@ -93,6 +93,18 @@ function addStatus(registry: Registry, source: MetricsSource): void {
   addGauge(registry, "adrift_commit_index", "The last committed entry", () => source.status().commitIndex);
   addGauge(registry, "adrift_applied_index", "The last applied entry", () => source.status().appliedIndex);
   addGauge(registry, "adrift_last_index", "The last entry of the log", () => source.status().lastIndex);
+  addGauge(
+    registry,
+    "adrift_state_bytes",
+    "The estimated memory that the state takes",
+    () => source.status().space?.stateBytes ?? null,
+  );
+  addGauge(
+    registry,
+    "adrift_quota_bytes",
+    "The size beyond which the state may not grow",
+    () => source.status().space?.quotaBytes ?? null,
+  );
   addGauge(registry, "adrift_carrier", "Whether a network interface has a carrier; absent if unknown", () => {
     const { carrier } = source.status();
     return carrier === null ? null : Number(carrier);

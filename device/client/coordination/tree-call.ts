@@ -55,6 +55,7 @@ const errorTexts: ReadonlyMap<number, string> = new Map([
   [treeError.notEmpty, "The node has children."],
   [treeError.sessionExpired, "The session has expired."],
   [-118, "The session belongs to another client."],
+  [-125, "The cluster is full: this write would exceed its quota. Delete data, or raise the quota."],
 ]);
 
 /** The steps that create all nodes above `path` which do not exist. Errors of nodes that exist can be ignored. */

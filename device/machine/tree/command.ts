@@ -32,8 +32,11 @@ export type Operation =
   | { readonly op: "delete"; readonly path: string; readonly version: number }
   | { readonly op: "setData"; readonly path: string; readonly data: NodeData; readonly version: number }
   | { readonly op: "setAcl"; readonly path: string; readonly acl: Acl; readonly version: number }
-  /** Fails unless the node exists with this version. Useful only within `multi`. */
-  | { readonly op: "check"; readonly path: string; readonly version: number };
+  /**
+   * Fails unless the node exists with this version. Useful only within `multi`. With `full` it always fails: the leader
+   * has put it in the place of an operation that would exceed the cluster's quota.
+   */
+  | { readonly op: "check"; readonly path: string; readonly version: number; readonly full?: true };
 
 /** One step. `session` is the zxid of the step that opened the session. */
 export type Step =

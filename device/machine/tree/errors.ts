@@ -17,6 +17,7 @@ export const treeError = {
   sessionMoved: -118,
   noWatcher: -121,
   reconfigDisabled: -123,
+  quotaExceeded: -125,
 } as const;
 
 /** The number of an error. */

@@ -8,8 +8,9 @@ import { isPermitted } from "./acl.ts";
 import { permission } from "./node.ts";
 import type { NodeChange } from "./operations.ts";
 
-/** When this many changes are kept, the older half is removed. */
+/** When this many changes are kept, or their paths have this many characters, the older half is removed. */
 const changesMax = 65_536;
+const pathsLengthMax = 64 * changesMax;
 
 /** An answer has about this many changes. Those of one zxid are never separated. */
 const changesPerAnswer = 1_000;
@@ -19,20 +20,27 @@ type PastChange = Pick<NodeChange, "kind" | "path"> & { readonly zxid: number };
 /** The latest changes of one board's tree. Its clients have no identities, so it omits nodes that need one to be read. */
 export class ChangeHistory {
   #changes: PastChange[] = [];
+  /** The total length of the paths in `#changes`. */
+  #pathsLength = 0;
   /** The history is complete after this zxid. */
   #completeAfter = 0;
 
   add(zxid: number, changes: readonly NodeChange[]): void {
     const readable = changes.filter(({ acl }) => isPermitted(acl, permission.read, []));
-    for (const { kind, path } of readable) this.#changes.push({ zxid, kind, path });
-    if (this.#changes.length < changesMax) return;
-    const removed = this.#changes.splice(0, changesMax / 2);
+    for (const { kind, path } of readable) {
+      this.#changes.push({ zxid, kind, path });
+      this.#pathsLength += path.length;
+    }
+    if (this.#changes.length < changesMax && this.#pathsLength < pathsLengthMax) return;
+    const removed = this.#changes.splice(0, Math.ceil(this.#changes.length / 2));
+    for (const { path } of removed) this.#pathsLength -= path.length;
     this.#completeAfter = removed.at(-1)?.zxid ?? this.#completeAfter;
   }
 
   /** The changes up to `zxid` are unknown, because a snapshot contains only their result. */
   startAfter(zxid: number): void {
     this.#changes = [];
+    this.#pathsLength = 0;
     this.#completeAfter = zxid;
   }
 

@@ -3,6 +3,7 @@
 import { CopyOnWriteMap } from "../copy-on-write-map.ts";
 import { dataLengthOf, type TreeNode } from "./node.ts";
 import { nameOf, parentOf } from "./paths.ts";
+import { nodeBytesOf } from "./sizes.ts";
 
 const noNames: ReadonlySet<string> = new Set();
 
@@ -16,6 +17,12 @@ export class Nodes {
   #contentBytes = 0;
   /** The undo log: each changed path with its previous node; `null` outside `atomically`. */
   #undo: (readonly [path: string, before: TreeNode | null])[] | null = null;
+  #sizeBytes = 0;
+
+  /** The estimated bytes of heap that all nodes take. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
 
   get size(): number {
     return this.#byPath.size;
@@ -56,6 +63,11 @@ export class Nodes {
   put(path: string, node: TreeNode | null): void {
     const before = this.#byPath.get(path) ?? null;
     this.#undo?.push([path, before]);
+    // Most changes of a node are those of its counters.
+    if (before?.data !== node?.data || before?.acl !== node?.acl) {
+      this.#sizeBytes +=
+        (node === null ? 0 : nodeBytesOf(path, node)) - (before === null ? 0 : nodeBytesOf(path, before));
+    }
     if (node === null) this.#byPath.delete(path);
     else this.#byPath.set(path, node);
     if ((before === null) !== (node === null)) this.#link(path, node !== null);

@@ -45,8 +45,9 @@ export class Operations {
   readonly #nodes: Nodes;
   readonly #rules: TreeRules;
   readonly #quotas: Quotas;
-  /** The ACLs in use, keyed by their JSON, so that nodes can share them. */
-  readonly #acls = new Map<string, Acl>([[JSON.stringify(openAcl), openAcl]]);
+  /** Recent ACLs, keyed by their JSON, so that nodes can share them. Emptied when its keys exceed `sharedBytesMax`. */
+  readonly #acls = new Map<string, Acl>();
+  #sharedBytes = 0;
 
   constructor(nodes: Nodes, rules: TreeRules) {
     this.#nodes = nodes;
@@ -66,7 +67,7 @@ export class Operations {
       case "setAcl":
         return this.#setAcl(operation, context);
       case "check":
-        return this.#check(operation, context);
+        return operation.full === true ? refused(treeError.quotaExceeded) : this.#check(operation, context);
     }
   }
 
@@ -86,8 +87,13 @@ export class Operations {
   shared(acl: Acl): Acl {
     if (acl === openAcl) return acl;
     const text = JSON.stringify(acl);
-    const known = this.#acls.get(text);
+    const known = text === openAclText ? openAcl : this.#acls.get(text);
     if (known !== undefined) return known;
+    this.#sharedBytes += text.length;
+    if (this.#sharedBytes > sharedBytesMax) {
+      this.#acls.clear();
+      this.#sharedBytes = text.length;
+    }
     this.#acls.set(text, acl);
     return acl;
   }
@@ -189,6 +195,11 @@ export class Operations {
     return { result: done, node, childCount: this.#nodes.childrenOf(path).size, exceeded };
   }
 }
+
+const openAclText = JSON.stringify(openAcl);
+
+/** Without a limit, the ACLs of deleted nodes would take memory that no quota counts. */
+const sharedBytesMax = 64 * 1_024;
 
 /** The result of a refused operation. */
 export function refused(error: TreeError): AppliedOperation {

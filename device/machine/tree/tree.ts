@@ -6,7 +6,7 @@
  */
 
 import type { Json } from "../../json.ts";
-import type { ApplyContext, Machine, MachineResult, Upkeep } from "../machine.ts";
+import type { ApplyContext, Footprint, Machine, MachineResult, Upkeep } from "../machine.ts";
 import { isPermitted } from "./acl.ts";
 import {
   checkTreeCommand,
@@ -17,6 +17,7 @@ import {
   type TreeCommand,
 } from "./command.ts";
 import { type TreeError, treeError } from "./errors.ts";
+import { TreeFootprint } from "./footprint.ts";
 import { ChangeHistory } from "./history.ts";
 import { type Acl, dataLengthOf, type Identity, openAcl, permission, type TreeNode, zxidOf } from "./node.ts";
 import { Nodes } from "./nodes.ts";
@@ -32,7 +33,7 @@ import {
 import { isPath, parentOf, permanentPaths } from "./paths.ts";
 import { readTreeQuery } from "./query.ts";
 import { type TreeRules, treeRules } from "./rules.ts";
-import type { TreeSession } from "./sessions.ts";
+import { type TreeSession, TreeSessions } from "./sessions.ts";
 import { itemsOf, readItem, withMore } from "./snapshot.ts";
 
 /** What a step has done, for observers on the same board. */
@@ -56,7 +57,8 @@ export class Tree implements Machine {
   readonly name = "tree";
   readonly upkeep: Upkeep;
   readonly #nodes = new Nodes();
-  readonly #sessions = new Map<number, TreeSession>();
+  readonly #sessions = new TreeSessions();
+  readonly footprint: Footprint = new TreeFootprint(this.#nodes, this.#sessions);
   readonly #operations: Operations;
   readonly #rules: TreeRules;
   readonly #history = new ChangeHistory();

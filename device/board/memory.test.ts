@@ -1,0 +1,15 @@
+import { expect, test } from "vitest";
+import { defaultsForHeap } from "../replica/options.ts";
+import { usableHeapBytes } from "./memory.ts";
+
+const mebibytes = 2 ** 20;
+
+test.each([
+  ["a Raspberry Pi with 512 MB", 430, 259, "", 64],
+  ["a large machine", 16_000, 4_144, "", 1_365],
+  ["a small container on it", 256, 4_144, "", 34],
+  ["a process with a small heap", 16_000, 148, "--max-old-space-size=900 --max_old_space_size=100", 24],
+])("the default quota of %s follows from its memory", (_, memory, heapLimit, nodeOptions, megabytes) => {
+  const limits = { memoryBytes: memory * mebibytes, heapLimitBytes: heapLimit * mebibytes, nodeOptions };
+  expect(Math.floor(defaultsForHeap(usableHeapBytes(limits)).quotaBytes / 1e6)).toBe(megabytes);
+});

@@ -1,0 +1,36 @@
+/** What a host passes to a new replica. */
+
+import type { Machine } from "../machine/machine.ts";
+import type { SessionRules } from "../machine/sessions.ts";
+import type { Rules } from "../raft/index.ts";
+import type { Random } from "../random.ts";
+import type { Disk } from "../storage/index.ts";
+import type { Clock, Observer, Wire } from "./host.ts";
+import type { BoardId } from "./identity.ts";
+import type { MemberRules } from "./members.ts";
+import type { ReplicaOptions } from "./options.ts";
+import type { UpkeepRules } from "./upkeep.ts";
+
+/** Settings of a replica. */
+export type ReplicaSettings = {
+  readonly board: BoardId;
+  readonly cluster: string;
+  /** The boards with which the cluster was created. They never change and are the same on every board. */
+  readonly founders: readonly BoardId[];
+  /** All boards of the bench, to which this one may send requests to join. */
+  readonly boards: readonly BoardId[];
+  readonly clock: Clock;
+  readonly disk: Disk;
+  readonly wire: Wire;
+  /** Must not repeat its numbers after a restart, because they identify requests and late replies. */
+  readonly random: Random;
+  readonly options: ReplicaOptions;
+  /** Creates the empty machines. */
+  readonly machines: () => readonly Machine[];
+  readonly observer: Observer;
+  /** Default: the correct rules. Mutants replace one of them. */
+  readonly rules?: Rules;
+  readonly sessionRules?: SessionRules;
+  readonly memberRules?: MemberRules;
+  readonly upkeepRules?: UpkeepRules;
+};
