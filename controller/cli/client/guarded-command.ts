@@ -1,7 +1,7 @@
 /** A command that does not outlive this process, even if this process is killed. */
 
 import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
-import spawnProgram from "cross-spawn";
+import { spawn as spawnProgram } from "cross-spawn";
 
 /** A command that was started. */
 export type GuardedCommand = {
