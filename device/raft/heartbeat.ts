@@ -8,7 +8,7 @@ import type { Heartbeat } from "./types.ts";
 export function beginRound(state: State, leadership: Leadership): void {
   nextRound(state, leadership);
   leadership.lastFullRoundAt = state.now;
-  for (const read of leadership.reads) if (read.index !== null) read.round ??= leadership.round;
+  for (const read of leadership.reads) read.round ??= leadership.round;
   for (const progress of leadership.progress.values()) sendHeartbeat(state, leadership, progress);
 }
 
