@@ -1,0 +1,51 @@
+/** The options and rules of all releases. */
+
+import * as core from "../index.ts";
+import type { Configuration, Loose, Message, Unchecked } from "./types.ts";
+
+/** The limits of whole snapshots. */
+export type ChunkOptions = {
+  /** The most bytes of a whole snapshot in one message. */
+  readonly snapshotChunkBytes: number;
+  /** The largest whole snapshot that a follower accepts, in bytes. */
+  readonly snapshotBytesMax: number;
+};
+
+/** Settings of the core. Durations are in microseconds, sizes in bytes. Missing ones have their defaults. */
+export type RaftOptions = Loose<
+  core.RaftOptions,
+  keyof ChunkOptions | "batchIntervalUs" | "snapshotPartsInFlightMax" | "logBytesMax" | "applyBytesMax"
+>;
+
+/**
+ * Settings for a wired LAN. Unlike on a board, the leader holds back no entries and the log shrinks only in `compact`: a host
+ * with whole snapshots has no state to send for entries that the core would drop by itself.
+ */
+export const defaultRaftOptions: core.RaftOptions & ChunkOptions = {
+  ...core.defaultRaftOptions,
+  batchIntervalUs: 0,
+  logBytesMax: Number.MAX_SAFE_INTEGER,
+  snapshotChunkBytes: 64 * 1024,
+  snapshotBytesMax: 256 * 1024 * 1024,
+};
+
+/** Returns what is wrong with these settings, or `null`. */
+export function checkOptions(options: RaftOptions): string | null {
+  return core.checkOptions({ ...defaultRaftOptions, ...options });
+}
+
+/** The set of rules that a core uses. Rules that are missing at run time are the correct ones. */
+export type Rules = Omit<core.Rules, "leaseUntil" | "mustBeDurableFirst" | "quorumGroups" | "snapshotConfiguration"> & {
+  leaseUntil(
+    roundStartedAt: core.TimeUs,
+    timeoutUs: core.DurationUs,
+    driftPpm: number,
+    answeredAt?: Unchecked,
+  ): core.TimeUs;
+  mustBeDurableFirst(message: Message): boolean;
+  quorumGroups(configuration: Configuration): readonly (readonly core.MemberId[])[];
+  snapshotConfiguration(atSnapshot: Configuration, initial: Configuration, latest?: Unchecked): Unchecked;
+};
+
+/** The correct rules. */
+export const rules: Rules = core.rules;
