@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { createTestShell } from "../shell.fixture.ts";
 
@@ -40,7 +40,7 @@ describe("adrift run", () => {
     ];
     expect(files.filter((file) => !existsSync(join(latest, file)))).toEqual([]);
     expect(readFileSync(join(latest, "experiment.yaml"), "utf8")).toBe(short);
-    expect(readlinkSync(latest)).toMatch(/^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-short$/);
+    expect(basename(readlinkSync(latest))).toMatch(/^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-short$/);
   });
 
   it("given --json, then it prints one document only, and the same seed gives the same fingerprint", async () => {
@@ -51,7 +51,7 @@ describe("adrift run", () => {
     const document = JSON.parse(first.out);
     expect(document).toMatchObject({ verdict: "valid", seed: 7, experiment: "short", bench: "five-boards" });
     expect(document.expectations).toHaveLength(3);
-    expect(document.run).toMatch(/^runs\//);
+    expect(document.run).toMatch(/^runs[/\\]/);
     expect(JSON.parse(second.out).fingerprint).toBe(document.fingerprint);
     expect(JSON.parse(other.out).fingerprint).not.toBe(document.fingerprint);
   });

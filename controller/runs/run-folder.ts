@@ -23,6 +23,7 @@ import type { RealRecord, RunEvent, RunRecord, SimulatedRecord } from "../experi
 import { adrift } from "../invocation.ts";
 import type { TextFile } from "../ready.ts";
 import { UserError } from "../shell.ts";
+import { platform } from "../../device/board/platform.ts";
 
 /** The files of a run's folder. */
 export const runFiles = {
@@ -170,7 +171,8 @@ export function pointToLatest(runs: string, path: string): void {
   // Renaming replaces the old link in one step, also while another command does the same.
   const next = join(path, latestName);
   try {
-    symlinkSync(basename(path), next, "dir");
+    const { target, type } = platform.linkToSibling(path);
+    symlinkSync(target, next, type);
   } catch {
     writeFileSync(next, `${basename(path)}\n`);
   }

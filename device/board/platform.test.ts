@@ -25,6 +25,16 @@ describe("files", () => {
     expect(all.map((each) => each.canFlushFolders)).toEqual([true, true, false]);
   });
 
+  test("only Windows locks a file by opening it, and cannot replace an open one", () => {
+    expect(all.map((each) => each.canReplaceOpenFiles)).toEqual([true, true, false]);
+    expect(all.map((each) => each.exclusiveOpenFlag !== null)).toEqual([false, false, true]);
+  });
+
+  test("a link to a folder is relative, except for a junction of Windows", () => {
+    expect(macOs.linkToSibling("/runs/one")).toEqual({ target: "one", type: "dir" });
+    expect(windows.linkToSibling("C:\\runs\\one")).toEqual({ target: "C:\\runs\\one", type: "junction" });
+  });
+
   test("given the mode and owner that Windows reports for every file, then only Windows takes it for private", () => {
     const stats = { mode: 0o666, uid: 0 };
     expect(all.map((each) => each.isOpenToOthers(stats))).toEqual([true, true, false]);

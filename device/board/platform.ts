@@ -43,6 +43,12 @@ export class Platform {
     return this.#system.name === "linux";
   }
 
+  /** The flag with which `open` excludes all others until the file is closed or its process dies; `null` except on Windows. */
+  get exclusiveOpenFlag(): number | null {
+    // This is libuv's UV_FS_O_EXLOCK, for which Node has no constant.
+    return this.#isWindows ? 0x1000_0000 : null;
+  }
+
   /** Whether the mode of a file holds its permissions. Windows keeps them elsewhere. */
   get hasFileModes(): boolean {
     return !this.#isWindows;
@@ -56,6 +62,17 @@ export class Platform {
   /** Whether a file belongs to this user. Windows reports no owner, but each user has a temporary folder of their own. */
   isOwn({ uid }: Pick<Stats, "uid">): boolean {
     return this.#isWindows || uid === this.#system.userId;
+  }
+
+  /** Windows rejects a rename onto a file that is open, also if a virus scanner has opened it for a moment. */
+  get canReplaceOpenFiles(): boolean {
+    return !this.#isWindows;
+  }
+
+  /** A link to a folder from beside it. On Windows only a junction needs no privilege, and its target is absolute. */
+  linkToSibling(folder: string): { readonly target: string; readonly type: "dir" | "junction" } {
+    if (this.#isWindows) return { target: win32.resolve(folder), type: "junction" };
+    return { target: posix.basename(folder), type: "dir" };
   }
 
   /** The address of a local socket that belongs to a folder; `null` if the folder's path is too long for that. */

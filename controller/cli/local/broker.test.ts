@@ -42,7 +42,7 @@ describe("adrift broker", () => {
   test("given missing keys, then the error names the file and how to create it", async () => {
     const { status, err } = await shell.adrift(["broker", "--keys", "nowhere"]);
 
-    expect(err).toMatch(/nowhere\/authority\.pem is missing.*adrift init/);
+    expect(err).toMatch(/nowhere.authority\.pem is missing.*adrift init/);
     expect(status).toBe(64);
   });
 

@@ -1,6 +1,6 @@
 /** Runs trials as planned, stores the last one, and prints the verdict. */
 
-import { relative } from "node:path";
+import { join, relative } from "node:path";
 import { createProgressBar } from "../../progress.ts";
 import { painter } from "../../report/paint.ts";
 import { trialDocument } from "../../report/trial-document.ts";
@@ -52,7 +52,7 @@ export async function runPlan(
     if (kept.folder !== null) {
       const [node = "n0"] = finished.result.nodes;
       const logs = plan.program.kind === "command" ? `, and ${node}.log has what ${node} wrote to standard error` : "";
-      shell.out.write(`\n${relative(shell.folder, kept.folder)}/report.html shows the messages${logs}.\n`);
+      shell.out.write(`\n${relative(shell.folder, join(kept.folder, "report.html"))} shows the messages${logs}.\n`);
     }
   }
   if (kept.folder !== null && finished.result.nodes.length > 0) await addPageToReport(kept.folder, shell);

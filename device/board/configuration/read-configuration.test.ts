@@ -1,6 +1,6 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { messageOf } from "../../errors.ts";
@@ -27,7 +27,7 @@ describe("given a file with only the required fields", () => {
     expect(read(smallest)).toEqual({
       board: "pi-1",
       cluster: "adrift",
-      data: "/var/lib/adrift",
+      data: resolve(folder, "/var/lib/adrift"),
       boards: [
         { name: "pi-1", inbox: "broker" },
         { name: "pi-2", inbox: "broker" },
@@ -58,7 +58,7 @@ describe("given a file with only the required fields", () => {
     };
     expect(read(smallest, environment)).toEqual({
       ...read(smallest),
-      data: "/srv/board",
+      data: resolve("/srv/board"),
       logLevel: "debug",
       metricsPort: 9464,
       brokers: [{ name: "broker", url: "mqtt://[::1]:1884" }],
@@ -195,7 +195,7 @@ describe("given a board with keys", () => {
     expect(read(text).keys).toEqual({
       authority: join(folder, "keys/ca.pem"),
       certificate: join(folder, "keys/pi-1.pem"),
-      privateKey: "/etc/ssl/pi-1.key",
+      privateKey: resolve(folder, "/etc/ssl/pi-1.key"),
     });
   });
 
@@ -218,7 +218,7 @@ function configurations(): fc.Arbitrary<BoardConfiguration> {
   // Some names are words that YAML would read as other values than strings.
   const name = fc.oneof(fc.constantFrom("true", "null", "no", "y"), fc.stringMatching(/^[a-z][a-z0-9-]{0,31}$/));
   const names = fc.uniqueArray(name, { minLength: 1, maxLength: 5 });
-  const path = fc.stringMatching(/^\/[A-Za-z0-9 #:'"é-]{1,20}\/[a-z]{1,8}$/);
+  const path = fc.stringMatching(/^\/[A-Za-z0-9 #:'"é-]{1,20}\/[a-z]{1,8}$/).map((each) => resolve(folder, each));
   const count = fc.option(fc.integer({ min: 1, max: 100_000 }));
   return fc
     .record({ names, brokers: names, hasKeys: fc.boolean(), inbox: fc.nat(), founders: fc.nat(), serves: fc.boolean() })
@@ -281,7 +281,7 @@ function errorsOf(text: string, environment: Record<string, string> = {}): reado
   try {
     read(text, environment);
   } catch (error) {
-    return messageOf(error).replaceAll(`${folder}/`, "").split("\n");
+    return messageOf(error).replaceAll(join(folder, "/"), "").split("\n");
   }
   return [];
 }

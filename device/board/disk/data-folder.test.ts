@@ -108,8 +108,8 @@ describe("the lock of a data folder", () => {
     for (const text of [JSON.stringify({ pid: 4_194_305, start: null }), "", "\0\0\0", "{}", '{"pid":-1}']) {
       const folder = temporaryFolder();
       writeFileSync(join(folder, "1"), text);
-      await takeFolderLock(folder);
-      expect(readdirSync(folder)).toEqual(["2"]);
+      await (await takeFolderLock(folder)).release();
+      if (platform.exclusiveOpenFlag === null) expect(readdirSync(folder)).toEqual(["2"]);
     }
   });
 
@@ -119,6 +119,7 @@ describe("the lock of a data folder", () => {
       writeFileSync(join(folder, "1"), "");
       const results = await Promise.allSettled(Array.from({ length: 8 }, () => takeFolderLock(folder)));
       expect(results.filter(({ status }) => status === "fulfilled")).toHaveLength(1);
+      for (const result of results) if (result.status === "fulfilled") await result.value.release();
     }
   });
 

@@ -94,7 +94,7 @@ describe("opening a folder as a disk", () => {
     writeFileSync(join(folder, "README"), "");
     const disk = await openDisk(folder);
     expect(await resultOf((done) => disk.list(done))).toEqual({ ok: true, value: [] });
-    expect(readdirSync(folder)).toEqual(["README", "log-1", "lost+found"]);
+    expect(readdirSync(folder).sort()).toEqual(["README", "log-1", "lost+found"]);
   });
 });
 
@@ -175,9 +175,20 @@ describe("writing to a disk of files", () => {
     const fsync = vi.spyOn(fs, "fsync");
     await appendAndFlush(disk, "log-1", "a");
     const calls = fsync.mock.calls.length;
-    expect(calls).toBe(2);
+    expect(calls).toBe(platform.canFlushFolders ? 2 : 1);
     await appendAndFlush(disk, "log-1", "b");
     expect(fsync).toHaveBeenCalledTimes(calls);
+  });
+
+  test("given a system that cannot replace open files, when a scanner holds one, then it is replaced later", async () => {
+    vi.spyOn(platform, "canReplaceOpenFiles", "get").mockReturnValue(false);
+    const folder = temporaryFolder();
+    const disk = await openDisk(folder);
+    await appendAndFlush(disk, "log-1", "a");
+    vi.spyOn(fs.promises, "rename").mockRejectedValueOnce(Object.assign(new Error("in use"), { code: "EPERM" }));
+    expect(await resultOf((done) => disk.replace("log-1", bytes("b"), done))).toEqual(success);
+    await appendAndFlush(disk, "log-1", "c");
+    expect(written(folder, "log-1")).toBe("bc");
   });
 
   test("given a partial write by the operating system, then the rest is written too", async () => {
@@ -284,19 +295,22 @@ describe("a disk that fails", () => {
     expect(await resultOf((done) => disk.read("boot", done))).toEqual({ ok: true, value: bytes("old") });
   });
 
-  test("given a failed flush of the folder, then no later change of names succeeds", async () => {
-    const disk = await openDisk();
-    await appendAndFlush(disk, "log-1", "a");
-    failOnce("fsync", "EIO");
-    const results: DiskResult<null>[] = [
-      await resultOf((done) => disk.remove("boot", done)),
-      await resultOf((done) => disk.remove("boot", done)),
-      await resultOf((done) => disk.replace("boot", bytes("new"), done)),
-      await appendAndFlush(disk, "log-2", "a"),
-    ];
-    expect(results.map(({ ok }) => ok)).toEqual([false, false, false, false]);
-    expect(await appendAndFlush(disk, "log-1", "b")).toEqual(success);
-  });
+  test.runIf(platform.canFlushFolders)(
+    "given a failed flush of the folder, then no later change of names succeeds",
+    async () => {
+      const disk = await openDisk();
+      await appendAndFlush(disk, "log-1", "a");
+      failOnce("fsync", "EIO");
+      const results: DiskResult<null>[] = [
+        await resultOf((done) => disk.remove("boot", done)),
+        await resultOf((done) => disk.remove("boot", done)),
+        await resultOf((done) => disk.replace("boot", bytes("new"), done)),
+        await appendAndFlush(disk, "log-2", "a"),
+      ];
+      expect(results.map(({ ok }) => ok)).toEqual([false, false, false, false]);
+      expect(await appendAndFlush(disk, "log-1", "b")).toEqual(success);
+    },
+  );
 });
 
 /** The content of a file, without reserved zeros at its end. */

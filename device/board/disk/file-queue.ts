@@ -9,6 +9,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { DiskError, DiskResult, Done } from "../../storage/disk.ts";
+import { platform } from "../platform.ts";
 import { AppendFile, toPromise } from "./append-file.ts";
 import { diskFailure, success } from "./disk-failure.ts";
 import type { Folder } from "./folder.ts";
@@ -197,6 +198,7 @@ export class FileQueue {
 
   /** Replaces or removes the file. */
   async #change(action: string, change: () => Promise<void>, done: Done<null>): Promise<() => void> {
+    if (!platform.canReplaceOpenFiles) await this.#closeFile();
     try {
       await change();
     } catch (error) {

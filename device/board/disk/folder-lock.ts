@@ -6,15 +6,20 @@
  * can create that file. The identity contains the start time as well as the process id, since ids are reused. Numbers
  * only increase: a process that found the holder dead, and was then delayed, cannot take the lock from a later holder,
  * because its number is taken or a higher one exists. It then starts over.
+ *
+ * Windows reuses ids at once and reports no start time, so there the lock is a file that is opened exclusively.
  */
 
 import { randomBytes } from "node:crypto";
+import { close, constants } from "node:fs";
 import { link, readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { errorCode } from "../../errors.ts";
+import { platform } from "../platform.ts";
+import { openFile, toPromise } from "./append-file.ts";
 import { DataFolderError } from "./data-folder-error.ts";
 import { makeFolder } from "./folder.ts";
-import { isAlive, parseIdentity, thisProcess } from "./process-identity.ts";
+import { isAlive, type ProcessIdentity, parseIdentity, thisProcess } from "./process-identity.ts";
 
 /** A lock that is held. */
 export type FolderLock = { release(): Promise<void> };
@@ -25,6 +30,7 @@ export type FolderLock = { release(): Promise<void> };
  */
 export async function takeFolderLock(folder: string): Promise<FolderLock> {
   await makeFolder(folder);
+  if (platform.exclusiveOpenFlag !== null) return await takeByOpening(folder, platform.exclusiveOpenFlag);
   const claim = join(folder, `claim-${randomBytes(8).toString("hex")}`);
   try {
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
@@ -40,6 +46,21 @@ export async function takeFolderLock(folder: string): Promise<FolderLock> {
 }
 
 const attemptsMax = 100;
+
+async function takeByOpening(folder: string, exclusive: number): Promise<FolderLock> {
+  const holderFile = join(folder, "holder");
+  let file: number;
+  try {
+    file = await openFile(join(folder, "open"), constants.O_WRONLY | constants.O_CREAT | exclusive);
+  } catch (error) {
+    if (errorCode(error) !== "EBUSY") throw error;
+    throw heldError(folder, parseIdentity(await readFile(holderFile, "utf8").catch(() => "")));
+  }
+  // Only the error message needs this file.
+  await writeFile(holderFile, JSON.stringify(await thisProcess())).catch(() => undefined);
+  let closed: Promise<void> | undefined;
+  return { release: () => (closed ??= toPromise((done) => close(file, done))) };
+}
 
 /** Returns the number of the lock's new file, or `null` if another process changed the lock at the same time. */
 async function tryToTake(folder: string, claim: string): Promise<number | null> {
@@ -72,8 +93,13 @@ async function isFree(file: string, folder: string): Promise<boolean> {
   // The file is empty after a release, and may be empty after a power failure.
   const holder = parseIdentity(text);
   if (holder === null || !(await isAlive(holder))) return true;
-  throw new DataFolderError(
-    `${folder}: process ${holder.pid} holds this lock, so a board runs on this folder. Stop that process, or give this board a folder of its own.`,
+  throw heldError(folder, holder);
+}
+
+function heldError(folder: string, holder: ProcessIdentity | null): DataFolderError {
+  const who = holder === null ? "another process" : `process ${holder.pid}`;
+  return new DataFolderError(
+    `${folder}: ${who} holds this lock, so a board runs on this folder. Stop that process, or give this board a folder of its own.`,
   );
 }
 

@@ -2,6 +2,7 @@
 
 import fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { errorCode } from "../../errors.ts";
 import { platform } from "../platform.ts";
 import { openFile, toPromise, writeAll } from "./append-file.ts";
@@ -19,7 +20,7 @@ export async function makeFolder(path: string): Promise<void> {
   } catch (error) {
     if (errorCode(error) === "EEXIST" && (await fs.promises.stat(path)).isDirectory()) return;
     const parent = dirname(resolve(path));
-    if (errorCode(error) !== "ENOENT" || (await exists(parent))) throw error;
+    if (errorCode(error) !== "ENOENT" || parent === resolve(path) || (await isFolder(parent))) throw error;
     await makeFolder(parent);
     await makeFolder(path);
     return;
@@ -69,7 +70,7 @@ export class Folder {
     const unfinished = path + unfinishedSuffix;
     try {
       await writeDurably(unfinished, bytes);
-      await fs.promises.rename(unfinished, path);
+      await renameOnto(unfinished, path);
     } catch (error) {
       await fs.promises.rm(unfinished, { force: true }).catch(() => {});
       throw error;
@@ -97,9 +98,25 @@ export class Folder {
   }
 }
 
-async function exists(path: string): Promise<boolean> {
-  return await fs.promises.access(path).then(
-    () => true,
+const renameAttemptsMax = 20;
+const renameAgainAfterMs = 50;
+
+/** Renames a file. On Windows, waits a moment for other programs to close it. */
+async function renameOnto(from: string, to: string): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await fs.promises.rename(from, to);
+    } catch (error) {
+      const mayBeOpen = !platform.canReplaceOpenFiles && ["EPERM", "EBUSY"].includes(errorCode(error));
+      if (!mayBeOpen || attempt === renameAttemptsMax) throw error;
+    }
+    await sleep(renameAgainAfterMs);
+  }
+}
+
+async function isFolder(path: string): Promise<boolean> {
+  return await fs.promises.stat(path).then(
+    (stats) => stats.isDirectory(),
     () => false,
   );
 }
