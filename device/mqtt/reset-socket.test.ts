@@ -43,3 +43,10 @@ test("given a pending FIN of an encrypted connection, when it is reset, then its
   await once(stream, "secureConnect");
   await expect(resetWhileEnding(tcp, stream)).resolves.toBeUndefined();
 });
+
+test("given only the TLS socket of a connection, when it is reset, then it is destroyed", async () => {
+  const { tcp } = await connectPair();
+  const stream = new TLSSocket(tcp);
+  resetSocket(stream);
+  expect(stream.destroyed).toBe(true);
+});

@@ -1,6 +1,7 @@
 /** Ends TCP connections abruptly. */
 
 import type { Socket } from "node:net";
+import { TLSSocket } from "node:tls";
 
 /**
  * Resets a connection, so that the kernel discards what it has not sent. Use it instead of `resetAndDestroy`, which fails
@@ -10,7 +11,7 @@ import type { Socket } from "node:net";
  */
 export function resetSocket(tcp: Socket, stream: Socket = tcp): void {
   const isFinPending = stream.writableEnded && stream.writableLength === 0 && !stream.writableFinished;
-  // `resetAndDestroy` would wait for the end of the handshake.
-  if (isFinPending || tcp.connecting) tcp.destroy();
+  // `resetAndDestroy` would wait for the end of the handshake, and throws for a TLS socket.
+  if (isFinPending || tcp.connecting || tcp instanceof TLSSocket) tcp.destroy();
   else tcp.resetAndDestroy();
 }

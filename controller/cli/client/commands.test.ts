@@ -202,7 +202,7 @@ describe("the tree at the prompt", () => {
     ["tree ls --recursive", "64 Only delete has the option --recursive."],
     ["tree get /nothing", "1 There is no node /nothing."],
     ["tree get shop", '64 A path of the tree begins with "/": try /shop.'],
-    ["tree set /shop", '64 Add the data: adrift tree set PATH DATA, with "" for none.'],
+    ["tree set /shop", '64 Add the data: npx adrift tree set PATH DATA, with "" for none.'],
     ["tree set /shop//a 1", "1 set /shop//a had no effect: No node can have this path, or this one always exists."],
   ])("given `adrift %s`, then the error says what is wrong", async (commandLine, complaint) => {
     expect(await adrift(commandLine)).toBe(complaint);

@@ -13,7 +13,7 @@ test("given a command that has started a program, when it gets SIGKILL, then bot
   command.signal("SIGKILL");
   const [code] = await once(command.process, "close");
   expect(code).not.toBe(0);
-}, 60_000);
+});
 
 test("given such a command, when the process that started it is killed, then both end", async () => {
   const script = `
@@ -26,4 +26,4 @@ test("given such a command, when the process that started it is killed, then bot
   holder.kill("SIGKILL");
   await once(holder, "close");
   expect(holder.stdout.readableEnded).toBe(true);
-}, 60_000);
+});

@@ -5,6 +5,7 @@ import { createServer as createTlsServer } from "node:tls";
 import { tlsOptions } from "../../broker/tls-options.ts";
 import type { GatewayEffects, ZooKeeperGateway } from "../../gateway/zookeeper/index.ts";
 import type { Keys } from "../../mqtt/keys.ts";
+import { resetSocket } from "../../mqtt/reset-socket.ts";
 
 /** Settings of a port. */
 export type ZooKeeperPortSettings = {
@@ -89,7 +90,7 @@ export class ZooKeeperPort {
     for (const { connection, bytes } of send) {
       const socket = this.#sockets.get(connection);
       socket?.write(bytes);
-      if (socket !== undefined && socket.writableLength > waitingBytesLimit) socket.resetAndDestroy();
+      if (socket !== undefined && socket.writableLength > waitingBytesLimit) resetSocket(socket);
     }
     for (const id of close) this.#sockets.get(id)?.destroySoon();
     if (this.#waiting.size === 0) return;
