@@ -17,13 +17,13 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { platform } from "../../device/board/platform.ts";
 import { errorCode, messageOf } from "../../device/errors.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import type { RealRecord, RunEvent, RunRecord, SimulatedRecord } from "../experiment/run-result.ts";
 import { adrift } from "../invocation.ts";
 import type { TextFile } from "../ready.ts";
 import { UserError } from "../shell.ts";
-import { platform } from "../../device/board/platform.ts";
 
 /** The files of a run's folder. */
 export const runFiles = {
