@@ -106,6 +106,7 @@ export class BoardRuntime {
         commitMeasured: metrics.observeCommit,
         quotaExceeded: (path) => log.warn({ path }, "the quota of this node is exceeded"),
         unreachable: (name, reason) => log.warn({ broker: name, reason }, "a broker cannot be reached"),
+        outdated: (peer, reason) => log.warn({ peer, reason }, "another board needs an update"),
         stopped(reason) {
           lights.signalFailure();
           stopped(reason);

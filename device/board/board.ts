@@ -54,6 +54,8 @@ export type BoardHandlers = {
   recorded(happening: Happening): void;
   commitMeasured(us: number): void;
   unreachable(broker: string, reason: string): void;
+  /** Another board's version cannot do what this one needs from it. */
+  outdated(board: string, reason: string): void;
   /** A client has exceeded the quota of this node of the tree. */
   quotaExceeded(path: string): void;
   /** An invariant was violated or the disk failed: the process must exit. */
@@ -118,6 +120,7 @@ export class Board {
         quota: (board, bytes) => this.#replica.quotaReported(board, bytes),
         connection: (broker, up) => this.record({ kind: "connection", broker, up }),
         failed: handlers.unreachable,
+        outdated: handlers.outdated,
       },
     });
     this.#zookeeper = configuration.zookeeper === null ? null : this.#createZooKeeper();
@@ -220,6 +223,7 @@ export class Board {
           this.#zookeeper?.leaderChanged();
         },
         forwardReply: (reply) => this.#zookeeper?.reply(reply),
+        whyNotApplicable: (command, members) => this.#links.olderBoards.whyNotApplicable(command, members),
       },
       // Different in each boot, so that late replies to an earlier boot match no request.
       random: createRandom(randomBytes(16).toString("hex")),

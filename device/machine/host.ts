@@ -10,6 +10,7 @@
 
 import { type Json, toAsciiJson } from "../json.ts";
 import { checkFence, refusedByFence } from "./fence.ts";
+import { acceptingFormat1 } from "./format-1.ts";
 import { isCount, isList, isObject } from "./json-shape.ts";
 import { decodeCommand, type LogCommand, type SessionCommand } from "./log-command.ts";
 import type { Machine, MachineResult } from "./machine.ts";
@@ -214,8 +215,8 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
     restore() {
       const restored = emptyState(options);
       let hasHead = false;
-      return ({ data, isLast }) => {
-        for (const line of data.split("\n")) {
+      return acceptingFormat1((lines, isLast) => {
+        for (const line of lines) {
           if (hasHead) restoreItem(restored, line);
           else restoreHead(restored, line, names);
           hasHead = true;
@@ -223,7 +224,7 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
         if (!isLast) return;
         state = restored;
         host.machines = restored.machines;
-      };
+      });
     },
   };
   return host;

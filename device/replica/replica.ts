@@ -278,6 +278,7 @@ export class Replica {
       raft,
       machines,
       quota,
+      wire,
       reply: (via, reply) => (via < 0 ? this.#replyToBoard(raft, via, reply) : wire.reply(via, reply)),
       recordActivity: (query) => upkeep.recordActivity(query),
       wallMs: () => clock.wallMs(),

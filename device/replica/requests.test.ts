@@ -22,6 +22,7 @@ test.each([
       raft,
       machines,
       quota: new Quota(raft, machines, defaultReplicaOptions, new Map()),
+      wire: {},
       recordActivity: () => true,
       reply: () => undefined,
       wallMs: () => 0,

@@ -4,7 +4,7 @@ import type { Applied, MachineHost } from "../machine/host.ts";
 import { encodeCommand, type LogCommand } from "../machine/log-command.ts";
 import type { Entry, Raft, ReadResult } from "../raft/index.ts";
 import type { Administration, Outcome, Reply, Request } from "../transport/protocol.ts";
-import type { Via } from "./host.ts";
+import type { Via, Wire } from "./host.ts";
 import { setMembers } from "./members.ts";
 import { PendingRequests } from "./pending.ts";
 import type { Quota } from "./quota.ts";
@@ -16,6 +16,7 @@ export type RequestsSettings = {
   readonly raft: Raft;
   readonly machines: MachineHost;
   readonly quota: Quota;
+  readonly wire: Pick<Wire, "whyNotApplicable">;
   readonly reply: (via: Via, reply: Reply) => void;
   /** The wall clock in milliseconds, which a leader writes into the log. */
   readonly wallMs: () => number;
@@ -58,8 +59,11 @@ export class Requests {
         return;
       case "command": {
         const wrong = machines.check(request.machine, request.command);
-        if (wrong === null) this.#propose(request, via, entryOf(request, this.#settings.wallMs()));
-        else this.#answer(request, via, { kind: "refused", error: wrong });
+        const obstacle = this.#settings.wire.whyNotApplicable?.(request, raft.configuration) ?? null;
+        if (wrong !== null) this.#answer(request, via, { kind: "refused", error: wrong });
+        // Not a refusal, which is final: an earlier copy of the request may be in the log.
+        else if (obstacle !== null) this.#retry(request, via, obstacle);
+        else this.#propose(request, via, entryOf(request, this.#settings.wallMs()));
         return;
       }
       case "query":

@@ -6,7 +6,7 @@
 import { toAsciiJson } from "../json.ts";
 import type { MemberId } from "../raft/types.ts";
 import { isObject, isText, parseJson } from "./parse.ts";
-import { sealText, unsealText } from "./sealed-text.ts";
+import { sealText, type Unreadable, unsealText } from "./sealed-text.ts";
 
 /** The owner of a disk. */
 export type BootRecord = {
@@ -23,11 +23,10 @@ export type BootRecord = {
 export type BootState = (typeof bootStates)[number];
 const bootStates = ["formatting", "formatted", "incomplete"] as const;
 
-/** The result of reading the boot record. `newer`: written by a later version of this software. */
+/** The result of reading the boot record. */
 export type ReadBootRecord =
   | { readonly kind: "valid"; readonly boot: BootRecord; readonly state: BootState }
-  | { readonly kind: "broken"; readonly reason: string }
-  | { readonly kind: "newer"; readonly reason: string };
+  | Unreadable;
 
 /** The name of the boot record's file. */
 export const bootFile = "boot";
@@ -47,7 +46,7 @@ export function decodeBootRecord(bytes: Uint8Array): ReadBootRecord {
   const written = isObject(value) ? value["state"] : undefined;
   const state = bootStates.find((each) => each === written);
   if (boot === null || state === undefined) {
-    return { kind: "broken", reason: "it does not name a cluster, a board, a member and a state" };
+    return { kind: "unknown", reason: "its checksum is right, but this version does not know its content" };
   }
   return { kind: "valid", boot, state };
 }

@@ -56,6 +56,7 @@ export class LogReader {
     const firstSequence = previous === undefined ? null : this.lastSequence + 1;
     const scan = scanSegment(bytes, firstSequence, (record) => this.#accept(segment, record));
     if (this.#otherOwner !== null) return wrongOwner(file, this.#otherOwner, this.#owner);
+    if (scan.isUnknown && scan.broken !== null) return unknownFormat(file, scan.broken);
     if (isLast && this.#markedThrough >= scan.nextSequence) {
       return damaged(file, scan.end, `the log ends before record ${this.#markedThrough}, which had been flushed`);
     }
@@ -80,6 +81,11 @@ export class LogReader {
     if (record.type === "entry") segment.highestIndex = Math.max(segment.highestIndex, record.entry.index);
     return this.replay.apply(record);
   }
+}
+
+/** Refuses a disk with a file that another version has written. */
+export function unknownFormat(file: string, reason: string): Extract<LogProblem, { readonly kind: "refused" }> {
+  return { kind: "refused", file, reason: `${reason}. Install the version of Adrift that ran here last.` };
 }
 
 function damaged(file: string, offset: number, reason: string): LogProblem {

@@ -2,10 +2,10 @@
 
 import type { Configuration, HardState } from "../raft/types.ts";
 
-/** Parses a configuration; `null` if `value` is not one. */
+/** Parses a configuration; `null` if `value` is not one. Format 1 has no `pinned`. */
 export function parseConfiguration(value: unknown): Configuration | null {
   if (!isObject(value)) return null;
-  const { voters, votersOutgoing, learners, learnersNext, autoLeave, pinned } = value;
+  const { voters, votersOutgoing, learners, learnersNext, autoLeave, pinned = [] } = value;
   const listed = isTextList(voters) && isTextList(votersOutgoing) && isTextList(learners) && isTextList(learnersNext);
   return listed && typeof autoLeave === "boolean" && isTextList(pinned)
     ? { voters, votersOutgoing, learners, learnersNext, autoLeave, pinned }

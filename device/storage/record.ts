@@ -46,7 +46,8 @@ export type ReadRecord =
       /** Where the next record starts. */
       readonly end: number;
     }
-  | { readonly kind: "invalid"; readonly reason: string };
+  /** `isIntact`: its checksum is right, so another version has written it. It is neither damaged nor torn. */
+  | { readonly kind: "invalid"; readonly reason: string; readonly isIntact: boolean };
 
 /** Encodes records and collects them for the next append. */
 export type RecordBuffer = {
@@ -170,7 +171,10 @@ export function readRecord(bytes: Uint8Array, offset: number): ReadRecord {
   if (readUint32(bytes, offset + 4) !== crc32c(bytes, offset + 8, end))
     return invalid("the record's checksum is wrong");
   const record = readBody(readUint32(bytes, offset + 8), bytes, offset + headerBytes, end);
-  if (record === null) return invalid("the record's checksum is right, but this version does not know its content");
+  if (record === null) {
+    const reason = `the checksum of the record at offset ${offset} is right, but this version does not know its content`;
+    return { kind: "invalid", reason, isIntact: true };
+  }
   return {
     kind: "valid",
     record,
@@ -247,7 +251,7 @@ function readBodyAt(type: number, bytes: Uint8Array, start: number, end: number)
 }
 
 function invalid(reason: string): ReadRecord {
-  return { kind: "invalid", reason };
+  return { kind: "invalid", reason, isIntact: false };
 }
 
 function fourBytes(text: string): number {

@@ -2,9 +2,9 @@
 
 import type { Snapshot } from "../raft/types.ts";
 import { type BootRecord, bootFile, decodeBootRecord } from "./boot-record.ts";
-import type { Disk, DiskError, Done } from "./disk.ts";
+import type { Disk, Done } from "./disk.ts";
 import { marksFile, type SortedFiles, sortFiles } from "./files.ts";
-import { LogReader, type LogTail } from "./log-reader.ts";
+import { LogReader, type LogTail, unknownFormat } from "./log-reader.ts";
 import { readAhead } from "./read-ahead.ts";
 import { readRecord } from "./record.ts";
 import { flushedThroughAfter, segmentFile } from "./segment.ts";
@@ -50,23 +50,47 @@ export function recover(
   disk.list(
     step(done, (names) => {
       const files = sortFiles(names);
-      if (!files.boot) return checkWithoutBoot(files);
-      disk.read(
-        bootFile,
-        step(done, (bytes) => {
-          const boot = decodeBootRecord(bytes);
-          if (boot.kind === "newer") return { kind: "refused", file: bootFile, reason: boot.reason };
-          if (boot.kind === "broken") return damaged(bootFile, boot.reason, null);
-          const refusal = checkIdentity(boot.boot, identity);
-          if (refusal !== null) return { kind: "refused", file: bootFile, reason: refusal };
-          if (boot.state === "formatting") return { kind: "empty" };
-          if (boot.state === "incomplete") return damaged(bootFile, "the log has lost acknowledged entries", boot.boot);
-          readMarks(disk, files, done, (markedThrough) => {
-            readLog(disk, new LogReader(boot.boot, markedThrough), boot.boot, files, onPart, done);
-          });
-          return pending;
-        }),
-      );
+      readFiles(disk, identity, files, onPart, (result) => done(refuseUnknownFiles(files, result)));
+      return pending;
+    }),
+  );
+}
+
+/** What seems to be missing may be in a file whose name only another version knows. */
+function refuseUnknownFiles({ foreign }: SortedFiles, result: RecoveryResult): RecoveryResult {
+  const file = foreign.find((name) => /^(?:log|snapshot)-/.test(name));
+  if (result.kind !== "damaged" || file === undefined) return result;
+  const { file: other, reason } = result.damage;
+  return unknownFormat(
+    file,
+    `this version does not know the file, and cannot open the log without it (${other}: ${reason})`,
+  );
+}
+
+function readFiles(
+  disk: Disk,
+  identity: StorageIdentity,
+  files: SortedFiles,
+  onPart: OnRecoveredPart,
+  done: (result: RecoveryResult) => void,
+): void {
+  if (!files.boot) {
+    done(checkWithoutBoot(files));
+    return;
+  }
+  disk.read(
+    bootFile,
+    step(done, (bytes) => {
+      const boot = decodeBootRecord(bytes);
+      if (boot.kind === "unknown") return unknownFormat(bootFile, boot.reason);
+      if (boot.kind === "broken") return damaged(bootFile, boot.reason, null);
+      const refusal = checkIdentity(boot.boot, identity);
+      if (refusal !== null) return { kind: "refused", file: bootFile, reason: refusal };
+      if (boot.state === "formatting") return { kind: "empty" };
+      if (boot.state === "incomplete") return damaged(bootFile, "the log has lost acknowledged entries", boot.boot);
+      readMarks(disk, files, done, (markedThrough) => {
+        readLog(disk, new LogReader(boot.boot, markedThrough), boot.boot, files, onPart, done);
+      });
       return pending;
     }),
   );
@@ -146,12 +170,12 @@ function readSnapshots(
       file,
       step(done, (bytes) => {
         const decoded = decodeSnapshot(bytes);
-        if (decoded.kind === "newer") return { kind: "refused", file, reason: decoded.reason };
+        if (decoded.kind === "unknown") return unknownFormat(file, decoded.reason);
         if (decoded.kind === "broken") return readOlder({ file, offset: 0, reason: decoded.reason });
         const { snapshot, series, otherParts, lastPart } = decoded;
         const { index, term } = snapshot;
         readParts(disk, series, otherParts, onPart, (result) => {
-          if (result.kind === "failed") {
+          if (result.kind === "failed" || result.kind === "refused") {
             done(result);
           } else if (result.kind === "broken") {
             readOlder(result.damage);
@@ -172,7 +196,7 @@ function readSnapshots(
 type PartsRead =
   | { readonly kind: "valid"; readonly sizeBytes: number }
   | { readonly kind: "broken"; readonly damage: Damage }
-  | { readonly kind: "failed"; readonly error: DiskError };
+  | Extract<Opened, { readonly kind: "failed" | "refused" }>;
 
 /** Reads the first `count` parts in order. */
 function readParts(
@@ -200,7 +224,8 @@ function readParts(
       let offset = 0;
       while (part < count && snapshotPartsFile(series, part) === file) {
         const read = readRecord(result.value, offset);
-        if (read.kind === "invalid") return broken(offset, read.reason);
+        if (read.kind === "invalid")
+          return read.isIntact ? done(unknownFormat(file, read.reason)) : broken(offset, read.reason);
         if (read.record.type !== "part" || read.sequence !== part)
           return broken(offset, `part ${part} is expected here`);
         onPart(part, { data: read.record.data, isLast: false });

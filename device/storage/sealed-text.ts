@@ -1,6 +1,6 @@
 /**
  * A file of ASCII text with one checksum, for files that are always replaced as a whole. The first line contains the
- * CRC-32C of everything after it in eight hex digits, the kind of file and the version of its format.
+ * CRC-32C of everything after it in eight hex digits, the kind of file and the label of its format.
  *
  *     9a3f00c1 adrift-snapshot 1
  *     ...
@@ -9,25 +9,33 @@
 import { crc32c } from "../crc32c.ts";
 import { asciiBytes, readAscii, writeAscii } from "./ascii.ts";
 
-/** The result of reading a sealed file. `newer`: written by a later version of this software. */
-export type Unsealed =
-  | { readonly kind: "valid"; readonly text: string }
-  | { readonly kind: "broken"; readonly reason: string }
-  | { readonly kind: "newer"; readonly reason: string };
+/** The result of reading a sealed file. */
+export type Unsealed = { readonly kind: "valid"; readonly text: string } | Unreadable;
 
-/** The format version that this code writes, and the newest that it reads. */
-export const formatVersion = 1;
+/** Why a file cannot be read. `unknown`: it is intact as far as this version can check, so it must never be erased. */
+export type Unreadable =
+  | { readonly kind: "broken"; readonly reason: string }
+  | { readonly kind: "unknown"; readonly reason: string };
+
+/** Formats 1 and 2 both have this label, and differ in their content. The next format has the label 3. */
+const label = "1";
 
 /** Encodes `text` as a file of this kind. */
 export function sealText(kind: string, text: string): Uint8Array {
-  const bytes = asciiBytes(`00000000 ${kind} ${formatVersion}\n${text}`);
+  const bytes = asciiBytes(`00000000 ${kind} ${label}\n${text}`);
   writeAscii(bytes, 0, checksumText(bytes));
   return bytes;
 }
 
-/** Decodes a file of this kind and checks its checksum and version. */
+/** Decodes a file of this kind and checks its checksum and label. */
 export function unsealText(kind: string, bytes: Uint8Array): Unsealed {
   if (bytes.length < checksumLength) return { kind: "broken", reason: `it ends after ${bytes.length} bytes` };
+  const endOfLine = bytes.indexOf(0x0a);
+  const [, actualKind, actualLabel = ""] = readAscii(bytes, 0, Math.max(endOfLine, 0)).split(" ");
+  // Another format may have another checksum.
+  if (actualKind === kind && /^\d+$/.test(actualLabel) && actualLabel !== label && !isLabelDamaged(bytes, endOfLine)) {
+    return { kind: "unknown", reason: `it has format ${actualLabel}, which this version does not know` };
+  }
   const expected = readAscii(bytes, 0, checksumLength);
   const actual = checksumText(bytes);
   if (expected !== actual) {
@@ -36,16 +44,20 @@ export function unsealText(kind: string, bytes: Uint8Array): Unsealed {
       reason: `its checksum is ${actual}, but its first line has ${JSON.stringify(expected)}`,
     };
   }
-  const endOfLine = bytes.indexOf(0x0a);
-  const [, actualKind, version] = readAscii(bytes, 0, Math.max(endOfLine, 0)).split(" ");
-  if (actualKind !== kind) return { kind: "broken", reason: `its kind is ${actualKind}, not ${kind}` };
-  if (version !== String(formatVersion)) {
-    return { kind: "newer", reason: `it has format ${version}, and this version reads formats up to ${formatVersion}` };
+  if (actualKind !== kind || actualLabel !== label) {
+    return { kind: "unknown", reason: `it is labelled "${actualKind} ${actualLabel}", not "${kind} ${label}"` };
   }
   return { kind: "valid", text: readAscii(bytes, endOfLine + 1, bytes.length) };
 }
 
 const checksumLength = 8;
+
+/** Whether the checksum is that of the same file with this version's label. */
+function isLabelDamaged(bytes: Uint8Array, endOfLine: number): boolean {
+  const relabelled = Uint8Array.from(bytes);
+  writeAscii(relabelled, endOfLine - label.length, label);
+  return checksumText(relabelled) === readAscii(bytes, 0, checksumLength);
+}
 
 function checksumText(bytes: Uint8Array): string {
   return crc32c(bytes, checksumLength, bytes.length).toString(16).padStart(checksumLength, "0");

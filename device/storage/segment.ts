@@ -39,6 +39,8 @@ export type Scan = {
   readonly end: number;
   /** Why the scan stopped there, or `null` if nothing but zeros follows. */
   readonly broken: string | null;
+  /** Whether it stopped at an intact record of an unknown format. */
+  readonly isUnknown: boolean;
   /** The sequence number of the next record. */
   readonly nextSequence: number;
 };
@@ -55,10 +57,10 @@ export function scanSegment(
 ): Scan {
   let nextSequence = firstSequence ?? 1;
   let end = 0;
-  const stop = (broken: string | null): Scan => ({ end, broken, nextSequence });
+  const stop = (broken: string | null, isUnknown = false): Scan => ({ end, broken, isUnknown, nextSequence });
   do {
     const read = readRecord(bytes, end);
-    if (read.kind === "invalid") return stop(end > 0 && isZeroFrom(bytes, end) ? null : read.reason);
+    if (read.kind === "invalid") return stop(end > 0 && isZeroFrom(bytes, end) ? null : read.reason, read.isIntact);
     const { record, sequence } = read;
     if (end === 0 && firstSequence === null) nextSequence = sequence;
     const refusal = checkPosition(record, sequence, end, nextSequence) ?? accept(record);

@@ -5,12 +5,14 @@
  *
  * Each snapshot has a higher series number than all earlier ones on this disk. The files of an interrupted snapshot can
  * therefore be removed at any time, even while another snapshot as of the same entry is written.
+ *
+ * In format 1, a snapshot is one file without a location. It is read as the only part of series 0.
  */
 
 import { toAsciiJson } from "../json.ts";
 import type { LogIndex, Snapshot, Term } from "../raft/types.ts";
 import { isObject, isWholeNumber, parseConfiguration, parseJson } from "./parse.ts";
-import { sealText, unsealText } from "./sealed-text.ts";
+import { sealText, type Unreadable, unsealText } from "./sealed-text.ts";
 
 /** The name of a file that completes a snapshot, and its fields. */
 export type SnapshotName = { readonly file: string; readonly index: LogIndex; readonly term: Term };
@@ -27,7 +29,7 @@ export type StoredSnapshot = {
   readonly sizeBytes: number;
 };
 
-/** The result of reading the file that completes a snapshot. `newer`: written by a later version of this software. */
+/** The result of reading the file that completes a snapshot. */
 export type ReadSnapshot =
   | {
       readonly kind: "valid";
@@ -36,8 +38,7 @@ export type ReadSnapshot =
       readonly otherParts: number;
       readonly lastPart: string;
     }
-  | { readonly kind: "broken"; readonly reason: string }
-  | { readonly kind: "newer"; readonly reason: string };
+  | Unreadable;
 
 /** The name of the file that completes a snapshot. */
 export function snapshotFile(index: LogIndex, term: Term): string {
@@ -82,7 +83,7 @@ export function decodeSnapshot(bytes: Uint8Array): ReadSnapshot {
   if (unsealed.kind !== "valid") return unsealed;
   const endOfLine = unsealed.text.indexOf("\n");
   const value = parseJson(unsealed.text.slice(0, endOfLine));
-  const { index, term, configuration: written, series, otherParts } = isObject(value) ? value : {};
+  const { index, term, configuration: written, series = 0, otherParts = 0 } = isObject(value) ? value : {};
   const configuration = parseConfiguration(written);
   if (
     !isWholeNumber(index) ||
@@ -91,10 +92,7 @@ export function decodeSnapshot(bytes: Uint8Array): ReadSnapshot {
     !isWholeNumber(otherParts) ||
     configuration === null
   ) {
-    return {
-      kind: "broken",
-      reason: "its first line lacks the index, the term, the configuration or the location of its parts",
-    };
+    return { kind: "unknown", reason: "its checksum is right, but this version does not know its content" };
   }
   const lastPart = unsealed.text.slice(endOfLine + 1);
   return { kind: "valid", snapshot: { index, term, configuration }, series, otherParts, lastPart };

@@ -35,7 +35,7 @@ export type Opened =
    * not vote again. The board may format its disk under a new identity and get the state from the others.
    */
   | { readonly kind: "damaged"; readonly damage: Damage; readonly boot: BootRecord | null }
-  /** The disk belongs to another board or cluster, or was written by a newer version. It is unchanged. */
+  /** The disk belongs to another board or cluster, or has a format that this version does not know. It is unchanged. */
   | { readonly kind: "refused"; readonly file: string; readonly reason: string }
   /** The disk failed, so its contents are unknown. */
   | { readonly kind: "failed"; readonly error: DiskError };

@@ -62,6 +62,8 @@ export type BoardTime = {
 export type StatusEnvelope = Origin & {
   /** The number of the board's connection to this broker, as in `PeerEnvelope`. An earlier one's will is outdated. */
   readonly connection: number;
+  /** Present if the board uses format 1. Its payload has no `connection`, which is read as 0. */
+  readonly format?: 1;
   /** `false` in the will, which the broker publishes when the board's connection is lost. */
   readonly online: boolean;
   /** Whether this broker runs on the board itself, so that requests reach the board fastest through it. */

@@ -146,7 +146,8 @@ export class Fields {
       learners: fields.sortedMembers("learners"),
       learnersNext: fields.sortedMembers("learnersNext"),
       autoLeave: fields.boolean("autoLeave"),
-      pinned: fields.sortedMembers("pinned"),
+      // Format 1 has no `pinned`.
+      pinned: fields.has("pinned") ? fields.sortedMembers("pinned") : [],
     };
   }
 

@@ -5,9 +5,10 @@
  */
 
 import type { Json } from "../json.ts";
-import type { MemberId } from "../raft/types.ts";
+import type { MemberId, SnapshotPart } from "../raft/types.ts";
 import type { EntryLines } from "./entry-lines.ts";
 import type { Fields, JsonObject } from "./fields.ts";
+import { readChunk, readChunkReply } from "./format-1.ts";
 import type { Offer, PeerMessage, Reply, Request } from "./protocol.ts";
 import { readOutcome } from "./reply-codec.ts";
 import { readRequest, withoutClient } from "./request-codec.ts";
@@ -123,12 +124,11 @@ export function readMessage(fields: Fields, board: string, receiver: string, lin
         snapshotIndex: fields.whole("snapshotIndex"),
         snapshotTerm: fields.whole("snapshotTerm"),
         configuration: fields.configuration("configuration"),
-        part: fields.whole("part"),
-        isLast: fields.boolean("isLast"),
-        data: fields.asciiText("data"),
+        ...(fields.has("part") ? readPart(fields) : readChunk(fields)),
       };
     case "snapshotReply": {
       const snapshotIndex = fields.whole("snapshotIndex");
+      if (!fields.has("part")) return { type, from, to, term, snapshotIndex, ...readChunkReply(fields) };
       return { type, from, to, term, snapshotIndex, part: fields.whole("part"), heldParts: fields.whole("heldParts") };
     }
     case "timeoutNow":
@@ -138,6 +138,10 @@ export function readMessage(fields: Fields, board: string, receiver: string, lin
     case "readIndexReply":
       return { type, from, to, term, read: fields.whole("read"), index: fields.wholeOrNull("index") };
   }
+}
+
+function readPart(fields: Fields): Pick<SnapshotPart, "part" | "isLast" | "data"> {
+  return { part: fields.whole("part"), isLast: fields.boolean("isLast"), data: fields.asciiText("data") };
 }
 
 function readForwarded(fields: Fields): Request {

@@ -7,7 +7,7 @@
  */
 
 import type { Json } from "../json.ts";
-import type { LogIndex, MemberId, Message, Term, TimeUs } from "../raft/types.ts";
+import type { LogIndex, MemberId, Message, SnapshotPart, SnapshotReply, Term, TimeUs } from "../raft/types.ts";
 
 /** A read's consistency: `linearizable` needs a majority, `lease` relies on clocks, `stale` reads one board's state. */
 export type ReadMode = "linearizable" | "lease" | "stale";
@@ -90,6 +90,12 @@ export type ForwardedReply = {
   readonly to: MemberId;
   readonly reply: Reply;
 };
+
+/** A part of a snapshot with the bytes before it and, if known, those of the whole state. Consensus uses neither. */
+export type PlacedPart = SnapshotPart & { readonly offset: number; readonly size?: number };
+
+/** A reply to a leader of format 1, which counts the bytes that the follower has. */
+export type ChunkReply = SnapshotReply & { readonly offset: number };
 
 /** All messages between boards. */
 export type PeerMessage = Message | JoinRequest | JoinOffer | ForwardedRequest | ForwardedReply;

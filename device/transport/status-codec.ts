@@ -37,7 +37,7 @@ export function decodeStatus(text: string, expected: { readonly board: string })
   return validated(fields, {
     from,
     boot: fields.whole("boot"),
-    connection: fields.whole("connection"),
+    ...(fields.has("connection") ? { connection: fields.whole("connection") } : { connection: 0, format: 1 as const }),
     seq: fields.whole("seq"),
     online: fields.boolean("online"),
     ...(fields.has("ownBroker") ? { ownBroker: fields.boolean("ownBroker") } : {}),

@@ -227,7 +227,7 @@ components:
       description: The members of the cluster. Lists are sorted and contain each member once.
       type: object
       additionalProperties: false
-      required: [voters, votersOutgoing, learners, learnersNext, autoLeave, pinned]
+      required: [voters, votersOutgoing, learners, learnersNext, autoLeave]
       properties:
         voters: { $ref: "#/components/schemas/members" }
         votersOutgoing: { $ref: "#/components/schemas/members" }
@@ -235,7 +235,7 @@ components:
         learnersNext: { $ref: "#/components/schemas/members" }
         autoLeave: { type: boolean }
         pinned:
-          description: Boards that an operator has demoted or removed. The leader does not promote or admit them automatically.
+          description: Boards that an operator has demoted or removed. The leader does not promote or admit them automatically. Format 1 has none.
           $ref: "#/components/schemas/members"
 
     # Between boards
@@ -358,6 +358,8 @@ components:
             configuration: { $ref: "#/components/schemas/configuration" }
             part: { $ref: "#/components/schemas/whole" }
             isLast: { type: boolean }
+            offset: { $ref: "#/components/schemas/whole", description: The bytes of data in the parts before this one. }
+            size: { $ref: "#/components/schemas/whole", description: The bytes of all parts. Only in the last of several. }
             data: { type: string }
         - description: The answer to part `part`. The receiver has the first `heldParts` parts on its disk.
           type: object
@@ -371,6 +373,7 @@ components:
             snapshotIndex: { $ref: "#/components/schemas/whole" }
             part: { $ref: "#/components/schemas/whole" }
             heldParts: { $ref: "#/components/schemas/whole" }
+            offset: { $ref: "#/components/schemas/whole", description: The bytes that it has. Only for a leader of format 1. }
         - type: object
           additionalProperties: false
           required: [type, term]
@@ -648,7 +651,7 @@ components:
     statusPayload:
       type: object
       additionalProperties: false
-      required: [v, from, boot, connection, seq, online, status]
+      required: [v, from, boot, seq, online, status]
       properties:
         v: { $ref: "#/components/schemas/version" }
         from: { $ref: "#/components/schemas/boardName" }
@@ -656,7 +659,8 @@ components:
         connection:
           description: >-
             The number of the board's connection to this broker. A will is composed when its connection begins, so its `seq` is
-            lower than that of later statuses; it is outdated only if a status of a later connection has arrived.
+            lower than that of later statuses; it is outdated only if a status of a later connection has arrived. Only a
+            board of format 1 omits it.
           $ref: "#/components/schemas/whole"
         seq: { $ref: "#/components/schemas/whole" }
         online: { type: boolean }

@@ -141,7 +141,7 @@ async function readBoot(file: string): Promise<number> {
     throw error;
   }
   const unsealed = unsealText(sealKind, bytes);
-  if (unsealed.kind === "newer") {
+  if (unsealed.kind === "unknown") {
     throw new DataFolderError(`${file}: ${unsealed.reason}. Install the version of adrift that ran here last.`);
   }
   const digits = unsealed.kind === "valid" ? /^(\d{1,15})\n$/.exec(unsealed.text)?.[1] : undefined;

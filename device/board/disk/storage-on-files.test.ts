@@ -142,7 +142,7 @@ describe("a log on files", () => {
     expect(await openFolder(folder)).toMatchObject({
       kind: "refused",
       file: "boot",
-      reason: expect.stringContaining(`it has format ${format}, and this version reads`),
+      reason: expect.stringContaining(`it has format ${format}, which this version does not know`),
     });
     expect(contentsOf(folder)).toEqual(before);
   });

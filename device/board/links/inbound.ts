@@ -85,6 +85,11 @@ export class Inbound {
     }
   }
 
+  /** Whether a board uses format 1, according to its latest status. */
+  usesFormat1(board: BoardId): boolean {
+    return this.#statuses.get(board)?.format === 1;
+  }
+
   #takePeer(from: BoardId, payload: Buffer): void {
     const { board, gate, handlers, nowMs } = this.#settings;
     const decoded = decodePeer(payload.toString("latin1"), { from, to: board });

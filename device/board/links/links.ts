@@ -15,6 +15,7 @@ import { encodeStatus } from "../../transport/status-codec.ts";
 import { type Topics, topicsOf } from "../../transport/topics.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { Inbound } from "./inbound.ts";
+import { OlderBoards } from "./older-boards.ts";
 import { Outboxes } from "./outboxes.ts";
 import type { OwnBroker } from "./own-broker.ts";
 import { ReplyOutbox } from "./reply-outbox.ts";
@@ -49,6 +50,8 @@ export type LinksHandlers = {
   connection(broker: string, up: boolean): void;
   /** A broker cannot be reached. */
   failed(broker: string, reason: string): void;
+  /** A board's version cannot take a message, which is therefore not sent. */
+  outdated(board: BoardId, reason: string): void;
 };
 
 type Link = {
@@ -65,6 +68,7 @@ type Link = {
  * clients' requests from all brokers, and replies through the broker that delivered the request.
  */
 export class Links {
+  readonly olderBoards: OlderBoards;
   readonly #settings: LinksSettings;
   readonly #topics: Topics;
   readonly #links: readonly Link[];
@@ -98,6 +102,7 @@ export class Links {
         quota: handlers.quota,
       },
     });
+    this.olderBoards = new OlderBoards((other) => inbound.usesFormat1(other), handlers.outdated);
     this.#links = brokers.map(({ name, url }) => this.#open(name, url, inbound));
     const linkTo = new Map(this.#links.map((link) => [link.broker, link]));
     this.#linkToPeer = new Map(
@@ -110,7 +115,8 @@ export class Links {
 
   /** Sends a message to a board's inbox, in one payload with all others of this turn. It may be lost. */
   send(board: BoardId, message: PeerMessage): void {
-    this.#peers.add(board, message);
+    const adapted = this.olderBoards.adapt(board, message);
+    if (adapted !== null) this.#peers.add(board, adapted);
   }
 
   /** The route for replies to a client that sent its request through this broker. */
