@@ -12,6 +12,7 @@ import { PagePerson } from "../page/live/page-person.ts";
 import { servePage } from "../page/server.ts";
 import { readFreeExperiment, readSite, type Site } from "../page/site.ts";
 import { defaultBench } from "../ready.ts";
+import { isDrawnDifferently } from "../runs/drawn-run.ts";
 import { readSchedule } from "../runs/keep-schedule.ts";
 import { readTrial } from "../runs/keep-trial.ts";
 import { openedRunOf } from "../runs/opened-run.ts";
@@ -76,9 +77,10 @@ async function openStored(given: string, shell: Shell): Promise<OpenedRun | null
   const kept = readRunFolder(given, shell.folder);
   const { record } = kept;
   if (record.kind !== "simulated") return openedRunOf(kept);
-  const { fingerprint } = await repeat({ ...kept, record }, shell, () => undefined);
+  const simulated = { ...kept, record };
+  const repeated = isDrawnDifferently(simulated) ? null : await repeat(simulated, shell, () => undefined);
   if (shell.noteInterruption().isRequested) return null;
-  const isSame = fingerprint === record.fingerprint;
+  const isSame = repeated?.fingerprint === record.fingerprint;
   if (!isSame) {
     shell.err.write(
       `${given}: this version of Adrift runs it differently. The page shows its records, without messages.\n`,

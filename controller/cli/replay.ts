@@ -6,6 +6,7 @@ import { runSeed } from "../fuzz/seed-run.ts";
 import { adrift, asCalled } from "../invocation.ts";
 import { painter } from "../report/paint.ts";
 import { Comparison, type Difference } from "../runs/comparison.ts";
+import { isDrawnDifferently } from "../runs/drawn-run.ts";
 import { readSchedule } from "../runs/keep-schedule.ts";
 import { readTrial } from "../runs/keep-trial.ts";
 import { prepare } from "../runs/prepare.ts";
@@ -66,20 +67,20 @@ function repeatable(kept: KeptRun): KeptRun<SimulatedRecord> {
   );
 }
 
-/** Repeats the run, up to the interruption if it was interrupted. */
+/** Repeats the run, up to the interruption if it was interrupted. Never runs another scenario than that in its files. */
 export function repeat(
   kept: KeptRun<SimulatedRecord>,
   shell: Shell,
   onEvent: (event: RunEvent) => void,
 ): Promise<SimulatedRun> {
   const { source, seed, interrupted, virtualUs } = kept.record;
-  if (source.kind === "fuzz") {
+  if (source.kind === "fuzz" && !isDrawnDifferently(kept)) {
     const { onlyFaults, mutant } = source;
     const laws = mutant === null ? {} : { laws: findMutant(mutant).laws };
     return Promise.resolve(runSeed(seed, { onlyFaults, onEvent, ...laws }).run);
   }
   const { experiment, bench } = prepare(kept.experiment, "simulated", () => kept.bench);
-  const mutant = source.mutant === undefined ? undefined : findMutant(source.mutant);
+  const mutant = typeof source.mutant === "string" ? findMutant(source.mutant) : undefined;
   const simulation = { experiment, bench, settings: { seed }, mutant };
   return simulateWithProgress(simulation, shell, onEvent, interrupted ? virtualUs : null);
 }
@@ -109,18 +110,26 @@ function textOf(
       "",
     );
   }
-  lines.push(`fingerprint  kept ${record.fingerprint}, now ${run.fingerprint}`, hint(kept));
+  lines.push(
+    `fingerprint  kept ${record.fingerprint}, now ${run.fingerprint}`,
+    hint(kept),
+    `"${adrift} open ${path}" shows the run as it was stored.`,
+  );
   return `${lines.join("\n")}\n`;
 }
 
 /** A likely reason for the difference. */
-function hint({ record, path }: KeptRun<SimulatedRecord>): string {
+function hint(kept: KeptRun<SimulatedRecord>): string {
+  const { record, path } = kept;
+  if (isDrawnDifferently(kept)) {
+    return `This version of Adrift draws another scenario from seed ${record.seed}, so it ran the stored ${runFiles.experiment} instead.`;
+  }
   const { adrift } = record.versions;
   if (adrift !== version) {
     return `The run was kept by Adrift ${adrift}, and this is ${version}: different versions can give different runs from the same seed.`;
   }
   return (
-    "The same version gives the same run from the same seed. So Adrift's code or a file in " +
+    "The same code gives the same run from the same seed. So another release of Adrift stored the run, or a file in " +
     `${path} was changed; if not, please report it with that folder.`
   );
 }

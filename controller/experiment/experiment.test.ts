@@ -187,7 +187,7 @@ expect:
   - fail: linearizable
 `),
     ).toMatchInlineSnapshot(`
-      "mine.yaml:2:7: \`name\` is \`Mine\`, but must be a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters).
+      "mine.yaml:2:7: \`name\` is \`Mine\`, but must be a name (lower-case letters, digits and hyphens, starting with a letter, at most 96 characters).
       mine.yaml:3:11: \`duration\` is \`30\`, but must be a duration, such as 300ms, 5s or 2m.
       mine.yaml:4:13: \`workload.client\` is not a setting; use one of kind, hold, session, tokens, clients, operationsPerSecond, keys, mix, readMode, timeout, retryAfter. Did you mean "clients"?
       mine.yaml:4:34: \`workload.readMode\` is \`leese\`, but must be one of linearizable, lease, stale. Did you mean "lease"?

@@ -5,16 +5,18 @@ import { basename, join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import { createNetworkCounters } from "../../sim/network-types.ts";
-import type { Finding } from "../analysis/judge.ts";
+import type { Judgement } from "../analysis/judge.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import type { RunEvent, RunResult, RunSource, SimulatedRecord } from "../experiment/run-result.ts";
 import { keptScenario } from "../fuzz/kept-run.ts";
 import { conditionsOf } from "../fuzz/seed-run.ts";
 import { adrift } from "../invocation.ts";
 import { FilmBuilder } from "../page/film/builder.ts";
+import type { FilmSummary } from "../page/film/film.ts";
 import type { OpenedRun } from "../page/film/opened.ts";
 import { failureOf } from "../page/film/summary.ts";
 import { UserError } from "../shell.ts";
+import { completeEvent } from "./format-1.ts";
 import { type KeptRun, noOutcome, parseLines, runFiles } from "./run-folder.ts";
 import { actionsOfStep } from "./step-actions.ts";
 
@@ -40,14 +42,11 @@ function campaignInputs(seed: number, source: Extract<RunSource, { readonly kind
   return { experiment: scenario.experiment, bench: scenario.bench, conditions: conditionsOf(scenario) };
 }
 
-/** Shows a simulated run from its records. Broken invariants are stored only in its verdict. */
+/** Shows a simulated run from its records. */
 function recordedSimulation(kept: KeptRun, record: SimulatedRecord): OpenedRun {
   const { virtualUs: durationUs } = record;
   const unrecorded = { ...noOutcome, network: createNetworkCounters(), situations: [] };
-  const opened = recorded(kept, { ...record, ...unrecorded, durationUs, history: historyIn(kept) });
-  const { findings } = JSON.parse(kept.verdict) as { readonly findings: readonly Finding[] };
-  const failure = failureOf(findings, durationUs);
-  return { ...opened, film: { ...opened.film, summary: { ...opened.film.summary, failure } } };
+  return recorded(kept, { ...record, ...unrecorded, durationUs, history: historyIn(kept) });
 }
 
 function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readonly kind: "recorded" }> {
@@ -58,7 +57,7 @@ function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readon
     );
   }
   const { experiment, bench } = inputsOf(kept);
-  const events = parseLines<RunEvent>(kept, "events");
+  const events = parseLines<RunEvent>(kept, "events").map(completeEvent);
   const film = new FilmBuilder(experiment, bench);
   const hasTree = events.some(({ kind }) => kind === "tree" || kind === "treeLost");
   // Earlier versions recorded no tree on real benches.
@@ -74,7 +73,17 @@ function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readon
   }
   const about = { name: nameOf(kept), recordedOn: result.kind };
   const run = { experiment, bench, seed: kept.record.seed, mutant: null, acts: [], ...about };
-  return { kind: "recorded", run, film: film.take(result, true) };
+  const taken = film.take(result, true);
+  return { kind: "recorded", run, film: { ...taken, summary: { ...taken.summary, ...judgementIn(kept, result) } } };
+}
+
+/** The stored judgement, since the records lack broken invariants and, in format 1, processes that died. */
+function judgementIn({ verdict }: KeptRun, { durationUs }: RunResult): Pick<FilmSummary, "failure" | "expectations"> {
+  const { findings, expectations } = JSON.parse(verdict) as Judgement;
+  return {
+    failure: failureOf(findings, durationUs),
+    expectations: expectations.map(({ expects, met, detail }) => ({ expects, met, detail })),
+  };
 }
 
 /** Runs store only the commit index of a board's log. That is enough to derive the board's copy of the tree. */

@@ -303,6 +303,7 @@ function parseRecord(text: string, path: string): RunRecord {
       `${path} is a run of your own nodes. Its report.html shows it, and "${adrift} replay" repeats it.`,
     );
   }
+  // Formats 1 and 2 both have the label 1. The next format has the label 3.
   if (record["format"] !== 1) throw reject(`has the format ${JSON.stringify(record["format"])}, not 1`);
   if (!Number.isSafeInteger(record["seed"])) throw reject("has no valid seed");
   for (const field of ["experimentFile", "benchFile"]) {

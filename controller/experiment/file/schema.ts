@@ -14,6 +14,10 @@ import { targetWords } from "./target.ts";
 const aName = "a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters)";
 const name = z.string({ error: aName }).regex(/^[a-z][a-z0-9-]{0,31}$/, { error: aName });
 
+/** Longer, because a campaign names its stored experiments after a mutant and a seed. */
+const aTitle = aName.replace("32", "96");
+const title = z.string({ error: aTitle }).regex(/^[a-z][a-z0-9-]{0,95}$/, { error: aTitle });
+
 const aDuration = "a duration, such as 300ms, 5s or 2m";
 const duration = z.string({ error: aDuration }).regex(durationPattern, { error: aDuration });
 const aShift = "a positive or negative duration, such as 90s or -2m";
@@ -238,7 +242,7 @@ const aProgram = "a command as a list, such as [python3, raft.py], or a file wit
 /** The schema of `experiment.yaml`. */
 export const experimentFile = z
   .strictObject({
-    name: name.optional().describe("The experiment's name; by default that of the file"),
+    name: title.optional().describe("The experiment's name; by default that of the file"),
     description: z.string().max(4000).optional().describe("What the experiment shows"),
     bench: name.optional().describe("The ready bench to use unless the command names another"),
     program: z
