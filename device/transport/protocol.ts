@@ -107,6 +107,9 @@ export type Reply = {
   readonly outcome: Outcome;
 };
 
+/** Part of the error of a `retry` that lasts until an operator updates a board. */
+export const needsUpdate = "runs an older version of Adrift";
+
 /** The outcome of a request at the board that replies. */
 export type Outcome =
   /** Executed, with the machine's result. */

@@ -89,12 +89,14 @@ async function restore(
   }
 }
 
-/** Waits until the other boards have a majority and a leader without this one. A leader hands over first. */
+/** Waits until the other boards have a leader and a majority that has caught up, without this one. A leader hands over first. */
 async function awaitOthers(board: string, { cluster, log }: DeployParts): Promise<void> {
   let asked: string | null = null;
+  let commitIndex: number | null = null;
   await awaitNoObstacle(agreementMsMax, async () => {
     const statuses = await cluster.statuses();
-    const obstacle = whyNotWithout(board, statuses);
+    commitIndex ??= leaderOf(statuses)?.commitIndex ?? null;
+    const obstacle = whyNotWithout(board, statuses, commitIndex ?? 0);
     const successor = isLeader(board, statuses) ? successorOf(board, statuses) : null;
     if (obstacle !== null || successor === null) return obstacle;
     if (successor !== asked) log(`${board}: hands over to ${successor}`);

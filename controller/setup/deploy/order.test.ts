@@ -35,6 +35,14 @@ describe("given five boards that agree", () => {
     expect(inOrder(five, statusesOf(five, { d: null }))).toEqual(["d", "b", "c", "e", "a"]);
   });
 
+  it("when followers are behind, then they are updated first, and no board that a majority needs is restarted", () => {
+    const behind = (index: number) => ({ appliedIndex: index, lastIndex: index });
+    const statuses = statusesOf(five, { d: behind(7), e: behind(3) });
+    expect(inOrder(five, statuses)).toEqual(["e", "d", "b", "c", "a"]);
+    expect(whyNotWithout("b", statuses, 10)).toContain("because d, e have not caught up");
+    expect(whyNotWithout("e", statuses, 10)).toBe(null);
+  });
+
   it("when two are away, then no other may be restarted, but those may", () => {
     const statuses = statusesOf(five, { d: null, e: { role: "candidate" } });
     expect(whyNotWithout("b", statuses)).toBe(

@@ -14,28 +14,43 @@ export function isLeader(board: string, statuses: BoardStatuses): boolean {
   return status !== undefined && status === leaderOf(statuses);
 }
 
-/** Why this board must not be restarted now: the others would have no majority that agrees on a leader. `null`: it may be. */
-export function whyNotWithout(board: string, statuses: BoardStatuses): string | null {
+/**
+ * Why this board must not be restarted now: the others would have no majority that agrees on a leader and has applied the
+ * entries up to `commitIndex`. `null`: it may be.
+ */
+export function whyNotWithout(board: string, statuses: BoardStatuses, commitIndex = 0): string | null {
   const leader = leaderOf(statuses);
   if (leader === null) return "No board leads.";
   const voters = leader.voters.map(boardOf);
   const majority = Math.floor(voters.length / 2) + 1;
   const others = voters.filter((voter) => voter !== board);
   const missing = others.filter((voter) => !isInAgreement(voter, statuses));
-  if (others.length - missing.length >= majority) return null;
+  if (others.length - missing.length >= majority) {
+    const behind = others.filter((voter) => !hasCaughtUp(voter, statuses, commitIndex));
+    if (others.length - behind.length >= majority) return null;
+    return (
+      `Without ${board} no majority is left, because ${behind.join(", ")} ${behind.length === 1 ? "has" : "have"} not caught up. ` +
+      "A board may be unable to catch up with a leader of a newer version: update it first."
+    );
+  }
   const need = `Without ${board} at least ${majority} of ${voters.length} boards must agree on a leader`;
   return missing.length === 0
     ? `${need}, and there are only ${others.length} others: this cluster stops while any of its boards is down.`
     : `${need}, and ${missing.join(", ")} ${missing.length === 1 ? "does" : "do"} not.`;
 }
 
-/** The boards in the order in which they are updated: those that take no part, then followers, then the leader. */
+/**
+ * The boards in the order in which they are updated: those that take no part, then followers, then the leader. A leader can
+ * serve newer followers, but not always older ones. So it stays as long as possible, and the follower with the shortest log,
+ * which may be waiting for what its version cannot take, is first.
+ */
 export function inOrder(boards: readonly string[], statuses: BoardStatuses): readonly string[] {
   const rank = (board: string): number => {
     if (isLeader(board, statuses)) return 2;
     return isInAgreement(board, statuses) ? 1 : 0;
   };
-  return boards.toSorted((one, other) => rank(one) - rank(other));
+  const lastIndex = (board: string): number => statuses.get(board)?.lastIndex ?? 0;
+  return boards.toSorted((one, other) => rank(one) - rank(other) || lastIndex(one) - lastIndex(other));
 }
 
 /** The board that takes over from the leader: of the voters that follow it, the one with the longest log. */

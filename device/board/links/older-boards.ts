@@ -9,7 +9,7 @@ import { decodeCommand } from "../../machine/log-command.ts";
 import type { Configuration, Entry } from "../../raft/index.ts";
 import { type BoardId, boardOf } from "../../replica/identity.ts";
 import { asChunkReply } from "../../transport/format-1.ts";
-import type { PeerMessage } from "../../transport/protocol.ts";
+import { needsUpdate, type PeerMessage } from "../../transport/protocol.ts";
 
 type Command = { readonly machine: string; readonly command: Json };
 
@@ -42,7 +42,7 @@ export class OlderBoards {
   }
 
   #explain(board: BoardId, task: string): string {
-    const reason = `${board} runs an older version of Adrift, which cannot ${task}: update it with "adrift deploy ${board}"`;
+    const reason = `${board} ${needsUpdate}, which cannot ${task}: update it with "adrift deploy ${board}"`;
     if (!this.#reported.has(reason)) this.#report(board, reason);
     this.#reported.add(reason);
     return reason;
