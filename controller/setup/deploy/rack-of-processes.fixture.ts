@@ -3,13 +3,14 @@
  * loopback address, and a shell loop instead of systemd.
  */
 
-import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, execFile, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
+import type { BoardConfiguration } from "../../../device/board/configuration/configuration.ts";
 import { formatBoardConfiguration } from "../../../device/board/configuration/format-configuration.ts";
-import { provision } from "../../../device/board/disk/data-folder.ts";
 import type { RunningBroker } from "../../../device/broker/broker.ts";
 import { startBroker } from "../../../device/broker/embedded-broker.ts";
 import { freePort } from "../../../device/mqtt/free-port.fixture.ts";
@@ -25,12 +26,14 @@ export const rackParts: readonly string[] = ["root", "sshd"];
 
 const addresses = { "pi-1": "127.0.0.11", "pi-2": "127.0.0.12", "pi-3": "127.0.0.13" } as const;
 const startsWithinMs = 10_000;
+const clients = ["anna", "ben", "observer"];
+const run = promisify(execFile);
 
 /** Starts the board again whenever it ends, unless it was stopped. */
 const supervisor = `
 while [ ! -e "$ADRIFT_ROOT/run/end" ]; do
   if [ ! -e "$ADRIFT_ROOT/run/stopped" ]; then
-    "${process.execPath}" "$ADRIFT_ROOT/opt/adrift/board.mjs" --config "$ADRIFT_ROOT/etc/adrift/board.yaml" &
+    "${process.execPath}" "$ADRIFT_ROOT/opt/adrift/board.mjs" --config "$ADRIFT_ROOT/etc/adrift/board.yaml" >>"$ADRIFT_ROOT/run/log" 2>&1 &
     echo $! >"$ADRIFT_ROOT/run/board.pid"
     wait $!
   fi
@@ -56,7 +59,16 @@ shift
 exec "$@"
 `;
 
-/** Three boards, and a broker in this process. */
+/** The parts of another version of Adrift with which a rack is set up. Its boards then run their own brokers. */
+export type RackOrigin = {
+  /** The path of the boards' program. */
+  readonly program: string;
+  /** Adds the folder `keys` to a folder with a `bench.yaml`. */
+  writeKeys(folder: string, clients: readonly string[]): Promise<void>;
+  formatConfiguration(configuration: BoardConfiguration): string;
+};
+
+/** Three boards. Their broker runs in this process, unless the rack has an origin. */
 export class RackOfProcesses {
   readonly folder = mkdtempSync(join(tmpdir(), "adrift-deploy-"));
   readonly benchFile = join(this.folder, "bench.yaml");
@@ -66,10 +78,10 @@ export class RackOfProcesses {
   readonly #path = process.env["PATH"] ?? "";
   #broker: RunningBroker | null = null;
 
-  static async start(): Promise<RackOfProcesses> {
+  static async start(origin: RackOrigin | null = null): Promise<RackOfProcesses> {
     const rack = new RackOfProcesses();
     try {
-      await rack.#start();
+      await rack.#start(origin);
       return rack;
     } catch (error) {
       await rack.stop();
@@ -99,6 +111,17 @@ export class RackOfProcesses {
     return path;
   }
 
+  /** Stops a board's program and waits for its end, or starts it again. */
+  async control(board: string, action: "start" | "stop"): Promise<void> {
+    const root = join(this.folder, board);
+    await run(join(root, "bin/systemctl"), [action], { env: { PATH: this.#path, ADRIFT_ROOT: root } });
+  }
+
+  /** What a board has logged in all its boots. */
+  logOf(board: string): string {
+    return readFileSync(join(this.folder, board, "run/log"), "utf8");
+  }
+
   async stop(): Promise<void> {
     process.env["PATH"] = this.#path;
     for (const name of Object.keys(addresses)) {
@@ -109,29 +132,45 @@ export class RackOfProcesses {
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
   }
 
-  async #start(): Promise<void> {
-    this.program = readFileSync((await findPrograms()).board, "utf8");
-    const port = await freePort();
+  async #start(origin: RackOrigin | null): Promise<void> {
+    this.program = readFileSync(origin?.program ?? (await findPrograms()).board, "utf8");
+    if (origin === null) {
+      await this.#startBroker();
+    } else {
+      const brokers: string[] = [];
+      for (const [name, address] of Object.entries(addresses)) {
+        brokers.push(`{ name: on-${name}, board: ${name}, address: "${address}:${await freePort()}" }`);
+      }
+      this.#writeBench(brokers);
+      await origin.writeKeys(this.folder, clients);
+    }
+    const format = origin?.formatConfiguration.bind(origin) ?? formatBoardConfiguration;
+    await Promise.all(Object.keys(addresses).map((name) => this.#startBoard(name, format)));
+    await this.#startSsh();
+  }
+
+  #writeBench(brokers: readonly string[]): void {
     const boards = Object.entries(addresses).map(([name, address]) => `{ name: ${name}, address: ${address} }`);
-    const lines = ["name: rack", `boards: [${boards.join(", ")}]`, "timing: lan"];
-    const brokers = `brokers: [{ name: broker, address: "127.0.0.1:${port}" }]`;
-    writeFileSync(this.benchFile, `${[...lines, brokers].join("\n")}\n`);
+    const lines = ["name: rack", `boards: [${boards.join(", ")}]`, "timing: lan", `brokers: [${brokers.join(", ")}]`];
+    writeFileSync(this.benchFile, `${lines.join("\n")}\n`);
+  }
+
+  async #startBroker(): Promise<void> {
+    const port = await freePort();
+    this.#writeBench([`{ name: broker, address: "127.0.0.1:${port}" }`]);
     const keys = join(this.folder, "keys");
-    const subjects = rosterOf(this.bench, { clients: ["anna", "ben", "observer"], hosts: ["127.0.0.1"] });
+    const subjects = rosterOf(this.bench, { clients, hosts: ["127.0.0.1"] });
     await fillKeyFolder(keys, { authorityName: "a test", subjects, days: 10, now: new Date() });
-    const names = this.bench.boards.map(({ name }) => name);
     const door = { name: "broker", host: "127.0.0.1", port, webSocketPort: null };
     this.#broker = await startBroker({
       ...door,
       keys: readKeys(keys, "broker"),
       cluster: this.bench.cluster,
-      boards: names,
+      boards: Object.keys(addresses),
     });
-    for (const name of names) await this.#startBoard(name, names, keys);
-    await this.#startSsh();
   }
 
-  async #startBoard(name: string, names: readonly string[], keys: string): Promise<void> {
+  async #startBoard(name: string, format: RackOrigin["formatConfiguration"]): Promise<void> {
     const root = join(this.folder, name);
     for (const path of ["etc/adrift", "opt/adrift", "run", "bin"]) mkdirSync(join(root, path), { recursive: true });
     writeFileSync(join(root, "opt/adrift/board.mjs"), this.program);
@@ -140,28 +179,29 @@ export class RackOfProcesses {
       writeFileSync(join(root, "bin", script), text, { mode: 0o755 });
     }
     const { cluster, timing, boards } = this.bench;
-    const data = join(root, "var/lib/adrift");
-    await provision(data, { cluster, board: name });
-    const configuration = formatBoardConfiguration({
+    const own = this.access.brokers.find((broker) => broker.name === `on-${name}`);
+    const configuration = format({
       board: name,
       cluster,
-      data,
+      data: join(root, "var/lib/adrift"),
       boards: boards.map((each) => ({ name: each.name, inbox: each.inbox })),
-      founders: names,
+      founders: Object.keys(addresses),
       brokers: this.access.brokers,
-      serves: null,
+      serves: own === undefined ? null : { broker: own.name, ...placeOf(own.url), webSocketPort: null },
       timing,
       raft: { leaseReads: false, clockDriftPpmMax: null, snapshotAfterEntries: null, trailingEntries: null },
       rejoinAfterDamage: false,
-      keys: keyFiles(keys, name),
+      keys: keyFiles(join(this.folder, "keys"), name),
       metricsPort: null,
-      logLevel: "silent",
+      logLevel: "warn",
       interfaces: [],
       leds: [],
       console: null,
       zookeeper: null,
     });
-    writeFileSync(join(root, "etc/adrift/board.yaml"), configuration);
+    const file = join(root, "etc/adrift/board.yaml");
+    writeFileSync(file, configuration);
+    await run(process.execPath, [join(root, "opt/adrift/board.mjs"), "--config", file, "--provision"]);
     const env = { PATH: this.#path, ADRIFT_ROOT: root };
     this.#children.push(spawn("sh", ["-c", supervisor], { env, stdio: "ignore" }));
   }
@@ -201,6 +241,11 @@ export class RackOfProcesses {
     chmodSync(join(client, "ssh"), 0o755);
     process.env["PATH"] = `${client}:${this.#path}`;
   }
+}
+
+function placeOf(url: string): { readonly host: string; readonly port: number } {
+  const { hostname, port } = new URL(url);
+  return { host: hostname, port: Number(port) };
 }
 
 async function saysThatItListens(server: ChildProcess): Promise<void> {

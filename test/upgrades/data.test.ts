@@ -1,0 +1,137 @@
+/** The data folders that the releases wrote, on the simulated disk. */
+
+import { describe, expect, inject, test } from "vitest";
+import { createMachineHost, type MachineHost, type RestorePart } from "../../device/machine/host.ts";
+import { encodeCommand } from "../../device/machine/log-command.ts";
+import { createMachines } from "../../device/machine/machines.ts";
+import type { Snapshot } from "../../device/raft/index.ts";
+import { createRandom } from "../../device/random.ts";
+import { open } from "../../device/replica/opening.ts";
+import type { Recovered, Storage } from "../../device/storage/index.ts";
+import { goodDiskTiming, SimDisk } from "../../sim/disk.ts";
+import { EventQueue } from "../../sim/queue.ts";
+import { ballast, type ReleaseName, readStored, releases } from "./stored.fixture.ts";
+
+const boards = ["pi-1", "pi-2", "pi-3"];
+
+type Opened = { readonly storage: Storage; readonly recovered: Recovered; readonly machines: MachineHost };
+
+/** A board's card with the log that a release left on it. */
+class Card {
+  readonly queue = new EventQueue();
+  readonly disk: SimDisk;
+  readonly #board: string;
+
+  constructor(release: ReleaseName, board: string, seed = 0) {
+    const schedule = (delayUs: number, completion: () => void) => this.queue.at(this.queue.nowUs + delayUs, completion);
+    this.#board = board;
+    this.disk = new SimDisk({ schedule, random: createRandom(seed), timing: goodDiskTiming });
+    const mounted = this.disk.mount();
+    for (const [file, bytes] of readStored(release, `data/${board}/log`))
+      mounted.replace(file, new Uint8Array(bytes), () => {});
+    while (this.queue.step());
+  }
+
+  /** Starts to open the card as a board with `rejoinAfterDamage` does. Then applies the whole log, which is committed. */
+  startOpening(then: (opened: Opened) => void): void {
+    const machines = createMachineHost({ machines: createMachines });
+    let restore: RestorePart | null = null;
+    const place = { disk: this.disk.mount(), cluster: "rack", board: this.#board, storage: {} };
+    open(
+      {
+        ...place,
+        rejoinAfterDamage: true,
+        createMember: () => expect.unreachable("The card is erased."),
+        onPart(number, part) {
+          if (number === 0) restore = machines.restore();
+          restore?.(part);
+        },
+      },
+      {
+        damaged: ({ file, reason }) => expect.unreachable(`${file}: ${reason}`),
+        reborn: (member) => expect.unreachable(member),
+        failed: (reason) => expect.unreachable(reason),
+        ready(storage, _boot, recovered) {
+          for (const entry of recovered.entries) {
+            const isNew = entry.index > (recovered.snapshot?.index ?? 0);
+            if (isNew && entry.kind === "command") machines.apply(entry.index, entry.data);
+          }
+          then({ storage, recovered, machines });
+        },
+      },
+    );
+  }
+
+  open(): Opened {
+    const results: Opened[] = [];
+    this.startOpening((opened) => results.push(opened));
+    while (this.queue.step());
+    return results[0] ?? expect.unreachable("The card does not open.");
+  }
+}
+
+function stateOf({ machines }: Opened): string {
+  return machines.snapshot(Number.POSITIVE_INFINITY).next().value?.data ?? "";
+}
+
+function configurationsIn({ recovered }: Opened) {
+  return recovered.entries.flatMap((entry) => (entry.kind === "configuration" ? [entry.configuration] : []));
+}
+
+/** A snapshot as of the end of the log. */
+function snapshotOf(opened: Opened): Snapshot {
+  const { index = 0, term = 0 } = opened.recovered.entries.at(-1) ?? {};
+  return { index, term, configuration: configurationsIn(opened).at(-1) ?? expect.unreachable() };
+}
+
+describe.each(releases)("given the data folders of %s", (release) => {
+  test.each(boards)("then %s has its snapshot, its changes of members and all values", (board) => {
+    const opened = new Card(release, board).open();
+    const read = (key: string) => opened.machines.query("kv", { op: "read", key });
+    expect(opened.recovered).toMatchObject({
+      snapshot: { configuration: { pinned: [] } },
+      tornTail: null,
+      foreignFiles: [],
+    });
+    expect(configurationsIn(opened).map(({ learners }) => learners)).toContainEqual(["pi-2"]);
+    expect(configurationsIn(opened).at(-1)).toMatchObject({ voters: boards, votersOutgoing: [], pinned: [] });
+    const values = new Map<string, unknown>([...ballast, ["once", 7], ["count", 250], ["last", "in the log"]]);
+    for (const [key, value] of values) expect(read(key), key).toEqual({ ok: true, value });
+  });
+
+  test("when a client repeats a command from before the snapshot, then its session has the first answer", () => {
+    const opened = new Card(release, "pi-1").open();
+    const [, session, request] =
+      /"number":(\d+),"client":"ben".*\n\["sessions",\{"request":(\d+)/.exec(stateOf(opened)) ?? [];
+    const numbers = { session: Number(session), request: Number(request), firstPending: 0, timeMs: 0 };
+    const command = { op: "add", key: "once", value: 7 };
+    const data = encodeCommand({ kind: "command", client: "ben", machine: "kv", command, ...numbers });
+    expect(opened.machines.apply(opened.storage.lastIndex + 1, data)).toMatchObject({
+      kind: "repeated",
+      outcome: { value: 7 },
+    });
+  });
+
+  test("when the power is cut at any moment of the first start and of the first snapshot, then nothing is lost", () => {
+    const whole = new Card(release, "pi-3").open();
+    const snapshotsSeen = new Set<number | undefined>();
+    for (let seed = 0; seed < (inject("isThorough") ? 10 : 1); seed += 1) {
+      for (let steps = 0, isComplete = false; !isComplete; steps += 1) {
+        const card = new Card(release, "pi-3", 1_000 * seed + steps);
+        card.startOpening((opened) =>
+          opened.storage.compact(snapshotOf(opened), opened.machines.snapshot(100_000), 0, () => {}),
+        );
+        for (let step = 0; step < steps; step += 1) isComplete = !card.queue.step();
+        card.disk.cutPower();
+        const after = card.open();
+        expect(stateOf(after) === stateOf(whole), `the state after ${steps} steps`).toBe(true);
+        expect([after.recovered.hardState, after.storage.lastIndex]).toEqual([
+          whole.recovered.hardState,
+          whole.storage.lastIndex,
+        ]);
+        snapshotsSeen.add(after.recovered.snapshot?.index);
+      }
+    }
+    expect([...snapshotsSeen]).toEqual([whole.recovered.snapshot?.index, whole.storage.lastIndex]);
+  });
+});

@@ -1,0 +1,110 @@
+/** The runs, benches, experiments and configurations that the releases wrote. */
+
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { prepare } from "../../controller/runs/prepare.ts";
+import { createTestShell } from "../../controller/shell.fixture.ts";
+import { readBoardConfiguration } from "../../device/board/configuration/read-configuration.ts";
+import { openDataFolder } from "../../device/board/disk/data-folder.ts";
+import { parseBench } from "../../hardware/bench.ts";
+import { readStored, releases, unpack } from "./stored.fixture.ts";
+
+describe.each(releases)("given the files of %s", (release) => {
+  const shell = createTestShell();
+  const { adrift, folder } = shell;
+  afterAll(() => shell.remove());
+  unpack(readStored(release, "runs"), folder);
+  const runs = readdirSync(folder).filter((name) => !name.endsWith(".mjs"));
+  const read = (...path: string[]): string => readFileSync(join(folder, ...path), "utf8");
+
+  /** What `adrift open` puts into the page. */
+  async function open(run: string) {
+    expect(await adrift(["open", run, "--export", `${run}-page`])).toMatchObject({ status: 0 });
+    const [, json = ""] =
+      /<script type="application\/json" id="opened">(.*)<\/script>/.exec(read(`${run}-page`, "index.html")) ?? [];
+    return JSON.parse(json);
+  }
+
+  test.each(runs.filter((run) => run !== "test"))(
+    "then the page shows the %s run with its own files and verdict",
+    async (run) => {
+      const { kind, run: shown, film, fingerprint } = await open(run);
+      const [record, verdict] = [JSON.parse(read(run, "run.json")), JSON.parse(read(run, "verdict.json"))];
+      expect([shown.experiment.name, shown.bench.name]).toEqual([record.experiment, record.bench]);
+      if (kind === "simulated") return expect(fingerprint).toBe(record.fingerprint);
+      expect(film.operations.length).toBe(verdict.history.operations);
+      expect(film.summary.expectations).toEqual(
+        verdict.expectations.map(({ outcome: _, ...rest }: { outcome: string }) => rest),
+      );
+      expect(film.summary.failure?.atUs).toBe(verdict.findings[0]?.atUs);
+    },
+  );
+
+  test("then the story of a run shows that the leader stepped down, and that another handed over", async () => {
+    const story = JSON.stringify((await open("local")).film.summary.story);
+    expect(story).toMatch(/steps down/);
+    expect(story).toMatch(/is asked to take over/);
+  });
+
+  test.each(runs.filter((run) => run !== "test"))(
+    "then the history of the %s run has its stored verdict",
+    async (run) => {
+      const { out } = await adrift(["check", join(run, "history.jsonl"), "--json"]);
+      expect(JSON.parse(out).verdict).toBe(JSON.parse(read(run, "verdict.json")).history.verdict);
+    },
+  );
+
+  test("then a simulated run is repeated and compared", async () => {
+    const { status, out } = await adrift(["replay", "simulated", "--json"]);
+    const { same, fingerprints } = JSON.parse(out);
+    expect(fingerprints.kept).toBe(JSON.parse(read("simulated", "run.json")).fingerprint);
+    expect([same, status]).toEqual(fingerprints.kept === fingerprints.now ? [true, 0] : [false, 1]);
+  });
+
+  test("then a run of a campaign is repeated from its files, since its seed now gives another scenario", async () => {
+    const { mutant } = JSON.parse(read("fuzz", "run.json")).source;
+    const files = ["fuzz/experiment.yaml", "--bench", "fuzz/bench.yaml"];
+    await adrift(["run", ...files, "--mutant", mutant, "--seed", String(JSON.parse(read("fuzz", "run.json")).seed)]);
+    const { out } = await adrift(["replay", "fuzz"]);
+    expect(out).toContain(`now ${JSON.parse(read("runs/latest", "run.json")).fingerprint}`);
+    expect(out).toContain("it ran the stored experiment.yaml instead");
+  });
+
+  test.each(runs.filter((run) => run === "test"))("then a run of `adrift %s` is shown and repeated", async (run) => {
+    expect((await open(run)).film.operations.length).toBe(read(run, "history.jsonl").trim().split("\n").length);
+    const { out } = await adrift(["replay", run, "--json"]);
+    expect(JSON.parse(out).fingerprints).toEqual({
+      kept: JSON.parse(read(run, "run.json")).fingerprint,
+      now: expect.any(String),
+    });
+  });
+
+  test("then its ready benches load, and its ready experiments can run on them", () => {
+    const yamlIn = (name: string) =>
+      Array.from(readStored(release, name), ([name, text]) => ({ name, text: String(text) })).filter(({ name }) =>
+        name.endsWith(".yaml"),
+      );
+    const benches = new Map(yamlIn("benches").map((file) => [parseBench(file.text, file.name).name, file]));
+    const experiments = yamlIn("experiments").map((file) =>
+      prepare(file, "simulated", ({ bench }) => benches.get(bench ?? "five-boards") ?? expect.unreachable()),
+    );
+    expect([benches.size >= 9, experiments.length >= 12]).toEqual([true, true]);
+  });
+
+  test("then board.yaml loads, and the boot number continues", async () => {
+    unpack(readStored(release, "board"), folder);
+    unpack(readStored(release, "data/pi-1"), join(folder, "data"));
+    const expected = {
+      board: "pi-1",
+      serves: { broker: "on-pi-1" },
+      raft: { snapshotAfterEntries: 100 },
+      zookeeper: null,
+    };
+    expect(readBoardConfiguration(join(folder, "board.yaml"), {})).toMatchObject(expected);
+    const before = Number(read("data", "boot").split("\n")[1]);
+    const data = await openDataFolder(join(folder, "data"));
+    await data.close();
+    expect(data.boot).toBeGreaterThan(before);
+  });
+});

@@ -1,0 +1,95 @@
+/** A rack that was set up with a release, and an operator of this version. */
+
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { isInAgreement, leaderOf } from "../../controller/cluster/agreement.ts";
+import { ClusterObserver } from "../../controller/cluster/observer.ts";
+import { hasCaughtUp } from "../../controller/setup/deploy/order.ts";
+import { RackOfProcesses } from "../../controller/setup/deploy/rack-of-processes.fixture.ts";
+import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
+import { readKeys } from "../../device/mqtt/read-keys.ts";
+import type { Release } from "./release.fixture.ts";
+
+/** The boards of the rack. */
+export const boards: readonly string[] = ["pi-1", "pi-2", "pi-3"];
+
+const patienceMs = 120_000;
+
+/** Three boards, each with its own broker. */
+export class ReleaseRack {
+  readonly rack: RackOfProcesses;
+  readonly cluster: ClusterObserver;
+  readonly #clients: ConnectedClient[] = [];
+
+  static async start(release: Release): Promise<ReleaseRack> {
+    const rack = await RackOfProcesses.start(release);
+    try {
+      const connecting = () => ClusterObserver.connect({ bench: rack.bench, ...rack.access }).catch(() => null);
+      return new ReleaseRack(rack, await until("a broker runs", connecting));
+    } catch (error) {
+      await rack.stop();
+      throw error;
+    }
+  }
+
+  private constructor(rack: RackOfProcesses, cluster: ClusterObserver) {
+    this.rack = rack;
+    this.cluster = cluster;
+  }
+
+  /** Connects a client, by default of this version. */
+  async connect(name: string, library = { connect }, deadlineMs = patienceMs): Promise<ConnectedClient> {
+    const { bench, access, folder } = this.rack;
+    const [brokers, keys] = [access.brokers.map(({ url }) => url), readKeys(join(folder, "keys"), name)];
+    const client = await library.connect({ cluster: bench.cluster, brokers, keys, deadlineMs });
+    this.#clients.push(client);
+    return client;
+  }
+
+  /** Makes a board the leader. */
+  async lead(board: string): Promise<void> {
+    await until(`${board} leads`, async () => {
+      if (leaderOf(await this.cluster.statuses())?.member === board) return true;
+      await this.cluster.carryOut({ kind: "transferLeadership", board });
+      return null;
+    });
+  }
+
+  /**
+   * Stops a board, and adds to the key `count` until the others have compacted the entries that it needs. Returns the sum
+   * that was added, when the board follows a leader again.
+   */
+  async leaveBehind(board: string, client: ConnectedClient): Promise<number> {
+    const [rounds, together] = [5, 50];
+    await this.rack.control(board, "stop");
+    for (let round = 0; round < rounds; round += 1) {
+      await Promise.all(Array.from({ length: together }, () => client.add("count", 1)));
+    }
+    await this.rack.control(board, "start");
+    await until(`${board} follows`, async () => isInAgreement(board, await this.cluster.statuses()) || null);
+    return rounds * together;
+  }
+
+  /** Waits until all boards have applied what is committed now. */
+  async awaitCaughtUp(): Promise<void> {
+    const { commitIndex } = await until("a board leads", async () => leaderOf(await this.cluster.statuses()));
+    await until("all boards have caught up", async () => {
+      const statuses = await this.cluster.statuses();
+      return boards.every((board) => hasCaughtUp(board, statuses, commitIndex)) || null;
+    });
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.cluster, ...this.#clients].map((each) => each.close()));
+    await this.rack.stop();
+  }
+}
+
+/** Repeats an attempt until its result is not `null`. */
+export async function until<Result>(what: string, attempt: () => Promise<Result | null>): Promise<Result> {
+  for (const endMs = performance.now() + patienceMs; performance.now() < endMs; await pause(100)) {
+    const result = await attempt();
+    if (result !== null) return result;
+  }
+  throw new Error(`Timeout after ${patienceMs / 1_000} s: ${what}.`);
+}

@@ -1,0 +1,134 @@
+/** Updates a rack from each release with `adrift deploy`, while clients of both versions work. */
+
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { findPrograms } from "../../controller/benches/local/programs.ts";
+import { checkHistory } from "../../controller/check/index.ts";
+import { leaderOf } from "../../controller/cluster/agreement.ts";
+import { WorkingClients } from "../../controller/setup/deploy/history.fixture.ts";
+import { rackParts } from "../../controller/setup/deploy/rack-of-processes.fixture.ts";
+import { createTestShell } from "../../controller/shell.fixture.ts";
+import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
+import { lacks } from "../parts.fixture.ts";
+import { lacksHistory, Release } from "./release.fixture.ts";
+import { boards, ReleaseRack } from "./release-rack.fixture.ts";
+import { ballast, releases } from "./stored.fixture.ts";
+
+const isSkipped = lacks(...rackParts, "git") || lacksHistory();
+
+// Each step builds on the one before it, so a step cannot be repeated.
+describe.skipIf(isSkipped).each(releases)(
+  "given a rack with the program, keys and files of %s",
+  { retry: 0 },
+  (name) => {
+    const shell = createTestShell();
+    let release: Release;
+    let running: ReleaseRack;
+    let client: ConnectedClient;
+    let clients: WorkingClients;
+    let today: string;
+    /** The sum that the key `count` must have. */
+    let count = 0;
+    const snapshotsReceived: string[] = [];
+
+    beforeAll(async () => {
+      [release, { board: today }] = await Promise.all([Release.build(name), findPrograms()]);
+      running = await ReleaseRack.start(release);
+      client = await running.connect("observer");
+      client.onEvent((board, { happening }) => {
+        if (JSON.stringify(happening).includes('"snapshotReceived"')) snapshotsReceived.push(board);
+      });
+      for (const [key, value] of ballast) await client.write(key, value);
+      clients = new WorkingClients([await running.connect("anna", release.library), await running.connect("ben")]);
+    });
+    afterAll(async () => {
+      await running?.stop();
+      await clients?.end();
+      release?.remove();
+      shell.remove();
+    });
+
+    /** Returns the boards in the order of their restarts. */
+    async function deploy(program: string, ...named: string[]): Promise<readonly string[]> {
+      const { status, out, err } = await shell.adrift([
+        "deploy",
+        ...named,
+        "--bench",
+        running.rack.benchFile,
+        "--bundle",
+        program,
+        "--yes",
+      ]);
+      expect(status, err + out).toBe(0);
+      return Array.from(err.matchAll(/^(\S+): restarting/gm), ([, board = ""]) => board);
+    }
+
+    async function leaveBehind(board: string, leader: string): Promise<void> {
+      await running.lead(leader);
+      snapshotsReceived.length = 0;
+      count += await running.leaveBehind(board, client);
+    }
+
+    async function expectSnapshotAt(board: string): Promise<void> {
+      await running.awaitCaughtUp();
+      await expect.poll(() => snapshotsReceived).toContain(board);
+    }
+
+    it("then today's client sees the status of all boards", async () => {
+      const online = new Set<string>();
+      client.onStatus(({ from, status }) => status !== null && online.add(from));
+      await expect.poll(() => [...online].sort()).toEqual(boards);
+    });
+
+    it("when one board is updated and falls behind, then it gets a snapshot from the older leader", async () => {
+      await running.lead("pi-1");
+      expect(await deploy(today, "pi-3")).toEqual(["pi-3"]);
+      await leaveBehind("pi-3", "pi-1");
+      await expectSnapshotAt("pi-3");
+    });
+
+    if (name === "22ce4df") {
+      it("when the updated board leads, then it reports what the others cannot do, and deploy starts with the one that waits", async () => {
+        await leaveBehind("pi-2", "pi-3");
+        const impatient = await running.connect("observer", { connect }, 3_000);
+        await expect(impatient.tree.set("/early", "")).rejects.toThrow("runs an older version of Adrift");
+        await impatient.close();
+        await expect
+          .poll(() => running.rack.logOf("pi-3"))
+          .toMatch(/pi-2 runs an older version of Adrift, which cannot receive a snapshot/);
+        expect((await deploy(today))[0]).toBe("pi-2");
+      });
+    } else {
+      it("when the updated board leads, then an older one gets its snapshot, and the rest is updated", async () => {
+        await leaveBehind("pi-2", "pi-3");
+        await expectSnapshotAt("pi-2");
+        expect((await deploy(today)).toSorted()).toEqual(["pi-1", "pi-2"]);
+      });
+    }
+
+    it("then the tree works", async () => {
+      await client.tree.set("/late", "kept");
+      expect(await client.tree.list("/")).toContain("late");
+    });
+
+    if (name === "6f41f11") {
+      it("when all boards have snapshots of this version, then they can go back to the release", async () => {
+        await leaveBehind("pi-1", "pi-2");
+        await expectSnapshotAt("pi-1");
+        expect((await deploy(release.program)).toSorted()).toEqual(boards);
+        expect(await client.tree.list("/")).toContain("late");
+      });
+    }
+
+    it("then no board was erased, each has all writes, and the clients' history is valid", async () => {
+      const { verdict, reason, statistics } = checkHistory(await clients.end());
+      expect([verdict, statistics.info], reason).toEqual(["valid", 0]);
+      expect(statistics.ok).toBeGreaterThan(100);
+      for (const board of boards) {
+        await running.lead(board);
+        for (const [key, value] of [...ballast, ["count", count] as const])
+          expect(await client.read(key), key).toBe(value);
+      }
+      expect(leaderOf(await running.cluster.statuses())?.voters).toEqual(boards);
+    });
+  },
+);

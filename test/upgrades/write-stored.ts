@@ -1,0 +1,111 @@
+/**
+ * Writes the archive of a release with what it stores and sends: `npx tsx test/upgrades/write-stored.ts COMMIT`. Run it
+ * once for each new release. It needs what a `RackOfProcesses` needs.
+ */
+
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { leaderOf } from "../../controller/cluster/agreement.ts";
+import { Connection } from "../../device/mqtt/connection.ts";
+import { Release } from "./release.fixture.ts";
+import { boards, ReleaseRack, until } from "./release-rack.fixture.ts";
+import { ballast, releases, writeStored } from "./stored.fixture.ts";
+
+const experiment = `name: short
+bench: three-boards
+duration: 6s
+workload: { clients: 2, operationsPerSecond: 5 }
+faults:
+  - { fault: cut, target: leader, at: 1s, for: 2s }
+  - { fault: transfer-leadership, target: a follower, at: 5s }
+expect: [linearizable, exactly-once]
+`;
+
+const echo = "export default () => ({ echo: ({ echo }) => ({ echo }) });\n";
+
+const name = releases.find((each) => each === process.argv[2]);
+if (name === undefined) throw new Error(`Name one of the releases: ${releases.join(", ")}.`);
+const files = new Map<string, Buffer>();
+const release = await Release.build(name);
+try {
+  await recordRack();
+  await recordRuns();
+  add("benches", join(release.folder, "hardware/benches"));
+  add("experiments", join(release.folder, "controller/experiment/ready"));
+  writeStored(name, files);
+} finally {
+  release.remove();
+}
+
+/** `pi-1` takes its own snapshots, and `pi-3` receives one. Then the members change twice. */
+async function recordRack(): Promise<void> {
+  const running = await ReleaseRack.start(release);
+  const { rack, cluster } = running;
+  const payloads: { readonly topic: string; readonly text: string }[] = [];
+  const listeners = rack.access.brokers.map(({ url }) => {
+    const message = (topic: string, payload: Buffer) => void payloads.push({ topic, text: payload.toString() });
+    const handlers = { up() {}, down() {}, failed() {}, message };
+    const connection = new Connection({ url, name: "controller-listener", keys: rack.access.keys, handlers });
+    for (const filter of ["raft/+/+", "board/+/status"]) connection.subscribe(`adrift/${rack.bench.cluster}/${filter}`);
+    return connection;
+  });
+  try {
+    await running.lead("pi-1");
+    const [anna, ben] = [await running.connect("anna", release.library), await running.connect("ben", release.library)];
+    await ben.add("once", 7);
+    for (const [key, value] of ballast) await anna.write(key, value);
+    await running.leaveBehind("pi-3", anna);
+    await running.awaitCaughtUp();
+    for (const kind of ["demoteMembers", "addMembers"] as const) {
+      await until(kind, async () => ((await cluster.carryOut({ kind, boards: ["pi-2"] })) === null ? true : null));
+      await anna.write("last", kind);
+    }
+    await until("pi-2 votes", async () => leaderOf(await cluster.statuses())?.voters.includes("pi-2") || null);
+    await anna.write("last", "in the log");
+    await running.awaitCaughtUp();
+    for (const board of boards.toReversed()) await rack.control(board, "stop");
+    for (const board of boards) add(`data/${board}`, join(rack.folder, board, "var/lib/adrift"));
+    const configuration = readFileSync(join(rack.folder, "pi-1/etc/adrift/board.yaml"), "utf8");
+    files.set("board/board.yaml", Buffer.from(configuration.replaceAll(rack.folder, "/rack")));
+    const wanted = payloads.filter(({ text }) => /"online"|"snapshot|"configuration"/.test(text));
+    files.set("wire/payloads.json", Buffer.from(JSON.stringify(wanted)));
+  } finally {
+    await Promise.all(listeners.map((connection) => connection.close()));
+    await running.stop();
+  }
+}
+
+async function recordRuns(): Promise<void> {
+  const commands = {
+    simulated: ["run", "short.yaml"],
+    local: ["run", "short.yaml", "--bench", "local:three-boards"],
+    fuzz: ["fuzz", "--mutant", "allows-two-changes-at-once"],
+    ...(name === "22ce4df"
+      ? {}
+      : {
+          lock: ["run", "lock-holder-cut"],
+          test: ["test", "-w", "echo", "--node-count", "2", "--time-limit", "1", "echo.mjs"],
+        }),
+  };
+  const folder = mkdtempSync(join(tmpdir(), "adrift-stored-"));
+  try {
+    writeFileSync(join(folder, "short.yaml"), experiment);
+    writeFileSync(join(folder, "echo.mjs"), echo);
+    for (const [run, words] of Object.entries(commands)) {
+      await release.adrift(folder, words);
+      add(`runs/${run}`, join(folder, "runs/latest"));
+    }
+    files.set("runs/echo.mjs", Buffer.from(echo));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** Adds the files in a folder, except reports, which no command reads. */
+function add(target: string, folder: string): void {
+  for (const path of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
+    const file = join(folder, path);
+    if (statSync(file).isFile() && path !== "report.html") files.set(`${target}/${path}`, readFileSync(file));
+  }
+}
