@@ -3,6 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { OlderBoards } from "../../device/board/links/older-boards.ts";
 import { encodeCommand } from "../../device/machine/log-command.ts";
+import { refusalOf } from "../../device/machine/refusal.ts";
 import { simpleConfiguration } from "../../device/raft/index.ts";
 import { startBoard } from "../../device/replica/board.fixture.ts";
 import type { Decoded } from "../../device/transport/decoded.ts";
@@ -102,6 +103,7 @@ describe("given pi-1 with format 1", () => {
     const known = [
       encodeCommand({ kind: "register", ...numbers }),
       encodeCommand({ kind: "command", ...numbers, ...write }),
+      encodeCommand(refusalOf({ kind: "command", ...numbers, ...write }, "full")),
     ];
     const unknown = [
       encodeCommand({ kind: "command", ...numbers, ...fenced }),
@@ -110,8 +112,8 @@ describe("given pi-1 with format 1", () => {
     ];
     const isSentTo = (board: string) =>
       [...known, ...unknown].map((data) => older.adapt(board, appendOf(data)) !== null);
-    expect(isSentTo("pi-1")).toEqual([true, true, false, false, false]);
-    expect(isSentTo("pi-3")).toEqual([true, true, true, true, true]);
+    expect(isSentTo("pi-1")).toEqual([true, true, true, false, false, false]);
+    expect(isSentTo("pi-3")).toEqual([true, true, true, true, true, true]);
     expect(reports).toEqual([expect.stringMatching(/^pi-1 runs an older version.*"adrift deploy pi-1"$/)]);
   });
 

@@ -6,6 +6,7 @@
 import type { Json } from "../../json.ts";
 import { isObject } from "../../machine/json-shape.ts";
 import { decodeCommand } from "../../machine/log-command.ts";
+import { refusalName } from "../../machine/refusal.ts";
 import type { Configuration, Entry } from "../../raft/index.ts";
 import { type BoardId, boardOf } from "../../replica/identity.ts";
 import { asChunkReply } from "../../transport/format-1.ts";
@@ -74,5 +75,7 @@ function isApplicable(entry: Entry): boolean {
 }
 
 function isOfFormat1({ machine, command }: Command): boolean {
+  // Every version refuses a refusal, and changes nothing else.
+  if (machine === refusalName) return true;
   return machine === "kv" && !(isObject(command) && "fence" in command);
 }
