@@ -23,6 +23,9 @@ export class ScenarioFailure extends Error {
   }
 }
 
+/** Up to this number, the argument of `slowDisk` is a factor. As microseconds, it would not make a disk slow. */
+const slownessMax = 1_000;
+
 /** A bench with fault injection. A name that the bench does not have throws a `RangeError`. */
 export class BreakableBench {
   /** The simulated world, for access beyond these verbs. */
@@ -199,9 +202,11 @@ export class BreakableBench {
     this.world.noteFault(`the disk of ${board} is full`, true);
   }
 
-  /** Delays each flush by `flush` until `healDisk`. */
+  /** Delays each flush by `flush` until `healDisk`. A number from 1 to 1,000 is a factor instead. */
   slowDisk(board: string, flush: Duration): void {
-    this.world.board(board).disk.setWriteDelay(durationUs(flush));
+    const { disk } = this.world.board(board);
+    if (typeof flush === "number" && flush >= 1 && flush <= slownessMax) disk.setSlowness(flush);
+    else disk.setWriteDelay(durationUs(flush));
     this.world.noteFault(`the disk of ${board} is slow`, true);
   }
 

@@ -10,8 +10,8 @@ import type { WorldSettings } from "./world-settings.ts";
 /** A virtual duration: text such as `300ms`, `5s`, `2m`, or whole microseconds. */
 export type Duration = string | number;
 
-/** The options of `simulate`, all optional. */
-export type SimulateOptions = {
+/** The options of `simulate` under their current names. */
+export type CurrentOptions = {
   /** A bench, or the text of a `bench.yaml`. Default: `boards` boards, connected according to `wiring`. */
   readonly bench?: Bench | string;
   /** The number of boards (pi-1, pi-2, ...) if no `bench` is given. Default: 5. */
@@ -48,7 +48,7 @@ export function durationUs(duration: Duration): number {
 }
 
 /** Converts options to the settings of a world. */
-export function worldSettings(options: SimulateOptions): WorldSettings {
+export function worldSettings(options: CurrentOptions): WorldSettings {
   const { network, disk, laws, onEvent, onMessage } = options;
   const bench = benchOf(options);
   return {
@@ -70,7 +70,7 @@ export function worldSettings(options: SimulateOptions): WorldSettings {
   };
 }
 
-function benchOf({ bench, boards = 5, wiring = "switch" }: SimulateOptions): Bench {
+function benchOf({ bench, boards = 5, wiring = "switch" }: CurrentOptions): Bench {
   if (typeof bench === "object") return bench;
   if (bench !== undefined) return parseBench(bench, "bench.yaml");
   return parseBench(wiring === "switch" ? `boards: ${boards}` : directWiring(boards), "bench.yaml");
@@ -92,7 +92,7 @@ function directWiring(count: number): string {
   ].join("\n");
 }
 
-function replicaOptions({ timing, quotaMegabytes }: Bench, { raft, replica }: SimulateOptions): ReplicaOptions {
+function replicaOptions({ timing, quotaMegabytes }: Bench, { raft, replica }: CurrentOptions): ReplicaOptions {
   return {
     ...defaultReplicaOptions,
     rejoinAfterDamage: true,

@@ -27,7 +27,8 @@ import type { KeyValueOperation } from "../device/client/key-value-call.ts";
 import type { Json } from "../device/json.ts";
 import type { Status } from "../device/replica/host.ts";
 import { BreakableBench, ScenarioFailure } from "./harness-faults.ts";
-import { type Duration, durationUs, type SimulateOptions, worldSettings } from "./harness-settings.ts";
+import { currentOptions, type SimulateOptions } from "./harness-former.ts";
+import { type Duration, durationUs, worldSettings } from "./harness-settings.ts";
 import { agree, areMembers, describe, isReady, type LoggedEntry, logOf } from "./harness-views.ts";
 import type { HistoryEvent } from "./history.ts";
 import type { SimBoard } from "./sim-board.ts";
@@ -68,7 +69,7 @@ export class SimulatedBench extends BreakableBench {
 
   constructor(options: SimulateOptions) {
     const history: HistoryEvent[] = [];
-    const settings = worldSettings(options);
+    const settings = worldSettings(currentOptions(options));
     super(new World({ ...settings, record: (event) => history.push(event) }), settings.seed);
     this.history = history;
     this.world.powerOn();

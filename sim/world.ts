@@ -285,9 +285,14 @@ export class World {
     this.noteFault(`${name}'s ${damage}`, true);
   }
 
+  /** Whether a quorum of each configuration in force still has its disk, without these members. */
+  keepsQuorum(without: readonly string[]): boolean {
+    return this.lostDisks.keepsQuorum(without);
+  }
+
   /** Whether a majority of each configuration in force still has its disk if this board loses its own. */
   mayLose(name: string): boolean {
-    return this.lostDisks.keepsQuorum([this.invariants.memberOf(this.board(name))]);
+    return this.keepsQuorum([this.invariants.memberOf(this.board(name))]);
   }
 
   pause(name: string): void {

@@ -1,6 +1,7 @@
 /** `adrift fuzz`: many random runs on all cores; or, for a mutant, the search for a seed that catches it. */
 
 import { mutants } from "../../sim/mutants.ts";
+import { withFormerLosses } from "../report/former-fields.ts";
 import { painter } from "../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../shell.ts";
 import { runCampaign } from "./campaign/campaign.ts";
@@ -60,7 +61,7 @@ function documentOf({ from, totals, failures, strength, interrupted, wallSeconds
     operationsByOutcome: totals.operations,
     faults: totals.faults,
     elections: totals.elections,
-    messages: totals.messages,
+    messages: { ...totals.messages, lostBecause: withFormerLosses(totals.messages.lostBecause) },
     situations: totals.situations,
     fingerprint: totals.fingerprint,
   };

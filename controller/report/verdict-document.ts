@@ -2,6 +2,7 @@
 
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { caveats } from "./caveats.ts";
+import { withFormerLosses } from "./former-fields.ts";
 
 /**
  * The verdict with its reasons and figures. If the history is invalid, `contradiction` contains the first wrong
@@ -23,7 +24,7 @@ export function verdictDocument(concluded: ConcludedRun) {
     elections: run.elections,
     faults: run.faults,
     cuts,
-    network: run.kind === "simulated" ? run.network : null,
+    network: run.kind === "simulated" ? { ...run.network, lost: withFormerLosses(run.network.lost) } : null,
     interrupted: run.interrupted,
   };
 }

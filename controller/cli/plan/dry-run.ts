@@ -22,7 +22,15 @@ export function dryRun(shell: Shell, { experiment, bench }: Prepared, kind: Benc
   }));
   const reserved = limitations(experiment, kind);
   if (json) {
-    const document = { experiment: experiment.name, bench: bench.name, kind, faults, limitations: reserved };
+    const document = {
+      experiment: experiment.name,
+      bench: bench.name,
+      kind,
+      faults: faults.map((fault) => ({ ...fault, cases: fault.cases.map(withFormerName) })),
+      limitations: reserved,
+      // The former name of `limitations`.
+      reservations: reserved,
+    };
     shell.out.write(`${JSON.stringify(document, null, 2)}\n`);
   } else {
     const rack = kind === "rack" ? bench : null;
@@ -33,6 +41,14 @@ export function dryRun(shell: Shell, { experiment, bench }: Prepared, kind: Benc
     shell.out.write(`${lines.join("\n")}\n`);
   }
   return found.length === 0 && faults.every(isPossible) ? exitStatus.done : exitStatus.failed;
+}
+
+/** Adds `partsSomebody`, the former name of `separatesBoards`. */
+function withFormerName({ boards, outcome }: RehearsedCase) {
+  return {
+    boards,
+    outcome: outcome.kind === "possible" ? { ...outcome, partsSomebody: outcome.separatesBoards } : outcome,
+  };
 }
 
 /** `complaints`: the reasons for which a run on this bench would be rejected. */

@@ -5,7 +5,7 @@ import { unknownName } from "../../../hardware/suggestion.ts";
 import { completeGroups } from "../../benches/local/partition.ts";
 import { parseGroups } from "../../experiment/file/target.ts";
 import { adrift } from "../../invocation.ts";
-import { plan, type Wish } from "../../planner/plan.ts";
+import { type Plan, plan, type Wish } from "../../planner/plan.ts";
 import { painter } from "../../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { capitalized } from "../../words.ts";
@@ -29,12 +29,20 @@ export function planCuts(shell: Shell, groups: readonly string[], options: PlanO
   const bench = parseBench(file.text, file.name);
   const wish = wishFrom(groups, options, bench);
   const planned = plan(wish, bench);
-  if (options.json === true) shell.out.write(`${JSON.stringify({ bench: bench.name, wish, ...planned }, null, 2)}\n`);
+  if (options.json === true)
+    shell.out.write(`${JSON.stringify({ bench: bench.name, wish, ...documentOf(planned) }, null, 2)}\n`);
   else
     shell.out.write(
       planText(wish, bench, planned, { columns: shell.out.columns, paint: painter(shell.out.isColoured) }),
     );
   return planned.kind === "possible" ? exitStatus.done : exitStatus.failed;
+}
+
+/** Adds `hears`, the former name of `connections`. */
+function documentOf(planned: Plan) {
+  if (planned.kind !== "possible") return planned;
+  const hears = planned.connections.map(({ receiver, senders }) => ({ listener: receiver, speakers: senders }));
+  return { ...planned, hears };
 }
 
 /** @throws {UserError} if there is not exactly one wish, or a name is not on the bench. */
