@@ -132,6 +132,12 @@ describe("given the package, packed and installed in an empty folder", () => {
     expect(new Set(names)).toEqual(new Set(Object.keys({ ...dependencies, ...optionalDependencies })));
   });
 
+  test("then adrift bench measures", () => {
+    const args = ["bench", "--only", "start", "--faults", "1", "--json"];
+    const { rows } = JSON.parse(run(process.execPath, [join(installed, "bin/adrift.mjs"), ...args]));
+    expect(rows).toMatchObject([{ what: "start to first votes", adrift: { median: expect.any(Number) } }]);
+  });
+
   const entrances = ["adrift-raft", "adrift-raft/raft", "adrift-raft/check", "adrift-raft/client", "adrift-raft/node"];
 
   test.each(entrances)("then %s can be imported", (entrance) => {

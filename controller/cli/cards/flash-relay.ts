@@ -9,6 +9,15 @@ import { CutterFailure, type CutterIdentity } from "../../cutters/cutter.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { readAnswer } from "../answer.ts";
 
+/** The JSON document. `identity` is `null` if nothing was written. */
+type Report = {
+  readonly port: string;
+  readonly firmware: { readonly version: Firmware["version"]; readonly sha256: string };
+  readonly command: readonly string[];
+  readonly isWritten: boolean;
+  readonly identity: CutterIdentity | null;
+};
+
 /** The options of `adrift flash relay`. */
 export type FlashRelayOptions = {
   /** The microcontroller's serial port, such as `/dev/ttyACM0`. */
@@ -54,7 +63,7 @@ export async function flashRelay(shell: Shell, options: FlashRelayOptions): Prom
   return print(shell, options, { ...report, isWritten: true, identity }, `${text}\n`);
 }
 
-function print(shell: Shell, { json }: FlashRelayOptions, report: object, text: string): ExitStatus {
+function print(shell: Shell, { json }: FlashRelayOptions, report: Report, text: string): ExitStatus {
   shell.out.write(json === true ? `${JSON.stringify(report, null, 2)}\n` : text);
   return exitStatus.done;
 }
