@@ -22,6 +22,8 @@ export const brokerLimits = {
   waitingBytesMax: 4 * 1024 * 1024,
   /** A board for which more bytes wait gets no requests, so that they do not delay Raft messages. */
   waitingRequestBytesMax: 512 * 1024,
+  /** Nor does it get longer payloads than this, such as large writes that all followers forward at once. They are repeated. */
+  largePayloadBytesMin: 768 * 1024,
   /** Bytes that wait for all connections of one client. Beyond it, the client misses messages. */
   clientWaitingBytesMax: 16 * 1024 * 1024,
   /** Average rates, for sending and receiving separately. */

@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { createTestAuthority } from "../mqtt/certificates.fixture.ts";
 import { usePatientClock } from "../mqtt/patient-clock.fixture.ts";
-import { eventually, TestClients } from "../mqtt/test-client.fixture.ts";
+import { connectPacket, eventually, subscribePacket, TestClients } from "../mqtt/test-client.fixture.ts";
+import { topicsOf } from "../transport/topics.ts";
 import { describeBroker } from "./broker.suite.ts";
 import { BrokerError, type BrokerSettings, type RunningBroker } from "./broker.ts";
 import { startBroker } from "./embedded-broker.ts";
@@ -111,6 +112,29 @@ describe("embedded broker: its own features", () => {
     board.client.publish("adrift/c/board/pi-1/event", "retained", { retain: true });
 
     await closed;
+  });
+
+  test("given a board that is behind with large messages, then it misses some, but stays connected and gets small ones", async () => {
+    const { port } = await start({ keys: authority.keysFor("switchboard"), boards: ["pi-1", "pi-2"] });
+    const topic = topicsOf("c").raft("pi-1", "pi-2");
+    const slow = await testClients.openSocket({ port, keys: authority.keysFor("pi-1") });
+    let received = "";
+    slow.on("data", (bytes: Buffer) => {
+      received = received.slice(-100) + bytes.toString("latin1");
+    });
+    slow.write(connectPacket("slow", 60, { topic: "adrift/c/board/pi-1/status", payload: "offline" }));
+    slow.write(subscribePacket(topicsOf("c").raftInbox("pi-1")));
+    // The type of a SUBACK.
+    await eventually(() => expect(received).toContain("\x90"));
+    slow.pause();
+    const sender = await testClients.connect({ port, keys: authority.keysFor("pi-2") });
+
+    for (let count = 0; count < 12; count += 1) await sender.publish(topic, Buffer.alloc(1_400_000));
+    await sender.publish(topic, "heartbeat");
+    await sender.subscribe("adrift/c/board/+/status");
+    slow.resume();
+
+    await eventually(() => expect(received.endsWith("heartbeat")).toBe(true));
   });
 
   test("given bytes that are not MQTT, then their sender is disconnected, and the broker continues to run", async () => {

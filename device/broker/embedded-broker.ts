@@ -212,9 +212,10 @@ class EmbeddedBroker {
       const stream = this.#clients.get(client)?.stream;
       if (stream === undefined) return packet;
       const { account, waitingBytes } = stream;
+      const isLarge = packet.payload.length > brokerLimits.largePayloadBytesMin;
       const mayDeliver =
         account === null
-          ? waitingBytes < brokerLimits.waitingRequestBytesMax || !this.#isRequest(packet.topic)
+          ? waitingBytes < brokerLimits.waitingRequestBytesMax || !(isLarge || this.#isRequest(packet.topic))
           : account.mayDeliver(packet.payload.length, waitingBytes);
       return mayDeliver ? packet : null;
     };

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { lacks } from "../parts.fixture.ts";
 import { startBoards, type TestBoards } from "./boards.fixture.ts";
 import { askWord, jars, lacksKazoo, linesOf } from "./programs.fixture.ts";
+import { RawClient } from "./raw-client.fixture.ts";
 
 const folder = fileURLToPath(new URL("clients", import.meta.url));
 
@@ -127,6 +128,16 @@ test("given three boards, then mntr and dirs report the process, the followers a
   await expect.poll(() => answers("mntr"), { timeout: 30_000 }).toContain("zk_synced_followers\t2\n");
   expect(await answers("mntr")).toMatch(/^zk_uptime\t[1-9]\d*\nzk_open_file_descriptor_count\t[1-9]/m);
   expect(await answers("dirs")).toMatch(/^(datadir_size: [1-9]\d*\nlogdir_size: [1-9]\d*\n){3}$/);
+});
+
+test("given eight clients that write a megabyte each at once, then all writes succeed", async () => {
+  const session = { timeoutMs: 40_000, session: 0, password: new Uint8Array(16) };
+  const addresses = Array.from({ length: 8 }, (_, at) => boards.addresses[at % 3] ?? "");
+  const clients = await Promise.all(addresses.map((address) => RawClient.open(address, session)));
+  const data = "x".repeat(1_000_000);
+  const answers = await Promise.all(clients.map((client, at) => client.ask({ type: "create", path: `/${at}`, data })));
+  for (const client of clients) client.end();
+  expect(answers).toMatchObject(clients.map(() => [{ error: 0 }]));
 });
 
 /** Runs a program with the boards' addresses. Returns the lines that it prints. */

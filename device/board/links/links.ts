@@ -15,6 +15,7 @@ import { encodeStatus } from "../../transport/status-codec.ts";
 import { type Topics, topicsOf } from "../../transport/topics.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { Inbound } from "./inbound.ts";
+import { LargeMessages } from "./large-messages.ts";
 import { OlderBoards } from "./older-boards.ts";
 import { Outboxes } from "./outboxes.ts";
 import type { OwnBroker } from "./own-broker.ts";
@@ -75,6 +76,10 @@ export class Links {
   readonly #linkToPeer: ReadonlyMap<BoardId, Link>;
   readonly #routes = new ReplyRoutes();
   readonly #peers = new Outboxes<BoardId, PeerMessage>((board, messages) => this.#sendToPeer(board, messages));
+  readonly #large = new LargeMessages(
+    (board, message) => this.#peers.add(board, message),
+    () => this.#settings.nowMs(),
+  );
   readonly #replies = new ReplyOutbox({
     hasRoom: (via) => (this.#linkOf(via)?.connection.waitingBytes ?? 0) < replyBacklogBytesMax,
     send: (via, replies) => this.#sendReplies(via, replies),
@@ -96,7 +101,10 @@ export class Links {
       drops,
       nowMs,
       handlers: {
-        peer: handlers.peer,
+        peer: (messages) => {
+          for (const message of messages) this.#large.received(message);
+          handlers.peer(messages);
+        },
         requests: handlers.requests,
         gone: handlers.gone,
         quota: handlers.quota,
@@ -113,10 +121,10 @@ export class Links {
     );
   }
 
-  /** Sends a message to a board's inbox, in one payload with all others of this turn. It may be lost. */
+  /** Sends a message to a board's inbox, in one payload with all others of this turn. It may be lost or overtaken. */
   send(board: BoardId, message: PeerMessage): void {
     const adapted = this.olderBoards.adapt(board, message);
-    if (adapted !== null) this.#peers.add(board, adapted);
+    if (adapted !== null) this.#large.send(board, adapted);
   }
 
   /** The route for replies to a client that sent its request through this broker. */

@@ -4,6 +4,8 @@ import type { NodeData } from "../../machine/tree/index.ts";
 
 const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
+const padding = "=".charCodeAt(0);
+
 /** The value of each character of base64, by its code. */
 const sextets = new Uint8Array(128);
 for (let value = 0; value < alphabet.length; value += 1) sextets[alphabet.charCodeAt(value)] = value;
@@ -81,22 +83,23 @@ function chunkOf(bytes: Uint8Array): string {
 }
 
 function encodeChunk(bytes: Uint8Array): string {
-  let text = "";
-  for (let at = 0; at < bytes.length; at += 3) {
+  const codes = new Uint8Array(4 * Math.ceil(bytes.length / 3));
+  for (let at = 0, to = 0; at < bytes.length; at += 3, to += 4) {
     const left = bytes.length - at;
     const bits = ((bytes[at] ?? 0) << 16) | ((bytes[at + 1] ?? 0) << 8) | (bytes[at + 2] ?? 0);
-    text += alphabet.charAt(bits >> 18) + alphabet.charAt((bits >> 12) & 63);
-    text += left > 1 ? alphabet.charAt((bits >> 6) & 63) : "=";
-    text += left > 2 ? alphabet.charAt(bits & 63) : "=";
+    codes[to] = alphabet.charCodeAt(bits >> 18);
+    codes[to + 1] = alphabet.charCodeAt((bits >> 12) & 63);
+    codes[to + 2] = left > 1 ? alphabet.charCodeAt((bits >> 6) & 63) : padding;
+    codes[to + 3] = left > 2 ? alphabet.charCodeAt(bits & 63) : padding;
   }
-  return text;
+  return chunkOf(codes);
 }
 
 function decodeBase64(text: string, target: Uint8Array, start: number): void {
+  const sextet = (place: number): number => sextets[text.charCodeAt(place)] ?? 0;
   let at = start;
   for (let i = 0; i < text.length; i += 4) {
-    const sextet = (place: number): number => sextets[text.charCodeAt(i + place)] ?? 0;
-    const bits = (sextet(0) << 18) | (sextet(1) << 12) | (sextet(2) << 6) | sextet(3);
+    const bits = (sextet(i) << 18) | (sextet(i + 1) << 12) | (sextet(i + 2) << 6) | sextet(i + 3);
     target[at] = bits >> 16;
     if (text[i + 2] !== "=") target[at + 1] = bits >> 8;
     if (text[i + 3] !== "=") target[at + 2] = bits;

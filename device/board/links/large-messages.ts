@@ -1,0 +1,134 @@
+/**
+ * Paces the messages that carry one large command.
+ *
+ * All messages of a board share its connection to a broker. A megabyte for each follower, sent at once, would delay the
+ * heartbeats behind it for longer than an election timeout. Retries, whose timeouts suit small messages, would add more
+ * copies, also under each new leader. So large messages are sent one at a time, small ones overtake them, and a copy of
+ * a recent one is dropped. Raft tolerates all three.
+ */
+
+import type { Json } from "../../json.ts";
+import type { BoardId } from "../../replica/identity.ts";
+import type { PeerMessage } from "../../transport/protocol.ts";
+
+/** Above the size of an append or a gateway's command that batches small writes. */
+const largeBytesMin = 320 * 1_024;
+
+/** How long the next message waits for a sign that the previous one has arrived. 100 Mbit/s need a quarter of that. */
+const arrivalMsMax = 500;
+
+/** An unanswered message counts as lost after this time, so that its next copy is sent. */
+const answerMsMax = 1_000;
+
+type LargeMessage = Extract<PeerMessage, { readonly type: "append" | "forward" }>;
+
+type Transfer = { readonly board: BoardId; readonly message: LargeMessage };
+
+type SentTransfer = Transfer & {
+  readonly atMs: number;
+  /** The round of the first heartbeat behind it; `null` before that. Its reply does not wait for the follower's disk. */
+  round: number | null;
+};
+
+/** The large messages of one board. It needs no timer, since heartbeats call it often enough. */
+export class LargeMessages {
+  readonly #send: (board: BoardId, message: PeerMessage) => void;
+  readonly #nowMs: () => number;
+  /** The transfers that were not sent yet, the oldest first. The limits of Raft and of the gateway bound them. */
+  #waiting: Transfer[] = [];
+  /** The transfers that were sent, until they are answered or count as lost. */
+  #unanswered: SentTransfer[] = [];
+  /** The last one of `#unanswered`, until it has arrived. */
+  #underWay: SentTransfer | null = null;
+
+  constructor(send: (board: BoardId, message: PeerMessage) => void, nowMs: () => number) {
+    this.#send = send;
+    this.#nowMs = nowMs;
+  }
+
+  /** Sends a message: a small one at once, a large one in its turn. */
+  send(board: BoardId, message: PeerMessage): void {
+    this.#advance();
+    if (isLarge(message)) {
+      const isCopy = (known: Transfer): boolean => isSame(known.message, message);
+      if (!this.#waiting.some(isCopy) && !this.#unanswered.some(isCopy)) this.#waiting.push({ board, message });
+      this.#advance();
+      return;
+    }
+    // A heartbeat of round 0 gets no reply.
+    if (this.#underWay?.board === board && message.type === "heartbeat" && message.round > 0) {
+      this.#underWay.round ??= message.round;
+    }
+    this.#send(board, message);
+  }
+
+  /** Call with each message from another board. */
+  received(reply: PeerMessage): void {
+    if (this.#unanswered.length === 0 && this.#waiting.length === 0) return;
+    const isOpen = ({ message }: Transfer): boolean => !isAnswer(reply, message);
+    this.#waiting = this.#waiting.filter(isOpen);
+    this.#unanswered = this.#unanswered.filter(isOpen);
+    if (this.#underWay !== null && (!isOpen(this.#underWay) || isBehind(reply, this.#underWay))) this.#underWay = null;
+    this.#advance();
+  }
+
+  #advance(): void {
+    if (this.#unanswered.length === 0 && this.#waiting.length === 0) return;
+    const nowMs = this.#nowMs();
+    this.#unanswered = this.#unanswered.filter(({ atMs }) => nowMs - atMs < answerMsMax);
+    if (this.#underWay !== null && nowMs - this.#underWay.atMs < arrivalMsMax) return;
+    const next = this.#waiting.shift();
+    this.#underWay = next === undefined ? null : { ...next, atMs: nowMs, round: null };
+    if (this.#underWay === null) return;
+    this.#unanswered.push(this.#underWay);
+    this.#send(this.#underWay.board, this.#underWay.message);
+  }
+}
+
+function isLarge(message: PeerMessage): message is LargeMessage {
+  if (message.type === "append") {
+    // A large entry is alone in its append.
+    const [entry] = message.entries;
+    return entry?.kind === "command" && entry.data.length >= largeBytesMin;
+  }
+  if (message.type !== "forward" || message.request.type !== "command") return false;
+  return estimatedBytesOf(message.request.command) >= largeBytesMin;
+}
+
+function estimatedBytesOf(value: Json | undefined): number {
+  if (typeof value === "string") return 8 + value.length;
+  if (typeof value !== "object" || value === null) return 8;
+  let bytes = 8;
+  for (const item of Object.values(value)) bytes += estimatedBytesOf(item);
+  return bytes;
+}
+
+function isSame(one: LargeMessage, other: LargeMessage): boolean {
+  if (one.to !== other.to) return false;
+  if (one.type === "append") {
+    return other.type === "append" && one.term === other.term && one.prevIndex === other.prevIndex;
+  }
+  return other.type === "forward" && isSameRequest(one.request, other.request);
+}
+
+/** Whether `reply` answers a message, or shows that its term has ended. */
+function isAnswer(reply: PeerMessage, message: LargeMessage): boolean {
+  if (message.type === "forward") {
+    return reply.type === "forwardReply" && reply.from === message.to && isSameRequest(reply.reply, message.request);
+  }
+  if (reply.type === "heartbeat" && reply.term > message.term) return true;
+  if (reply.from !== message.to || !("term" in reply) || reply.term !== message.term) return false;
+  if (reply.type === "appendAccepted") return reply.matchIndex > message.prevIndex;
+  return reply.type === "appendRejected" && reply.prevIndex === message.prevIndex;
+}
+
+/** Whether `reply` answers a heartbeat that followed a transfer. */
+function isBehind(reply: PeerMessage, { message, round }: SentTransfer): boolean {
+  return reply.type === "heartbeatReply" && reply.from === message.to && round !== null && reply.round >= round;
+}
+
+type RequestId = { readonly client: string; readonly request: number };
+
+function isSameRequest(one: RequestId, other: RequestId): boolean {
+  return one.client === other.client && one.request === other.request;
+}
