@@ -1,6 +1,6 @@
 /** The four-letter commands that people, scripts and monitoring tools send instead of a frame. */
 
-import { ancestorsOf, isPermitted, permission, type Tree } from "../../machine/tree/index.ts";
+import { childOf, isPermitted, permission, type Tree } from "../../machine/tree/index.ts";
 import type { Connection } from "./connection.ts";
 import type { HostFigures, Standing } from "./settings.ts";
 import type { Statistics } from "./statistics.ts";
@@ -142,11 +142,18 @@ function groupsOf(pairs: readonly (readonly [heading: string, item: string])[]):
 
 /** Omits the paths at and below nodes that the client may not read, since commands need no password. */
 function visible(paths: Iterable<string>, { tree, address }: WordContext): readonly string[] {
+  const identities = [["ip", address]] as const;
   const isHidden = (path: string): boolean => {
-    const node = tree.nodes.get(path);
-    return node !== undefined && !isPermitted(node.acl, permission.read, [["ip", address]]);
+    let at = "/";
+    for (const name of path.split("/")) {
+      if (name !== "") at = childOf(at, name);
+      const node = tree.nodes.get(at);
+      if (node === undefined) return false;
+      if (!isPermitted(node.acl, permission.read, identities)) return true;
+    }
+    return false;
   };
-  return [...paths].filter((path) => ![path, ...ancestorsOf(path)].some(isHidden));
+  return [...paths].filter((path) => !isHidden(path));
 }
 
 function dumpLines(context: WordContext): readonly string[] {

@@ -4,12 +4,25 @@ import { type Acl, type AclEntry, type Identity, permission } from "./node.ts";
 
 /** Whether a client with these identities has one of the permissions in `wanted`. */
 export function isPermitted(acl: Acl, wanted: number, identities: readonly Identity[]): boolean {
+  if (acl.length + identities.length < longListsMin) return (grantedBy(acl, identities) & wanted) !== 0;
+  const known = lastGranted.get(acl);
+  const granted = known?.identities === identities ? known.granted : grantedBy(acl, identities);
+  lastGranted.set(acl, { identities, granted });
+  return (granted & wanted) !== 0;
+}
+
+/** The last result for long lists. A multi may check thousands of entries for each of its thousands of operations. */
+const lastGranted = new WeakMap<Acl, { readonly identities: readonly Identity[]; readonly granted: number }>();
+const longListsMin = 16;
+
+/** All permissions of a client, as a bit mask. */
+function grantedBy(acl: Acl, identities: readonly Identity[]): number {
+  let granted = 0;
   for (const [permissions, scheme, id] of acl) {
-    if ((permissions & wanted) === 0) continue;
-    if (scheme === "world" && id === "anyone") return true;
-    for (const [own, name] of identities) if (own === scheme && matches(scheme, id, name)) return true;
+    const isOpen = scheme === "world" && id === "anyone";
+    if (isOpen || identities.some(([own, name]) => own === scheme && matches(scheme, id, name))) granted |= permissions;
   }
-  return false;
+  return granted;
 }
 
 /**
@@ -17,20 +30,22 @@ export function isPermitted(acl: Acl, wanted: number, identities: readonly Ident
  * invalid.
  */
 export function storedAcl(acl: Acl, identities: readonly Identity[]): Acl | null {
-  const stored: AclEntry[] = [];
+  // Keyed by content, so that repeated entries are stored once.
+  const stored = new Map<string, AclEntry>();
+  const add = (entry: AclEntry): void => void stored.set(JSON.stringify(entry), entry);
   for (const entry of acl) {
     const [permissions, scheme, id] = entry;
     if (scheme === "auth") {
       const own = identities.filter(([kind]) => kind !== "ip");
       if (own.length === 0) return null;
-      for (const [kind, name] of own) add(stored, [permissions, kind, name]);
+      for (const [kind, name] of own) add([permissions, kind, name]);
     } else if (isId(scheme, id)) {
-      add(stored, entry);
+      add(entry);
     } else {
       return null;
     }
   }
-  return stored.length === 0 ? null : stored;
+  return stored.size === 0 ? null : [...stored.values()];
 }
 
 /** Hides the digests of passwords from a client that may read a node, but not administer it. */
@@ -39,13 +54,6 @@ export function visibleAcl(acl: Acl, identities: readonly Identity[]): Acl {
   return acl.map(([permissions, scheme, id]) => {
     return [permissions, scheme, scheme === "digest" ? `${id.slice(0, id.indexOf(":"))}:x` : id];
   });
-}
-
-function add(acl: AclEntry[], entry: AclEntry): void {
-  const isPresent = acl.some(([permissions, scheme, id]) => {
-    return permissions === entry[0] && scheme === entry[1] && id === entry[2];
-  });
-  if (!isPresent) acl.push(entry);
 }
 
 function isId(scheme: string, id: string): boolean {

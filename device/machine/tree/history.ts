@@ -5,7 +5,7 @@
 
 import type { Json } from "../../json.ts";
 import { isPermitted } from "./acl.ts";
-import { permission } from "./node.ts";
+import { noIdentities, permission } from "./node.ts";
 import type { NodeChange } from "./operations.ts";
 
 /** When this many changes are kept, or their paths have this many characters, the older half is removed. */
@@ -26,7 +26,7 @@ export class ChangeHistory {
   #completeAfter = 0;
 
   add(zxid: number, changes: readonly NodeChange[]): void {
-    const readable = changes.filter(({ acl }) => isPermitted(acl, permission.read, []));
+    const readable = changes.filter(({ acl }) => isPermitted(acl, permission.read, noIdentities));
     for (const { kind, path } of readable) {
       this.#changes.push({ zxid, kind, path });
       this.#pathsLength += path.length;

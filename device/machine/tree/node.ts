@@ -18,6 +18,9 @@ export type Lifetime =
 /** An identity of a client: a scheme, such as `digest`, and an id within that scheme. */
 export type Identity = readonly [scheme: string, id: string];
 
+/** The identities of a client without a session. */
+export const noIdentities: readonly Identity[] = [];
+
 /** One ACL entry: a bit mask of `permission` values for one identity. */
 export type AclEntry = readonly [permissions: number, scheme: string, id: string];
 

@@ -19,7 +19,16 @@ import {
 import { type TreeError, treeError } from "./errors.ts";
 import { TreeFootprint } from "./footprint.ts";
 import { ChangeHistory } from "./history.ts";
-import { type Acl, dataLengthOf, type Identity, openAcl, permission, type TreeNode, zxidOf } from "./node.ts";
+import {
+  type Acl,
+  dataLengthOf,
+  type Identity,
+  noIdentities,
+  openAcl,
+  permission,
+  type TreeNode,
+  zxidOf,
+} from "./node.ts";
 import { Nodes } from "./nodes.ts";
 import {
   type AppliedOperation,
@@ -367,8 +376,6 @@ export class Tree implements Machine {
 }
 
 type StepContext = { readonly zxid: number; readonly timeMs: number; readonly client: string };
-
-const noIdentities: readonly Identity[] = [];
 
 /** The approximate size of the paths in one command of the upkeep. */
 const removalBytesMax = 64 * 1_024;
