@@ -1,12 +1,10 @@
 /** Names the devices of a bench, identically in every process, and locks them for one process at a time. */
 
 import { createHash } from "node:crypto";
-import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
-import { type FolderLock, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
-import { parseIdentity } from "../../../device/board/disk/process-identity.ts";
+import { type FolderLock, holderOf, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
 import { messageOf } from "../../../device/errors.ts";
 import type { Bench, Cable, Cutter, PowerSource } from "../../../hardware/bench.ts";
 import { capitalized } from "../../words.ts";
@@ -139,15 +137,5 @@ async function takeDevice(ledgerFolder: string, device: string, untilMs: number)
       );
     }
     await sleep(retryMs);
-  }
-}
-
-/** The process named in the newest file of a lock. */
-async function holderOf(folder: string): Promise<number | null> {
-  try {
-    const newest = Math.max(...(await readdir(folder)).filter((name) => /^\d+$/.test(name)).map(Number));
-    return parseIdentity(await readFile(join(folder, String(newest)), "utf8"))?.pid ?? null;
-  } catch {
-    return null;
   }
 }

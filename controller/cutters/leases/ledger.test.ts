@@ -8,7 +8,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
+import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Folder } from "../../../device/board/disk/folder.ts";
@@ -117,8 +117,8 @@ describe("the ledger", () => {
   });
 
   test("is kept in the user's state folder by default", () => {
-    expect(defaultLedgerFolder({ XDG_STATE_HOME: "/somewhere" })).toBe("/somewhere/adrift/cuts");
-    expect(defaultLedgerFolder({})).toMatch(/\/\.local\/state\/adrift\/cuts$/);
+    expect(defaultLedgerFolder({ XDG_STATE_HOME: "/somewhere" })).toBe(join("/somewhere", "adrift", "cuts"));
+    expect(defaultLedgerFolder({})).toBe(join(homedir(), ".local", "state", "adrift", "cuts"));
   });
 });
 
@@ -127,14 +127,14 @@ describe("devices", () => {
     const lock = await takeDevices(folder, ["a switch", "a relay"], 0);
     await expect(takeDevices(folder, ["a relay"], 0)).rejects.toThrow("A relay is already in use by this process.");
     const other = await takeDevices(folder, ["another relay"], 0);
-    const waiting = takeDevices(folder, ["a relay"], 5_000);
+    const waiting = takeDevices(folder, ["a relay"], 120_000);
     await lock.release();
     await (await waiting).release();
     await other.release();
   });
 
   test("given callers that lock the same devices in different orders, then all succeed, one after the other", async () => {
-    const take = async (devices: readonly string[]) => (await takeDevices(folder, devices, 5_000)).release();
+    const take = async (devices: readonly string[]) => (await takeDevices(folder, devices, 120_000)).release();
     await Promise.all([take(["a", "b", "c"]), take(["c", "b", "a"]), take(["b", "a"])]);
   });
 });

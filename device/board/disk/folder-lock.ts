@@ -19,7 +19,7 @@ import { platform } from "../platform.ts";
 import { openFile, toPromise } from "./append-file.ts";
 import { DataFolderError } from "./data-folder-error.ts";
 import { makeFolder } from "./folder.ts";
-import { isAlive, type ProcessIdentity, parseIdentity, thisProcess } from "./process-identity.ts";
+import { isAlive, parseIdentity, thisProcess } from "./process-identity.ts";
 
 /** A lock that is held. */
 export type FolderLock = { release(): Promise<void> };
@@ -45,19 +45,29 @@ export async function takeFolderLock(folder: string): Promise<FolderLock> {
   );
 }
 
+/** The id of the process that took the lock last; `null` if unknown. */
+export async function holderOf(folder: string): Promise<number | null> {
+  try {
+    const name = platform.exclusiveOpenFlag === null ? String(highestOf(await readdir(folder))) : holderName;
+    return parseIdentity(await readFile(join(folder, name), "utf8"))?.pid ?? null;
+  } catch {
+    return null;
+  }
+}
+
 const attemptsMax = 100;
+const holderName = "holder";
 
 async function takeByOpening(folder: string, exclusive: number): Promise<FolderLock> {
-  const holderFile = join(folder, "holder");
   let file: number;
   try {
     file = await openFile(join(folder, "open"), constants.O_WRONLY | constants.O_CREAT | exclusive);
   } catch (error) {
     if (errorCode(error) !== "EBUSY") throw error;
-    throw heldError(folder, parseIdentity(await readFile(holderFile, "utf8").catch(() => "")));
+    throw heldError(folder, await holderOf(folder));
   }
-  // Only the error message needs this file.
-  await writeFile(holderFile, JSON.stringify(await thisProcess())).catch(() => undefined);
+  // Only error messages need this file.
+  await writeFile(join(folder, holderName), JSON.stringify(await thisProcess())).catch(() => undefined);
   let closed: Promise<void> | undefined;
   return { release: () => (closed ??= toPromise((done) => close(file, done))) };
 }
@@ -93,11 +103,11 @@ async function isFree(file: string, folder: string): Promise<boolean> {
   // The file is empty after a release, and may be empty after a power failure.
   const holder = parseIdentity(text);
   if (holder === null || !(await isAlive(holder))) return true;
-  throw heldError(folder, holder);
+  throw heldError(folder, holder.pid);
 }
 
-function heldError(folder: string, holder: ProcessIdentity | null): DataFolderError {
-  const who = holder === null ? "another process" : `process ${holder.pid}`;
+function heldError(folder: string, pid: number | null): DataFolderError {
+  const who = pid === null ? "another process" : `process ${pid}`;
   return new DataFolderError(
     `${folder}: ${who} holds this lock, so a board runs on this folder. Stop that process, or give this board a folder of its own.`,
   );
