@@ -195,6 +195,19 @@ describe("reads at a follower", () => {
     expect(cluster.board("b").reads).toMatchObject([{ id: 1 }, { id: 2, ready: true }]);
   });
 
+  test("given a follower whose request was lost, when appends replace all heartbeats, then its read still ends", () => {
+    const cluster = new Cluster({ initial });
+    cluster.elect("a");
+    cluster.read("b", 1);
+    cluster.drop();
+    for (let round = 0; round < 3; round += 1) {
+      cluster.advance("b", 200);
+      cluster.propose("a", `${round}`);
+      cluster.settle();
+    }
+    expect(cluster.board("b").reads).toEqual([{ id: 1, ready: false, reason: "the leader's reply was lost" }]);
+  });
+
   test("given a board that restarted, when a reply to a read from before the restart arrives, then it answers no later read", () => {
     const cluster = new Cluster({ initial, random: (id) => createRandom(id) });
     cluster.elect("a");

@@ -17,6 +17,8 @@ export class FairRun {
   isCut: (message: Message) => boolean = () => false;
   /** The boards whose disks complete no save. */
   stalled: readonly Board[] = [];
+  /** Whether clients write so often that appends replace all heartbeats. */
+  isBusy = false;
   readonly #cluster: HostileCluster;
   readonly #lastStep: number;
   #delivered: number;
@@ -49,8 +51,12 @@ export class FairRun {
 
   /** Advances all clocks to the next deadline. Only boards whose deadline has come are ticked, as on real boards. */
   #advance(): void {
+    const { heartbeatUs, electionTimeoutMaxUs } = this.#cluster.setup.options;
+    for (const board of this.boards) {
+      if (this.isBusy && board.raft.role === "leader") this.execute(board, { kind: "propose", bytes: 1 });
+    }
     const waitsUs = this.boards.map(({ raft, process }) => raft.nextDeadline() - process.nowUs);
-    const us = Math.max(0, Math.min(...waitsUs, this.#cluster.setup.options.electionTimeoutMaxUs));
+    const us = Math.max(0, Math.min(...waitsUs, this.isBusy ? heartbeatUs / 2 : electionTimeoutMaxUs));
     this.#nowUs += us;
     for (const [place, board] of this.boards.entries()) {
       this.#input(board, { kind: (waitsUs[place] ?? 0) <= us ? "tick" : "pause", us });

@@ -14,9 +14,12 @@ import type { Trial } from "./steps.ts";
 export function demandRecovery(cluster: HostileCluster): void {
   const run = new FairRun(cluster);
   for (const board of run.boards) run.execute(board, { kind: "tick", us: 0 });
+  run.isBusy = true;
+  demand(run.waitFor(() => waitingRead(cluster, run)));
+  run.isBusy = false;
   // Timers that began during the faults may still depose a leader.
   run.passElectionTimeout();
-  const leader = awaitRest(cluster, run);
+  const leader = awaitRest(run);
   demandCommit(run, leader);
   for (const board of membersOf(leader, run)) {
     const { served } = cluster.reads;
@@ -24,17 +27,17 @@ export function demandRecovery(cluster: HostileCluster): void {
     demand(run.waitFor(() => (cluster.reads.served > served ? null : `a read at ${board.id} fails`)));
   }
   demandStability(run, leader);
-  awaitRest(cluster, run);
+  awaitRest(run);
   trials[cluster.setup.trial](cluster, run, leader);
 }
 
 const trials: Record<Trial, (cluster: HostileCluster, run: FairRun, leader: Board) => void> = {
-  transfer(cluster, run, leader) {
+  transfer(_cluster, run, leader) {
     const to = leader.raft.configuration.voters.find((id) => id !== leader.id);
     if (to === undefined) return;
     run.execute(leader, { kind: "propose", bytes: 1 });
     run.execute(leader, { kind: "transfer", to });
-    if (awaitRest(cluster, run).id !== to) demand(`${to} does not take over from ${leader.id}`);
+    if (awaitRest(run).id !== to) demand(`${to} does not take over from ${leader.id}`);
   },
 
   /** All boards become members, and then the last two the only voters. */
@@ -43,8 +46,8 @@ const trials: Record<Trial, (cluster: HostileCluster, run: FairRun, leader: Boar
     run.execute(leader, { kind: "leaveJoint" });
     for (const voters of [leader.raft.configuration.voters, boards.slice(-2)]) {
       const learners = boards.filter((id) => !voters.includes(id));
-      run.execute(awaitRest(cluster, run), { kind: "changeMembers", voters, learners, autoLeave: true });
-      const { configuration } = awaitRest(cluster, run).raft;
+      run.execute(awaitRest(run), { kind: "changeMembers", voters, learners, autoLeave: true });
+      const { configuration } = awaitRest(run).raft;
       if (`${configuration.voters}/${configuration.learners}` === `${voters}/${learners}`) continue;
       demand(`the members do not change to the voters [${voters.join(", ")}]`);
     }
@@ -117,19 +120,22 @@ function demand(missing: string | null): void {
 }
 
 /** Returns the leader once nothing is pending. */
-function awaitRest(cluster: HostileCluster, run: FairRun): Board {
+function awaitRest(run: FairRun): Board {
   const leaders = () => run.boards.filter(({ raft }) => raft.role === "leader");
   const missing = run.waitFor(() => {
     const [leader, rival] = leaders();
-    return leader === undefined || rival !== undefined ? "no single leader" : unfinished(cluster, run, leader);
+    return leader === undefined || rival !== undefined ? "no single leader" : unfinished(run, leader);
   });
   const [leader] = leaders();
   return missing === null && leader !== undefined ? leader : report("a healed cluster comes to rest", `${missing}`);
 }
 
-function unfinished({ reads }: HostileCluster, run: FairRun, leader: Board): string | null {
-  const reading = run.boards.find((board) => reads.waitingAt(board) > 0);
-  if (reading !== undefined) return `a read waits at ${reading.id}`;
+function waitingRead({ reads }: HostileCluster, { boards }: FairRun): string | null {
+  const reading = boards.find((board) => reads.waitingAt(board) > 0);
+  return reading === undefined ? null : `a read waits at ${reading.id}`;
+}
+
+function unfinished(run: FairRun, leader: Board): string | null {
   const { lastIndex } = leader.raft;
   for (const { id, raft, process } of membersOf(leader, run)) {
     if (raft.leader !== leader.id) return `${id} does not follow ${leader.id}`;
