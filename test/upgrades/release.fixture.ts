@@ -74,6 +74,8 @@ export class Release implements RackOrigin {
     return this.library.formatBoardConfiguration({
       ...common,
       ...(this.name === "22ce4df" ? {} : { zookeeper }),
+      // A busy machine must not cause elections. A board that stops hands over, so no test waits for these timeouts.
+      timing: { heartbeatMs: 100, electionMinMs: 2_000, electionMaxMs: 3_000 },
       raft: { ...raft, snapshotAfterEntries: 100, trailingEntries: 10 },
       rejoinAfterDamage: true,
     });
