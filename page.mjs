@@ -1,14 +1,17 @@
 // Bundles the page: the program of the tab, the simulator for its worker, the style sheet, and the font with its licence.
 // `node page.mjs [FOLDER]` writes them to `dist/page`, or to another folder.
 import { readFileSync, statSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { minifySync } from "oxc-minify";
 import subsetFont from "subset-font";
 import { replace } from "./bundle.mjs";
 
 const root = fileURLToPath(new URL(".", import.meta.url));
 const font = "node_modules/@fontsource-variable/atkinson-hyperlegible-next";
+/** The scripts that load before the first click. */
+const firstScripts = ["tab.js", "worker.js"];
 /** The range of weights in the style sheet. Without the others, the font is a third smaller. */
 const weights = { min: 420, max: 700 };
 /**
@@ -35,7 +38,8 @@ const packagesOfPage = {
 
 /**
  * Leaves out the parts that few runs need: the mutants, the cut planner for real cutters, the coordination service's
- * clients, the lock, election and queue clients, and their observers. `whole-worker.js` includes them.
+ * clients, the lock, election and queue clients, their observers, and the limits that campaigns count.
+ * `whole-worker.js` includes them.
  *
  * @type {import("esbuild").Plugin}
  */
@@ -60,6 +64,12 @@ const withoutRareParts = {
     });
     onLoad({ filter: fileFilter("controller/analysis/holders.ts") }, () => {
       return { contents: "export const holdersOf = () => []; export const findTwoHolders = () => null;" };
+    });
+    onLoad({ filter: fileFilter("device/gateway/zookeeper/watches.ts") }, () => ({
+      contents: "export class Watches {} export const watchTypes = {};",
+    }));
+    onLoad({ filter: fileFilter("sim/limit-watch.ts") }, () => {
+      return { contents: "export class LimitWatch { replied() {} sent() {} applied() {} }" };
     });
     onLoad({ filter: fileFilter("controller/report/lock-story.ts") }, () => ({
       contents: "export const lockStoryOf = () => [];",
@@ -140,7 +150,21 @@ async function bundle(folder, entryPoints, plugins = []) {
     write: false,
     logLevel: "warning",
   });
-  return outputFiles;
+  return outputFiles.map(({ path, text, contents }) => {
+    return { path, contents: firstScripts.includes(basename(path)) ? minifyAgain(path, text) : contents };
+  });
+}
+
+/**
+ * Makes a script another 3 % smaller.
+ *
+ * @param {string} path
+ * @param {string} text
+ */
+function minifyAgain(path, text) {
+  const { code, errors } = minifySync(path, text, { compress: { target: "es2022" } });
+  if (errors.length > 0) throw new Error(`${path} cannot be minified: ${errors[0]?.message}`);
+  return Buffer.from(code);
 }
 
 /**
@@ -153,7 +177,8 @@ async function reduceFont(earlier) {
   const changedMs = Math.max(...["package.json", "page.mjs"].map((file) => statSync(join(root, file)).mtimeMs));
   if ((statSync(earlier, { throwIfNoEntry: false })?.mtimeMs ?? 0) > changedMs) return readFileSync(earlier);
   const whole = readFileSync(join(root, font, "files/atkinson-hyperlegible-next-latin-wght-normal.woff2"));
-  return await subsetFont(whole, characters, { targetFormat: "woff2", variationAxes: { wght: weights } });
+  const keepFeatures = ["kern", "tnum"];
+  return await subsetFont(whole, characters, { targetFormat: "woff2", variationAxes: { wght: weights }, keepFeatures });
 }
 
 /**
