@@ -13,12 +13,13 @@ function appendTo(to: string, data = megabyte): Append {
 }
 
 /** A sender, and what it has sent as `type to`. */
-function createSender() {
+function createSender(position = 0) {
   const sent: string[] = [];
   const clock = { nowMs: 0 };
   const messages = new LargeMessages(
     (board, { type }) => sent.push(`${type} ${board}`),
     () => clock.nowMs,
+    position,
   );
   return { messages, sent, clock };
 }
@@ -65,6 +66,23 @@ test("given a large command that a gateway repeats, then a copy is sent only aft
   expect(sentAfterRetryAt(1_020)).toBe(3);
 });
 
+test("given the third board, then its first large command waits for those of two others, and the next one does not", () => {
+  const { messages, sent, clock } = createSender(2);
+  const forward = (request: number): void => {
+    const call = { client: "c", request, session: 1, firstPending: 1, machine: "tree", command: [megabyte] };
+    messages.send("b", { type: "forward", from: "a", to: "b", request: { type: "command", ...call } });
+  };
+  const sentAt = (nowMs: number): number => {
+    clock.nowMs = nowMs;
+    messages.received({ type: "heartbeat", from: "b", to: "a", term: 1, commit: 0, match: 0, round: 1 });
+    return sent.length;
+  };
+  forward(1);
+  expect([0, 250, 300, 900].map(sentAt)).toEqual([0, 0, 1, 1]);
+  forward(2);
+  expect(sent).toHaveLength(2);
+});
+
 test("given five boards that send 100 Mbit/s, when the leader gets a write of 1 MB, then no follower's election timeout passes", () => {
   const electionMs = defaultReplicaOptions.raft.electionTimeoutMinUs / 1_000;
   expect(longestSilenceMs(true)).toBeLessThan(electionMs);
@@ -90,7 +108,7 @@ function longestSilenceMs(isPaced: boolean): number {
       const bytes = entries.reduce((sum, entry) => sum + (entry.kind === "command" ? entry.data.length : 0), 200);
       cable.push({ arrivalMs: (cable.at(-1)?.arrivalMs ?? nowMs) + bytes / bytesPerMs, message });
     };
-    const large = new LargeMessages(transmit, () => nowMs);
+    const large = new LargeMessages(transmit, () => nowMs, at);
     const send = isPaced ? large.send.bind(large) : transmit;
     return { ...startBoard(name, names, formattedDisk(name), options), cable, large, send };
   });

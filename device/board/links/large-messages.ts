@@ -20,9 +20,19 @@ const arrivalMsMax = 500;
 /** An unanswered message counts as lost after this time, so that its next copy is sent. */
 const answerMsMax = 1_000;
 
+/**
+ * Followers that forward at the same moment would keep the leader from reading their replies, and it would step down.
+ * So each board delays its first large command by this time for each board before it. Later ones follow the order of
+ * commits.
+ */
+const staggerMs = 150;
+
+/** A command counts as a first one after this long without any. */
+const burstGapMs = 3_000;
+
 type LargeMessage = Extract<PeerMessage, { readonly type: "append" | "forward" }>;
 
-type Transfer = { readonly board: BoardId; readonly message: LargeMessage };
+type Transfer = { readonly board: BoardId; readonly message: LargeMessage; readonly dueMs: number };
 
 type SentTransfer = Transfer & {
   readonly atMs: number;
@@ -34,6 +44,9 @@ type SentTransfer = Transfer & {
 export class LargeMessages {
   readonly #send: (board: BoardId, message: PeerMessage) => void;
   readonly #nowMs: () => number;
+  readonly #position: number;
+  /** The last large command that this board has forwarded. */
+  #forwarded: Pick<Transfer, "board" | "dueMs"> | null = null;
   /** The transfers that were not sent yet, the oldest first. The limits of Raft and of the gateway bound them. */
   #waiting: Transfer[] = [];
   /** The transfers that were sent, until they are answered or count as lost. */
@@ -41,7 +54,9 @@ export class LargeMessages {
   /** The last one of `#unanswered`, until it has arrived. */
   #underWay: SentTransfer | null = null;
 
-  constructor(send: (board: BoardId, message: PeerMessage) => void, nowMs: () => number) {
+  /** `position`: the number of boards before this one in the list of all boards. */
+  constructor(send: (board: BoardId, message: PeerMessage) => void, nowMs: () => number, position: number) {
+    this.#position = position;
     this.#send = send;
     this.#nowMs = nowMs;
   }
@@ -51,7 +66,7 @@ export class LargeMessages {
     this.#advance();
     if (isLarge(message)) {
       const isCopy = (known: Transfer): boolean => isSame(known.message, message);
-      if (!this.#waiting.some(isCopy) && !this.#unanswered.some(isCopy)) this.#waiting.push({ board, message });
+      if (!this.#waiting.some(isCopy) && !this.#unanswered.some(isCopy)) this.#add(board, message);
       this.#advance();
       return;
     }
@@ -72,12 +87,21 @@ export class LargeMessages {
     this.#advance();
   }
 
+  #add(board: BoardId, message: LargeMessage): void {
+    const nowMs = this.#nowMs();
+    const isInBurst = this.#forwarded?.board === board && nowMs - this.#forwarded.dueMs < burstGapMs;
+    const delayMs = message.type === "forward" && !isInBurst ? this.#position * staggerMs : 0;
+    const dueMs = nowMs + delayMs;
+    if (message.type === "forward") this.#forwarded = { board, dueMs };
+    this.#waiting.push({ board, message, dueMs });
+  }
+
   #advance(): void {
     if (this.#unanswered.length === 0 && this.#waiting.length === 0) return;
     const nowMs = this.#nowMs();
     this.#unanswered = this.#unanswered.filter(({ atMs }) => nowMs - atMs < answerMsMax);
     if (this.#underWay !== null && nowMs - this.#underWay.atMs < arrivalMsMax) return;
-    const next = this.#waiting.shift();
+    const next = nowMs >= (this.#waiting[0]?.dueMs ?? nowMs) ? this.#waiting.shift() : undefined;
     this.#underWay = next === undefined ? null : { ...next, atMs: nowMs, round: null };
     if (this.#underWay === null) return;
     this.#unanswered.push(this.#underWay);

@@ -76,10 +76,7 @@ export class Links {
   readonly #linkToPeer: ReadonlyMap<BoardId, Link>;
   readonly #routes = new ReplyRoutes();
   readonly #peers = new Outboxes<BoardId, PeerMessage>((board, messages) => this.#sendToPeer(board, messages));
-  readonly #large = new LargeMessages(
-    (board, message) => this.#peers.add(board, message),
-    () => this.#settings.nowMs(),
-  );
+  readonly #large: LargeMessages;
   readonly #replies = new ReplyOutbox({
     hasRoom: (via) => (this.#linkOf(via)?.connection.waitingBytes ?? 0) < replyBacklogBytesMax,
     send: (via, replies) => this.#sendReplies(via, replies),
@@ -92,6 +89,8 @@ export class Links {
     const { board, cluster, boards, brokers } = configuration;
     this.#settings = settings;
     this.#topics = topicsOf(cluster);
+    const position = boards.findIndex(({ name }) => name === board);
+    this.#large = new LargeMessages((to, message) => this.#peers.add(to, message), nowMs, position);
     const inboxes = new Map(boards.map(({ name, inbox }) => [name, inbox]));
     const inbound = new Inbound({
       board,
