@@ -158,6 +158,10 @@ export class HostileCluster {
     if (disk.isCompacting || raft.appliedIndex <= raft.snapshotIndex) return;
     const snapshot = raft.compact(raft.appliedIndex, trailing, stateBytes);
     process.machine.checkOwn(snapshot);
+    // A leader may keep more for its followers.
+    if (!process.view.leads && raft.baseIndex < snapshot.index - trailing) {
+      report("a request has the effect that it asks for", `it keeps the entries after ${raft.baseIndex} in memory`);
+    }
     disk.beginCompaction(snapshot, trailing);
   }
 
