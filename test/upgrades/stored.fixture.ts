@@ -24,7 +24,8 @@ const archives = new Map<ReleaseName, Archive>();
 
 /** The files of a release below a folder of its archive, by their paths in that folder. */
 export function readStored(release: ReleaseName, folder: string): Files {
-  const all: Archive = archives.get(release) ?? JSON.parse(brotliDecompressSync(readFileSync(archiveOf(release))).toString());
+  const all: Archive =
+    archives.get(release) ?? JSON.parse(brotliDecompressSync(readFileSync(archiveOf(release))).toString());
   archives.set(release, all);
   const inside = all.filter(([path]) => path.startsWith(`${folder}/`));
   if (inside.length === 0) throw new Error(`The archive of ${release} has no folder ${folder}.`);
