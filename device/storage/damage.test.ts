@@ -356,7 +356,7 @@ describe("files are missing or misplaced", () => {
     expect(openDisk(disk)).toEqual({
       kind: "refused",
       file: "boot",
-      reason: "it has format 2, and this version reads formats up to 1",
+      reason: "it has format 2, which this version does not know. Install the version of Adrift that ran here last.",
     });
   });
 });

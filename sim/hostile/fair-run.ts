@@ -52,9 +52,6 @@ export class FairRun {
   /** Advances all clocks to the next deadline. Only boards whose deadline has come are ticked, as on real boards. */
   #advance(): void {
     const { heartbeatUs, electionTimeoutMaxUs } = this.#cluster.setup.options;
-    for (const board of this.boards) {
-      if (this.isBusy && board.raft.role === "leader") this.execute(board, { kind: "propose", bytes: 1 });
-    }
     const waitsUs = this.boards.map(({ raft, process }) => raft.nextDeadline() - process.nowUs);
     const us = Math.max(0, Math.min(...waitsUs, this.isBusy ? heartbeatUs / 2 : electionTimeoutMaxUs));
     this.#nowUs += us;
@@ -62,6 +59,9 @@ export class FairRun {
       this.#input(board, { kind: (waitsUs[place] ?? 0) <= us ? "tick" : "pause", us });
     }
     this.#settle();
+    if (!this.isBusy || us === 0) return;
+    for (const board of this.boards)
+      if (board.raft.role === "leader") this.execute(board, { kind: "propose", bytes: 1 });
   }
 
   #settle(): void {
