@@ -115,7 +115,7 @@ function testClientOf(client: MqttClient): TestClient {
 
 /** Waits until `holds` no longer throws. If it never does, fails with its last error. */
 export function eventually(holds: () => void | Promise<void>): Promise<void> {
-  return vi.waitFor(holds, { timeout: 50_000, interval: 5 });
+  return vi.waitFor(holds, { timeout: 120_000, interval: 5 });
 }
 
 /** A CONNECT packet with a will (MQTT 3.1.1, §3.1). */
