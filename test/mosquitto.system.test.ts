@@ -44,6 +44,7 @@ describe.skipIf(lacks("mosquitto"))("given three boards with keys on Debian's mo
     const { status, out } = ask("status", "--as", "controller");
     expect(status).toBe(0);
     const [, ...rows] = out.trimEnd().split("\n");
+    expect(rows.pop()).toMatch(/^The state takes 0 of /);
     expect(rows.map((row) => row.split(/ +/)[0])).toEqual(boards);
     expect(rows.filter((row) => row.includes(" leader "))).toHaveLength(1);
     expect(out).not.toMatch(/silent|offline/);
