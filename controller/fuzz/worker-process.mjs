@@ -18,8 +18,12 @@ thread.on("message", (message) => {
   runBeganMs = message.kind === "progress" ? processorMs() : null;
   send(message);
 });
-thread.on("error", (error) => crash("a crash of the simulation", error?.stack ?? String(error)));
-thread.on("exit", (status) => crash("a crash of the simulation", `Its thread exited with status ${status}.`));
+// An error can overtake the thread's last messages, but its exit cannot.
+let thrown = null;
+thread.on("error", (error) => {
+  thrown = error?.stack ?? String(error);
+});
+thread.on("exit", (status) => crash("a crash of the simulation", thrown ?? `Its thread exited with status ${status}.`));
 
 // Processor time stands still while the machine is busy with other work, or asleep.
 setInterval(() => {
