@@ -21,8 +21,8 @@ const pauseMsMin = 1;
 export class ClientAccount {
   connections = 0;
   /** The times at which the client's rates will have made up for what it has sent and received. */
-  #sentUntilMs = 0;
-  #deliveredUntilMs = 0;
+  #sentUntilMs = Number.NEGATIVE_INFINITY;
+  #deliveredUntilMs = Number.NEGATIVE_INFINITY;
   readonly #paused: (() => void)[] = [];
   #timer: NodeJS.Timeout | null = null;
 
