@@ -20,18 +20,17 @@ export type Unreadable =
 /** Formats 1 and 2 both have this label, and differ in their content. The next format has the label 3. */
 const label = "1";
 
-const kinds = ["adrift-boot", "adrift-boot-number", "adrift-snapshot"] as const;
-type Kind = (typeof kinds)[number];
+const kinds = ["adrift-boot", "adrift-boot-number", "adrift-snapshot"];
 
 /** Encodes `text` as a file of this kind. */
-export function sealText(kind: Kind, text: string): Uint8Array {
+export function sealText(kind: string, text: string): Uint8Array {
   const bytes = asciiBytes(`00000000 ${kind} ${label}\n${text}`);
   writeAscii(bytes, 0, checksumText(bytes));
   return bytes;
 }
 
 /** Decodes a file of this kind and checks its checksum and label. */
-export function unsealText(kind: Kind, bytes: Uint8Array): Unsealed {
+export function unsealText(kind: string, bytes: Uint8Array): Unsealed {
   if (bytes.length < checksumLength) return { kind: "broken", reason: `it ends after ${bytes.length} bytes` };
   const endOfLine = bytes.indexOf(0x0a);
   const [, actualKind, actualLabel = ""] = readAscii(bytes, 0, Math.max(endOfLine, 0)).split(" ");
@@ -49,7 +48,7 @@ export function unsealText(kind: Kind, bytes: Uint8Array): Unsealed {
   }
   if (actualKind !== kind || actualLabel !== label) {
     // A known file in the place of another one is a misdirected write.
-    const isKnown = actualLabel === label && kinds.some((known) => known === actualKind);
+    const isKnown = actualLabel === label && kinds.includes(actualKind ?? "");
     const reason = `it is labelled "${actualKind} ${actualLabel}", not "${kind} ${label}"`;
     return { kind: isKnown ? "broken" : "unknown", reason };
   }
