@@ -1,6 +1,6 @@
 /**
  * What a board may send to boards of format 1, during an update. They have only the machine `kv`, without fences. They
- * would apply any other command differently, and their state would differ for ever.
+ * would apply any other command differently, and their state would stay different.
  */
 
 import type { Json } from "../../json.ts";

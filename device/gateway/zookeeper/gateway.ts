@@ -243,7 +243,7 @@ export class ZooKeeperGateway {
 
   #onConnected(connection: Connection, handshake: Handshake, applied: AppliedStep): void {
     // A client that has seen a later state than this cluster belongs to another one, or to one that lost its data. It
-    // gets no session. But it must learn that its old one is unknown, or it would try to resume that for ever.
+    // gets no session. But it must learn that its old one is unknown, or it would keep trying to resume that.
     const isAhead = this.#rules.isAhead(handshake.request.lastZxid, applied.zxid);
     if (connection.state === "closed" || (isAhead && !("error" in applied.result))) {
       this.#connections.close(connection);
