@@ -17,6 +17,7 @@ import {
   type Save,
   simpleConfiguration,
 } from "../raft/index.ts";
+import { assertInvariant } from "../raft/invariant.ts";
 import { type BootRecord, declareIncomplete, type Recovered, type Storage } from "../storage/index.ts";
 import type { Administration, JoinRequest, PeerMessage, Reply, Request } from "../transport/protocol.ts";
 import { CommitNotices } from "./commit-notices.ts";
@@ -193,7 +194,7 @@ export class Replica {
 
   /** Notes the quota that another board has reported for itself. */
   quotaReported(board: BoardId, bytes: number): void {
-    if (board !== this.#settings.board) this.#reportedQuotas.set(board, bytes);
+    this.#reportedQuotas.set(board, bytes);
   }
 
   /**
@@ -314,8 +315,9 @@ export class Replica {
     if (leads !== this.#acceptsRequests) {
       this.#acceptsRequests = leads;
       this.#settings.wire.takeRequests(leads);
-      if (!leads) requests.leadershipLost();
     }
+    // Not only after a change: a board may win, propose and be deposed within one batch.
+    if (!leads) requests.leadershipLost();
     if (raft.leader === null) requests.leaderLost();
     this.#publishIfChanged(raft);
   }
@@ -465,8 +467,9 @@ export class Replica {
   #replyToBoard(raft: Raft, via: Via, reply: Reply): void {
     const { board, boards, wire } = this.#settings;
     const to = boards[-1 - via];
+    assertInvariant(to !== undefined, "a negative route is that of a board", () => `route ${via}`);
     if (to === board) wire.forwardReply?.(reply);
-    else if (to !== undefined) wire.send(to, { type: "forwardReply", from: raft.id, to, reply });
+    else wire.send(to, { type: "forwardReply", from: raft.id, to, reply });
   }
 
   #answerJoin(raft: Raft, request: JoinRequest): void {

@@ -97,7 +97,7 @@ export class Requests {
     this.#pending.answerReads((index) => raft.mayAnswerRead(index), this.#ask);
   }
 
-  /** Call when this board stops leading. Rejects the pending commands. */
+  /** Call while this board does not lead. Rejects the pending commands. */
   leadershipLost(): void {
     this.#pending.leadershipLost(this.#settings.raft.leader);
   }
