@@ -432,3 +432,10 @@ function listMachine(): Machine {
     check: () => null,
   };
 }
+
+it("given no room, then a write fits only into a machine without a footprint", () => {
+  const write = { op: "write", key: "x", value: 1 };
+  const { footprint: _, ...uncounted } = createKeyValue();
+  expect(bench().host.fit("kv", write, 0)).toBeNull();
+  expect(bench({ machines: () => [uncounted] }).host.fit("kv", write, 0)).toEqual({ command: write, growthBytes: 0 });
+});

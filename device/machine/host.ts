@@ -13,7 +13,7 @@ import { checkFence, refusedByFence } from "./fence.ts";
 import { acceptingFormat1 } from "./format-1.ts";
 import { isCount, isList, isObject } from "./json-shape.ts";
 import { decodeCommand, type LogCommand, type SessionCommand } from "./log-command.ts";
-import type { Machine, MachineResult } from "./machine.ts";
+import type { Fitted, Machine, MachineResult } from "./machine.ts";
 import { refusalName, refusedFor } from "./refusal.ts";
 import {
   type AnswerSizes,
@@ -87,6 +87,9 @@ export type MachineHost = {
 
   /** The estimated bytes of heap that all machines take. */
   sizeBytes(): number;
+
+  /** Fits a command into `roomBytes`, as `Footprint.fit` does. For a machine without a footprint, every command fits. */
+  fit(machine: string, command: Json, roomBytes: number): Fitted | null;
 
   /** The memory that the sessions' stored answers take. */
   readonly answers: AnswerSizes;
@@ -189,6 +192,11 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
       let bytes = 0;
       for (const { footprint } of state.machines.values()) bytes += footprint?.sizeBytes() ?? 0;
       return bytes;
+    },
+
+    fit(name, command, roomBytes) {
+      const footprint = state.machines.get(name)?.footprint;
+      return footprint === undefined ? { command, growthBytes: 0 } : footprint.fit(command, roomBytes);
     },
 
     answers: {

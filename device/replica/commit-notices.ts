@@ -4,6 +4,7 @@
  */
 
 import type { FollowerStatus, Heartbeat, LogIndex, MemberId, Message, Raft, Term } from "../raft/index.ts";
+import { assertInvariant } from "../raft/invariant.ts";
 
 /** The part of the core that is needed. */
 type Leader = Pick<Raft, "term" | "commitIndex" | "commitNotice" | "expedite"> & {
@@ -54,7 +55,8 @@ export class CommitNotices {
       if (committed <= (this.#sentCommit.get(member) ?? 0)) continue;
       this.#note(member, committed);
       const notice = this.#raft.commitNotice(member);
-      if (notice !== null) notices.push(notice);
+      assertInvariant(notice !== null, "a leader has a notice for each follower", () => `none for ${member}`);
+      notices.push(notice);
     }
     return notices;
   }

@@ -45,7 +45,8 @@ export class OutgoingSnapshots {
       this.#byMember.set(to, outgoing);
     }
     const { parts, kept } = outgoing;
-    while (outgoing.firstKept + kept.length <= part) {
+    let state = kept[part - outgoing.firstKept];
+    while (state === undefined) {
       const next = parts.next();
       if (next.done) return null;
       kept.push({ ...next.value, offset: outgoing.takenBytes });
@@ -54,9 +55,8 @@ export class OutgoingSnapshots {
         kept.shift();
         outgoing.firstKept += 1;
       }
+      state = kept[part - outgoing.firstKept];
     }
-    const state = kept[part - outgoing.firstKept];
-    if (state === undefined) return null;
     // The size is known only at the end. A board of format 1 would install a first part that reaches `size`.
     return state.isLast && part > 0 ? { ...message, ...state, size: outgoing.takenBytes } : { ...message, ...state };
   }

@@ -15,7 +15,7 @@ import type { ReplicaOptions } from "./options.ts";
 /** What to log for a request, and how much that may add to the state. */
 export type Admitted = { readonly entry: SessionCommand; readonly growthBytes: number };
 
-/** The answers that a session may always keep. */
+/** The answers that a session may always keep, unless the limit for all sessions together is lower. */
 const sessionAnswerBytesFree = 16 * 1_024;
 
 /** JSON text takes at most about this many times its length in the heap, as a list of empty objects does. */
@@ -46,7 +46,6 @@ export class Quota {
   /** The smallest quota of this board and the other members. */
   get bytes(): number {
     let bytes = this.#options.quotaBytes;
-    if (this.#reported.size === 0) return bytes;
     for (const member of membersOf(this.#raft.configuration)) {
       bytes = Math.min(bytes, this.#reported.get(boardOf(member)) ?? bytes);
     }
@@ -63,8 +62,7 @@ export class Quota {
     this.#startOverInNewTerm();
     if (this.#keepsTooManyAnswers(entry)) return { entry: refusalOf(entry, "answers"), growthBytes: 0 };
     const roomBytes = Math.max(0, this.bytes - this.#machines.sizeBytes());
-    const footprint = this.#machines.machines.get(entry.machine)?.footprint;
-    const fitted = footprint === undefined ? { ...entry, growthBytes: 0 } : footprint.fit(entry.command, roomBytes);
+    const fitted = this.#machines.fit(entry.machine, entry.command, roomBytes);
     const growthBytes = fitted?.growthBytes ?? 0;
     if (growthBytes > 0 && growthBytes + this.#reservedBytes > roomBytes) return null;
     if (fitted?.command === entry.command) return { entry, growthBytes };
@@ -88,8 +86,9 @@ export class Quota {
 
   #keepsTooManyAnswers({ session, firstPending }: SessionCommand): boolean {
     const { answers } = this.#machines;
-    if (answers.totalBytes() <= this.#options.answerBytesMax) return false;
-    return answers.bytesFrom(session, firstPending) > sessionAnswerBytesFree;
+    const { answerBytesMax } = this.#options;
+    if (answers.totalBytes() <= answerBytesMax) return false;
+    return answers.bytesFrom(session, firstPending) > Math.min(sessionAnswerBytesFree, answerBytesMax);
   }
 
   /** Reserves room for the entries of earlier leaders by their length, since decoding all of them could take long. */

@@ -21,22 +21,26 @@ export class Shares {
 
   /** Whether a client may take `amount` more. A client that holds nothing may take all that is free. */
   hasRoom(client: string, amount: number): boolean {
-    const held = this.#held.get(client) ?? 0;
+    const held = this.#heldBy(client);
     return amount <= this.#free && (held === 0 || held + amount <= this.#free);
   }
 
   take(client: string, amount: number): void {
     if (amount === 0) return;
     this.#free -= amount;
-    this.#held.set(client, (this.#held.get(client) ?? 0) + amount);
+    this.#held.set(client, this.#heldBy(client) + amount);
   }
 
   /** Returns `amount` that the client had taken. */
   release(client: string, amount: number): void {
     if (amount === 0) return;
     this.#free += amount;
-    const left = (this.#held.get(client) ?? 0) - amount;
+    const left = this.#heldBy(client) - amount;
     if (left > 0) this.#held.set(client, left);
     else this.#held.delete(client);
+  }
+
+  #heldBy(client: string): number {
+    return this.#held.get(client) ?? 0;
   }
 }

@@ -79,11 +79,11 @@ export class Upkeep {
     for (const { name, upkeep } of machines.machines.values()) {
       if (upkeep === undefined) continue;
       const timeMs = wallMs();
-      const expired = this.#expired(name, upkeep.timeouts(), nowUs).slice(0, expiredMax);
+      const { expired, ending } = this.#review(name, upkeep.timeouts(), nowUs);
       const command = upkeep.commandFor(expired, timeMs);
       if (command === null) continue;
       const proposed = raft.propose(encodeCommand({ kind: "upkeep", machine: name, command, timeMs }));
-      if (proposed.ok) this.#ending.set(name, new Set([...(this.#ending.get(name) ?? []), ...expired]));
+      if (proposed.ok) for (const session of expired) ending.add(session);
     }
   }
 
@@ -116,8 +116,8 @@ export class Upkeep {
     this.#ending = new Map();
   }
 
-  /** The sessions whose timeout has passed. Forgets those that have ended. */
-  #expired(machine: string, timeouts: Iterable<readonly [session: number, timeoutMs: number]>, nowUs: number) {
+  /** The sessions to end now, and the set of those that are already about to end. Forgets those that have ended. */
+  #review(machine: string, timeouts: Iterable<readonly [session: number, timeoutMs: number]>, nowUs: number) {
     const { rules, onActive } = this.#settings;
     const before = this.#tableOf(machine);
     const table = new Map<number, number>();
@@ -133,7 +133,7 @@ export class Upkeep {
     }
     this.#silentSinceUs.set(machine, table);
     this.#ending.set(machine, ending);
-    return expired;
+    return { expired: expired.slice(0, expiredMax), ending };
   }
 
   #tableOf(machine: string): Map<number, number> {
