@@ -75,8 +75,7 @@ export function quorumReached(
 ): number {
   let lowest = Number.POSITIVE_INFINITY;
   for (const group of rules.quorumGroups(configuration)) {
-    const place = rules.majorityOf(group.length) - 1;
-    lowest = Math.min(lowest, nthHighest(group.map(reached), place));
+    lowest = Math.min(lowest, highestReachedBy(rules.majorityOf(group.length), group.map(reached)));
   }
   return lowest;
 }
@@ -142,16 +141,14 @@ function sameMembers(left: readonly MemberId[], right: readonly MemberId[]): boo
   return left.length === right.length && left.every((member, place) => member === right[place]);
 }
 
-/** The number at position `place` (from 0) in descending order. Insertion sort, since groups are small. */
-function nthHighest(numbers: number[], place: number): number {
-  for (let next = 1; next < numbers.length; next += 1) {
-    const number = numbers[next] ?? 0;
-    let hole = next;
-    while (hole > 0 && (numbers[hole - 1] ?? 0) < number) {
-      numbers[hole] = numbers[hole - 1] ?? 0;
-      hole -= 1;
-    }
-    numbers[hole] = number;
+/** The highest number that at least `count` of `numbers` reach. Groups are small, so counting is faster than sorting. */
+function highestReachedBy(count: number, numbers: readonly number[]): number {
+  let highest = Number.NEGATIVE_INFINITY;
+  for (const candidate of numbers) {
+    if (candidate <= highest) continue;
+    let reaching = 0;
+    for (const number of numbers) if (number >= candidate) reaching += 1;
+    if (reaching >= count) highest = candidate;
   }
-  return numbers[place] ?? 0;
+  return highest;
 }

@@ -11,7 +11,9 @@ export function describeEntry(entry: Entry): string {
     case "empty":
       return `${place} empty`;
     case "command":
-      return `${place} "${entry.data}"`;
+      return entry.data.length > 100
+        ? `${place} "${entry.data.slice(0, 20)}" and ${entry.data.length - 20} more bytes`
+        : `${place} "${entry.data}"`;
     case "configuration":
       return `${place} ${describeConfiguration(entry.configuration)}`;
     default:

@@ -29,11 +29,11 @@ export function sendDueHeartbeats(state: State, leadership: Leadership): void {
 
 function nextRound(state: State, leadership: Leadership): void {
   const { pendingRounds } = leadership;
-  leadership.round += 1;
-  pendingRounds.push({ round: leadership.round, startedAt: state.now });
   // Older rounds cannot renew a lease. While appends replace heartbeats, a majority may answer no round for hours.
   const since = state.now - state.options.electionTimeoutMinUs;
   while ((pendingRounds[0]?.startedAt ?? state.now) < since) pendingRounds.shift();
+  leadership.round += 1;
+  pendingRounds.push({ round: leadership.round, startedAt: state.now });
 }
 
 function sendHeartbeat(state: State, leadership: Leadership, progress: Progress): void {

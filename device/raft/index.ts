@@ -10,7 +10,7 @@ export type {
   Save,
 } from "./effects.ts";
 export { InvariantViolation, LostEntries } from "./invariant.ts";
-export { checkOptions, defaultRaftOptions, type RaftOptions } from "./options.ts";
+export { assertOptions, defaultRaftOptions, type RaftOptions } from "./options.ts";
 export type { Pending } from "./pending.ts";
 export { type FollowerStatus, type Proposed, Raft, type RaftSettings } from "./raft.ts";
 export { type Rules, rules } from "./rules.ts";

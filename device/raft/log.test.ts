@@ -1,11 +1,16 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
-import { commandBytes, Log, sizeOf } from "./log.ts";
+import { commandBytes, Log, type RecoveredLog, sizeOf } from "./log.ts";
+import { rules } from "./rules.ts";
 import type { Configuration, Entry, Snapshot, Term } from "./types.ts";
 
 const initial = simpleConfiguration(["a", "b", "c"]);
 const changed = simpleConfiguration(["a", "b"]);
+
+function recover(recovered: RecoveredLog): Log {
+  return new Log(initial, recovered, rules);
+}
 
 function command(index: number, term: Term, data = "x"): Entry {
   return { kind: "command", index, term, data };
@@ -20,7 +25,7 @@ function snapshotAt(index: number, term: Term, configuration = initial): Snapsho
 }
 
 function logOf(...terms: readonly Term[]): Log {
-  return new Log(initial, { snapshot: null, entries: terms.map((term, place) => command(place + 1, term)) });
+  return recover({ snapshot: null, entries: terms.map((term, place) => command(place + 1, term)) });
 }
 
 describe("a recovered log", () => {
@@ -46,14 +51,14 @@ describe("a recovered log", () => {
   });
 
   test("a snapshot alone is a log that ends there", () => {
-    const log = new Log(initial, { snapshot: snapshotAt(5, 2, changed), entries: [] });
+    const log = recover({ snapshot: snapshotAt(5, 2, changed), entries: [] });
     expect([log.baseIndex, log.lastIndex, log.lastTerm, log.durableIndex]).toEqual([5, 5, 2, 5]);
     expect([log.configuration, log.configurationIndex]).toEqual([changed, 5]);
   });
 
   test("entries below the snapshot are kept for slow followers; the oldest of them serves as the base", () => {
     const entries = [command(3, 1), command(4, 1), command(5, 2), command(6, 2)];
-    const log = new Log(initial, { snapshot: snapshotAt(5, 2), entries });
+    const log = recover({ snapshot: snapshotAt(5, 2), entries });
     expect([log.baseIndex, log.termAt(3), log.entryAt(3), log.termAt(2)]).toEqual([3, 1, null, null]);
     expect(log.slice(4, 10, 1000)).toEqual(entries.slice(1));
   });
@@ -61,29 +66,25 @@ describe("a recovered log", () => {
   test("a configuration below the snapshot is superseded by the snapshot's, one above it is in force", () => {
     const other = simpleConfiguration(["a"]);
     const entries = [command(3, 1), change(4, 1, other), command(5, 1), change(6, 1, changed)];
-    const log = new Log(initial, { snapshot: snapshotAt(5, 1, initial), entries });
+    const log = recover({ snapshot: snapshotAt(5, 1, initial), entries });
     expect([log.configuration, log.configurationAt(5), log.configurationIndex]).toEqual([changed, initial, 6]);
     log.truncateFrom(6);
     expect([log.configuration, log.configurationIndex]).toEqual([initial, 5]);
   });
 
   test("a gap, a log that ends before its snapshot, and one that contradicts it stop the board", () => {
-    expect(() => new Log(initial, { snapshot: null, entries: [command(1, 1), command(3, 1)] })).toThrow("no gap");
-    expect(() => new Log(initial, { snapshot: null, entries: [command(2, 1)] })).toThrow("no gap");
+    expect(() => recover({ snapshot: null, entries: [command(1, 1), command(3, 1)] })).toThrow("no gap");
+    expect(() => recover({ snapshot: null, entries: [command(2, 1)] })).toThrow("no gap");
     const snapshot = snapshotAt(5, 2);
-    expect(() => new Log(initial, { snapshot, entries: [command(7, 2)] })).toThrow("no gap");
-    expect(() => new Log(initial, { snapshot, entries: [command(3, 1), command(4, 1)] })).toThrow(
-      "agrees with its snapshot",
-    );
-    expect(() => new Log(initial, { snapshot, entries: [command(4, 1), command(5, 1)] })).toThrow(
-      "agrees with its snapshot",
-    );
+    expect(() => recover({ snapshot, entries: [command(7, 2)] })).toThrow("no gap");
+    expect(() => recover({ snapshot, entries: [command(3, 1), command(4, 1)] })).toThrow("agrees with its snapshot");
+    expect(() => recover({ snapshot, entries: [command(4, 1), command(5, 1)] })).toThrow("agrees with its snapshot");
   });
 });
 
 describe("reading the log", () => {
   test("a slice respects both limits but has at least one entry", () => {
-    const log = new Log(initial, {
+    const log = recover({
       snapshot: null,
       entries: [1, 2, 3].map((index) => command(index, 1, "x".repeat(68))),
     });

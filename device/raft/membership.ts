@@ -1,8 +1,9 @@
 /** Membership changes, one at a time (§4). */
 
 import { isJoint, isQuorum, isVoter, leaveJoint, planChange, type Target } from "./configuration.ts";
+import { assertInvariant } from "./invariant.ts";
 import { syncProgress } from "./leadership.ts";
-import { appendOwn, becomeFollower, type Leadership, type State } from "./state.ts";
+import { appendOwn, becomeFollower, type Leadership, progressOf, type State } from "./state.ts";
 import { mostUpToDateFollower, sendTimeoutNow } from "./transfer.ts";
 import type { Configuration, LogIndex } from "./types.ts";
 
@@ -41,7 +42,7 @@ export function changeMembers(
 function isQuorumActiveIn(state: State, leadership: Leadership, configuration: Configuration): boolean {
   const since = state.now - state.options.electionTimeoutMaxUs;
   return isQuorum(configuration, state.rules, (voter) => {
-    return voter === state.id || (leadership.progress.get(voter)?.lastContactAt ?? Number.NEGATIVE_INFINITY) > since;
+    return voter === state.id || progressOf(leadership, voter).lastContactAt > since;
   });
 }
 
@@ -70,7 +71,8 @@ export function configurationCommitted(state: State, leadership: Leadership): vo
 /** A leader without a vote in the new configuration hands over to the most up-to-date follower (§4.2.2). */
 function handOverAndStepDown(state: State, leadership: Leadership, configuration: Configuration): void {
   const successor = mostUpToDateFollower(leadership, configuration.voters);
-  if (successor !== null) sendTimeoutNow(state, leadership, successor);
+  assertInvariant(successor !== null, "a configuration has a voter", () => `${state.id} has no successor`);
+  sendTimeoutNow(state, leadership, successor);
   becomeFollower(state, null, "it has no vote in the new configuration");
 }
 

@@ -85,22 +85,30 @@ export function nextRetryTimeoutUs(
   return Math.min(Math.max(2 * lastTimeoutUs, heartbeatUs), electionTimeoutMaxUs);
 }
 
-/** Returns what is wrong with these settings, or `null`. */
-export function checkOptions(options: RaftOptions): string | null {
+/** Throws a `RangeError` if a setting is invalid. Its `cause` is the text of what is wrong. */
+export function assertOptions(options: RaftOptions): void {
   for (const [name, value] of Object.entries(options)) {
+    if (typeof value !== "number" || name === "clockDriftMaxPpm") continue;
     const least = name === "batchIntervalUs" ? 0 : 1;
-    if (typeof value === "number" && (!Number.isSafeInteger(value) || value < least) && name !== "clockDriftMaxPpm") {
-      return `${name} is ${value}; it must be a whole number of at least ${least}`;
+    if (!Number.isSafeInteger(value) || value < least) {
+      throw invalid(`${name} is ${value}; it must be a whole number of at least ${least}`);
     }
   }
   if (options.electionTimeoutMinUs >= options.electionTimeoutMaxUs) {
-    return `electionTimeoutMinUs (${options.electionTimeoutMinUs}) must be less than electionTimeoutMaxUs (${options.electionTimeoutMaxUs})`;
+    throw invalid(
+      `electionTimeoutMinUs (${options.electionTimeoutMinUs}) must be less than electionTimeoutMaxUs (${options.electionTimeoutMaxUs})`,
+    );
   }
   if (options.electionTimeoutMinUs < 2 * options.heartbeatUs) {
-    return `electionTimeoutMinUs (${options.electionTimeoutMinUs}) must be at least two heartbeat intervals (${2 * options.heartbeatUs}), or one lost heartbeat starts an election`;
+    throw invalid(
+      `electionTimeoutMinUs (${options.electionTimeoutMinUs}) must be at least two heartbeat intervals (${2 * options.heartbeatUs}), or one lost heartbeat starts an election`,
+    );
   }
   if (options.clockDriftMaxPpm < 0 || options.clockDriftMaxPpm >= 1_000_000) {
-    return `clockDriftMaxPpm is ${options.clockDriftMaxPpm}; it must be from 0 to 999999`;
+    throw invalid(`clockDriftMaxPpm is ${options.clockDriftMaxPpm}; it must be from 0 to 999999`);
   }
-  return null;
+}
+
+function invalid(reason: string): RangeError {
+  return new RangeError(`Raft's options: ${reason}.`, { cause: reason });
 }

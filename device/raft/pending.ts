@@ -31,7 +31,7 @@ export function pendingOf({ role, log, commitIndex, incoming, forwardedReads }: 
     reads: forwardedReads.size + (leadership?.reads.length ?? 0),
     leadershipTransfers: leadership?.transfer ? 1 : 0,
     memberChanges: configurationIndex > commitIndex || (isJoint(configuration) && configuration.autoLeave) ? 1 : 0,
-    snapshotTransfers: sendings.filter(({ mode }) => mode === "snapshot").length + (incoming === null ? 0 : 1),
+    snapshotTransfers: sendings.filter(({ mode }) => mode === "snapshot").length + Number(incoming !== null),
     appendsInFlight: pipelines.reduce((sum, { inFlight }) => sum + inFlight.length, 0),
     bytesInFlight: pipelines.reduce((sum, { bytesInFlight }) => sum + bytesInFlight, 0),
   };

@@ -50,6 +50,13 @@ export class Network {
     }
   }
 
+  /** Takes the messages that were sent since the last call of `next`, so that they arrive only if the caller delivers them. */
+  intercept(): readonly Letter[] {
+    const letters = this.#mail.all.slice(this.#taken);
+    this.#taken += letters.length;
+    return letters;
+  }
+
   /** Replaces the cut by another one, which affects `board`. With `isSplit`, it separates two sides completely. */
   cut(board: MemberId, isSplit = false): void {
     const random = this.#random;

@@ -111,7 +111,8 @@ export class Scheduler {
     switch (move) {
       case "propose":
         for (let left = random.pick([1, 1, 2, 5]); left > 0; left -= 1) {
-          this.#input(leader, { kind: "propose", bytes: random.pick([1, 1, 20, 100]) });
+          const sizes = random.chance(this.#temper.largeCommands, 100) ? [300_000, 600_000] : [1, 1, 20, 100];
+          this.#input(leader, { kind: "propose", bytes: random.pick(sizes) });
         }
         return;
       case "read":
@@ -157,6 +158,9 @@ export class Scheduler {
         this.#move(random.pick(["cut", "cut", "stall"]), board);
         this.#continueAndHeal();
         return;
+      case "outdate":
+        this.#outdate(leader);
+        return;
       case "stall":
         this.#stalled = random.chance(1, 2) ? [board] : [board, random.pick(this.#boards)];
         return;
@@ -177,6 +181,27 @@ export class Scheduler {
     this.#workFor(random.pick([0, 5 * this.#boards.length]));
     this.#timeOut(random.pick(this.#boards.filter((other) => other !== leader)));
     if (random.chance(1, 2)) this.#continueAndHeal();
+  }
+
+  /** The messages of a request arrive only after the leader has given up on them and has served further requests. */
+  #outdate(leader: Board): void {
+    const random = this.#random;
+    const { boards, options } = this.#cluster.setup;
+    this.#workFor(10 * boards.length);
+    const request = random.pick([...requests, "transfer", "transfer"]);
+    if (request === "transfer") this.#input(leader, { kind: request, to: random.pick(boards) });
+    else this.#move(request, leader);
+    const late = this.#network.intercept();
+    const stepUs = options.electionTimeoutMinUs / 2;
+    for (let leftUs = random.pick([0, stepUs, options.electionTimeoutMaxUs]); leftUs > 0; leftUs -= stepUs) {
+      this.#input(leader, { kind: "tick", us: stepUs });
+      this.#workFor(4 * boards.length);
+    }
+    for (let left = random.between(1, 4); left > 0; left -= 1) {
+      this.#move(random.pick(["propose", "changeMembers", "changeMembers", "compact"]), leader);
+      this.#workFor(6 * boards.length);
+    }
+    for (const letter of late) this.#execute(delivery(letter, this.#isBatched()));
   }
 
   /** The latest leader commits and mostly compacts entries that boards behind the fault lack, or have not acknowledged. */

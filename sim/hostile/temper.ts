@@ -23,6 +23,7 @@ export const moves = [
   "cut",
   "depose",
   "leaveBehind",
+  "outdate",
   "stall",
   "heal",
 ] as const;
@@ -52,6 +53,8 @@ export type Temper = {
   readonly diskSpeed: number;
   /** The chance that an input is not followed by a drain. */
   readonly batching: number;
+  /** The chance that a command is so large that boards extend their timeouts. */
+  readonly largeCommands: number;
 };
 
 /** The weights to choose from, for moves without which little else can happen. */
@@ -61,6 +64,7 @@ const weights: Partial<Record<Move, readonly number[]>> = {
   read: [0, 2, 6, 12],
   depose: [0, 2, 4, 8],
   leaveBehind: [0, 2, 4],
+  outdate: [0, 1, 2, 4],
   heal: [1, 2, 4],
 };
 
@@ -83,6 +87,7 @@ export function drawTemper(random: Random): Temper {
     lateness: random.pick([0, 30, 100]),
     diskSpeed: random.pick([5, 30, 100]),
     batching: random.pick([0, 0, 10, 50]),
+    largeCommands: random.pick([0, 0, 0, 0, 2]),
   };
 }
 

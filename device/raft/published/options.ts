@@ -31,7 +31,13 @@ export const defaultRaftOptions: core.RaftOptions & ChunkOptions = {
 
 /** Returns what is wrong with these settings, or `null`. */
 export function checkOptions(options: RaftOptions): string | null {
-  return core.checkOptions({ ...defaultRaftOptions, ...options });
+  try {
+    core.assertOptions({ ...defaultRaftOptions, ...options });
+    return null;
+  } catch (error) {
+    if (error instanceof RangeError) return String(error.cause);
+    throw error;
+  }
 }
 
 /** The set of rules that a core uses. Rules that are missing at run time are the correct ones. */
