@@ -188,7 +188,7 @@ export class Scheduler {
     const random = this.#random;
     const { boards, options } = this.#cluster.setup;
     this.#workFor(10 * boards.length);
-    const request = random.pick([...requests, "transfer", "transfer"]);
+    const request = random.pick<Move>([...requests, "transfer", "transfer"]);
     if (request === "transfer") this.#input(leader, { kind: request, to: random.pick(boards) });
     else this.#move(request, leader);
     const late = this.#network.intercept();

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { createRandom } from "../../random.ts";
 import {
   type Configuration,
+  checkOptions,
   defaultRaftOptions,
   type Effects,
   type Entry,
@@ -230,4 +231,13 @@ describe("the published core", () => {
     }
     expect(snapshots).toBeGreaterThan(20);
   });
+});
+
+test.each([
+  [{ clockDriftMaxPpm: 0, batchIntervalUs: 0 }, null],
+  [{ snapshotChunkBytes: 0.5 }, "snapshotChunkBytes is 0.5; it must be a whole number of at least 1"],
+  [{ electionTimeoutMaxUs: 300_000 }, "electionTimeoutMinUs (300000) must be less than electionTimeoutMaxUs (300000)"],
+  [{ clockDriftMaxPpm: -1 }, "clockDriftMaxPpm is -1; it must be from 0 to 999999"],
+])("given the options %j, then checkOptions returns %s", (options, wrong) => {
+  expect(checkOptions({ ...defaultRaftOptions, ...options })).toBe(wrong);
 });
