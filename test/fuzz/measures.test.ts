@@ -35,6 +35,18 @@ describe("the coverage of a campaign", () => {
     ]);
   });
 
+  it.each([
+    ["if (!(error instanceof InvariantViolation)) throw error;", true],
+    ["if (!(error instanceof DiskError)) throw error;", false],
+    ["if (!(other instanceof InvariantViolation)) throw error;", false],
+    ["if (error instanceof InvariantViolation) throw error;", false],
+    ["if (!(error instanceof InvariantViolation)) retry();", false],
+  ])("given a catch that begins with `%s`, then it is an assertion's failure path: %s", (first, isAssertion) => {
+    const { measured } = instrument({ path: "catch.ts", text: `try { step(); } catch (error) { ${first} stop(); }` });
+    for (const site of measured.sites) if (site.start < measured.text.indexOf("catch")) site.seeds.push(1);
+    expect(unreachedOf(measured)).toMatchObject([{ isAssertion }]);
+  });
+
   it("given a condition that is never true, then its seeds reach the condition, but not the code behind it", () => {
     const reaching = (code: string) => {
       const start = source.text.indexOf(code);

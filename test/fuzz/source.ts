@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "@babel/parser";
-import { type Node, traverseFast } from "@babel/types";
+import { type CatchClause, isIdentifier, type Node, traverseFast } from "@babel/types";
 
 export const root = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -56,6 +56,8 @@ export function assertionsOf({ text }: Source): { readonly whole: readonly Span[
     } else if (node.type === "IfStatement" && isFailure(node.consequent)) {
       failing.push(node.consequent);
       if (!node.alternate) whole.push(node);
+    } else if (node.type === "CatchClause" && catchesOnlyViolations(node)) {
+      failing.push(node.body);
     } else if (isFailure(node)) {
       whole.push(node);
       failing.push(node);
@@ -67,6 +69,21 @@ export function assertionsOf({ text }: Source): { readonly whole: readonly Span[
 
 function isAssertInvariant(name: Node | null | undefined): boolean {
   return name?.type === "Identifier" && name.name === "assertInvariant";
+}
+
+/** Whether a `catch (error)` begins with `if (!(error instanceof InvariantViolation)) throw error;`. */
+function catchesOnlyViolations({ param, body }: CatchClause): boolean {
+  const [first] = body.body;
+  if (!isIdentifier(param) || first?.type !== "IfStatement") return false;
+  const { test, consequent } = first;
+  const negated = test.type === "UnaryExpression" && test.operator === "!" ? test.argument : null;
+  return (
+    negated?.type === "BinaryExpression" &&
+    negated.operator === "instanceof" &&
+    isIdentifier(negated.left, { name: param.name }) &&
+    isIdentifier(negated.right, { name: "InvariantViolation" }) &&
+    consequent.type === "ThrowStatement"
+  );
 }
 
 /** Whether this code only reports an impossible state: it throws, the compiler excludes it, or it builds such an error. */
