@@ -107,9 +107,11 @@ function pendingIn({ leader, boards }: World): readonly string[] {
   const configuration = leader?.replica?.raft?.configuration;
   if (configuration === undefined) return ["no board leads"];
   return boards.flatMap(({ name, replica }) => {
-    if (replica === null || replica.raft === null) return [`${name} is not running`];
-    const isMember = membersOf(configuration).includes(replica.raft.id);
-    const counters = isMember ? { ...replica.raft.pending, ...replica.pending } : { requests: replica.requestsWaiting };
+    if (replica === null) return [`${name} is not running`];
+    const { raft, pending, status } = replica;
+    if (raft === null || pending === null) return [`${name} is ${status.role}`];
+    const isMember = membersOf(configuration).includes(raft.id);
+    const counters = isMember ? { ...raft.pending, ...pending } : { requests: pending.requests };
     return Object.entries(counters).flatMap(([what, count]) => (count === 0 ? [] : [`${what} of ${name} is ${count}`]));
   });
 }

@@ -1,7 +1,7 @@
 /** A fake real bench: a simulated world behind the interface of real benches, in virtual time. */
 
+import { replicaOptionsOf } from "../../device/board/configuration/replica-options.ts";
 import { boardOf } from "../../device/replica/identity.ts";
-import { replicaOptionsOf } from "../../device/replica/options.ts";
 import type { BoardStatus } from "../../device/transport/envelope.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type { SimBoard } from "../../sim/sim-board.ts";

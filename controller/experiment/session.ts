@@ -3,9 +3,10 @@
  * arguments and acts always give an identical run, however often it is stopped.
  */
 
+import { replicaOptionsOf } from "../../device/board/configuration/replica-options.ts";
 import type { RaftOptions } from "../../device/raft/index.ts";
 import { createRandom, type Random } from "../../device/random.ts";
-import { type ReplicaOptions, replicaOptionsOf } from "../../device/replica/options.ts";
+import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/model.ts";
 import type { CoordinationSettings } from "../../sim/coordination/coordination.ts";
 import type { DiskTiming } from "../../sim/disk.ts";

@@ -53,7 +53,7 @@ function drawIndependently(random: Random, bench: Bench, hasSessions: boolean): 
   // Applications give up a connection that is slow to answer, and their next attempts keep a slow cluster busy.
   const varyPace: Vary = hasSessions ? (usual) => usual : vary;
   const leaseReads = random.chance(1, 4);
-  const timers = drawTimers(varyPace, bench);
+  const timers = drawTimers(random.fork("timers"), varyPace, bench);
   const network = drawNetwork(random, vary, timers);
   const disk = drawDisk(random, varyPace, timers);
   const roundTripUs = roundTripUsOf({ network, disk });
@@ -85,8 +85,9 @@ function roundTripUsOf({ network, disk }: Pick<Settings, "network" | "disk">): n
   return 2 * network.hopUsMax + disk.flushUs[1];
 }
 
-function drawTimers(vary: Vary, { timing }: Bench): Timers {
-  const usual = raftTimersOf(timing);
+function drawTimers(random: Random, vary: Vary, { timing }: Bench): Timers {
+  // The timing profile for real boards turns batches off.
+  const usual = raftTimersOf(random.chance(1, 8) ? { ...timing, batchMs: 0 } : timing);
   const minUs = vary(usual.electionTimeoutMinUs, 100_000, second);
   const heartbeatUs = vary(Math.floor(minUs / 6), 15_000, Math.floor(minUs / 2));
   return {

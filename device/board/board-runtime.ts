@@ -201,7 +201,7 @@ export class BoardRuntime {
       status: () => this.board.status,
       brokers: () => this.board.links.state(),
       drops: () => this.board.drops.snapshot(),
-      pendingRequests: () => this.board.replica.requestsWaiting,
+      pendingRequests: () => this.board.replica.pending?.requests ?? 0,
       lostRecords: () => this.#parts.flight.lost,
     };
   }

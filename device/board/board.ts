@@ -10,8 +10,9 @@ import { createMachines } from "../machine/machines.ts";
 import type { Keys } from "../mqtt/keys.ts";
 import { createRandom } from "../random.ts";
 import type { Observer, Via } from "../replica/host.ts";
-import { defaultsForHeap, type ReplicaOptions, replicaOptionsOf } from "../replica/options.ts";
+import type { ReplicaOptions } from "../replica/options.ts";
 import { Replica } from "../replica/replica.ts";
+import { correctRules } from "../replica/settings.ts";
 import type { Disk } from "../storage/index.ts";
 import { DropCounters } from "../transport/drop-counters.ts";
 import type { AnyRequest, BoardStatus } from "../transport/envelope.ts";
@@ -19,11 +20,12 @@ import type { Outcome, PeerMessage, Reply } from "../transport/protocol.ts";
 import { decodeRequests } from "../transport/request-codec.ts";
 import type { BoardClock } from "./board-clock.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
+import { replicaOptionsOf } from "./configuration/replica-options.ts";
 import { ZooKeeperService } from "./gateways/zookeeper-service.ts";
 import { Links } from "./links/links.ts";
 import type { OwnBroker } from "./links/own-broker.ts";
 import { type RequestPayload, RequestQueue } from "./links/request-queue.ts";
-import { usableHeapBytes } from "./memory.ts";
+import { defaultsForHeap, usableHeapBytes } from "./memory.ts";
 import type { FlightRecorder } from "./telemetry/flight-recorder.ts";
 import type { Happening } from "./telemetry/happening.ts";
 import { ReplicaRecorder } from "./telemetry/replica-recorder.ts";
@@ -148,7 +150,7 @@ export class Board {
       ...(pinned.length === 0 ? {} : { pinned }),
       space: {
         stateBytes: this.#replica.machines?.sizeBytes() ?? 0,
-        quotaBytes: this.#replica.quotaBytes,
+        quotaBytes: this.#replica.quota?.bytes ?? this.#options.quotaBytes,
         ownQuotaBytes: this.#options.quotaBytes,
       },
       version,
@@ -229,6 +231,7 @@ export class Board {
       random: createRandom(randomBytes(16).toString("hex")),
       options: this.#options,
       machines: createMachines,
+      ...correctRules,
       observer: this.#zookeeper === null ? this.#recorder : both(this.#recorder, this.#zookeeper),
     });
   }

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { defaultsForHeap } from "../replica/options.ts";
-import { usableHeapBytes } from "./memory.ts";
+import { defaultsForHeap, usableHeapBytes } from "./memory.ts";
 
 const mebibytes = 2 ** 20;
 
@@ -12,4 +11,11 @@ test.each([
 ])("the default quota of %s follows from its memory", (_, memory, heapLimit, nodeOptions, megabytes) => {
   const limits = { memoryBytes: memory * mebibytes, heapLimitBytes: heapLimit * mebibytes, nodeOptions };
   expect(Math.floor(defaultsForHeap(usableHeapBytes(limits)).quotaBytes / 1e6)).toBe(megabytes);
+});
+
+test.each([100e6, 215e6, 4_000e6])("two states, the log of a transfer and the answers fit into %d bytes", (heap) => {
+  const { quotaBytes, trailingBytesMax, answerBytesMax, raft } = defaultsForHeap(heap);
+  const logBytes = 2 * Math.max(raft.logBytesMax, trailingBytesMax) + raft.uncommittedBytesMax;
+  expect(2 * quotaBytes + logBytes + answerBytesMax).toBeLessThan(heap - 30e6);
+  expect(quotaBytes).toBeGreaterThan(heap / 5);
 });

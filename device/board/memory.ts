@@ -1,7 +1,8 @@
-/** Finds out how much memory a board's process may use for its heap. */
+/** Finds out how much memory a board's process may use for its heap, and divides it. */
 
 import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
+import { defaultReplicaOptions, type ReplicaOptions } from "../replica/options.ts";
 
 /** What limits the heap of a process. */
 export type MemoryLimits = {
@@ -20,6 +21,28 @@ export function usableHeapBytes({ memoryBytes, heapLimitBytes, nodeOptions }: Me
   const megabytes = Number([...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1] ?? 0);
   const oldSpaceBytes = megabytes > 0 ? megabytes * 2 ** 20 : 0.95 * heapLimitBytes;
   return Math.floor(Math.min(oldSpaceBytes, memoryBytes / 2));
+}
+
+/** The heap that a board needs for its code, its connections and the payloads on their way. */
+const baseBytes = 32_000_000;
+
+/**
+ * The default settings for a board with a heap of this size. The state gets a third, because it exists twice while a
+ * snapshot is received, or while it is overwritten during a snapshot. The log and the stored answers share the last third.
+ */
+export function defaultsForHeap(heapBytes: number): ReplicaOptions {
+  const { raft } = defaultReplicaOptions;
+  const share = (parts: number): number => Math.floor(Math.max(heapBytes - baseBytes, baseBytes / 4) / parts);
+  // The largest command must always fit.
+  const uncommittedBytesMax = Math.min(raft.uncommittedBytesMax, Math.max(share(20), 2 * raft.entryBytesMax));
+  return {
+    ...defaultReplicaOptions,
+    raft: { ...raft, uncommittedBytesMax, logBytesMax: Math.min(raft.logBytesMax, share(10)) },
+    quotaBytes: share(3),
+    answerBytesMax: share(20),
+    replayBytesMax: share(3),
+    trailingBytesMax: share(10),
+  };
 }
 
 function limitsHere(): MemoryLimits {

@@ -8,6 +8,7 @@ import { MemoryDisk } from "../storage/memory-disk.fixture.ts";
 import type { PeerMessage, Reply } from "../transport/protocol.ts";
 import { defaultReplicaOptions, type ReplicaOptions } from "./options.ts";
 import { Replica } from "./replica.ts";
+import { correctRules } from "./settings.ts";
 
 /** Creates a formatted disk for a board of cluster `c`. */
 export function formattedDisk(board: string): MemoryDisk {
@@ -49,6 +50,7 @@ export function startBoard(
     random: createRandom(1),
     options,
     machines: createMachines,
+    ...correctRules,
     observer: {
       event: ignore,
       saving: (save) => saves.push(save),

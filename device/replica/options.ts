@@ -50,30 +50,17 @@ export const defaultReplicaOptions: ReplicaOptions = {
   rejoinAfterDamage: false,
 };
 
-/** The settings that a bench and an experiment may choose. `null`: the default. */
-export type ReplicaChoices = {
-  readonly timing: {
-    readonly heartbeatMs: number;
-    readonly electionMinMs: number;
-    readonly electionMaxMs: number;
-    /** Missing: the default. */
-    readonly batchMs?: number | undefined;
-  };
-  readonly raft: {
-    readonly leaseReads: boolean;
-    readonly clockDriftPpmMax: number | null;
-    readonly snapshotAfterEntries: number | null;
-    readonly trailingEntries: number | null;
-    /** The maximum number of unacknowledged entries per follower. Missing: the default. */
-    readonly entriesInFlightMax?: number | undefined;
-  };
-  /** Missing: as much as the board's heap allows. */
-  readonly quotaMegabytes?: number | undefined;
-  readonly rejoinAfterDamage: boolean;
+/** The timers of a bench. */
+export type Timing = {
+  readonly heartbeatMs: number;
+  readonly electionMinMs: number;
+  readonly electionMaxMs: number;
+  /** Missing: the default. */
+  readonly batchMs?: number | undefined;
 };
 
 /** Converts a bench's timing to the timers of the core. */
-export function raftTimersOf({ heartbeatMs, electionMinMs, electionMaxMs, batchMs }: ReplicaChoices["timing"]) {
+export function raftTimersOf({ heartbeatMs, electionMinMs, electionMaxMs, batchMs }: Timing) {
   return {
     heartbeatUs: heartbeatMs * 1_000,
     electionTimeoutMinUs: electionMinMs * 1_000,
@@ -81,48 +68,5 @@ export function raftTimersOf({ heartbeatMs, electionMinMs, electionMaxMs, batchM
     batchIntervalUs: batchMs === undefined ? defaultRaftOptions.batchIntervalUs : batchMs * 1_000,
     // A leader sends a message within two heartbeat intervals.
     firstElectionTimeoutMinUs: 2 * heartbeatMs * 1_000,
-  };
-}
-
-/** The heap that a board needs for its code, its connections and the payloads on their way. */
-const baseBytes = 32_000_000;
-
-/**
- * The default settings for a board with a heap of this size. The state gets a third, because it exists twice while a
- * snapshot is received, or while it is overwritten during a snapshot. The log and the stored answers share the last third.
- */
-export function defaultsForHeap(heapBytes: number): ReplicaOptions {
-  const { raft } = defaultReplicaOptions;
-  const share = (parts: number): number => Math.floor(Math.max(heapBytes - baseBytes, baseBytes / 4) / parts);
-  // The largest command must always fit.
-  const uncommittedBytesMax = Math.min(raft.uncommittedBytesMax, Math.max(share(20), 2 * raft.entryBytesMax));
-  return {
-    ...defaultReplicaOptions,
-    raft: { ...raft, uncommittedBytesMax, logBytesMax: Math.min(raft.logBytesMax, share(10)) },
-    quotaBytes: share(3),
-    answerBytesMax: share(20),
-    replayBytesMax: share(3),
-    trailingBytesMax: share(10),
-  };
-}
-
-/** Combines these choices with the defaults. */
-export function replicaOptionsOf(choices: ReplicaChoices, defaults = defaultReplicaOptions): ReplicaOptions {
-  const { timing, raft, quotaMegabytes, rejoinAfterDamage } = choices;
-  return {
-    ...defaults,
-    raft: {
-      ...defaults.raft,
-      ...raftTimersOf(timing),
-      leaseReads: raft.leaseReads,
-      clockDriftMaxPpm: raft.clockDriftPpmMax ?? defaults.raft.clockDriftMaxPpm,
-      ...(raft.entriesInFlightMax === undefined
-        ? {}
-        : { appendEntriesMax: raft.entriesInFlightMax, inFlightAppendsMax: 1 }),
-    },
-    snapshotAfterEntries: raft.snapshotAfterEntries ?? defaults.snapshotAfterEntries,
-    trailingEntries: raft.trailingEntries ?? defaults.trailingEntries,
-    quotaBytes: quotaMegabytes === undefined ? defaults.quotaBytes : quotaMegabytes * 1_000_000,
-    rejoinAfterDamage,
   };
 }

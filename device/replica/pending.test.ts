@@ -22,7 +22,7 @@ test("given a pending command, when another leader's command replaces it and is 
   const { replica, replies } = startCandidate();
   replica.receive(vote);
   replica.request(registration, 0);
-  expect(replica.requestsWaiting).toBe(1);
+  expect(replica.pending?.requests).toBe(1);
   const data = encodeCommand({ kind: "register", client: "bob", timeMs: 0 });
   const entries = [{ kind: "command", index: 2, term: 2, data }] as const;
   replica.receive({ type: "append", ...header, term: 2, prevIndex: 1, prevTerm: 1, entries, commit: 2 });
@@ -35,9 +35,9 @@ test("given a board that wins, proposes a command and is deposed in one batch, t
   replica.batch(() => {
     replica.receive(vote);
     replica.request(registration, 0);
-    expect(replica.requestsWaiting).toBe(1);
+    expect(replica.pending?.requests).toBe(1);
     replica.receive({ type: "heartbeat", ...header, term: 2, commit: 0, match: 0, round: 1 });
   });
   expect(replies).toEqual([retry]);
-  expect(replica.requestsWaiting).toBe(0);
+  expect(replica.pending?.requests).toBe(0);
 });

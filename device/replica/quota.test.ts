@@ -3,7 +3,7 @@ import type { Json } from "../json.ts";
 import { refusalErrors } from "../machine/refusal.ts";
 import type { Outcome } from "../transport/protocol.ts";
 import { formattedDisk, startBoard } from "./board.fixture.ts";
-import { defaultReplicaOptions, defaultsForHeap, type ReplicaOptions } from "./options.ts";
+import { defaultReplicaOptions, type ReplicaOptions } from "./options.ts";
 
 const full = { kind: "refused", error: refusalErrors.full };
 const ok = { kind: "ok" };
@@ -134,14 +134,7 @@ test("the quota is the smallest one of the members", () => {
   const { replica } = startBoard("pi-1", ["pi-1", "pi-2", "pi-3"], formattedDisk("pi-1"), options);
   replica.quotaReported("pi-2", 500);
   replica.quotaReported("no-member", 100);
-  expect(replica.quotaBytes).toBe(500);
+  expect(replica.quota?.bytes).toBe(500);
   replica.quotaReported("pi-2", 2_000);
-  expect(replica.quotaBytes).toBe(900);
-});
-
-test.each([100e6, 215e6, 4_000e6])("two states, the log of a transfer and the answers fit into %d bytes", (heap) => {
-  const { quotaBytes, trailingBytesMax, answerBytesMax, raft } = defaultsForHeap(heap);
-  const logBytes = 2 * Math.max(raft.logBytesMax, trailingBytesMax) + raft.uncommittedBytesMax;
-  expect(2 * quotaBytes + logBytes + answerBytesMax).toBeLessThan(heap - 30e6);
-  expect(quotaBytes).toBeGreaterThan(heap / 5);
+  expect(replica.quota?.bytes).toBe(900);
 });

@@ -25,13 +25,13 @@ import { Compaction } from "./compaction.ts";
 import type { ReplicaEvent, Status, Via } from "./host.ts";
 import { type BoardId, boardOf, createIncarnation } from "./identity.ts";
 import { Joining } from "./joining.ts";
-import { answerJoin, memberRules, promoteLearners } from "./members.ts";
+import { answerJoin, promoteLearners } from "./members.ts";
 import { open } from "./opening.ts";
 import { OutgoingSnapshots } from "./outgoing-snapshots.ts";
 import { Quota } from "./quota.ts";
 import { Requests } from "./requests.ts";
 import type { ReplicaSettings } from "./settings.ts";
-import { Upkeep, upkeepRules } from "./upkeep.ts";
+import { Upkeep } from "./upkeep.ts";
 
 /** The parts of a replica that exist once storage is open. */
 type Running = {
@@ -48,6 +48,9 @@ type Running = {
 
 /** Messages that wait until a save is durable. */
 type Held = { readonly saveId: number; readonly messages: Effects["held"] };
+
+/** Counts that all return to 0 in a quiet, healthy cluster. */
+type Pending = Readonly<Record<string, number> & { requests: number }>;
 
 /** The fields of the last published status. A new status is published only when one of them changes. */
 type Published = Pick<Status, "role" | "term" | "leader">;
@@ -70,11 +73,7 @@ export class Replica {
   constructor(settings: ReplicaSettings) {
     this.#settings = settings;
     const { machines, options, sessionRules } = settings;
-    this.#machines = createMachineHost({
-      machines,
-      limits: options.sessions,
-      ...(sessionRules === undefined ? {} : { sessionRules }),
-    });
+    this.#machines = createMachineHost({ machines, limits: options.sessions, sessionRules });
   }
 
   /** Opens the disk, then joins the cluster. */
@@ -85,14 +84,14 @@ export class Replica {
       cluster,
       board,
       storage: options.storage,
-      onPart: this.#onStoredPart,
+      onPart: (number: number, part: StatePart) => this.#guard(() => this.#restore(number, part)),
       createMember: () => createIncarnation(board, random.between(1, 0x1_0000_0000)),
       rejoinAfterDamage: options.rejoinAfterDamage,
     };
     open(settings, {
       damaged: (damage) => this.#emit({ type: "damaged", damage }),
       reborn: (member) => this.#emit({ type: "reborn", member }),
-      ready: (storage, boot, recovered) => this.#run(storage, boot, recovered),
+      ready: (storage, boot, recovered) => this.#guard(() => this.#run(storage, boot, recovered)),
       failed: (reason) => this.#stop(reason),
     });
   }
@@ -107,35 +106,30 @@ export class Replica {
     return this.#running === null ? null : this.#machines;
   }
 
-  /** The smallest quota of the members, in bytes. As the leader, this board keeps the state within it. */
-  get quotaBytes(): number {
-    return this.#running?.quota.bytes ?? this.#settings.options.quotaBytes;
+  /** The quota that this board applies as the leader; `null` until the disk is open. */
+  get quota(): Pick<Quota, "bytes"> | null {
+    return this.#running?.quota ?? null;
   }
 
-  /** The number of pending client requests. */
-  get requestsWaiting(): number {
-    return this.#running?.requests.waiting ?? 0;
-  }
-
-  /** Counts what this replica holds beside the core's `pending`. All counts return to 0 in a quiet, healthy cluster. */
-  get pending(): Readonly<Record<string, number>> {
+  /** What this replica holds beside the core's `pending`; `null` until the disk is open. */
+  get pending(): Pending | null {
+    if (this.#running === null) return null;
     return {
-      ...this.#running?.requests.pending,
-      outgoingSnapshots: this.#running?.outgoingSnapshots.size ?? 0,
-      snapshotsBeingRestored: this.#restorePart === null ? 0 : 1,
+      ...this.#running.requests.pending,
+      outgoingSnapshots: this.#running.outgoingSnapshots.size,
+      snapshotsBeingRestored: Number(this.#restorePart !== null),
       savesWithHeldMessages: this.#held.length,
     };
   }
 
   get status(): Status {
-    const { board } = this.#settings;
-    const raft = this.raft;
+    const { raft } = this;
+    const role = this.#role;
     if (raft === null) {
-      const role = this.#stopped === null ? "opening" : "stopped";
-      return { member: board, role, term: 0, leader: null, commitIndex: 0, appliedIndex: 0, lastIndex: 0 };
+      const member = this.#settings.board;
+      return { member, role, term: 0, leader: null, commitIndex: 0, appliedIndex: 0, lastIndex: 0 };
     }
     const { id: member, term, leader, commitIndex, appliedIndex, lastIndex } = raft;
-    const role = this.#stopped === null ? this.#role(raft) : "stopped";
     return { member, role, term, leader, commitIndex, appliedIndex, lastIndex };
   }
 
@@ -197,32 +191,33 @@ export class Replica {
     this.#reportedQuotas.set(board, bytes);
   }
 
-  /**
-   * Handles every input: sets the time, passes the input on and executes the effects. A violated invariant stops this
-   * replica; any other error is thrown.
-   */
+  /** Handles every input: sets the time, passes the input on and executes the effects. */
   #input<Input>(handle: (running: Running, input: Input) => void, input: Input): void {
     const running = this.#running;
-    if (running === null || this.#stopped !== null) return;
-    try {
+    if (running === null) return;
+    this.#guard(() => {
       running.raft.setTime(this.#settings.clock.monotonicUs());
       handle(running, input);
       if (!this.#isBatching) this.#settle(running);
-    } catch (error) {
-      this.#fail(error);
-    }
+    });
   }
 
-  #fail(error: unknown): void {
-    if (!(error instanceof InvariantViolation)) throw error;
-    if (error instanceof LostEntries) this.#abandonDisk(error);
-    else this.#stop(error.message, error.invariant);
+  /** Runs a step unless this replica has stopped. A violated invariant stops it; any other error is thrown. */
+  #guard(step: () => void): void {
+    if (this.#stopped !== null) return;
+    try {
+      step();
+    } catch (error) {
+      if (!(error instanceof InvariantViolation)) throw error;
+      if (error instanceof LostEntries) this.#abandonDisk(error);
+      else this.#stop(error.message, error.invariant);
+    }
   }
 
   /** Marks the disk as damaged, so that it is not used again under this identity. */
   #abandonDisk({ invariant, detail }: LostEntries): void {
     const { disk, cluster, board } = this.#settings;
-    const member = this.raft?.id ?? board;
+    const { member } = this.status;
     const reason = `The disk has lost entries that this board had acknowledged: ${detail}.`;
     this.#stopped = reason;
     declareIncomplete(disk, { cluster, board, member }, () => this.#emit({ type: "stopped", reason, invariant }));
@@ -239,13 +234,7 @@ export class Replica {
   }
 
   #run(storage: Storage, boot: BootRecord, recovered: Recovered): void {
-    if (this.#stopped !== null) return;
-    try {
-      this.#running = this.#assemble(storage, boot, recovered);
-    } catch (error) {
-      this.#fail(error);
-      return;
-    }
+    this.#running = this.#assemble(storage, boot, recovered);
     const { raft } = this.#running;
     this.#emit({ type: "opened", member: boot.member, lastIndex: raft.lastIndex, tornTail: recovered.tornTail });
     this.wake();
@@ -263,7 +252,7 @@ export class Replica {
       options: options.raft,
       random,
       now: clock.monotonicUs(),
-      ...(rules === undefined ? {} : { rules }),
+      rules,
     });
     if (recovered.snapshot !== null) this.#settings.observer.restored(recovered.snapshot);
     const upkeep = new Upkeep({
@@ -271,7 +260,7 @@ export class Replica {
       machines,
       monotonicUs: () => clock.monotonicUs(),
       wallMs: () => clock.wallMs(),
-      rules: this.#settings.upkeepRules ?? upkeepRules,
+      rules: this.#settings.upkeepRules,
       onActive: (session, silentUs) => this.#settings.observer.sessionActive?.(session, silentUs),
     });
     const quota = new Quota(raft, machines, options, this.#reportedQuotas);
@@ -355,38 +344,23 @@ export class Replica {
 
   #save(running: Running, save: Save): void {
     this.#settings.observer.saving(save);
-    for (const part of save.parts) this.#onPart(part.part, part);
+    for (const part of save.parts) this.#restore(part.part, part);
     running.storage.save(save, (result) => {
-      if (this.#stopped !== null) return;
-      if (!result.ok) {
-        this.#stop(result.error.message);
-        return;
-      }
-      this.#input(this.#onSaved, save.id);
+      if (result.ok) this.#input(this.#onSaved, save.id);
+      else this.#stop(result.error.message);
     });
   }
 
   /** Restores the next part of a snapshot. The machines keep their current state until the last part. */
-  readonly #onPart = (number: number, part: StatePart): void => {
+  #restore(number: number, part: StatePart): void {
     if (number === 0) this.#restorePart = this.#machines.restore();
     try {
       this.#restorePart?.(part);
     } catch (error) {
-      const detail = messageOf(error);
-      throw new InvariantViolation("a snapshot contains one state", detail);
+      throw new InvariantViolation("a snapshot contains one state", messageOf(error));
     }
     if (part.isLast) this.#restorePart = null;
-  };
-
-  /** Restores the next part of the snapshot on the disk. Stops if another version wrote it and this one cannot read it. */
-  readonly #onStoredPart = (number: number, part: StatePart): void => {
-    if (this.#stopped !== null) return;
-    try {
-      this.#onPart(number, part);
-    } catch (error) {
-      this.#fail(error);
-    }
-  };
+  }
 
   readonly #onSaved = ({ raft }: Running, saveId: number): void => {
     this.#settings.observer.saved(saveId);
@@ -409,13 +383,13 @@ export class Replica {
   }
 
   #promote(raft: Raft): void {
-    const { options, clock, memberRules: rules = memberRules } = this.#settings;
+    const { options, clock, memberRules: rules } = this.#settings;
     if (raft.role !== "leader" || raft.configuration.learners.length === 0) return;
     promoteLearners(raft, clock.monotonicUs(), options.raft.electionTimeoutMinUs, rules);
   }
 
   #publishIfChanged(raft: Raft): void {
-    const role = this.#role(raft);
+    const role = this.#role;
     const { term, leader } = raft;
     const last = this.#published;
     if (role === last.role && term === last.term && leader === last.leader) return;
@@ -473,14 +447,16 @@ export class Replica {
   }
 
   #answerJoin(raft: Raft, request: JoinRequest): void {
-    const { wire, options, clock, memberRules: rules = memberRules } = this.#settings;
+    const { wire, options, clock, memberRules: rules } = this.#settings;
     const terms = { nowUs: clock.monotonicUs(), offerValidUs: options.raft.electionTimeoutMinUs, rules };
     const offer = answerJoin(raft, request, terms);
     if (offer !== null) wire.send(boardOf(offer.to), offer);
   }
 
-  #role(raft: Raft): Status["role"] {
-    return this.#running?.joining.isAsking ? "joining" : raft.role;
+  get #role(): Status["role"] {
+    if (this.#stopped !== null) return "stopped";
+    if (this.#running === null) return "opening";
+    return this.#running.joining.isAsking ? "joining" : this.#running.raft.role;
   }
 }
 

@@ -40,11 +40,6 @@ export class Requests {
     this.#pending = new PendingRequests(settings.pending, settings.reply);
   }
 
-  /** The number of pending requests. */
-  get waiting(): number {
-    return this.#pending.size;
-  }
-
   /** The pending requests, and the shares of the limits that they take. */
   get pending(): PendingRequests["counts"] {
     return this.#pending.counts;

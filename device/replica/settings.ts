@@ -1,18 +1,21 @@
 /** What a host passes to a new replica. */
 
 import type { Machine } from "../machine/machine.ts";
-import type { SessionRules } from "../machine/sessions.ts";
-import type { Rules } from "../raft/index.ts";
+import { sessionRules } from "../machine/sessions.ts";
+import { rules } from "../raft/index.ts";
 import type { Random } from "../random.ts";
 import type { Disk } from "../storage/index.ts";
 import type { Clock, Observer, Wire } from "./host.ts";
 import type { BoardId } from "./identity.ts";
-import type { MemberRules } from "./members.ts";
+import { memberRules } from "./members.ts";
 import type { ReplicaOptions } from "./options.ts";
-import type { UpkeepRules } from "./upkeep.ts";
+import { upkeepRules } from "./upkeep.ts";
+
+/** The rules that a real board follows. A mutant replaces one of them. */
+export const correctRules = { rules, sessionRules, memberRules, upkeepRules } as const;
 
 /** Settings of a replica. */
-export type ReplicaSettings = {
+export type ReplicaSettings = typeof correctRules & {
   readonly board: BoardId;
   readonly cluster: string;
   /** The boards with which the cluster was created. They never change and are the same on every board. */
@@ -28,9 +31,4 @@ export type ReplicaSettings = {
   /** Creates the empty machines. */
   readonly machines: () => readonly Machine[];
   readonly observer: Observer;
-  /** Default: the correct rules. Mutants replace one of them. */
-  readonly rules?: Rules;
-  readonly sessionRules?: SessionRules;
-  readonly memberRules?: MemberRules;
-  readonly upkeepRules?: UpkeepRules;
 };

@@ -1,6 +1,6 @@
 /** The type of a board's configuration. */
 
-import type { ReplicaChoices } from "../../replica/options.ts";
+import type { ReplicaChoices } from "./replica-options.ts";
 
 /** A state that an LED can show. */
 export type LedSignal = "leader" | "follower" | "candidate" | "cutOff" | "broken";
