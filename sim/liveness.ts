@@ -83,6 +83,11 @@ export function demandLiveness(world: World, part: readonly SimBoard[]): Livenes
     const detail = `${waiting.map(({ name, recipe }) => `${name} (${recipe})`).join(", ")} still waits; ${describe(world)}`;
     return { demand: "every recipe reaches its aim", withinUs: recipesWithinUs, detail };
   }
+  return demandAgreement(world, part);
+}
+
+/** Checks that a healed part reaches the same state, and that everything pending ends. */
+export function demandAgreement(world: World, part: readonly SimBoard[]): LivenessFailure | null {
   const isQuiet = (): boolean => world.clients.every((client) => client.isQuiet);
   const agreed = runUntil(world, () => isQuiet() && agree(world, part), agreementWithinUs);
   if (agreed) return demandRest(world, part);

@@ -12,8 +12,15 @@ import type { CoordinationSettings } from "../../sim/coordination/coordination.t
 import type { DiskTiming } from "../../sim/disk.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import { type Laws, lawful, unprotected } from "../../sim/laws.ts";
-import { chooseSufficientPart, demandLiveness, healPart, type LivenessFailure } from "../../sim/liveness.ts";
+import {
+  chooseSufficientPart,
+  demandAgreement,
+  demandLiveness,
+  healPart,
+  type LivenessFailure,
+} from "../../sim/liveness.ts";
 import type { NetworkOptions } from "../../sim/network-types.ts";
+import { loseEntriesUnnoticed } from "../../sim/unnoticed-loss.ts";
 import type { Watch } from "../../sim/watch.ts";
 import { World } from "../../sim/world.ts";
 import type { WorldSettings } from "../../sim/world-settings.ts";
@@ -256,7 +263,11 @@ export class Session {
     const part = sparesQuorum ? chooseSufficientPart(world, this.#random.fork("part")) : world.boards;
     if (part === null) return null;
     healPart(world, part);
-    return demandLiveness(world, part);
+    const failure = demandLiveness(world, part);
+    if (failure !== null || !sparesQuorum) return failure;
+    // A board that has lost entries must get them again, as a new member or from a new leader.
+    const random = this.#random.fork("unnoticed loss");
+    return random.chance(1, 4) && loseEntriesUnnoticed(world, random) ? demandAgreement(world, world.boards) : null;
   }
 
   #result(liveness: LivenessFailure | null, interrupted: boolean): SimulatedRun {
