@@ -87,6 +87,8 @@ class Life {
   #asked: State[][] = [];
   /** The last committed entry. Committed entries are never replaced. */
   #committed: LogIndex = 0;
+  /** The index of the last compaction. A board never takes two snapshots of one entry. */
+  #compacted = 0;
   /** The state of each snapshot, and the one read at the last opening. */
   readonly #states = new Map<LogIndex, readonly StatePart[]>();
   #read: readonly StatePart[] = [];
@@ -249,11 +251,12 @@ class Life {
   #compact(): void {
     const state = this.#asked.at(-1)?.at(-1) ?? this.#acknowledged;
     const last = lastIndexOf(state);
-    const least = Math.max(this.#committed, state.floor + 1);
+    const least = Math.max(this.#committed, state.floor + 1, this.#compacted + 1);
     if (least > last) return;
     this.seen.compactions += 1;
     const index = this.random.between(least, last + 1);
     this.#committed = index;
+    this.#compacted = index;
     const parts = this.#stateAt(index)[Symbol.iterator]();
     const snapshot = { index, term: termAt(state, index), configuration };
     this.#storage?.compact(snapshot, parts, this.random.between(0, 6), () => {});

@@ -399,6 +399,16 @@ describe("a snapshot is damaged", () => {
     expect(recovered.damagedSnapshot).toMatchObject({ file: "snapshot-parts-2-0", offset: 45 });
   });
 
+  test("given a snapshot under the name of another one, then that is damage", () => {
+    const disk = compacted();
+    const file = "snapshot-0000000000000008-1";
+    disk.files.set(file, encodeSnapshot(snapshotAt(3), 2, 0, "an older state"));
+    expect(openDisk(disk)).toMatchObject({
+      kind: "damaged",
+      damage: { file, reason: "it contains the snapshot of entry 3 in term 1" },
+    });
+  });
+
   test("given a snapshot of a newer format, then the disk is refused", () => {
     const disk = compacted();
     const file = "snapshot-0000000000000008-1";

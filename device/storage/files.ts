@@ -47,7 +47,7 @@ export function sortFiles(files: readonly string[]): SortedFiles {
     else if (file !== bootFile && file !== marksFile) foreign.push(file);
   }
   segments.sort((one, other) => one - other);
-  snapshots.sort((one, other) => one.index - other.index || one.term - other.term);
+  snapshots.sort((one, other) => one.index - other.index);
   const has = (file: string): boolean => files.includes(file);
   return { boot: has(bootFile), marks: has(marksFile), segments, snapshots, snapshotParts, foreign };
 }

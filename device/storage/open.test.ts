@@ -13,7 +13,7 @@ describe("a disk is opened", () => {
   });
 
   test("given a formatted disk, then its member starts with an empty log", () => {
-    const { boot: found, recovered, storage } = openReady(formattedDisk());
+    const { boot: found, recovered } = openReady(formattedDisk());
     expect(found).toEqual(boot);
     expect(recovered).toEqual({
       hardState: { term: 0, votedFor: null },
@@ -23,7 +23,6 @@ describe("a disk is opened", () => {
       damagedSnapshot: null,
       foreignFiles: [],
     });
-    expect(storage.lastIndex).toBe(0);
   });
 
   test("given formatting interrupted at any moment, then the disk opens as empty and can be formatted again", () => {

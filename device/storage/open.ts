@@ -5,7 +5,6 @@ import { removeFiles } from "./files.ts";
 import { MemberStorage } from "./member-storage.ts";
 import { encodeRecord } from "./record.ts";
 import { recover, type ValidDisk } from "./recovery.ts";
-import { parseSnapshotPartsFile } from "./snapshot-file.ts";
 import type { OnRecoveredPart, Opened, StorageIdentity, StorageOptions } from "./storage.ts";
 
 /**
@@ -74,7 +73,7 @@ function repair(disk: Disk, found: ValidDisk, done: Done<null>): void {
 /** The files of a snapshot that was interrupted, perhaps because it had filled the disk. */
 function unfinishedParts({ snapshot, superfluousParts }: ValidDisk): readonly string[] {
   const newest = snapshot?.stored.series ?? 0;
-  return superfluousParts.filter((file) => (parseSnapshotPartsFile(file)?.series ?? 0) > newest);
+  return superfluousParts.filter(({ series }) => series > newest).map(({ file }) => file);
 }
 
 function join(first: Uint8Array, second: Uint8Array): Uint8Array {

@@ -7,18 +7,18 @@ const filesMax = 4;
 
 /** Returns a function that reads the next file with each call. Call it again only after the previous read completed. */
 export function readAhead(disk: Disk, files: readonly string[]): (done: Done<Uint8Array>) => void {
-  const results = new Map<string, DiskResult<Uint8Array>>();
+  /** By the position in `files`. */
+  const results = new Map<number, DiskResult<Uint8Array>>();
   let asked = 0;
   let next = 0;
   let waiting: Done<Uint8Array> | null = null;
 
   function deliver(): void {
-    const file = files[next] ?? "";
-    const result = results.get(file);
+    const result = results.get(next);
     if (waiting === null || result === undefined) return;
     const done = waiting;
     waiting = null;
-    results.delete(file);
+    results.delete(next);
     next += 1;
     done(result);
   }
@@ -26,9 +26,10 @@ export function readAhead(disk: Disk, files: readonly string[]): (done: Done<Uin
   return (done) => {
     waiting = done;
     for (const file of files.slice(asked, next + filesMax)) {
+      const position = asked;
       asked += 1;
       disk.read(file, (result) => {
-        results.set(file, result);
+        results.set(position, result);
         deliver();
       });
     }

@@ -164,13 +164,13 @@ export function encodeRecord(record: LogRecord, sequence: number, flushedThrough
 /** Reads the record at `offset`. Returns `invalid` with the reason if there is none. */
 export function readRecord(bytes: Uint8Array, offset: number): ReadRecord {
   if (offset + headerBytes > bytes.length) return invalid(`${bytes.length - offset} bytes are too few for a record`);
-  if (readUint32(bytes, offset) !== magic) return invalid("no record starts here");
-  const end = offset + headerBytes + readUint32(bytes, offset + 12);
+  const view = viewOf(bytes);
+  if (view.getUint32(offset) !== magic) return invalid("no record starts here");
+  const end = offset + headerBytes + view.getUint32(offset + 12);
   if (end > bytes.length)
     return invalid(`the record ends at ${end} by its length, but the file ends at ${bytes.length}`);
-  if (readUint32(bytes, offset + 4) !== crc32c(bytes, offset + 8, end))
-    return invalid("the record's checksum is wrong");
-  const record = readBody(readUint32(bytes, offset + 8), bytes, offset + headerBytes, end);
+  if (view.getUint32(offset + 4) !== crc32c(bytes, offset + 8, end)) return invalid("the record's checksum is wrong");
+  const record = readBody(view.getUint32(offset + 8), bytes, offset + headerBytes, end);
   if (record === null) {
     const reason = `the checksum of the record at offset ${offset} is right, but this version does not know its content`;
     return { kind: "invalid", reason, isIntact: true };
@@ -178,16 +178,17 @@ export function readRecord(bytes: Uint8Array, offset: number): ReadRecord {
   return {
     kind: "valid",
     record,
-    sequence: readUint64(bytes, offset + 16),
-    flushedThrough: readUint64(bytes, offset + 24),
+    sequence: readUint64(view, offset + 16),
+    flushedThrough: readUint64(view, offset + 24),
     end,
   };
 }
 
 /** The offset of the next magic number at `from` or later; -1 if there is none. The record may still be invalid. */
 export function findRecord(bytes: Uint8Array, from: number): number {
+  const view = viewOf(bytes);
   let offset = bytes.indexOf(magicFirstByte, from);
-  while (offset !== -1 && offset + headerBytes <= bytes.length && readUint32(bytes, offset) !== magic) {
+  while (offset !== -1 && offset + headerBytes <= bytes.length && view.getUint32(offset) !== magic) {
     offset = bytes.indexOf(magicFirstByte, offset + 1);
   }
   return offset + headerBytes <= bytes.length ? offset : -1;
@@ -231,8 +232,9 @@ function readBody(type: number, bytes: Uint8Array, start: number, end: number): 
 
 /** Reads a body that starts with a position in the log. */
 function readBodyAt(type: number, bytes: Uint8Array, start: number, end: number): LogRecord | null {
-  const index = readUint64(bytes, start);
-  const term = readUint64(bytes, start + 8);
+  const view = viewOf(bytes);
+  const index = readUint64(view, start);
+  const term = readUint64(view, start + 8);
   const text = readAscii(bytes, start + positionBytes, end);
   switch (type) {
     case types.empty:
@@ -265,10 +267,8 @@ function writeUint32(bytes: Uint8Array, offset: number, value: number): void {
   bytes[offset + 3] = value;
 }
 
-function readUint32(bytes: Uint8Array, offset: number): number {
-  const high = ((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0);
-  const low = ((bytes[offset + 2] ?? 0) << 8) | (bytes[offset + 3] ?? 0);
-  return ((high << 16) | low) >>> 0;
+function viewOf(bytes: Uint8Array): DataView {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 const two32 = 4_294_967_296;
@@ -279,6 +279,6 @@ function writeUint64(bytes: Uint8Array, offset: number, value: number): void {
   writeUint32(bytes, offset + 4, value);
 }
 
-function readUint64(bytes: Uint8Array, offset: number): number {
-  return readUint32(bytes, offset) * two32 + readUint32(bytes, offset + 4);
+function readUint64(view: DataView, offset: number): number {
+  return view.getUint32(offset) * two32 + view.getUint32(offset + 4);
 }

@@ -11,7 +11,9 @@ import { flushedThroughAfter, segmentFile } from "./segment.ts";
 import {
   decodeSnapshot,
   type SnapshotName,
+  type SnapshotPartsName,
   type StoredSnapshot,
+  snapshotFile,
   snapshotPartsFile,
   snapshotPartsFiles,
 } from "./snapshot-file.ts";
@@ -31,7 +33,7 @@ export type ValidDisk = {
   /** Files that complete snapshots which are superseded, broken or were never installed. */
   readonly superfluousSnapshots: readonly string[];
   /** The files with their other parts, which may be removed later. */
-  readonly superfluousParts: readonly string[];
+  readonly superfluousParts: readonly SnapshotPartsName[];
   /** The series number for the next snapshot. */
   readonly nextSeries: number;
   readonly foreignFiles: readonly string[];
@@ -174,6 +176,9 @@ function readSnapshots(
         if (decoded.kind === "broken") return readOlder({ file, offset: 0, reason: decoded.reason });
         const { snapshot, series, otherParts, lastPart } = decoded;
         const { index, term } = snapshot;
+        if (snapshotFile(index, term) !== file) {
+          return readOlder({ file, offset: 0, reason: `it contains the snapshot of entry ${index} in term ${term}` });
+        }
         readParts(disk, series, otherParts, onPart, (result) => {
           if (result.kind === "failed" || result.kind === "refused") {
             done(result);
@@ -247,11 +252,13 @@ function conclude(
 ): RecoveryResult {
   const { tail } = log;
   const { baseIndex } = log.replay;
-  if (tail === null) return damaged(segmentFile(1), "the disk is formatted, but has no log", boot);
+  const [oldest] = log.segments;
+  if (oldest === undefined || tail === null)
+    return damaged(segmentFile(1), "the disk is formatted, but has no log", boot);
   if (snapshot === null && baseIndex > 0) {
     const reason = `the log starts after entry ${baseIndex}, and there is no snapshot of the entries before`;
     return damagedSnapshot === null
-      ? damaged(log.segments[0]?.file ?? tail.segment.file, reason, boot)
+      ? damaged(oldest.file, reason, boot)
       : { kind: "damaged", damage: damagedSnapshot, boot };
   }
   const isSuperfluous = ({ index, term }: SnapshotName): boolean =>
@@ -265,7 +272,7 @@ function conclude(
     snapshot,
     damagedSnapshot,
     superfluousSnapshots: files.snapshots.filter(isSuperfluous).map(({ file }) => file),
-    superfluousParts: superfluousParts.map(({ file }) => file),
+    superfluousParts,
     nextSeries: superfluousParts.reduce(
       (next, { series }) => Math.max(next, series + 1),
       (snapshot?.stored.series ?? 0) + 1,

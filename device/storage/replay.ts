@@ -12,6 +12,8 @@ export class Replay {
   /** The entries after `baseIndex`, without a gap. */
   entries: Entry[] = [];
   baseIndex: LogIndex = 0;
+  /** The term at `lastIndex`. */
+  lastTerm: Term = 0;
   /** The term at `baseIndex`; `null` if the log does not contain it. */
   #baseTerm: Term | null = 0;
   #started = false;
@@ -48,18 +50,15 @@ export class Replay {
     return this.baseIndex + this.entries.length;
   }
 
-  get lastTerm(): Term {
-    return this.termAt(this.lastIndex) ?? 0;
-  }
-
   /** The term of the entry at `index`, which may be `baseIndex`; `null` if the log does not contain it. */
   termAt(index: LogIndex): Term | null {
     return index === this.baseIndex ? this.#baseTerm : (this.entries[index - this.baseIndex - 1]?.term ?? null);
   }
 
-  #startAfter(index: LogIndex, term: Term | null): void {
+  #startAfter(index: LogIndex, term: Term): void {
     this.baseIndex = index;
     this.#baseTerm = term;
+    this.lastTerm = term;
     this.entries = [];
   }
 
@@ -69,9 +68,13 @@ export class Replay {
     }
     // An entry may replace entries of segments that were removed. The term before it is then known only from a
     // snapshot.
-    if (entry.index <= this.baseIndex) this.#startAfter(entry.index - 1, null);
+    if (entry.index <= this.baseIndex) {
+      this.baseIndex = entry.index - 1;
+      this.#baseTerm = null;
+    }
     this.entries.length = entry.index - this.baseIndex - 1;
     this.entries.push(entry);
+    this.lastTerm = entry.term;
     return null;
   }
 }

@@ -42,9 +42,10 @@ export class Retention {
    * superfluous files are removed. If one cannot be removed, the next snapshot tries again.
    */
   add(snapshot: StoredSnapshot, firstIndexKept: LogIndex, done: Done<null>): void {
-    const place = this.#snapshots.findIndex(({ index, term }) => index === snapshot.index && term === snapshot.term);
-    const [same] = place === -1 ? [] : this.#snapshots.splice(place, 1);
-    if (same !== undefined) this.#superfluous.push(...snapshotPartsFiles(same.series, same.otherParts));
+    // Both would have the same file, so removing the older one would remove the newer one too.
+    if (this.#snapshots.some(({ index }) => index === snapshot.index)) {
+      throw new RangeError(`A snapshot as of entry ${snapshot.index} is stored already.`);
+    }
     this.#snapshots.push(snapshot);
     this.#snapshots.sort((one, other) => one.index - other.index);
     this.#firstIndexKept = Math.max(this.#firstIndexKept, firstIndexKept);

@@ -33,7 +33,7 @@ export function sealText(kind: string, text: string): Uint8Array {
 export function unsealText(kind: string, bytes: Uint8Array): Unsealed {
   if (bytes.length < checksumLength) return { kind: "broken", reason: `it ends after ${bytes.length} bytes` };
   const endOfLine = bytes.indexOf(0x0a);
-  const [, actualKind, actualLabel = ""] = readAscii(bytes, 0, Math.max(endOfLine, 0)).split(" ");
+  const [, actualKind = "", actualLabel = ""] = readAscii(bytes, 0, Math.max(endOfLine, 0)).split(" ");
   // Another format may have another checksum.
   if (actualKind === kind && /^\d+$/.test(actualLabel) && actualLabel !== label && !isLabelDamaged(bytes, endOfLine)) {
     return { kind: "unknown", reason: `it has format ${actualLabel}, which this version does not know` };
@@ -48,7 +48,7 @@ export function unsealText(kind: string, bytes: Uint8Array): Unsealed {
   }
   if (actualKind !== kind || actualLabel !== label) {
     // A known file in the place of another one is a misdirected write.
-    const isKnown = actualLabel === label && kinds.includes(actualKind ?? "");
+    const isKnown = actualLabel === label && kinds.includes(actualKind);
     const reason = `it is labelled "${actualKind} ${actualLabel}", not "${kind} ${label}"`;
     return { kind: isKnown ? "broken" : "unknown", reason };
   }

@@ -37,7 +37,6 @@ describe("batches are saved", () => {
     const { storage } = openReady(disk);
     save(disk, storage, { entries: commands(1, 5) });
     save(disk, storage, { entries: commands(3, 4, 2) });
-    expect(storage.lastIndex).toBe(4);
     expect(openReady(disk).recovered.entries).toEqual([...commands(1, 2), ...commands(3, 4, 2)]);
   });
 
@@ -100,7 +99,6 @@ describe("batches are saved", () => {
     storage.save(batch({ entries: commands(4, 4) }), (result) => results.push(result));
     disk.settle();
     expect(results).toEqual(Array.from({ length: 3 }, () => ({ ok: false, error })));
-    expect(storage.failure).toEqual(error);
     expect(disk.journal).toEqual([]);
   });
 });
@@ -222,7 +220,6 @@ describe("the log is compacted", () => {
     disk.settle();
     expect(results).toEqual([{ ok: false, error }]);
     expect([...disk.files.keys()].filter((file) => file.startsWith("snapshot"))).toEqual([]);
-    expect(storage.failure).toBeNull();
     expect(save(disk, storage, { entries: commands(31, 31) }).ok).toBe(true);
     expect(openReady(disk, options).recovered).toMatchObject({ snapshot: null, entries: commands(1, 31) });
   });
@@ -238,6 +235,13 @@ describe("the log is compacted", () => {
     expect(disk.files.has("log-0000000000000001")).toBe(true);
     compact(disk, storage, 25, 0);
     expect(disk.files.has("log-0000000000000001")).toBe(false);
+  });
+
+  test("given a snapshot, when one of the same entry is stored, then that throws, and the snapshot remains", () => {
+    const { disk, storage } = grown();
+    compact(disk, storage, 20, 0);
+    expect(() => compact(disk, storage, 20, 0)).toThrow("A snapshot as of entry 20 is stored already.");
+    expect(openReady(disk, options).recovered.snapshot).toEqual(snapshotAt(20));
   });
 
   test("given a crash at any moment of a compaction, then nothing is missing", () => {
@@ -276,7 +280,6 @@ describe("a snapshot from the leader replaces the log", () => {
     const { storage } = openReady(disk, options);
     for (let index = 1; index <= 20; index += 1) save(disk, storage, { entries: commands(index, index) });
     save(disk, storage, { hardState: voted(4), snapshot: snapshotAt(10, 4), entries: commands(11, 12, 4) });
-    expect(storage.lastIndex).toBe(12);
     const { recovered } = openReady(disk, options);
     expect(recovered).toMatchObject({
       hardState: voted(4),
@@ -368,7 +371,9 @@ describe("a snapshot from the leader replaces the log", () => {
     const { storage } = openReady(disk, options);
     disk.error = { kind: "full", message: "The card is full." };
     expect(save(disk, storage, { snapshot: snapshotAt(9) })).toEqual({ ok: false, error: disk.error });
-    expect(storage.failure).toEqual(disk.error);
+    const { error } = disk;
+    disk.error = null;
+    expect(save(disk, storage, { hardState: voted(2) })).toEqual({ ok: false, error });
   });
 });
 

@@ -3,7 +3,7 @@
  * §5.1) as a write-ahead log on a `Disk`. No method blocks. An operation completes by a later call of `done`.
  */
 
-import type { Entry, HardState, LogIndex, Snapshot, SnapshotPart, StatePart } from "../raft/types.ts";
+import type { Entry, HardState, Snapshot, SnapshotPart, StatePart } from "../raft/types.ts";
 import type { BootRecord } from "./boot-record.ts";
 import type { DiskError, Done } from "./disk.ts";
 
@@ -103,15 +103,9 @@ export interface Storage {
    * from `parts` when the previous one is durable. A failure, such as a full disk, changes nothing. A snapshot from the
    * leader ends the compaction, because the disk has space for at most two.
    *
-   * Throws if the log ends before the snapshot. Only one call may be in progress.
+   * Throws if the log ends before the snapshot, or if one of that entry is stored. Only one call may be in progress.
    */
   compact(snapshot: Snapshot, parts: Iterator<StatePart, void>, trailingEntries: number, done: Done<null>): void;
-
-  /** The last index of the log, including pending saves. */
-  readonly lastIndex: LogIndex;
-
-  /** The error that ended this storage; `null` while it works. */
-  readonly failure: DiskError | null;
 
   statistics(): StorageStatistics;
 }

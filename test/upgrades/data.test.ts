@@ -106,7 +106,7 @@ describe.each(releases)("given the data folders of %s", (release) => {
     const numbers = { session: Number(session), request: Number(request), firstPending: 0, timeMs: 0 };
     const command = { op: "add", key: "once", value: 7 };
     const data = encodeCommand({ kind: "command", client: "ben", machine: "kv", command, ...numbers });
-    expect(opened.machines.apply(opened.storage.lastIndex + 1, data)).toMatchObject({
+    expect(opened.machines.apply(snapshotOf(opened).index + 1, data)).toMatchObject({
       kind: "repeated",
       outcome: { value: 7 },
     });
@@ -125,13 +125,13 @@ describe.each(releases)("given the data folders of %s", (release) => {
         card.disk.cutPower();
         const after = card.open();
         expect(stateOf(after) === stateOf(whole), `the state after ${steps} steps`).toBe(true);
-        expect([after.recovered.hardState, after.storage.lastIndex]).toEqual([
+        expect([after.recovered.hardState, snapshotOf(after).index]).toEqual([
           whole.recovered.hardState,
-          whole.storage.lastIndex,
+          snapshotOf(whole).index,
         ]);
         snapshotsSeen.add(after.recovered.snapshot?.index);
       }
     }
-    expect([...snapshotsSeen]).toEqual([whole.recovered.snapshot?.index, whole.storage.lastIndex]);
+    expect([...snapshotsSeen]).toEqual([whole.recovered.snapshot?.index, snapshotOf(whole).index]);
   });
 });

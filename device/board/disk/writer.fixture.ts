@@ -22,6 +22,7 @@ openStorage(
     if (opened.kind !== "ready") throw new Error(JSON.stringify(opened));
     const { storage, recovered } = opened;
     print("ready");
+    endOfLog = recovered.entries.at(-1)?.index ?? recovered.snapshot?.index ?? 0;
     // Several saves at the same time, so that flushes are shared.
     for (let lane = 0; lane < 3; lane += 1) write(storage, recovered.hardState.term + 1);
   },
@@ -29,6 +30,7 @@ openStorage(
 
 let term = 0;
 let saves = 0;
+let endOfLog = 0;
 
 /** Saves a few entries, sometimes with a new term and vote, and then calls itself again. */
 function write(storage: Storage, termMin: number): void {
@@ -37,9 +39,10 @@ function write(storage: Storage, termMin: number): void {
   term = Math.max(term, termMin);
   if (votes) term += 1;
   const termOfEntries = term;
-  const first = storage.lastIndex + 1;
+  const first = endOfLog + 1;
   const entries = Array.from({ length: saves % 4 }, (_, at) => entryAt(first + at, termOfEntries));
   const lastIndex = first - 1 + entries.length;
+  endOfLog = lastIndex;
   const hardState = votes ? { term, votedFor: voteIn(term) } : null;
   storage.save(batch({ hardState, entries }), (result) => {
     if (!result.ok) throw new Error(result.error.message);
