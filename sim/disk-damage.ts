@@ -19,8 +19,8 @@ export function damageFile(files: Map<string, SimFile>, random: Random): string 
   const kind = random.pick([...new Set(suitable.map(([name]) => kindOf(name)))]);
   const [name, file] = random.pick(suitable.filter(([each]) => kindOf(each) === kind));
   const [otherName, other] = random.pick(all);
-  // The files of a snapshot do not name their snapshot, so one of another snapshot would be accepted.
-  const isDetectable = otherName !== name && (kind === "log" || kindOf(otherName) !== kind);
+  // Parts do not name their snapshot, so those of another snapshot would be accepted.
+  const isDetectable = otherName !== name && (kind !== "snapshot-parts" || kindOf(otherName) !== kind);
   if (isDetectable && random.chance(1, 3)) {
     files.set(name, SimFile.replaced(other.content()));
     return `${name} gets the content of ${otherName}`;
@@ -36,6 +36,6 @@ export function damageFile(files: Map<string, SimFile>, random: Random): string 
 }
 
 /** A file's name without its numbers. */
-function kindOf(name: string): string {
+export function kindOf(name: string): string {
   return name.replace(/-\d.*$/, "");
 }

@@ -10,6 +10,8 @@ import type { DiskTiming } from "./disk.ts";
 import type { HistoryEvent } from "./history.ts";
 import type { Laws } from "./laws.ts";
 import type { NetworkOptions } from "./network-types.ts";
+import type { SimBoard } from "./sim-board.ts";
+import type { BrokenInvariant } from "./violation.ts";
 import type { Watch } from "./watch.ts";
 import type { Workload } from "./workload.ts";
 
@@ -39,6 +41,8 @@ export type WorldSettings = {
   readonly diskErrorPpm?: number;
   /** How long a board collects inputs to handle them as one batch. Default: 0, it handles each alone. */
   readonly turnUs?: number;
+  /** An additional check of a board's disk before each start. It must not change the disk. */
+  readonly checkDisk?: (board: SimBoard) => BrokenInvariant | null;
   /** Called with each event of the history. */
   readonly record?: (event: HistoryEvent) => void;
   /** Called with each event. */

@@ -63,6 +63,8 @@ export type SimulationSettings = Conditions & {
    * overwrite committed entries.
    */
   readonly showsDamage?: boolean;
+  /** See `WorldSettings`. */
+  readonly checkDisk?: NonNullable<WorldSettings["checkDisk"]>;
   /** Called for each event. */
   readonly onEvent?: (event: RunEvent) => void;
   /** Called before each action on the bench. */
@@ -96,7 +98,7 @@ export class Session {
   /** Starts all boards and clients. */
   constructor(experiment: Experiment, bench: Bench, settings: SimulationSettings) {
     const { seed, laws = lawful, showsDamage = false, adversarial = false } = settings;
-    const { network, disk, coordination } = settings;
+    const { network, disk, coordination, checkDisk } = settings;
     const replica = {
       ...replicaOptionsOf({ ...bench, raft: experiment.raft, rejoinAfterDamage: true }),
       ...settings.replica,
@@ -122,6 +124,7 @@ export class Session {
       turnUs: settings.turnUs ?? 0,
       ...(network === undefined ? {} : { network }),
       ...(disk === undefined ? {} : { disk }),
+      ...(checkDisk === undefined ? {} : { checkDisk }),
       ...(coordination === undefined ? {} : { coordination }),
       pendingPerClientMax: settings.pendingPerClientMax ?? 1,
       ...this.#observers(experiment),

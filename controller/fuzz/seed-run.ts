@@ -1,5 +1,6 @@
 /** Runs one seed of a campaign and checks invariants, liveness and the history. */
 
+import { createDiskTrials } from "../../sim/disk-trials.ts";
 import type { Laws } from "../../sim/laws.ts";
 import { checkHistory } from "../check/index.ts";
 import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
@@ -36,6 +37,7 @@ export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
   const run = simulate(scenario.experiment, scenario.bench, {
     seed,
     ...conditionsOf(scenario),
+    checkDisk: createDiskTrials(seed, scenario.bench.cluster),
     ...(options.laws === undefined ? {} : { laws: options.laws }),
     ...(options.onEvent === undefined ? {} : { onEvent: options.onEvent }),
     ...(options.shouldContinue === undefined ? {} : { shouldContinue: options.shouldContinue }),
