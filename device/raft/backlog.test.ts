@@ -2,13 +2,23 @@ import { expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
 import { defaultRaftOptions } from "./options.ts";
 import { Raft } from "./raft.ts";
+import { rules } from "./rules.ts";
 import { diskOf } from "./testing/absent-boards.ts";
 
 test("given a long backlog, when it is committed, then it is applied in portions, and the next deadline is immediate until all of it is applied", () => {
   const { hardState, log } = diskOf([1, 1, 1, 1, 1]);
   const options = { ...defaultRaftOptions, applyBytesMax: 80 };
   const random = { between: (min: number) => min };
-  const raft = new Raft({ id: "a", initial: simpleConfiguration(["a"]), hardState, log, options, random, now: 0 });
+  const raft = new Raft({
+    id: "a",
+    initial: simpleConfiguration(["a"]),
+    hardState,
+    log,
+    options,
+    rules,
+    random,
+    now: 0,
+  });
   const portions: number[] = [];
   let now = 600_000;
   for (let wakes = 0; wakes < 20; wakes += 1) {

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
 import { defaultRaftOptions, type RaftOptions } from "./options.ts";
 import { Raft } from "./raft.ts";
+import { rules } from "./rules.ts";
 import { accepted, aLeads, diskOf, electA, onlyA } from "./testing/absent-boards.ts";
 import { Cluster } from "./testing/cluster.ts";
 import type { Message, RoleName } from "./types.ts";
@@ -359,6 +360,7 @@ describe("the first election after a start", () => {
       options: { ...defaultRaftOptions, firstElectionTimeoutMinUs: 100_000, ...options },
       random: { between: (min) => min },
       now: 7,
+      rules,
     });
     return raft.nextDeadline() - 7;
   }
@@ -382,6 +384,7 @@ describe("boards that lose their leader at the same moment", () => {
       options: { ...defaultRaftOptions, firstElectionTimeoutMinUs: 10_000 },
       random: { between: (min) => min },
       now: 0,
+      rules,
     });
   }
   const preVote = { type: "preVote", from: "a", to: "b", lastIndex: 0, lastTerm: 0, transfer: false } as const;

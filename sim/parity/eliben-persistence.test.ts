@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Raft, type RaftOptions, simpleConfiguration } from "../../device/raft/index.ts";
+import { Raft, type RaftOptions, rules, simpleConfiguration } from "../../device/raft/index.ts";
 import { createRandom } from "../../device/random.ts";
 import { defaultReplicaOptions } from "../../device/replica/options.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
@@ -195,6 +195,7 @@ function candidate(): Raft {
     options,
     random: createRandom(1),
     now: 0,
+    rules,
   });
   raft.tick(options.electionTimeoutMaxUs);
   drain(raft);
