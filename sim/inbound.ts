@@ -99,15 +99,16 @@ export class Inbound {
   }
 
   /**
-   * Handles a board's will. Only the broker of the board's own inbox counts: another broker may just have lost its
+   * Handles a board's status or will. Only the broker of its own inbox counts: another broker may just have lost its
    * cable to the board, and a reader that believed it would forget a leader that still reaches the other boards.
    */
   status(reader: number, broker: number, board: number, status: Status | null, boot: number): void {
     const { bench } = this.#settings;
-    if (status !== null || bench.brokers[broker]?.name !== bench.boards[board]?.inbox) return;
-    const gone = this.#boards[board];
-    if (gone === undefined || boot < (this.#boots[reader * this.#boards.length + board] ?? 0)) return;
-    this.#boards[reader]?.boardGone(gone.name);
+    if (bench.brokers[broker]?.name !== bench.boards[board]?.inbox) return;
+    const sender = this.#boards[board];
+    if (sender === undefined || boot < (this.#boots[reader * this.#boards.length + board] ?? 0)) return;
+    if (status === null) this.#boards[reader]?.boardGone(sender.name);
+    else this.#boards[reader]?.replica?.quotaReported(sender.name, sender.quotaBytes);
   }
 }
 

@@ -79,6 +79,11 @@ export class SimBoard {
     return this.#replica;
   }
 
+  /** The board's own quota. */
+  get quotaBytes(): number {
+    return this.#settings.options.quotaBytes;
+  }
+
   get status(): Status | null {
     return this.#replica?.status ?? null;
   }

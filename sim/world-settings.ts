@@ -6,6 +6,7 @@ import type { Bench } from "../hardware/model.ts";
 import type { ApplicationEvent } from "./applications/application.ts";
 import type { CoordinationSettings } from "./coordination/coordination.ts";
 import type { SessionEvent, TreeEvent } from "./coordination/events.ts";
+import type { Differences } from "./differences.ts";
 import type { DiskTiming } from "./disk.ts";
 import type { HistoryEvent } from "./history.ts";
 import type { Laws } from "./laws.ts";
@@ -20,6 +21,8 @@ export type WorldSettings = {
   readonly bench: Bench;
   readonly seed: string | number;
   readonly replica: ReplicaOptions;
+  /** Default: all boards are the same. */
+  readonly differences?: Differences;
   readonly network?: Partial<NetworkOptions>;
   readonly disk?: DiskTiming;
   readonly workload: Workload;

@@ -332,7 +332,7 @@ export class World {
 
   #createBoard(name: string, index: number, names: readonly string[], random: Random): SimBoard {
     const { queue } = this;
-    const { bench, replica, laws } = this.#settings;
+    const { bench, replica, laws, differences } = this.#settings;
     const board: SimBoard = new SimBoard({
       name,
       index,
@@ -349,7 +349,7 @@ export class World {
       }),
       wire: this.#wireOf(index),
       random: random.fork("replica"),
-      options: replica,
+      options: { ...replica, quotaBytes: differences?.quotaBytes[name] ?? replica.quotaBytes },
       observer: this.#treeRecorder.extend(this.#observerOf(index), () => board),
       laws: laws ?? lawful,
       createGateway: (started) => this.coordination?.createGateway(started) ?? null,
@@ -395,6 +395,7 @@ export class World {
   }
 
   #wireOf(index: number): Wire {
+    const isNow = ([fromUs, untilUs]: readonly [number, number]) => fromUs <= this.nowUs && this.nowUs < untilUs;
     return {
       send: (to, message) => {
         this.invariants.sent(this.#boardAt(index), message);
@@ -411,6 +412,7 @@ export class World {
         this.coordination?.leaderChanged(index);
       },
       forwardReply: (reply) => this.coordination?.reply(index, reply),
+      whyNotApplicable: () => (this.#settings.differences?.outdated.some(isNow) ? "a member is outdated" : null),
     };
   }
 

@@ -9,6 +9,7 @@ import { createRandom, type Random } from "../../device/random.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/model.ts";
 import type { CoordinationSettings } from "../../sim/coordination/coordination.ts";
+import type { Differences } from "../../sim/differences.ts";
 import type { DiskTiming } from "../../sim/disk.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import { type Laws, lawful, unprotected } from "../../sim/laws.ts";
@@ -49,6 +50,7 @@ export type Conditions = {
   /** See `WorldSettings`. */
   readonly diskErrorPpm?: number;
   readonly turnUs?: number;
+  readonly differences?: Differences;
   /** Applications with ZooKeeper's clients. Default: none. */
   readonly coordination?: CoordinationSettings;
 };
@@ -98,7 +100,7 @@ export class Session {
   /** Starts all boards and clients. */
   constructor(experiment: Experiment, bench: Bench, settings: SimulationSettings) {
     const { seed, laws = lawful, showsDamage = false, adversarial = false } = settings;
-    const { network, disk, coordination, checkDisk } = settings;
+    const { network, disk, differences, coordination, checkDisk } = settings;
     const replica = {
       ...replicaOptionsOf({ ...bench, raft: experiment.raft, rejoinAfterDamage: true }),
       ...settings.replica,
@@ -125,6 +127,7 @@ export class Session {
       ...(network === undefined ? {} : { network }),
       ...(disk === undefined ? {} : { disk }),
       ...(checkDisk === undefined ? {} : { checkDisk }),
+      ...(differences === undefined ? {} : { differences }),
       ...(coordination === undefined ? {} : { coordination }),
       pendingPerClientMax: settings.pendingPerClientMax ?? 1,
       ...this.#observers(experiment),

@@ -10,11 +10,14 @@ import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type { CoordinationSettings } from "../../sim/coordination/coordination.ts";
 import { recipeNames } from "../../sim/coordination/recipes.ts";
+import type { Differences } from "../../sim/differences.ts";
 import type { DiskTiming } from "../../sim/disk.ts";
 import type { NetworkOptions } from "../../sim/network-types.ts";
 import type { Workload } from "../../sim/workload.ts";
 import type { Experiment, ScheduledFault } from "../experiment/model.ts";
+import { drawDifferences } from "./differences.ts";
 import { drawFault, type FaultDraw, faultKinds } from "./random-fault.ts";
+import { expiryWaitsForDisks, wipedWhileJoining } from "./replica-story.ts";
 import { drawSettings, type Focus, type Settings } from "./settings.ts";
 import { drawElectionStory, drawSessionStory, drawSnapshotStory, drawStory, type Story } from "./story.ts";
 import { drawTriggeredFault } from "./triggered-fault.ts";
@@ -29,6 +32,7 @@ export type Scenario = {
   readonly diskErrorPpm: number;
   readonly turnUs: number;
   readonly replica: Partial<ReplicaOptions>;
+  readonly differences: Differences;
   readonly raft: Partial<RaftOptions>;
   readonly pendingPerClientMax: number;
   /** The applications of the coordination service; `null` in most scenarios. */
@@ -48,13 +52,15 @@ export function drawScenario(seed: number, benches: Benches): Scenario {
   const random = createRandom(`scenario ${seed}`);
   const bench = drawBench(random.fork("bench"), benches);
   const focus = drawFocus(random.fork("focus"));
-  const coordination = focus === "sessions" ? drawCoordination(random.fork("coordination")) : null;
   const { workload, written, ...conditions } = drawSettings(random.fork("settings"), bench, focus);
+  const { quotaBytes } = conditions.replica;
+  const coordination = focus === "sessions" ? drawCoordination(random.fork("coordination"), quotaBytes) : null;
   const durationUs = drawDurationUs(random.fork("duration"), workload, conditions.raft, coordination !== null);
   const draw: FaultDraw = { bench, driftPpmMax: written.clockDriftPpmMax, hasLeases: written.leaseReads };
   const faults = [
     ...drawFaults(random.fork("faults"), draw, durationUs, focus),
     ...drawTriggeredFaults(random.fork("triggers"), draw, durationUs),
+    ...drawRejoining(random.fork("rejoining"), draw, durationUs),
     ...(coordination === null ? [] : drawSessionFaults(random.fork("sessions"), draw, durationUs, coordination)),
   ];
   const experiment: Experiment = {
@@ -68,7 +74,8 @@ export function drawScenario(seed: number, benches: Benches): Scenario {
     faults: inOrder(faults.filter((fault) => firstStartUs(fault) < durationUs)),
     expect: [],
   };
-  return { seed, bench, experiment, ...conditions, coordination };
+  const differences = drawDifferences(random.fork("differences"), bench, quotaBytes, durationUs);
+  return { seed, bench, experiment, ...conditions, differences, coordination };
 }
 
 function drawFocus(random: Random): Focus {
@@ -95,10 +102,12 @@ function drawBench(random: Random, benches: Benches): Bench {
   return random.pick([...often, threeBoards, inboxPerBoard, inboxPerBoard]);
 }
 
-function drawCoordination(random: Random): CoordinationSettings {
+function drawCoordination(random: Random, quotaBytes: number | undefined): CoordinationSettings {
+  // The other recipes cannot reach their aims without new nodes.
+  const names = quotaBytes === undefined ? recipeNames : (["barrier", "register"] as const);
   // Two applications of a kind compete with each other.
-  const kinds = [random.pick(recipeNames), random.pick(recipeNames)];
-  return { recipes: [...kinds, ...kinds, random.pick(recipeNames)], timeoutMs: random.pick([1_500, 3_000]) };
+  const kinds = [random.pick(names), random.pick(names)];
+  return { recipes: [...kinds, ...kinds, random.pick(names)], timeoutMs: random.pick([1_500, 3_000]) };
 }
 
 function drawFaults(random: Random, draw: FaultDraw, durationUs: number, focus: Focus): readonly ScheduledFault[] {
@@ -120,9 +129,14 @@ function drawSessionFaults(
 ): readonly ScheduledFault[] {
   const faults: ScheduledFault[] = [];
   for (let beginUs = random.between(second, 3 * second); beginUs < durationUs - 3 * second; beginUs += 6 * second) {
-    faults.push(...drawSessionStory(random.fork(`story ${beginUs}`), draw, beginUs, 1_000 * timeoutMs));
+    const story = random.fork(`expiry ${beginUs}`).chance(1, 4) ? expiryWaitsForDisks : drawSessionStory;
+    faults.push(...story(random.fork(`story ${beginUs}`), draw, beginUs, 1_000 * timeoutMs));
   }
   return faults;
+}
+
+function drawRejoining(random: Random, draw: FaultDraw, durationUs: number): readonly ScheduledFault[] {
+  return random.chance(1, 16) ? wipedWhileJoining(random, draw, random.between(second, durationUs - 3 * second)) : [];
 }
 
 /** Sorts faults by their time, and numbers them from 1. */

@@ -49,7 +49,7 @@ export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
 export function conditionsOf(scenario: Scenario): Conditions {
   const { network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax, coordination } = scenario;
   const conditions = { adversarial: true, network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax };
-  return coordination === null ? conditions : { ...conditions, coordination };
+  return { ...conditions, differences: scenario.differences, ...(coordination === null ? {} : { coordination }) };
 }
 
 /** The scenario with only the faults of these numbers. */

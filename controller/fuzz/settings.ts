@@ -203,12 +203,20 @@ function drawReplica(random: Random, vary: Vary, hasSessions: boolean): Partial<
     snapshotAfterBytes: vary(usual.snapshotAfterBytes, 1, 16_384),
     snapshotPartBytes: random.pick([64, 256, 4_096, 65_536]),
     pendingRequestsMax: vary(usual.pendingRequestsMax, 1, 16),
-    // Applications cannot reach their aims without new nodes.
-    ...(hasSessions ? {} : drawQuota(random.fork("quota"))),
+    ...drawQuota(random.fork("quota"), hasSessions),
+    ...drawAnswerLimit(random.fork("answers")),
   };
 }
 
-/** The empty state takes about 1,300 bytes and a key about 200, so some writes fit and deletions make room again. */
-function drawQuota(random: Random): Partial<ReplicaOptions> {
-  return random.chance(1, 6) ? { quotaBytes: random.between(1_400, 3_000) } : {};
+/**
+ * The empty state takes about 1,300 bytes, a key about 200 and an application's session about 600. So some writes fit,
+ * and deletions make room again.
+ */
+function drawQuota(random: Random, hasSessions: boolean): Partial<ReplicaOptions> {
+  return random.chance(1, 6) ? { quotaBytes: random.between(1_400, hasSessions ? 7_000 : 3_000) } : {};
+}
+
+/** A stored answer takes about 60 bytes, and a client has at most three pending commands. */
+function drawAnswerLimit(random: Random): Partial<ReplicaOptions> {
+  return random.chance(1, 8) ? { answerBytesMax: drawWithEnds(random, 16, 512) } : {};
 }
