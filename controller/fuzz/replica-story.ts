@@ -8,18 +8,18 @@ import type { Story } from "./story.ts";
 /** A board loses its disk repeatedly among late messages, so that requests and offers of its earlier identities arrive. */
 export const wipedWhileJoining: Story = (random, { bench }, beginUs) => {
   const target = named(random.pick(bench.boards).name);
-  const delay = { delayPpm: random.between(200_000, 600_000), delayUsMax: random.between(300_000, 1_500_000) };
-  const faults = [once({ kind: "noise", lossPpm: 0, duplicationPpm: 500_000, ...delay }, beginUs, 3_000_000)];
+  const delay = { delayPpm: random.between(700_000, 1_000_000), delayUsMax: random.between(150_000, 400_000) };
+  const faults = [once({ kind: "noise", lossPpm: 0, duplicationPpm: 0, ...delay }, beginUs, 2_000_000)];
   let atUs = beginUs;
-  for (let left = random.between(2, 6); left > 0; left -= 1) {
-    faults.push(once({ kind: "wipe", target }, atUs, random.between(1_000, 50_000)));
-    atUs += random.between(200_000, 900_000);
+  for (let left = random.between(6, 15); left > 0; left -= 1) {
+    faults.push(once({ kind: "wipe", target }, atUs, random.between(1_000, 10_000)));
+    atUs += random.between(50_000, 200_000);
   }
   return faults;
 };
 
 /**
- * A board is away until the leader has proposed to end its clients' sessions. It returns while that entry still waits
+ * A board is cut off until the leader has proposed to end its clients' sessions. It returns while that entry still waits
  * for the followers' disks. `timeoutUs` is when sessions expire.
  */
 export function expiryWaitsForDisks(
@@ -31,13 +31,15 @@ export function expiryWaitsForDisks(
   const leader = random.pick(bench.boards).name;
   const others = bench.boards.map(({ name }) => name).filter((name) => name !== leader);
   const followers: Target = { kind: "named", names: others };
-  const away = { kind: random.pick(["isolate", "pause"] as const), target: named(random.pick(others)) };
+  const away = random.pick(others);
+  // Its clients still reach it, so it keeps trying to report them as active.
+  const split = { kind: "split", groups: [[away], [leader, ...others.filter((name) => name !== away)]] } as const;
   const awayUs = beginUs + random.between(100_000, 400_000);
   const stallUs = awayUs + random.between(0, timeoutUs / 2);
   const backUs = awayUs + timeoutUs + random.between(250_000, 600_000);
   return [
     once({ kind: "transfer-leadership", target: named(leader) }, beginUs, null),
-    once(away, awayUs, backUs - awayUs),
-    once({ kind: "disk-stall", target: followers }, stallUs, backUs - stallUs + random.between(100_000, 1_000_000)),
+    once(split, awayUs, backUs - awayUs),
+    once({ kind: "disk-stall", target: followers }, stallUs, backUs - stallUs + random.between(300_000, 1_200_000)),
   ];
 }

@@ -209,14 +209,14 @@ function drawReplica(random: Random, vary: Vary, hasSessions: boolean): Partial<
 }
 
 /**
- * The empty state takes about 1,300 bytes, a key about 200 and an application's session about 600. So some writes fit,
+ * The empty state takes about 1,300 bytes, a key about 200 and an application's session about 500. So some writes fit,
  * and deletions make room again.
  */
 function drawQuota(random: Random, hasSessions: boolean): Partial<ReplicaOptions> {
   return random.chance(1, 6) ? { quotaBytes: random.between(1_400, hasSessions ? 7_000 : 3_000) } : {};
 }
 
-/** A stored answer takes about 60 bytes, and a client has at most three pending commands. */
+/** A stored answer takes about 80 bytes, and a client has at most three pending commands. */
 function drawAnswerLimit(random: Random): Partial<ReplicaOptions> {
   return random.chance(1, 8) ? { answerBytesMax: drawWithEnds(random, 16, 512) } : {};
 }
