@@ -3,8 +3,10 @@
  * to the fingerprint, and reported to the invariants.
  */
 
+import { membersOf } from "../device/raft/index.ts";
 import type { Random } from "../device/random.ts";
 import type { Status } from "../device/replica/host.ts";
+import { boardOf } from "../device/replica/identity.ts";
 import type { Administration, PeerMessage, Request } from "../device/transport/protocol.ts";
 import type { Bench } from "../hardware/model.ts";
 import { carelessRequestAfter } from "./careless-client.ts";
@@ -107,8 +109,19 @@ export class Inbound {
     if (bench.brokers[broker]?.name !== bench.boards[board]?.inbox) return;
     const sender = this.#boards[board];
     if (sender === undefined || boot < (this.#boots[reader * this.#boards.length + board] ?? 0)) return;
-    if (status === null) this.#boards[reader]?.boardGone(sender.name);
-    else this.#boards[reader]?.replica?.quotaReported(sender.name, sender.quotaBytes);
+    const receiver = this.#boards[reader];
+    if (status === null) receiver?.boardGone(sender.name);
+    else if (receiver !== undefined) this.#passQuota(receiver, sender);
+  }
+
+  #passQuota({ name, replica }: SimBoard, sender: SimBoard): void {
+    if (replica === null) return;
+    replica.quotaReported(sender.name, sender.quotaBytes);
+    const { quota, raft } = replica;
+    if (quota === null || raft === null || quota.bytes <= sender.quotaBytes) return;
+    if (!membersOf(raft.configuration).some((member) => boardOf(member) === sender.name)) return;
+    const detail = `it allows ${quota.bytes} bytes, ${sender.name} has reported ${sender.quotaBytes}`;
+    this.#settings.invariants.report("the smallest quota applies", name, detail);
   }
 }
 
