@@ -1,11 +1,12 @@
 /** The replaceable rules of a board. A mutant replaces one of them. */
 
 import { type GatewayRules, gatewayRules } from "../device/gateway/zookeeper/index.ts";
-import { type SessionRules, sessionRules } from "../device/machine/sessions.ts";
+import type { SessionRules } from "../device/machine/sessions.ts";
 import { type TreeRules, treeRules } from "../device/machine/tree/index.ts";
-import { type Rules, rules } from "../device/raft/index.ts";
-import { type MemberRules, memberRules } from "../device/replica/members.ts";
-import { type UpkeepRules, upkeepRules } from "../device/replica/upkeep.ts";
+import type { Rules } from "../device/raft/index.ts";
+import type { MemberRules } from "../device/replica/members.ts";
+import { correctRules } from "../device/replica/settings.ts";
+import type { UpkeepRules } from "../device/replica/upkeep.ts";
 import { type ResourceRules, resourceRules } from "./coordination/locks.ts";
 
 /** A set of rules; `lawful` is the correct one. */
@@ -42,10 +43,8 @@ export type Mutant = {
 
 /** The correct rules. */
 export const lawful: Laws = {
-  rules: () => rules,
-  sessionRules,
-  memberRules,
-  upkeepRules,
+  ...correctRules,
+  rules: () => correctRules.rules,
   treeRules: () => treeRules,
   gatewayRules,
   resourceRules,
