@@ -7,10 +7,17 @@
 
 import { membersOf, type Raft } from "../device/raft/index.ts";
 import type { Random } from "../device/random.ts";
+import { demandAgreement, type LivenessFailure } from "./liveness.ts";
 import type { World } from "./world.ts";
 
 /** So many entries take more than the 512 bytes that the disk loses. */
 const entriesLostMax = 16;
+
+/** In some runs a follower loses entries. It must get them again, as a new member or from a new leader. */
+export function demandRepairOfLoss(world: World): LivenessFailure | null {
+  const random = world.random.fork("unnoticed loss");
+  return random.chance(1, 4) && loseEntriesUnnoticed(world, random) ? demandAgreement(world, world.boards) : null;
+}
 
 /** Lets a random follower lose the end of its log, and restarts it. Returns false if no follower can do so safely. */
 export function loseEntriesUnnoticed(world: World, random: Random): boolean {

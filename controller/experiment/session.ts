@@ -13,15 +13,8 @@ import type { Differences } from "../../sim/differences.ts";
 import type { DiskTiming } from "../../sim/disk.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import { type Laws, lawful, unprotected } from "../../sim/laws.ts";
-import {
-  chooseSufficientPart,
-  demandAgreement,
-  demandLiveness,
-  healPart,
-  type LivenessFailure,
-} from "../../sim/liveness.ts";
+import { chooseSufficientPart, demandLiveness, healPart, type LivenessFailure } from "../../sim/liveness.ts";
 import type { NetworkOptions } from "../../sim/network-types.ts";
-import { loseEntriesUnnoticed } from "../../sim/unnoticed-loss.ts";
 import type { Watch } from "../../sim/watch.ts";
 import { World } from "../../sim/world.ts";
 import type { WorldSettings } from "../../sim/world-settings.ts";
@@ -67,6 +60,8 @@ export type SimulationSettings = Conditions & {
   readonly showsDamage?: boolean;
   /** See `WorldSettings`. */
   readonly checkDisk?: NonNullable<WorldSettings["checkDisk"]>;
+  /** A further demand, after the healed bench has met those of liveness. */
+  readonly demandMore?: (world: World) => LivenessFailure | null;
   /** Called for each event. */
   readonly onEvent?: (event: RunEvent) => void;
   /** Called before each action on the bench. */
@@ -269,11 +264,7 @@ export class Session {
     const part = sparesQuorum ? chooseSufficientPart(world, this.#random.fork("part")) : world.boards;
     if (part === null) return null;
     healPart(world, part);
-    const failure = demandLiveness(world, part);
-    if (failure !== null || !sparesQuorum) return failure;
-    // A board that has lost entries must get them again, as a new member or from a new leader.
-    const random = this.#random.fork("unnoticed loss");
-    return random.chance(1, 4) && loseEntriesUnnoticed(world, random) ? demandAgreement(world, world.boards) : null;
+    return demandLiveness(world, part) ?? this.#settings.demandMore?.(world) ?? null;
   }
 
   #result(liveness: LivenessFailure | null, interrupted: boolean): SimulatedRun {

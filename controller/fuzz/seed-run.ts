@@ -2,6 +2,7 @@
 
 import { createDiskTrials } from "../../sim/disk-trials.ts";
 import type { Laws } from "../../sim/laws.ts";
+import { demandRepairOfLoss } from "../../sim/unnoticed-loss.ts";
 import { checkHistory } from "../check/index.ts";
 import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
 import type { Conditions } from "../experiment/session.ts";
@@ -38,6 +39,7 @@ export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
     seed,
     ...conditionsOf(scenario),
     checkDisk: createDiskTrials(seed, scenario.bench.cluster),
+    demandMore: demandRepairOfLoss,
     ...(options.laws === undefined ? {} : { laws: options.laws }),
     ...(options.onEvent === undefined ? {} : { onEvent: options.onEvent }),
     ...(options.shouldContinue === undefined ? {} : { shouldContinue: options.shouldContinue }),

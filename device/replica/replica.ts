@@ -357,7 +357,8 @@ export class Replica {
     try {
       this.#restorePart?.(part);
     } catch (error) {
-      throw new InvariantViolation("a snapshot contains one state", messageOf(error));
+      const detail = messageOf(error);
+      throw new InvariantViolation("a snapshot contains one state", detail);
     }
     if (part.isLast) this.#restorePart = null;
   }
