@@ -1,0 +1,42 @@
+/** What a model of Jepsen's histories is. `models.ts` lists them. */
+
+import type { Budget } from "../budget.ts";
+import type { VerdictName } from "../check.ts";
+import type { JepsenOperation } from "./event.ts";
+
+/** The meaning of operations, and the check of their promises. */
+export type Model = {
+  /** The value of `--model`. */
+  readonly name: string;
+  /** The values of `--consistency-models` that the model can check. The command refuses all others. */
+  readonly consistencyModels?: readonly string[];
+  /** Whether the functions and values are those of this model. Without `--model`, the only model that fits is used. */
+  readonly fits: (operations: readonly JepsenOperation[]) => boolean;
+  /**
+   * Checks the operations of one key, or of a history without keys. They are in the order of their invocations.
+   *
+   * @throws OperationError at an operation that the model does not know, as `--model` does not ask `fits`.
+   */
+  readonly check: (operations: readonly JepsenOperation[], options: ModelOptions) => Finding;
+};
+
+/** What the command passes to a model. */
+export type ModelOptions = {
+  /** Some of the model's `consistencyModels`; missing for its default. */
+  readonly consistencyModels?: readonly string[];
+  /** The limits of a search, shared by all keys. */
+  readonly budget: Budget;
+};
+
+/** The result of a model's check. */
+export type Finding = {
+  /** The promise that was checked, such as `linearizable` or `serializable`. */
+  readonly name: string;
+  readonly verdict: VerdictName;
+  /** Whole sentences, for people. */
+  readonly reason: string;
+  /** The few operations that show it, which the command prints with their lines; empty unless `invalid`. */
+  readonly operations: readonly JepsenOperation[];
+  /** Printed above the operations. */
+  readonly diagram?: string;
+};

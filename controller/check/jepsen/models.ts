@@ -1,0 +1,6 @@
+/** The models of `adrift check --model`. */
+
+import type { Model } from "./model.ts";
+
+/** All models, in the order in which messages list them. */
+export const models: readonly Model[] = [];
