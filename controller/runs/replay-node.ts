@@ -3,7 +3,8 @@
 import type { Message, Turn } from "../../device/node/index.ts";
 import type { Death } from "../../sim/node-host.ts";
 import type { Flight, NodeEvent } from "../../sim/nodes.ts";
-import { ProcessHost } from "../benches/programs/process-host.ts";
+import { messageIds } from "../benches/programs/message-ids.ts";
+import { type HostTools, ProcessHost } from "../benches/programs/process-host.ts";
 import type { ProgramCommand } from "../benches/programs/program-process.ts";
 import { inVirtualTime } from "../benches/programs/run-trial.ts";
 import { keyOf } from "../check/calls.ts";
@@ -33,7 +34,7 @@ export type NodeReplay = {
 export async function replayNode(
   recorded: RecordedNode,
   command: ProgramCommand,
-  tools: ConstructorParameters<typeof ProcessHost>[3],
+  tools: Omit<HostTools, "nextMessageId">,
 ): Promise<NodeReplay> {
   const { node, ids, seed, events, keepsTurns } = recorded;
   const flights = flightsBeforeFault(events, node);
@@ -49,7 +50,7 @@ export async function replayNode(
     { id: node, ids, saved: null, seed: `${seed}/${node}/1`, atMs: 0 },
     keepsTurns ? inVirtualTime(command) : command,
     keepsTurns,
-    { ...tools, isPatient: true },
+    { ...tools, nextMessageId: messageIds(node, ids), isPatient: true },
     {
       onReady: () => notify(),
       onAnswer: () => undefined,

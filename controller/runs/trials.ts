@@ -60,7 +60,8 @@ async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools:
   const real = (why: string) => runSeeds(plan, { ...program, keepsTurns: false }, why, watcher, tools);
   if (plan.isReal) return real("--real was given");
   try {
-    if (!(await findWhetherItKeepsTurns(program.command, tools))) {
+    const nodes = plan.settings.bench.boards.map(({ name }) => name);
+    if (!(await findWhetherItKeepsTurns(program.command, nodes, tools))) {
       return await real("only Node.js programs, and those with the library for Python or Go, have virtual time");
     }
     return await runSeeds(plan, { ...program, keepsTurns: true }, null, watcher, tools);

@@ -1,6 +1,7 @@
 /** Parses what a learner's program prints. */
 
 import type { Message } from "../../../device/node/message.ts";
+import { missingLineBreak } from "./line-break.ts";
 import type { ProgramCommand } from "./program-process.ts";
 import { NodeFailure } from "./trial-types.ts";
 
@@ -13,6 +14,8 @@ export function parseMessage(node: string, line: string, command: ProgramCommand
   try {
     message = JSON.parse(line);
   } catch {
+    const unended = missingLineBreak(node, line);
+    if (unended !== null) return new NodeFailure(unended);
     const way = wayToDebug(command);
     const how = way === null ? "" : `, as with ${way}`;
     return new NodeFailure(

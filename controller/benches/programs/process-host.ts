@@ -12,6 +12,8 @@ import { type HostListener, NodeFailure, OutsideWorld } from "./trial-types.ts";
 export type HostTools = {
   readonly log: LogFile;
   readonly warden: Warden;
+  /** The `id` of the next message to this node. */
+  readonly nextMessageId: () => number;
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
   /** Whether turns have no time limit, as needed for debugging. */
   readonly isPatient?: boolean;
@@ -36,6 +38,7 @@ export class ProcessHost implements Host {
   readonly #keepsTurns: boolean;
   readonly #isPatient: boolean;
   readonly #listener: HostListener;
+  readonly #nextMessageId: () => number;
   readonly #process: ProgramProcess;
   #open: OpenTurn | null = null;
   #hasBegun = false;
@@ -54,6 +57,7 @@ export class ProcessHost implements Host {
     this.#listener = listener;
     const { log, warden, onErrorLine, isPatient = false } = tools;
     this.#isPatient = isPatient;
+    this.#nextMessageId = tools.nextMessageId;
     const environment = { ...command.environment, ADRIFT_SEED: String(start.seed), ADRIFT_AT: String(start.atMs) };
     this.#process = new ProgramProcess(start.id, { ...command, environment }, log, warden, {
       onLine: (line) => this.#receive(line),
@@ -63,7 +67,8 @@ export class ProcessHost implements Host {
   }
 
   turn({ atMs, message }: TurnInput, done: (outcome: Turn | Death) => void): void {
-    const line = this.#hasBegun ? message : this.#init();
+    const next = this.#hasBegun ? message : this.#init();
+    const line = next === null ? null : { ...next, id: this.#nextMessageId() };
     this.#hasBegun = true;
     if (!this.#keepsTurns) {
       if (line !== null) this.#process.send(JSON.stringify(line));

@@ -7,6 +7,7 @@ import { spawn } from "cross-spawn";
 import { platform } from "../../../device/board/platform.ts";
 import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
+import { missingLineBreak } from "./line-break.ts";
 import { NodeFailure } from "./trial-types.ts";
 
 /** How to start a program. */
@@ -30,6 +31,8 @@ const lineLengthMax = 16 << 20;
 const memoryMibMax = 1_024;
 const memoryCheckMs = 500;
 const lastErrorsMax = 12;
+/** How long a complete message may wait for its line break, which may come in a separate write. */
+const lineBreakMsMax = 3_000;
 
 /** Runs a program in its own process group, so that everything that it starts ends with it. */
 export class ProgramProcess {
@@ -39,6 +42,8 @@ export class ProgramProcess {
   readonly #warden: Warden;
   readonly #memoryCheck: NodeJS.Timeout;
   #rest = "";
+  /** Runs while `#rest` holds the beginning of a line. */
+  #lineBreakCheck: NodeJS.Timeout | undefined;
   #lastErrors: string[] = [];
   #isOver = false;
 
@@ -73,6 +78,7 @@ export class ProgramProcess {
     if (this.#isOver) return;
     this.#isOver = true;
     clearInterval(this.#memoryCheck);
+    clearInterval(this.#lineBreakCheck);
     platform.killGroup(this.#child);
     if (this.#child.pid !== undefined) this.#warden.forget(this.#child.pid);
   }
@@ -80,10 +86,26 @@ export class ProgramProcess {
   #read(text: string): void {
     const lines = (this.#rest + text).split("\n");
     this.#rest = lines.pop() ?? "";
+    this.#awaitLineBreak(lines.length > 0);
     for (const line of lines) if (!this.#isOver && line.trim() !== "") this.#listener.onLine(line);
     if (this.#rest.length > lineLengthMax) {
       this.#fail(`${this.#name} printed ${lineLengthMax >> 20} MiB without a line end. Each message must be one line.`);
     }
+  }
+
+  #awaitLineBreak(hasLineEnded: boolean): void {
+    if (hasLineEnded) {
+      clearInterval(this.#lineBreakCheck);
+      this.#lineBreakCheck = undefined;
+    }
+    if (this.#rest === "" || this.#isOver || this.#lineBreakCheck !== undefined) return;
+    const report = () => {
+      const problem = this.#lineBreakCheck === check ? missingLineBreak(this.#name, this.#rest) : null;
+      if (problem !== null) this.#fail(problem);
+    };
+    // If this process was busy, the line break may be waiting in the pipe, which is read before immediates run.
+    const check = setInterval(() => setImmediate(report), lineBreakMsMax);
+    this.#lineBreakCheck = check;
   }
 
   #noteError(line: string): void {

@@ -8,6 +8,7 @@ import type { TrialResult } from "../../workload/trial-result.ts";
 import { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
 import { type StartHost, TrialDriver, type Watcher } from "./drive.ts";
+import { messageIds } from "./message-ids.ts";
 import { parseMessage } from "./parse-message.ts";
 import { initiator, ProcessHost } from "./process-host.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
@@ -64,9 +65,12 @@ function startHostOf(program: NodeProgram, { warden, logFolder, onErrorLine }: T
   if (program.kind === "module") return startInProcess(program.program);
   const { keepsTurns } = program;
   const command = keepsTurns ? inVirtualTime(program.command) : program.command;
+  const idsByNode = new Map<string, () => number>();
   return (start, listener) => {
+    const nextMessageId = idsByNode.get(start.id) ?? messageIds(start.id, start.ids);
+    idsByNode.set(start.id, nextMessageId);
     const log = new LogFile(join(logFolder, `${start.id}.log`));
-    return new ProcessHost(start, command, keepsTurns, { log, warden, onErrorLine }, listener);
+    return new ProcessHost(start, command, keepsTurns, { log, warden, nextMessageId, onErrorLine }, listener);
   };
 }
 
@@ -96,9 +100,10 @@ const startMsMax = 30_000;
  */
 export async function findWhetherItKeepsTurns(
   command: ProgramCommand,
+  nodes: readonly string[],
   { warden, logFolder }: TrialTools,
 ): Promise<boolean> {
-  const node = "n0";
+  const [node = ""] = nodes;
   const log = new LogFile(join(logFolder, "start.log"));
   const environment = { ...inVirtualTime(command).environment, ADRIFT_SEED: "0" };
   const trial: { process: ProgramProcess | null; deadline?: NodeJS.Timeout } = { process: null };
@@ -119,8 +124,8 @@ export async function findWhetherItKeepsTurns(
       };
       trial.process = new ProgramProcess(node, { ...command, environment }, log, warden, { onLine, onFailure: reject });
       trial.deadline = setTimeout(() => reject(new NodeFailure(silence(node, "init"))), startMsMax);
-      const body = { type: "init", msg_id: 1, node_id: node, node_ids: [node], turns: true, seed: "0", saved: null };
-      trial.process.send(JSON.stringify({ src: initiator, dest: node, body, at: 0 }));
+      const body = { type: "init", msg_id: 1, node_id: node, node_ids: nodes, turns: true, seed: "0", saved: null };
+      trial.process.send(JSON.stringify({ src: initiator, dest: node, body, id: 0, at: 0 }));
     });
   } finally {
     clearTimeout(trial.deadline);

@@ -16,7 +16,7 @@ ${atStart}
 createInterface({ input: process.stdin }).on("line", async (line) => {
   const { src, body } = JSON.parse(line);
   if (body.type === "init") id = body.node_id;
-  const answer = body.type === "init" ? {} : await (${handle})(body);
+  const answer = body.type === "init" ? {} : await (${handle})(body, JSON.parse(line));
   send(src, { type: body.type + "_ok", in_reply_to: body.msg_id, ...answer });
 });
 `;
@@ -30,6 +30,8 @@ const programs = {
     "() => ({ id: [id, startedMs, (count += 1)] })",
     "const startedMs = Date.now(); let count = 0;",
   ),
+  "numbered.js": skeleton("(_body, message) => ({ id: message.id })"),
+  "unended.js": skeleton("({ echo }) => ({ echo })", "console.log = (text) => process.stdout.write(text);"),
   "debug.js": skeleton("() => ({})", 'console.log("listening on stdin");'),
   "dies.js": skeleton('() => { throw new Error("out of ideas"); }'),
   "network.js": skeleton("({ echo }) => ({ echo })", 'require("node:net").createServer().listen(0);'),
@@ -98,6 +100,17 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
     const { status, out } = await run("-w echo -- node network.js");
     expect(out).toContain("in real time, because the program uses the network");
     expect(status).toBe(0);
+  });
+
+  test("each message has an id of its own, also after a crash, and the same one when a node is repeated", async () => {
+    expect((await run("-w unique-ids --nemesis crash -- node numbered.js")).status).toBe(0);
+    expect((await adrift(["replay", "latest", "--node", "n1"])).out).toContain("THE SAME");
+  });
+
+  test.each(["", "--real "])("an answer without a line break is reported as such: %s", async (option) => {
+    const { status, out } = await run(`-w echo ${option}-- node unended.js`);
+    expect(out.replaceAll(/\s+/g, " ")).toMatch(/printed \S+"init_ok"\S+ without a line break/);
+    expect(status).toBe(1);
   });
 
   test("a debug print names the way to standard error", async () => {

@@ -1,0 +1,32 @@
+/** Recognizes messages that a program printed without the line break that ends them. */
+
+const shownLengthMax = 200;
+
+/** The explanation if unparsed output begins with a complete JSON object; `null` if it does not. */
+export function missingLineBreak(node: string, output: string): string | null {
+  const text = output.trimStart();
+  const object = text.slice(0, objectLength(text));
+  try {
+    JSON.parse(object);
+  } catch {
+    return null;
+  }
+  const shown = object.length > shownLengthMax ? `${object.slice(0, shownLengthMax)}…` : object;
+  return `${node} printed ${shown} without a line break after it. Each message must end with a newline character ("\\n").`;
+}
+
+/** The length of the text up to the brace that closes its first character; 0 if there is none. */
+function objectLength(text: string): number {
+  if (!text.startsWith("{")) return 0;
+  let depth = 0;
+  let isInString = false;
+  for (let at = 0; at < text.length; at += 1) {
+    const character = text[at];
+    if (character === '"') isInString = !isInString;
+    else if (isInString) at += character === "\\" ? 1 : 0;
+    else if (character === "{") depth += 1;
+    else if (character === "}") depth -= 1;
+    if (depth === 0) return at + 1;
+  }
+  return 0;
+}
