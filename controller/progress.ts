@@ -1,6 +1,8 @@
 /** A progress bar for long commands, on standard error. */
 
+import { printable } from "../device/printable.ts";
 import type { Stream } from "./shell.ts";
+import { terminal } from "./terminal.ts";
 
 /** A line that is redrawn in place. Prints nothing unless the stream is a terminal. */
 export type ProgressBar = {
@@ -28,10 +30,10 @@ export function createProgressBar(stream: Stream, what: string): ProgressBar {
       shownMs = nowMs;
       isShown = true;
       const line = `${what} ${barOf(part, nowMs - startedMs)} ${text}`;
-      stream.write(`\r\u001b[2K${line.slice(0, stream.columns - 1)}`);
+      stream.write(terminal.clearLine + printable(line).slice(0, stream.columns - 1));
     },
     clear() {
-      if (isShown) stream.write("\r\u001b[2K");
+      if (isShown) stream.write(terminal.clearLine);
       isShown = false;
     },
   };

@@ -5,7 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { createCommandLine } from "./cli/command-line.ts";
+import { commandText } from "./command-text.ts";
 import type { Shell, Stream } from "./shell.ts";
+import { createOutputFilter } from "./terminal.ts";
 
 export type TestShell = {
   readonly folder: string;
@@ -32,14 +34,15 @@ export function createTestShell(): TestShell {
   return {
     folder,
     async adrift(args, around = {}) {
-      const out = createTestStream(around);
-      const err = createTestStream(around);
+      const filter = createOutputFilter([folder, ...args]);
+      const out = createTestStream(around, filter);
+      const err = createTestStream(around, filter);
       const shell: Shell = {
         out: around.outBreaks === true ? { ...out, write: breakDown } : out,
         err,
         input: Readable.from([Buffer.from(around.input ?? "")]),
         folder,
-        commandLine: ["adrift", ...args].join(" "),
+        commandLine: commandText(["adrift", ...args]),
         noteInterruption: () => ({ isRequested: around.interrupted ?? false }),
       };
       const status = await createCommandLine(shell).execute(args);
@@ -53,11 +56,14 @@ function breakDown(): never {
   throw new Error("simulated internal error");
 }
 
-function createTestStream({ isTerminal = false, columns = 100 }: Surroundings): Stream & { text(): string } {
+function createTestStream(
+  { isTerminal = false, columns = 100 }: Surroundings,
+  filter: (text: string) => string,
+): Stream & { text(): string } {
   let written = "";
   return {
     write(text) {
-      written += text;
+      written += filter(text);
     },
     isTerminal,
     isColoured: isTerminal,

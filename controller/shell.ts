@@ -23,6 +23,7 @@ export type Interruption = { readonly isRequested: boolean };
 
 /** An output stream of a command. */
 export type Stream = {
+  /** Escapes control characters other than line breaks, tabs and those of `terminal.ts`. */
   write(text: string): void;
   /** Whether it is a terminal, where a line can be redrawn. */
   readonly isTerminal: boolean;

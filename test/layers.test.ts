@@ -61,7 +61,7 @@ const layers: Record<string, readonly string[]> = {
   ),
 };
 
-const leaves = ["device/json.ts", "device/random.ts", "device/crc32c.ts", "device/errors.ts"];
+const leaves = ["device/json.ts", "device/random.ts", "device/crc32c.ts", "device/errors.ts", "device/printable.ts"];
 
 /** Rooms that may not import the leaves of device. */
 const roomsWithoutLeaves = ["hardware"];

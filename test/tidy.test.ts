@@ -24,6 +24,26 @@ const documentedRooms = [
   "controller/check/",
 ];
 
+/** Files that may reach standard output and error without a `Shell`. */
+const directWriters = [
+  // The filters themselves.
+  "controller/cli/process.ts",
+  "controller/terminal.ts",
+  "device/board/main.ts",
+  // They write only fixed text, or share the terminal with another process of Adrift.
+  "controller/benches/netns/enter.ts",
+  "controller/benches/netns/relays.ts",
+  "controller/cutters/leases/guardian.ts",
+  "controller/cutters/leases/guardian-duty.ts",
+  "device/board/broker-main.ts",
+  // The user's own command keeps the terminal, and a node's output is its protocol.
+  "controller/cli/client/hold.ts",
+  "device/program/serve.ts",
+  // Scripts for developers.
+  "controller/check/measure.ts",
+  "controller/experiment/write-json-schemas.ts",
+];
+
 const root = fileURLToPath(new URL("..", import.meta.url));
 const files = projectFiles().map((path) => ({ path, text: readFileSync(join(root, path), "utf8") }));
 const code = files.filter(({ path }) => /\.(tsx?|mjs)$/.test(path));
@@ -53,6 +73,15 @@ describe("house rules", () => {
   test("hints begin with `adrift` of controller/invocation.ts, the command as the user called it", () => {
     const product = code.filter(({ path }) => !/^test\/|invocation\.ts$/.test(path) && !isTest(path));
     expect(linesMatching(product, /npx adrift/)).toEqual([]);
+  });
+
+  test("output passes a filter for control characters, and Adrift's own come from controller/terminal.ts", () => {
+    const product = code.filter(({ path }) => /^(?:controller|device)\//.test(path) && !/\.fixture\./.test(path));
+    const guarded = product.filter(({ path }) => !isTest(path) && !directWriters.includes(path));
+    const direct =
+      /\bprocess(?:\.std(?:out|err)\b(?!\.(?:isTTY|columns|on)\b)|\[)|\bstd(?:out|err)\b.*\} = process\b|"node:(?:process|console)"|(?<!["'`])\bconsole\.\w+\(|\bwriteSync\([12],|"inherit"/;
+    expect(linesMatching(guarded, direct)).toEqual([]);
+    expect(linesMatching(guarded, /\\(?:u001b|x1b|u\{1b\})(?:\[|\])/i)).toEqual([]);
   });
 
   test("no test is skipped or run alone, and no type error is suppressed", () => {

@@ -4,6 +4,7 @@
  */
 
 import type { Json } from "../../device/json.ts";
+import { printable } from "../../device/printable.ts";
 import { largeNumberIn } from "./large-number.ts";
 
 /** The operations on a key. */
@@ -100,16 +101,6 @@ export function showName(name: string): string {
 
 function shortened(text: string, lengthMax: number): string {
   return printable(text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`);
-}
-
-/**
- * Escapes, as in JSON, whatever a terminal would interpret: control characters, line ends, changes of text direction.
- */
-function printable(text: string): string {
-  return text.replace(
-    /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
 }
 
 type Fields = { readonly [field: string]: Json | undefined };

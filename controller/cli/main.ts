@@ -2,7 +2,6 @@
 
 import { realpathSync } from "node:fs";
 import { findInvocation } from "./find-invocation.ts";
-import { runProcess } from "./process.ts";
 
 const { argv, env: environment, platform } = process;
 const script = argv[1] ?? "";
@@ -11,4 +10,5 @@ environment["ADRIFT_INVOCATION"] = findInvocation(start);
 
 // The commands read the variable while they load.
 const { createCommandLine } = await import("./command-line.ts");
+const { runProcess } = await import("./process.ts");
 await runProcess("adrift", (shell, args) => createCommandLine(shell).execute(args));

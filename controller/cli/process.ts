@@ -1,6 +1,10 @@
 /** The process of a command: connects it with the terminal, and exits with its status. */
 
+import { printable } from "../../device/printable.ts";
+import { commandText } from "../command-text.ts";
 import { exitStatus, type Interruption, type Shell, type Stream } from "../shell.ts";
+import { createOutputFilter } from "../terminal.ts";
+import { explain } from "./program.ts";
 
 /** Runs a command with this process's arguments. `name` is what the user typed before them. */
 export async function runProcess(
@@ -10,18 +14,21 @@ export async function runProcess(
   // Node closes all sockets before it exits by itself, and can wait indefinitely for one that was reset.
   process.once("beforeExit", () => process.exit());
   const args = process.argv.slice(2);
+  const filter = createOutputFilter([process.cwd(), ...args]);
   const shell: Shell = {
-    out: streamOf(process.stdout),
-    err: streamOf(process.stderr),
+    out: streamOf(process.stdout, filter),
+    err: streamOf(process.stderr, filter),
     input: process.stdin,
     folder: process.cwd(),
-    commandLine: [name, ...args].join(" "),
+    commandLine: commandText([name, ...args]),
     noteInterruption,
   };
+  // Node would print the error unfiltered, and exit with the status that means "invalid".
+  process.on("uncaughtException", (error) => process.exit(explain(error, shell)));
   process.exitCode = await execute(shell, args);
 }
 
-function streamOf(stream: NodeJS.WriteStream): Stream {
+function streamOf(stream: NodeJS.WriteStream, filter: (text: string) => string): Stream {
   // If the reader closes the pipe (`adrift demo | head`), the run continues and is stored. Any other error, such as a full
   // disk, means that output is lost.
   stream.once("error", (error: NodeJS.ErrnoException) => {
@@ -32,7 +39,7 @@ function streamOf(stream: NodeJS.WriteStream): Stream {
   const isTerminal = stream.isTTY === true;
   const { NO_COLOR: noColour = "", TERM: terminal } = process.env;
   return {
-    write: (text) => void (stream.writable && stream.write(text)),
+    write: (text) => void (stream.writable && stream.write(filter(text))),
     isTerminal,
     isColoured: isTerminal && noColour === "" && terminal !== "dumb",
     get columns() {
@@ -48,7 +55,7 @@ function reportLostOutput(error: Error): void {
   process.once("exit", (status) => {
     if (status === exitStatus.done) process.exitCode = exitStatus.failed;
   });
-  process.stderr.write(`The output could not be written and is incomplete: ${error.message}.\n`);
+  process.stderr.write(`The output could not be written and is incomplete: ${printable(error.message)}.\n`);
 }
 
 /** Shared by all parts of a command, so that Ctrl-C ends each of them. */

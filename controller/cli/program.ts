@@ -5,6 +5,7 @@ import { DataFolderError } from "../../device/board/disk/data-folder-error.ts";
 import { BrokerError } from "../../device/broker/broker.ts";
 import { stackOf } from "../../device/errors.ts";
 import { KeysError } from "../../device/mqtt/read-keys.ts";
+import { printable } from "../../device/printable.ts";
 import { YamlFileError } from "../../hardware/yaml-file-error.ts";
 import { HistoryError } from "../check/history.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
@@ -47,7 +48,7 @@ export function createProgram(name: string, shell: Shell): Program {
 }
 
 /** Writes what went wrong and what to do about it. */
-function explain(error: unknown, shell: Shell): ExitStatus {
+export function explain(error: unknown, shell: Shell): ExitStatus {
   if (error instanceof CommanderError) return error.exitCode === 0 ? exitStatus.done : exitStatus.usage;
   if (error instanceof UserError || isLibraryError(error)) {
     shell.err.write(`${error.message}\n`);
@@ -55,7 +56,7 @@ function explain(error: unknown, shell: Shell): ExitStatus {
   }
   const fileProblem = explainFileError(error);
   if (fileProblem !== null) {
-    shell.err.write(`${fileProblem}\n`);
+    shell.err.write(`${printable(fileProblem)}\n`);
     return exitStatus.usage;
   }
   shell.err.write(

@@ -19,6 +19,7 @@ import { runAndKeep, type ShownRun } from "../runs/real-time.ts";
 import { addPageToReport } from "../runs/report-page.ts";
 import { simulateAndKeep } from "../runs/simulated.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
+import { asOneLine } from "../terminal.ts";
 import { chooseBench, findBench, findExperiment } from "./files.ts";
 import { findDamage, findMutant } from "./mutant.ts";
 import { enterNamespace, placeOfPage } from "./namespace.ts";
@@ -140,7 +141,7 @@ function print(
   const isSimulated = run.kind === "simulated";
   const where = isSimulated ? bench.name : `${bench.name} (${run.kind})`;
   out.write(`${paint("bold", experiment.name)} on ${where}, seed ${seed}\n`);
-  if (experiment.description !== "") out.write(`${experiment.description}\n`);
+  if (experiment.description !== "") out.write(`${asOneLine(experiment.description)}\n`);
   if (mutant !== undefined) {
     const { name, consequence, section } = mutant;
     const lines = wrapped(

@@ -1,5 +1,6 @@
 import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
+import { createOutputFilter } from "../terminal.ts";
 import type { Person } from "./cutter-context.ts";
 import { personAt, personAtAny } from "./person.ts";
 
@@ -10,7 +11,7 @@ test("given a terminal, when Enter is pressed, then the request resolves as ente
   const asked = person.ask("Pull the cable pi-1. Then press Enter.", never);
   input.write("\n");
   expect(await asked).toBe("entered");
-  expect(String(output.read())).toBe("\u0007Pull the cable pi-1. Then press Enter.\n");
+  expect(createOutputFilter([])(String(output.read()))).toBe("\u0007Pull the cable pi-1. Then press Enter.\n");
 });
 
 test("given a terminal, when the request is aborted, then it resolves as outdated, and the next one works", async () => {

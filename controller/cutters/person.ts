@@ -1,6 +1,7 @@
 /** The person at the terminal. */
 
 import { createInterface } from "node:readline";
+import { terminal } from "../terminal.ts";
 import type { Person, PersonAnswer } from "./cutter-context.ts";
 
 /** The terminal that shows requests. */
@@ -29,7 +30,7 @@ export function personAt(
       if (hasLeft()) return Promise.resolve("declined");
       if (signal.aborted) return Promise.resolve("outdated");
       const lines = createInterface({ input, terminal: false });
-      screen.write(`\u0007${request}\n`);
+      screen.write(`${terminal.bell}${request}\n`);
       return new Promise((resolve) => {
         const timer = setInterval(() => hasLeft() && end("declined"), checkIntervalMs);
         const end = (answer: PersonAnswer): void => {

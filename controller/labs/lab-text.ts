@@ -1,5 +1,6 @@
 /** What learners read in the terminal. */
 
+import { printable } from "../../device/printable.ts";
 import type { Paint } from "../report/paint.ts";
 import { wrapped } from "../report/text.ts";
 import { listed } from "../words.ts";
@@ -87,7 +88,7 @@ export function paragraphs(text: string, columns: number): string {
 }
 
 function pictureOf({ picture }: Pick<LabFailure, "picture">, { columns }: Page): string {
-  const lines = picture.map((line) => `    ${line}`);
+  const lines = picture.map((line) => `    ${printable(line)}`);
   // A wrapped picture is worse than none, and the story has the same information.
   if (lines.length === 0 || lines.some((line) => line.length > columns)) return "";
   return `${lines.join("\n")}\n\n`;
@@ -100,14 +101,14 @@ function storyOf({ story, prints }: LabFailure, { columns, paint, lineAt }: Page
   const width = Math.max(0, ...story.map(({ text }) => text.length));
   const sentences = story.slice(0, sentencesMax).map(({ text, place }, index) => {
     const number = `${String(index + 1).padStart(3)}  `;
-    if (place === null) return `${number}${text}`;
-    const where = `${text.padEnd(width)}  ${paint("cyan", place)}`;
+    if (place === null) return `${number}${printable(text)}`;
+    const where = `${printable(text).padEnd(width)}  ${paint("cyan", place)}`;
     const code = lineAt(place) ?? "";
     const length = number.length + width + place.length + code.length + 4;
     return `${number}${where}${length > columns ? "" : `  ${paint("dim", code)}`}`;
   });
   if (story.length > sentencesMax) sentences.push("     …");
-  const printed = prints.map((line) => `     ${line}`);
+  const printed = prints.flatMap((text) => text.split("\n")).map((line) => `     ${line}`);
   const output = printed.length === 0 ? "" : `  Your code printed in this run:\n${printed.join("\n")}\n\n`;
   return sentences.length === 0 ? output : `${sentences.join("\n")}\n\n${output}`;
 }

@@ -3,6 +3,7 @@
 import { join, relative } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Interruption, Stream } from "../shell.ts";
+import { terminal } from "../terminal.ts";
 import { count } from "../words.ts";
 import { haveLargerCases } from "./checks.ts";
 import { DebuggedRun } from "./debugged-run.ts";
@@ -167,7 +168,9 @@ class Loop {
       return this.#show(gradeAfterTrials(lab, failure));
     }
     const tried = { seeds: seeds + result.seeds, ms: ms + performance.now() - began };
-    this.#write(`\r${page.paint("green", "✓")} It also holds in ${count(tried.seeds, "larger random case")}. `);
+    this.#write(
+      `${terminal.toLineStart}${page.paint("green", "✓")} It also holds in ${count(tried.seeds, "larger random case")}. `,
+    );
     this.#trials = tried.ms < seedsForMs ? tried : null;
   }
 
@@ -200,7 +203,7 @@ class Loop {
     this.#write("\nStarting …");
     const places = [...new Set(failure.story.flatMap(({ place }) => place ?? []))];
     this.#debugged = await DebuggedRun.start({ bundle, folder: workspace.path, failure, places });
-    this.#write(`\r${debuggerText(this.#debugged.address, places, page)}`);
+    this.#write(`${terminal.toLineStart}${debuggerText(this.#debugged.address, places, page)}`);
     this.#writeKeys();
   }
 
@@ -252,6 +255,6 @@ class Loop {
   }
 
   #clear(): void {
-    this.#write("\u001b[2J\u001b[H");
+    this.#write(terminal.clearScreen);
   }
 }

@@ -1,5 +1,7 @@
 /** Terminal colours. */
 
+import { terminal } from "../terminal.ts";
+
 /** The supported styles. */
 export type Colour = "bold" | "dim" | "red" | "green" | "yellow" | "blue" | "magenta" | "cyan";
 
@@ -22,6 +24,6 @@ export function painter(isColoured: boolean): Paint {
   if (!isColoured) return (_colour, text) => text;
   return (colour, text) => {
     const [on, off] = codes[colour];
-    return text === "" ? "" : `\u001b[${on}m${text}\u001b[${off}m`;
+    return text === "" ? "" : terminal.style(on) + text + terminal.style(off);
   };
 }

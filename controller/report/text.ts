@@ -1,5 +1,6 @@
 /** Renders the report of a run for a terminal. */
 
+import { printable } from "../../device/printable.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { CutTimes } from "../analysis/cut-times.ts";
 import type { JudgedExpectation } from "../analysis/judge.ts";
@@ -136,7 +137,7 @@ export function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   let line = "";
   // Keep a number and its unit together.
-  for (const word of text.split(/ (?!s[.,;:]?(?: |$))/)) {
+  for (const word of printable(text).split(/ (?!s[.,;:]?(?: |$))/)) {
     if (line !== "" && line.length + 1 + word.length > width) {
       lines.push(line);
       line = word;

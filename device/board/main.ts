@@ -7,6 +7,7 @@
 
 import { parseArgs } from "node:util";
 import { messageOf, stackOf } from "../errors.ts";
+import { printableLines } from "../printable.ts";
 import { BoardRuntime } from "./board-runtime.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { defaultConfigurationPath, readBoardConfiguration } from "./configuration/read-configuration.ts";
@@ -50,7 +51,7 @@ async function main(): Promise<void> {
     },
   }).catch((error: unknown) => {
     log.fatal({ reason: messageOf(error) }, "this board cannot start");
-    process.stderr.write(`${messageOf(error)}\n`);
+    print("stderr", `${messageOf(error)}\n`);
     process.exit(exitStatus.failed);
   });
   shutDownOnSignals(runtime, log);
@@ -73,9 +74,9 @@ function readOptions(): Options | null {
       },
     });
     if (!values.version && !values.help) return values;
-    process.stdout.write(values.version ? `${version}\n` : usage);
+    print("stdout", values.version ? `${version}\n` : usage);
   } catch (error) {
-    process.stderr.write(`${messageOf(error)}\n\n${usage}`);
+    print("stderr", `${messageOf(error)}\n\n${usage}`);
     process.exitCode = exitStatus.usage;
   }
   return null;
@@ -85,7 +86,7 @@ function readConfiguration(path: string): ReturnType<typeof readBoardConfigurati
   try {
     return readBoardConfiguration(path, process.env);
   } catch (error) {
-    process.stderr.write(`${messageOf(error)}\n`);
+    print("stderr", `${messageOf(error)}\n`);
     process.exitCode = exitStatus.usage;
     return null;
   }
@@ -95,7 +96,8 @@ function readConfiguration(path: string): ReturnType<typeof readBoardConfigurati
 async function provisionData(configuration: BoardConfiguration): Promise<void> {
   const { board, cluster, data, founders } = configuration;
   if (!founders.includes(board)) {
-    process.stderr.write(
+    print(
+      "stderr",
       `${board} is not a founder of the cluster, so it needs no --provision: start it, and the others will admit it.\n`,
     );
     process.exitCode = exitStatus.usage;
@@ -103,9 +105,9 @@ async function provisionData(configuration: BoardConfiguration): Promise<void> {
   }
   try {
     await provision(data, { cluster, board });
-    process.stdout.write(`${data} is ready: ${board} founds the cluster ${cluster} with the other founders.\n`);
+    print("stdout", `${data} is ready: ${board} founds the cluster ${cluster} with the other founders.\n`);
   } catch (error) {
-    process.stderr.write(`${messageOf(error)}\n`);
+    print("stderr", `${messageOf(error)}\n`);
     process.exitCode = exitStatus.failed;
   }
 }
@@ -143,6 +145,10 @@ function followParent(runtime: BoardRuntime, acceptsOrders: boolean): void {
     });
   }
   report({ type: "started", brokerPort: runtime.brokerPort });
+}
+
+function print(stream: "stdout" | "stderr", text: string): void {
+  process[stream].write(printableLines(text));
 }
 
 await main();

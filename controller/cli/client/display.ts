@@ -1,8 +1,10 @@
 /** How `adrift watch` shows the boards: a table that is redrawn in place, or a line for each change. */
 
+import { printable } from "../../../device/printable.ts";
 import type { BoardRow } from "../../cluster/board-table.ts";
 import { painter } from "../../report/paint.ts";
 import type { Stream } from "../../shell.ts";
+import { terminal } from "../../terminal.ts";
 import { sentenceOf, tableOf } from "./board-text.ts";
 
 /** Writes the boards' status whenever it changes. */
@@ -21,21 +23,23 @@ export function liveTable(out: Stream): Display {
   const log: string[] = [];
   return {
     log(sentence) {
-      log.push(`${timeOfDay()} ${sentence}`.slice(0, out.columns));
+      log.push(`${timeOfDay()} ${printable(sentence)}`.slice(0, out.columns));
       if (log.length > logLinesMax) log.shift();
     },
     show(lines) {
       const story = log.length === 0 ? [] : ["", ...log, ""];
       const table = [...tableOf(lines, paint, out.columns), ...story, paint("dim", footOf(lines))];
       if (isSame(table, drawn)) return;
-      const back = drawn.length === 0 ? "" : `\u001b[${drawn.length}A`;
-      const rest = table.length < drawn.length ? "\u001b[J" : "";
-      out.write(`${back}${table.map((line) => `\r${line}\u001b[K\n`).join("")}${rest}`);
+      const back = drawn.length === 0 ? "" : terminal.up(drawn.length);
+      const rest = table.length < drawn.length ? terminal.clearRestOfScreen : "";
+      out.write(
+        `${back}${table.map((line) => `${terminal.toLineStart}${line}${terminal.clearRestOfLine}\n`).join("")}${rest}`,
+      );
       drawn = table;
     },
     end() {
       // Removes the last line, which says how to quit.
-      if (drawn.length > 0) out.write("\u001b[1A\r\u001b[K");
+      if (drawn.length > 0) out.write(terminal.up(1) + terminal.clearLine);
     },
   };
 }
@@ -43,8 +47,8 @@ export function liveTable(out: Stream): Display {
 /** Writes a sentence with the time of day whenever a board's role, term, leader or presence changes. */
 export function changesInWords(out: Stream): Display {
   return {
-    ...changes(out, sentenceOf, (line) => `${timeOfDay()} ${sentenceOf(line)}\n`),
-    log: (sentence) => out.write(`${timeOfDay()} ${sentence}\n`),
+    ...changes(out, sentenceOf, (line) => `${timeOfDay()} ${printable(sentenceOf(line))}\n`),
+    log: (sentence) => out.write(`${timeOfDay()} ${printable(sentence)}\n`),
   };
 }
 

@@ -2,8 +2,10 @@
 
 import type { Json } from "../../../device/json.ts";
 import { ConnectError, type ConnectedClient, DefiniteError, IndefiniteError } from "../../../device/mqtt/client.ts";
+import { printable } from "../../../device/printable.ts";
 import type { ReadMode } from "../../../device/transport/protocol.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
+import { asData } from "../../terminal.ts";
 import { connectTo, findCluster } from "./find-cluster.ts";
 import type { ClientOptions } from "./options.ts";
 import { typedNumber, typedText, typedValue } from "./typed.ts";
@@ -30,8 +32,8 @@ export async function operate(shell: Shell, typed: TypedOperation, options: Clie
   const operation = operationOf(typed, options);
   const outcome = await execute(operation, shell, options);
   if (options.json === true) shell.out.write(`${JSON.stringify({ op: typed.op, key: typed.key, ...outcome })}\n`);
-  else if (outcome.type === "ok") shell.out.write(`${textOf(typed, outcome.result)}\n`);
-  else shell.err.write(`${outcome.error}\n`);
+  else if (outcome.type === "ok") shell.out.write(`${asData(textOf(typed, outcome.result), shell.out)}\n`);
+  else shell.err.write(`${printable(outcome.error)}\n`);
   return statusOf(typed, outcome);
 }
 

@@ -2,8 +2,10 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { ChangesLostError, ConnectError, DefiniteError, type TreeChange } from "../../../device/mqtt/client.ts";
+import { printable } from "../../../device/printable.ts";
 import { adrift } from "../../invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
+import { asData } from "../../terminal.ts";
 import { connectTo, findCluster } from "./find-cluster.ts";
 import { execute } from "./operate.ts";
 import type { ClientOptions } from "./options.ts";
@@ -45,11 +47,11 @@ export async function tree(shell: Shell, given: TreeArguments, options: TreeOpti
       }
       if (action === "ls") {
         const names = existing(path, await nodes.list(path));
-        printed = names.map((name) => `${name}\n`).join("");
+        printed = names.map((name) => `${printable(name)}\n`).join("");
         return names;
       }
       const node = existing(path, await nodes.get(path));
-      printed = `${node.data}\n`;
+      printed = `${asData(node.data, shell.out)}\n`;
       return node;
     },
     shell,
@@ -57,7 +59,7 @@ export async function tree(shell: Shell, given: TreeArguments, options: TreeOpti
   );
   if (options.json === true) shell.out.write(`${JSON.stringify({ op: action, path, ...outcome })}\n`);
   else if (outcome.type === "ok") shell.out.write(printed);
-  else shell.err.write(`${outcome.error}\n`);
+  else shell.err.write(`${printable(outcome.error)}\n`);
   return { ok: exitStatus.done, fail: exitStatus.failed, info: exitStatus.unknown }[outcome.type];
 }
 
@@ -95,5 +97,5 @@ async function watch(shell: Shell, path: string, { after, ...options }: TreeOpti
 }
 
 function lineOf({ zxid, kind, path }: TreeChange): string {
-  return `${zxid}  ${kind.padEnd(7)}  ${path}`;
+  return `${zxid}  ${kind.padEnd(7)}  ${printable(path)}`;
 }

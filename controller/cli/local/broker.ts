@@ -6,6 +6,7 @@ import type { RunningBroker } from "../../../device/broker/broker.ts";
 import { startBroker } from "../../../device/broker/embedded-broker.ts";
 import { mosquittoFiles } from "../../../device/broker/mosquitto.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
+import { printable } from "../../../device/printable.ts";
 import { type Bench, type Broker, parseBench } from "../../../hardware/bench.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { findBenchHere, unwritable } from "../files.ts";
@@ -58,7 +59,7 @@ async function runBroker(shell: Shell, options: BrokerOptions, bench: Bench, cho
     keys: options.keys === undefined ? null : readKeys(resolve(shell.folder, options.keys), chosen.node),
     cluster: bench.cluster,
     boards: bench.boards.map((board) => board.name),
-    log: (event) => shell.err.write(`${event}\n`),
+    log: (event) => shell.err.write(`${printable(event)}\n`),
   });
   try {
     shell.out.write(`${startMessage(options, bench, chosen, running)}\n`);

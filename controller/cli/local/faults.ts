@@ -46,7 +46,7 @@ export async function heal(shell: Shell, names: readonly string[], options: Json
   const healed: string[] = [];
   // Devices are opened only if the ledger has cuts.
   const hasLeftovers = (await leftoverCuts(folder)).length > 0;
-  const person = personAt(process.stdin, process.stderr);
+  const person = personAt(process.stdin, { isTTY: shell.err.isTerminal, write: shell.err.write });
   const left = hasLeftovers ? await healLeftovers(folder, (sentence) => healed.push(sentence), person) : [];
   for (const sentence of healed) shell.err.write(`${sentence}\n`);
   for (const { what, advice } of left) shell.err.write(`Still cut: ${what}. ${advice}\n`);

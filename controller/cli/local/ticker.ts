@@ -1,5 +1,6 @@
 /** Writes a short line for each event on a running bench. */
 
+import { printable } from "../../../device/printable.ts";
 import { boardOf } from "../../../device/replica/identity.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import type { Bench } from "../../../hardware/bench.ts";
@@ -128,8 +129,8 @@ export class Ticker {
     if (this.#beganMs === null) return;
     const paint = painter(this.#out.isColoured);
     const seconds = ((this.#nowMs() - this.#beganMs) / 1_000).toFixed(1).padStart(7);
-    const lines = [`${paint("dim", `${seconds} s`)}  ${paint(colour, "●")} ${text}`];
-    for (const detail of details) lines.push(`${" ".repeat(13)}${paint("dim", detail)}`);
+    const lines = [`${paint("dim", `${seconds} s`)}  ${paint(colour, "●")} ${printable(text)}`];
+    for (const detail of details) lines.push(`${" ".repeat(13)}${paint("dim", printable(detail))}`);
     this.#out.write(`${lines.join("\n")}\n`);
   }
 }

@@ -10,6 +10,7 @@ import { tableText } from "../../benches/speed/table.ts";
 import { painter } from "../../report/paint.ts";
 import { verdictWord, wrapped } from "../../report/text.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
+import { terminal } from "../../terminal.ts";
 import { version } from "../../version.ts";
 import { statusOf } from "../status.ts";
 
@@ -63,10 +64,10 @@ export async function bench(shell: Shell, given: BenchOptions): Promise<ExitStat
       },
       (step) => {
         if (interruption.isRequested) throw new Interrupted();
-        shell.err.write(shell.err.isTerminal ? `\r\u001b[2K${step}` : `${step}\n`);
+        shell.err.write(shell.err.isTerminal ? terminal.clearLine + step : `${step}\n`);
       },
     );
-    if (shell.err.isTerminal) shell.err.write("\r\u001b[2K");
+    if (shell.err.isTerminal) shell.err.write(terminal.clearLine);
     if (options.json === true) shell.out.write(`${JSON.stringify(documentOf(report, options), null, 2)}\n`);
     else print(shell, report, options, peer);
     return statusOf(worstOf(report));

@@ -11,6 +11,7 @@ import type { TextFile } from "../../ready.ts";
 import { painter } from "../../report/paint.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../runs/trials.ts";
 import { type ExitStatus, type Shell, UserError } from "../../shell.ts";
+import { asOneLine } from "../../terminal.ts";
 import { workloads } from "../../workload/index.ts";
 import type { RunOptions } from "../options.ts";
 import { benchOfNodes, findNodeBench } from "./find-bench.ts";
@@ -32,7 +33,7 @@ export async function runProgramFile(shell: Shell, file: TextFile, options: RunO
   const { name, description, workload, program: words } = experiment;
   if (options.json !== true) {
     const title = painter(shell.out.isColoured)("bold", name);
-    shell.out.write(`${title}, seed ${seed}\n${description === "" ? "" : `${description}\n`}\n`);
+    shell.out.write(`${title}, seed ${seed}\n${description === "" ? "" : `${asOneLine(description)}\n`}\n`);
   }
   return runPlan(shell, plan, {
     name,

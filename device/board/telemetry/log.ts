@@ -1,6 +1,7 @@
 /** A board's log: lines of JSON on standard output. */
 
 import { type DestinationStream, destination, type Logger, pino, stdTimeFunctions } from "pino";
+import { printableLines } from "../../printable.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 
 /** A board's logger. */
@@ -18,7 +19,9 @@ export function createLog(
   stream: DestinationStream = openStream(),
 ): Log {
   const formatters = { level: (label: string) => ({ level: label }) };
-  return pino({ level, base: { board }, timestamp: stdTimeFunctions.isoTime, formatters }, stream);
+  // JSON leaves some control characters unescaped, and the log is read in terminals.
+  const hooks = { streamWrite: printableLines };
+  return pino({ level, base: { board }, timestamp: stdTimeFunctions.isoTime, formatters, hooks }, stream);
 }
 
 function openStream(): DestinationStream {
