@@ -1,4 +1,4 @@
-/** Stories for what a replica does beside consensus: it admits new members, and ends sessions. */
+/** Stories for what a board does beside consensus: it admits new members, ends sessions, and notices a disk that hangs. */
 
 import type { Random } from "../../device/random.ts";
 import type { ScheduledFault, Target } from "../experiment/model.ts";
@@ -17,6 +17,11 @@ export const wipedWhileJoining: Story = (random, { bench }, beginUs) => {
   }
   return faults;
 };
+
+/** The leader's disk stops for longer than the `hangUs` after which a leader hands over. */
+export function leaderDiskHangs(random: Random, beginUs: number, hangUs: number): ScheduledFault {
+  return once({ kind: "disk-stall", target: { kind: "leader" } }, beginUs, random.between(hangUs, 2 * hangUs));
+}
 
 /**
  * A board is cut off until the leader has proposed to end its clients' sessions. It returns while that entry still waits

@@ -5,6 +5,7 @@
  */
 
 import type { RaftOptions } from "../../device/raft/index.ts";
+import { hangTimeoutUs } from "../../device/raft/options.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/bench.ts";
@@ -17,7 +18,7 @@ import type { Workload } from "../../sim/workload.ts";
 import type { Experiment, ScheduledFault } from "../experiment/model.ts";
 import { drawDifferences } from "./differences.ts";
 import { drawFault, type FaultDraw, faultKinds } from "./random-fault.ts";
-import { expiryWaitsForDisks, wipedWhileJoining } from "./replica-story.ts";
+import { expiryWaitsForDisks, leaderDiskHangs, wipedWhileJoining } from "./replica-story.ts";
 import { drawSettings, type Focus, type Settings } from "./settings.ts";
 import { drawElectionStory, drawSessionStory, drawSnapshotStory, drawStory, type Story } from "./story.ts";
 import { drawTriggeredFault } from "./triggered-fault.ts";
@@ -61,6 +62,7 @@ export function drawScenario(seed: number, benches: Benches): Scenario {
     ...drawFaults(random.fork("faults"), draw, durationUs, focus),
     ...drawTriggeredFaults(random.fork("triggers"), draw, durationUs),
     ...drawRejoining(random.fork("rejoining"), draw, durationUs),
+    ...drawHang(random.fork("hang"), durationUs, hangTimeoutUs(conditions.raft)),
     ...(coordination === null ? [] : drawSessionFaults(random.fork("sessions"), draw, durationUs, coordination)),
   ];
   const experiment: Experiment = {
@@ -137,6 +139,13 @@ function drawSessionFaults(
 
 function drawRejoining(random: Random, draw: FaultDraw, durationUs: number): readonly ScheduledFault[] {
   return random.chance(1, 16) ? wipedWhileJoining(random, draw, random.between(second, durationUs - 3 * second)) : [];
+}
+
+/** Other faults are too short for a disk to count as hanging. */
+function drawHang(random: Random, durationUs: number, hangUs: number): readonly ScheduledFault[] {
+  const latestUs = durationUs - hangUs - second;
+  if (latestUs <= second || random.chance(3, 4)) return [];
+  return [leaderDiskHangs(random, random.between(second, latestUs), hangUs)];
 }
 
 /** Sorts faults by their time, and numbers them from 1. */

@@ -73,7 +73,7 @@ export const defaultRaftOptions: RaftOptions = {
  * How long a follower or a disk may make no progress before the leader gives up on it: ten election timeouts, since a
  * busy disk may need more than one for a single save.
  */
-export function hangTimeoutUs({ electionTimeoutMaxUs }: RaftOptions): DurationUs {
+export function hangTimeoutUs({ electionTimeoutMaxUs }: Pick<RaftOptions, "electionTimeoutMaxUs">): DurationUs {
   return 10 * electionTimeoutMaxUs;
 }
 
