@@ -4,10 +4,13 @@ import { realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
+import { lawful } from "../../sim/laws.ts";
+import { mutantNamed } from "../../sim/mutants.ts";
 import { createNetworkCounters } from "../../sim/network-types.ts";
 import type { Judgement } from "../analysis/judge.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import type { RunEvent, RunResult, RunSource, SimulatedRecord } from "../experiment/run-result.ts";
+import { simulate } from "../experiment/simulate.ts";
 import { keptScenario } from "../fuzz/kept-run.ts";
 import { conditionsOf } from "../fuzz/seed-run.ts";
 import { adrift } from "../invocation.ts";
@@ -27,7 +30,15 @@ import { actionsOfStep } from "./step-actions.ts";
 export function openedRunOf(kept: KeptRun, isRepeatable = true): OpenedRun {
   const { record } = kept;
   if (record.kind !== "simulated") return recorded(kept, { ...record, history: historyIn(kept) });
-  return isRepeatable ? simulated(kept, record) : recordedSimulation(kept, record);
+  return isRepeatable && !needsCampaign(record) ? simulated(kept, record) : recordedSimulation(kept, record);
+}
+
+/** Whether a campaign's trials of disks, which the page does not have, have changed the course of this run. */
+function needsCampaign({ source, seed, fingerprint }: SimulatedRecord): boolean {
+  if (source.kind !== "fuzz") return false;
+  const { experiment, bench, conditions } = campaignInputs(seed, source);
+  const laws = mutantNamed(source.mutant ?? "")?.laws ?? lawful;
+  return simulate(experiment, bench, { seed, laws, ...conditions }).fingerprint !== fingerprint;
 }
 
 function simulated(kept: KeptRun, { source, seed, fingerprint }: SimulatedRecord): OpenedRun {

@@ -9,6 +9,7 @@ import { readRunFolder } from "../../runs/run-folder.ts";
 import { createTestShell } from "../../shell.fixture.ts";
 import type { Shell, Stream } from "../../shell.ts";
 import { runCampaign } from "./campaign.ts";
+import { keepSeed } from "./keep.ts";
 
 const test = createTestShell();
 afterAll(() => test.remove());
@@ -62,6 +63,14 @@ describe("a campaign that finds something", () => {
     writeFileSync(join(test.folder, `${run}`, "schedule.json"), "{}");
     const broken = await test.adrift(["replay", `${run}`]);
     expect(broken).toMatchObject({ status: 64, err: expect.stringContaining("schedule.json is invalid") });
+  });
+
+  it("given a run that a trial of disks has changed, then the page shows its records, and repeats the others", async () => {
+    for (let seed = 1; ; seed += 2) {
+      const run = (await keepSeed(shell, seed, { mutant: null, onlyFaults: [] })) ?? "nowhere";
+      if (openedRunOf(readRunFolder(run, test.folder)).kind === "recorded") break;
+      expect(repeatOnPage(run).isSame).toBe(true);
+    }
   });
 
   /** Repeats a stored run as the page does. */
