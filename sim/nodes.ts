@@ -5,6 +5,7 @@
  * `runUntil` returns false. Clients and services are beside the nodes, so a cut separates only nodes.
  */
 
+import { stringifyExact } from "../device/node/exact-json.ts";
 import type { Body, Message } from "../device/node/index.ts";
 import { createRandom, type Random } from "../device/random.ts";
 import type { BoardClock } from "./clock.ts";
@@ -111,7 +112,7 @@ export class NodeWorld {
   /** A hash over the whole run: equal for the same seed on every machine. */
   get fingerprint(): string {
     const fingerprint = new Fingerprint();
-    for (const event of this.log) fingerprint.mixText(JSON.stringify(event));
+    for (const event of this.log) fingerprint.mixText(stringifyExact(event));
     return fingerprint.digest();
   }
 

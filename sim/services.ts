@@ -1,7 +1,7 @@
 /** The services that Maelstrom offers to nodes, by name: three key-value stores and a source of timestamps. */
 
 import type { Json } from "../device/json.ts";
-import { isEqual } from "../device/machine/json-equal.ts";
+import { keyOf } from "../device/node/exact-json.ts";
 import { type Body, errorCodes } from "../device/node/message.ts";
 import type { Random } from "../device/random.ts";
 
@@ -31,7 +31,10 @@ function createLinearizableStore(): Service {
 /** How many changes a read may have missed. */
 const changesMissedMax = 32;
 
-/** A read may return an old value, but each caller sees all changes in their order, and its own ones at once. */
+/**
+ * A request that would change nothing in an old state may be answered from it: a read, a `cas` that fails there, a write of
+ * the same value. Each caller sees all changes in their order, and its own ones at once.
+ */
 function createSequentialStore(random: Random): Service {
   let changes = 0;
   const versions = new Map<string, { readonly change: number; readonly value: Json }[]>();
@@ -40,9 +43,21 @@ function createSequentialStore(random: Random): Service {
   const valueAt = (key: string, change: number) => versions.get(key)?.findLast((each) => each.change <= change)?.value;
   return (caller, request) => {
     const oldest = Math.max(seen.get(caller) ?? 0, changes - changesMissedMax + 1, 0);
-    const state = request.type === "read" ? random.between(oldest, changes + 1) : changes;
-    const answer = execute(request, {
+    const state = random.between(oldest, changes + 1);
+    let isChange = false;
+    const oldAnswer = execute(request, {
       get: (key) => valueAt(key, state),
+      set: (key, value) => {
+        const old = valueAt(key, state);
+        isChange = old === undefined || keyOf(old) !== keyOf(value);
+      },
+    });
+    if (!isChange) {
+      seen.set(caller, state);
+      return oldAnswer;
+    }
+    const answer = execute(request, {
+      get: (key) => valueAt(key, changes),
       set: (key, value) => {
         changes += 1;
         const old = versions.get(key) ?? [];
@@ -50,7 +65,7 @@ function createSequentialStore(random: Random): Service {
         versions.set(key, [...old.slice(Math.max(needed, 0)), { change: changes, value }]);
       },
     });
-    seen.set(caller, request.type === "read" ? state : changes);
+    seen.set(caller, changes);
     return answer;
   };
 }
@@ -61,7 +76,7 @@ type Written = { readonly clock: number; readonly value: Json };
 /** Of two writes at the same time, each copy must choose the same one. */
 function wins(one: Written, other: Written): boolean {
   if (one.clock !== other.clock) return one.clock > other.clock;
-  return JSON.stringify(one.value) > JSON.stringify(other.value);
+  return keyOf(one.value) > keyOf(other.value);
 }
 
 /** Two copies. Each request reaches one of them, and they exchange their values now and then: the later write wins. */
@@ -103,19 +118,20 @@ function createTimestamps(): Service {
 
 type Store = { get(key: string): Json | undefined; set(key: string, value: Json): void };
 
+/** The texts of errors are Maelstrom's, since some programs look for them. */
 function execute(request: Body, { get, set }: Store): Body {
-  const key = JSON.stringify(request["key"]);
+  const key = keyOf(request["key"]);
   const value = get(key);
   switch (request.type) {
     case "read":
-      return value === undefined ? noKey(key) : { type: "read_ok", value };
+      return value === undefined ? noKey : { type: "read_ok", value };
     case "write":
       set(key, request["value"] ?? null);
       return { type: "write_ok" };
     case "cas":
-      if (value === undefined && request["create_if_not_exists"] !== true) return noKey(key);
-      if (value !== undefined && !isEqual(value, request["from"] ?? null)) {
-        const text = `The value is ${JSON.stringify(value)}, not ${JSON.stringify(request["from"])}.`;
+      if (value === undefined && request["create_if_not_exists"] !== true) return noKey;
+      if (value !== undefined && keyOf(value) !== keyOf(request["from"])) {
+        const text = `current value ${keyOf(value)} is not ${keyOf(request["from"])}`;
         return { type: "error", code: errorCodes.preconditionFailed, text };
       }
       set(key, request["to"] ?? null);
@@ -125,9 +141,7 @@ function execute(request: Body, { get, set }: Store): Body {
   }
 }
 
-function noKey(key: string): Body {
-  return { type: "error", code: errorCodes.keyDoesNotExist, text: `There is no key ${key}.` };
-}
+const noKey: Body = { type: "error", code: errorCodes.keyDoesNotExist, text: "key does not exist" };
 
 function unknownRequest(type: string | undefined, known: string): Body {
   const text = `This service has no request "${type}". It has ${known}.`;

@@ -1,10 +1,11 @@
 /** Judges a trial of a learner's nodes, and finds the messages that explain what went wrong. */
 
+import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Flight } from "../../sim/nodes.ts";
 import { broken, type Call, type Judged, kept, keyOf } from "../check/calls.ts";
 import type { VerdictName } from "../check/check.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
-import type { Workload, WorkloadSettings } from "../workload/workload.ts";
+import { extraField, type Workload, type WorkloadSettings } from "../workload/workload.ts";
 
 /** The requirements that a trial must meet. */
 export type TrialDemands = {
@@ -31,11 +32,13 @@ export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTr
     const promises = [broken("program", failure.message, [])];
     return { verdict: "invalid", promises, story: [], advice: null };
   }
-  const { workload, workloadSettings, availability } = demands;
+  const { workload, workloadSettings } = demands;
+  const isTotal = workload.isAlwaysAvailable === true && result.faults.length === 0;
+  const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
   const hasAnswers = calls.length === 0 || calls.some(({ outcome }) => outcome === "ok");
   const promises = [
     ...(hasAnswers ? [workload.judge(calls, workloadSettings)] : []),
-    judgeAnswers(calls, interrupted),
+    judgeAnswers(calls, workload, interrupted),
     ...(availability === null ? [] : [judgeAvailability(calls, availability)]),
   ];
   const worst = (["invalid", "unknown"] as const).find((name) => promises.some(({ verdict }) => verdict === name));
@@ -46,7 +49,7 @@ export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTr
 }
 
 /** Checks that each type of request succeeded at least once. If one did not, an interrupted trial is undecided. */
-function judgeAnswers(calls: readonly Call[], interrupted: boolean): Judged {
+function judgeAnswers(calls: readonly Call[], workload: Workload, interrupted: boolean): Judged {
   const requested = new Set(calls.map(({ request }) => request.type ?? ""));
   for (const type of requested) {
     const ofType = calls.filter(({ request }) => request.type === type);
@@ -56,12 +59,28 @@ function judgeAnswers(calls: readonly Call[], interrupted: boolean): Judged {
     const reason =
       error === undefined
         ? `None of ${ofType.length} requests "${type}" was answered. Does the program handle them, and reply?`
-        : `None of ${ofType.length} requests "${type}" succeeded. The first error was ${JSON.stringify(error)}.`;
+        : `None of ${ofType.length} requests "${type}" succeeded. The first error was ${stringifyExact(error)}.`;
     if (interrupted) return { name: "answers", verdict: "unknown", reason, calls: [] };
     return broken("answers", reason, first === undefined ? [] : [first]);
   }
   const ok = calls.filter(({ outcome }) => outcome === "ok").length;
-  return kept("answers", `${ok} of ${calls.length} requests were answered, and each kind at least once.`);
+  return kept(
+    "answers",
+    `${ok} of ${calls.length} requests were answered, and each kind at least once.${extraFieldRemark(calls, workload)}`,
+  );
+}
+
+/** An extra field breaks no promise, but Maelstrom counts such an answer as none. */
+function extraFieldRemark(calls: readonly Call[], { answers }: Workload): string {
+  for (const {
+    request: { type = "" },
+    answer,
+  } of calls) {
+    const field = answer === null || answer.type === "error" ? undefined : extraField(answer, answers[type] ?? {});
+    if (field !== undefined)
+      return ` Remove the field ${keyOf(field)} from "${type}_ok": Maelstrom rejects answers with extra fields.`;
+  }
+  return "";
 }
 
 function judgeAvailability(calls: readonly Call[], demanded: number): Judged {
@@ -153,6 +172,6 @@ function carries({ by, message: { dest, body } }: Flight, nodes: readonly string
 const numbering = new Set(["msg_id", "in_reply_to", "type"]);
 
 function contains(part: unknown, key: string): boolean {
-  if (typeof part !== "object" || part === null) return JSON.stringify(part) === key;
-  return keyOf(part) === key || Object.values(part).some((each) => contains(each, key));
+  if (keyOf(part) === key) return true;
+  return typeof part === "object" && part !== null && Object.values(part).some((each) => contains(each, key));
 }

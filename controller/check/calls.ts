@@ -1,5 +1,6 @@
 /** What clients asked of nodes that speak Maelstrom's protocol, what they were answered, and the judgement of a promise. */
 
+import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Body } from "../../device/node/message.ts";
 import type { VerdictName } from "./check.ts";
 
@@ -46,6 +47,11 @@ export function broken(name: string, reason: string, calls: readonly Call[], abo
   return { name, verdict: "invalid", reason, calls: inOrder, ...(about !== undefined && { about }) };
 }
 
+/** When a call ended; never, if no answer arrived. */
+export function endOf(call: Call): number {
+  return call.completedAtUs ?? Number.POSITIVE_INFINITY;
+}
+
 /** The last final call to each node. */
 export function lastFinalCalls(calls: readonly Call[]): ReadonlyMap<string, Call> {
   return new Map(calls.filter(({ isFinal }) => isFinal).map((call) => [call.node, call]));
@@ -55,7 +61,7 @@ export function lastFinalCalls(calls: readonly Call[]): ReadonlyMap<string, Call
 export function silentNode(name: string, finals: ReadonlyMap<string, Call>): Judged | null {
   for (const call of finals.values()) {
     if (call.outcome === "ok") continue;
-    const how = call.answer === null ? "did not answer" : `answered ${JSON.stringify(call.answer)} to`;
+    const how = call.answer === null ? "did not answer" : `answered ${stringifyExact(call.answer)} to`;
     const reason =
       `${call.node} ${how} "${call.request.type}" in the end, after all faults had ended and all was quiet. ` +
       "A node must serve its clients again once it reaches the others.";
@@ -64,11 +70,4 @@ export function silentNode(name: string, finals: ReadonlyMap<string, Call>): Jud
   return null;
 }
 
-/** A value of JSON as a key of a map. Objects with the same fields in another order are equal. */
-export function keyOf(value: unknown): string {
-  return JSON.stringify(value, (_field, part: unknown) =>
-    typeof part === "object" && part !== null && !Array.isArray(part)
-      ? Object.fromEntries(Object.entries(part).sort(([one], [other]) => (one < other ? -1 : 1)))
-      : part,
-  );
-}
+export { keyOf } from "../../device/node/exact-json.ts";

@@ -1,6 +1,6 @@
 /** Counters on several nodes: in the end, does every node report the sum? */
 
-import { broken, type Call, type Judged, kept, lastFinalCalls, silentNode } from "./calls.ts";
+import { broken, type Call, endOf, type Judged, kept, lastFinalCalls, silentNode } from "./calls.ts";
 
 /** What clients did to a counter. */
 export type CounterHistory = {
@@ -16,7 +16,7 @@ const sumsMax = 100_000;
 
 /**
  * Checks that in the end every node reports the sum of the acknowledged operations, plus any subset of those with an
- * unknown outcome.
+ * unknown outcome. An earlier read may miss any operations, but no more.
  */
 export function checkCounter(calls: readonly Call[], { adds, reads }: CounterHistory): Judged {
   const finals = lastFinalCalls(calls);
@@ -34,7 +34,31 @@ export function checkCounter(calls: readonly Call[], { adds, reads }: CounterHis
       `${adviceFor(value, sum, adds)}`;
     return broken(name, reason, [call]);
   }
-  return kept(name, `In the end, each of ${finals.size} nodes reports the sum of ${acknowledged.length} operations.`);
+  return (
+    checkBounds({ adds, reads }) ??
+    kept(name, `In the end, each of ${finals.size} nodes reports the sum of ${acknowledged.length} operations.`)
+  );
+}
+
+/** Checks that each read lies between the sums of all decrements and of all increments that had begun. */
+function checkBounds({ adds, reads }: CounterHistory): Judged | null {
+  const begun = adds
+    .filter(({ call }) => call.outcome !== "fail")
+    .sort((one, other) => one.call.invokedAtUs - other.call.invokedAtUs);
+  const bounds = { min: 0, max: 0 };
+  let count = 0;
+  for (const { value, call } of [...reads].sort((one, other) => endOf(one.call) - endOf(other.call))) {
+    for (let add = begun[count]; add !== undefined && add.call.invokedAtUs <= endOf(call); add = begun[count]) {
+      bounds[add.delta < 0 ? "min" : "max"] += add.delta;
+      count += 1;
+    }
+    if (value >= bounds.min && value <= bounds.max) continue;
+    const reason =
+      `${call.node} reported ${value}, but the ${count} operations that had begun by then can only add up to between ` +
+      `${bounds.min} and ${bounds.max}. A read may miss operations, but it must count none twice.`;
+    return broken(name, reason, [call]);
+  }
+  return null;
 }
 
 function adviceFor(value: number, sum: number, adds: CounterHistory["adds"]): string {

@@ -1,6 +1,6 @@
 /** Locks with fencing tokens: does the store reject the write of a client that has lost its lock? */
 
-import { broken, type Call, type Judged, kept, keyOf, lastFinalCalls, silentNode } from "./calls.ts";
+import { broken, type Call, endOf, type Judged, kept, keyOf, lastFinalCalls, silentNode } from "./calls.ts";
 
 /** What clients did with a lock, and with the value that it protects. */
 export type FencingHistory = {
@@ -12,13 +12,13 @@ export type FencingHistory = {
   readonly reads: readonly { readonly value: unknown; readonly call: Call }[];
 };
 
-type Tokened = { readonly token: number; readonly call: Call };
+type Tokened = { readonly token: number | bigint; readonly call: Call };
 
 const name = "fencing";
 
 /** Checks that each holder gets a larger token, and that no write with an older token follows one with a newer token. */
 export function checkFencing(calls: readonly Call[], { acquires, writes, reads }: FencingHistory): Judged {
-  const holders = new Map<number, Call>();
+  const holders = new Map<number | bigint, Call>();
   for (const { token, call } of acquires) {
     const before = holders.get(token);
     if (before !== undefined) {
@@ -43,7 +43,22 @@ export function checkFencing(calls: readonly Call[], { acquires, writes, reads }
       "The first client had lost its lock without noticing it. Reject a token that is older than the newest one seen.";
     return broken(name, reason, [before.call, then.call], then.value);
   }
-  return checkEnd(calls, writes, accepted, reads);
+  return checkReads(writes, reads) ?? checkEnd(calls, writes, accepted, reads);
+}
+
+/** The values that a store may have before its first write. */
+const initialValues: readonly unknown[] = [null, 0, ""];
+
+/** Checks that no read returns the value of a rejected write, or one that no client had written. */
+function checkReads(writes: FencingHistory["writes"], reads: FencingHistory["reads"]): Judged | null {
+  const begunAtUs = new Map(writes.map(({ value, call }) => [keyOf(value), call.invokedAtUs]));
+  for (const { value, call } of reads) {
+    if (initialValues.includes(value) || (begunAtUs.get(keyOf(value)) ?? Number.POSITIVE_INFINITY) <= endOf(call))
+      continue;
+    const reason = `${call.node} returned ${keyOf(value)}, which no client had written, or only with a write that was rejected.`;
+    return broken(name, reason, [call], value);
+  }
+  return null;
 }
 
 function checkEnd(
@@ -55,7 +70,10 @@ function checkEnd(
   const finals = lastFinalCalls(calls);
   const silent = silentNode(name, finals);
   if (silent !== null) return silent;
-  const newest = accepted.reduce((most, { token }) => Math.max(most, token), Number.NEGATIVE_INFINITY);
+  const newest = accepted.reduce<number | bigint>(
+    (most, { token }) => (token > most ? token : most),
+    Number.NEGATIVE_INFINITY,
+  );
   const possible = new Set(writes.filter(({ token }) => token >= newest).map(({ value }) => keyOf(value)));
   const wrong = reads.find(({ call, value }) => finals.get(call.node) === call && !possible.has(keyOf(value)));
   if (wrong === undefined || accepted.length === 0) {
@@ -70,20 +88,20 @@ function checkEnd(
 function firstOlder<Item extends Tokened>(
   items: readonly Item[],
 ): { readonly before: Item; readonly then: Item } | null {
-  const ended = [...items].sort((one, other) => endOf(one) - endOf(other));
+  const ended = [...items].sort((one, other) => endOf(one.call) - endOf(other.call));
   const begun = [...items].sort((one, other) => one.call.invokedAtUs - other.call.invokedAtUs);
   let newest: Item | null = null;
   let passed = 0;
   for (const then of begun) {
-    for (let next = ended[passed]; next !== undefined && endOf(next) < then.call.invokedAtUs; next = ended[passed]) {
+    for (
+      let next = ended[passed];
+      next !== undefined && endOf(next.call) < then.call.invokedAtUs;
+      next = ended[passed]
+    ) {
       if (newest === null || next.token > newest.token) newest = next;
       passed += 1;
     }
     if (newest !== null && then.token < newest.token) return { before: newest, then };
   }
   return null;
-}
-
-function endOf({ call }: Tokened): number {
-  return call.completedAtUs ?? Number.POSITIVE_INFINITY;
 }

@@ -16,7 +16,9 @@ const call: Call = {
 /** The judgement of polls of one log, each from offset 0. */
 function judgementOf(...polls: readonly (readonly OffsetAndRecord[])[]) {
   return checkRecords([], {
-    sends: [],
+    sends: ["a", "b", "c"].map((record) => ({ log: "log", record, offset: null, call: { ...call, outcome: "info" } })),
+    commits: [],
+    listings: [],
     polls: polls.map((list) => ({ from: { log: 0 }, records: { log: list }, call })),
   });
 }

@@ -1,6 +1,6 @@
 /** Sets that grow and shrink on several nodes: in the end, does every node have what it must have? */
 
-import { broken, type Call, type Judged, kept, keyOf, lastFinalCalls, silentNode } from "./calls.ts";
+import { broken, type Call, endOf, type Judged, kept, keyOf, lastFinalCalls, silentNode } from "./calls.ts";
 
 /** An element that was added or removed. */
 export type SetChange = { readonly element: unknown; readonly call: Call };
@@ -11,25 +11,40 @@ export type SetHistory = {
   readonly removes: readonly SetChange[];
   /** Answered reads. */
   readonly reads: readonly { readonly elements: readonly unknown[]; readonly call: Call }[];
+  /** Whether a read may list an element twice, as Maelstrom allows. */
+  readonly allowsRepeats?: boolean;
 };
 
 const name = "complete";
 
 /**
  * Checks that no node returns an element twice or one that no client added, and that in the end every node has all
- * acknowledged elements, except those that were removed.
+ * elements that were acknowledged or returned, except those that were removed.
  */
-export function checkSet(calls: readonly Call[], { adds, removes, reads }: SetHistory): Judged {
+export function checkSet(calls: readonly Call[], { adds, removes, reads, allowsRepeats = false }: SetHistory): Judged {
   const elements = elementsOf(adds, removes);
+  let remark = "";
   for (const { elements: found, call } of reads) {
     const seen = new Set<string>();
     for (const element of found) {
       const key = keyOf(element);
-      const added = elements.get(key)?.adds ?? [];
-      if (added.length === 0) {
+      const known = elements.get(key);
+      if (known === undefined || known.adds.length === 0) {
         return broken(name, `${call.node} returned ${key}, which no client ever added.`, [call], element);
       }
-      if (seen.has(key)) {
+      const { adds: added } = known;
+      if (added.every((add) => add.call.invokedAtUs > endOf(call))) {
+        return broken(
+          name,
+          `${call.node} returned ${key} before any client added it.`,
+          [call, ...added.map(callOf)],
+          element,
+        );
+      }
+      if (!call.isFinal) known.firstRead ??= call;
+      if (seen.has(key) && allowsRepeats)
+        remark ||= ` But ${call.node} returned ${key} twice, which Maelstrom accepts too.`;
+      else if (seen.has(key)) {
         const why = added.length > 1 ? " It was added more than once, but a set contains it once." : "";
         return broken(name, `${call.node} returned ${key} twice.${why}`, [...added.map(callOf), call], element);
       }
@@ -37,7 +52,8 @@ export function checkSet(calls: readonly Call[], { adds, removes, reads }: SetHi
     }
   }
   const finals = lastFinalCalls(calls);
-  return silentNode(name, finals) ?? checkEnd(elements, finals, reads);
+  const end = silentNode(name, finals) ?? checkEnd(elements, finals, reads);
+  return end.verdict === "valid" ? kept(name, end.reason + remark) : end;
 }
 
 function checkEnd(
@@ -61,11 +77,14 @@ function checkEnd(
   const [lost] = missing;
   if (lost !== undefined) {
     const { element, final } = lost;
-    const add = element.adds.find(({ call }) => call.outcome === "ok") ?? element.adds[0];
+    const add = element.adds.find(({ call }) => call.outcome === "ok");
+    const read = add === undefined ? element.firstRead : undefined;
+    const why = read === undefined ? `${add?.call.node} acknowledged it` : `${read.node} had returned it`;
     const reason =
-      `${final.node} does not have ${element.key} in the end, although ${add?.call.node} acknowledged it. ` +
+      `${final.node} does not have ${element.key} in the end, although ${why}. ` +
       `${missing.length === 1 ? "Everything else arrived" : `${missing.length} elements are missing, counted on each node`}.`;
-    return broken(name, reason, [...element.adds.map(callOf), ...element.removes.map(callOf), final], element.value);
+    const changes = [...element.adds, ...element.removes].map(callOf);
+    return broken(name, reason, [...changes, read ?? final, final], element.value);
   }
   const [returned] = excess;
   if (returned !== undefined) {
@@ -86,6 +105,8 @@ type Element = {
   readonly value: unknown;
   readonly adds: SetChange[];
   readonly removes: SetChange[];
+  /** The first read before the final ones that returned it. */
+  firstRead?: Call;
 };
 type Wrong = { readonly element: Element; readonly final: Call };
 
@@ -106,11 +127,12 @@ function elementsOf(adds: readonly SetChange[], removes: readonly SetChange[]): 
  * Whether an element must be there in the end. A remove deletes only what its node had, so it decides about an add
  * only if both went to the same node, one after the other, or if it was over before the add began.
  */
-function expectationOf({ adds, removes }: Element): "present" | "absent" | "either" {
+function expectationOf({ adds, removes, firstRead }: Element): "present" | "absent" | "either" {
   const effective = adds.filter(({ call }) => call.outcome !== "fail");
   const removed = removes.filter(({ call }) => call.outcome !== "fail");
   const survives = (add: Call) => removed.every(({ call }) => isBefore(call, add));
   if (effective.some(({ call }) => call.outcome === "ok" && survives(call))) return "present";
+  if (firstRead !== undefined && effective.length > 0 && removed.length === 0) return "present";
   const isRemoved = (add: Call) =>
     removed.some(({ call }) => call.outcome === "ok" && call.node === add.node && isBefore(add, call));
   return effective.every(({ call }) => call.outcome === "ok" && isRemoved(call)) ? "absent" : "either";

@@ -1,7 +1,7 @@
 /** Searches in sorted lists. */
 
 /** How many of the sorted numbers are less than `limit`. */
-export function countBelow(sorted: readonly number[], limit: number): number {
+export function countBelow(sorted: readonly (number | bigint)[], limit: number | bigint): number {
   let low = 0;
   let high = sorted.length;
   while (low < high) {

@@ -20,6 +20,12 @@ const name = "text";
 export function checkText(calls: readonly Call[], { inserts, deletes, reads }: TextHistory): Judged {
   const wrong = checkOrder(inserts, reads);
   if (wrong !== null) return wrong;
+  const inserted = new Set(inserts.map(({ letter }) => letter));
+  const invented = deletes.find(({ letter }) => letter !== null && letter !== "" && !inserted.has(letter));
+  if (invented !== undefined) {
+    const { letter, call } = invented;
+    return broken(name, `${call.node} deleted the letter "${letter}", which no client inserted.`, [call]);
+  }
   const finals = lastFinalCalls(calls);
   const silent = silentNode(name, finals);
   if (silent !== null) return silent;
@@ -55,14 +61,16 @@ export function checkText(calls: readonly Call[], { inserts, deletes, reads }: T
 }
 
 function checkOrder(inserts: TextHistory["inserts"], reads: TextHistory["reads"]): Judged | null {
-  const known = new Set(inserts.map(({ letter }) => letter));
+  const known = new Set(inserts.filter(({ call }) => call.outcome !== "fail").map(({ letter }) => letter));
   /** The first read in which one letter came before another, by both letters. */
   const orders = new Map<string, Call>();
   for (const { text, call } of reads) {
     const letters = Array.from(text);
     for (const [place, letter] of letters.entries()) {
       if (!known.has(letter))
-        return broken(name, `${call.node} returned the letter "${letter}", which no client inserted.`, [call]);
+        return broken(name, `${call.node} returned the letter "${letter}", which no client inserted successfully.`, [
+          call,
+        ]);
       for (const later of letters.slice(place + 1)) {
         if (later === letter)
           return broken(name, `${call.node} returned the letter "${letter}" twice.`, [call], letter);

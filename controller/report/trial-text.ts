@@ -1,5 +1,6 @@
 /** Renders the result of a trial for a terminal. */
 
+import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Body } from "../../device/node/message.ts";
 import type { Flight } from "../../sim/nodes.ts";
 import { lossReasons } from "../analysis/trial.ts";
@@ -75,7 +76,7 @@ function messageLine({ by, message: { dest, body }, lost, meant }: Flight, colum
 
 /** The content of a message without its ids, shortened: `broadcast message: 17`. */
 export function bodyText({ type = "", msg_id: _, in_reply_to: __, ...fields }: Body, lengthMax: number): string {
-  const parts = Object.entries(fields).map(([field, value]) => `${field}: ${JSON.stringify(value)}`);
+  const parts = Object.entries(fields).map(([field, value]) => `${field}: ${stringifyExact(value)}`);
   const text = [type, ...parts].join("  ");
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
 }

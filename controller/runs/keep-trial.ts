@@ -3,6 +3,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../device/errors.ts";
+import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import type { TextFile } from "../ready.ts";
 import { trialDocument } from "../report/trial-document.ts";
@@ -72,7 +73,7 @@ export function keepTrial(
     writeFileSync(join(folder, runFiles.record), `${JSON.stringify(record, null, 2)}\n`);
     writeLines(join(folder, runFiles.events), result.events);
     writeLines(join(folder, runFiles.history), historyOf(finished, workload));
-    writeFileSync(join(folder, runFiles.verdict), `${JSON.stringify(trialDocument(finished), null, 2)}\n`);
+    writeFileSync(join(folder, runFiles.verdict), `${stringifyExact(trialDocument(finished), 2)}\n`);
     writeFileSync(join(folder, runFiles.report), renderTrialReport(finished, { ...record, name }));
     copyLogs(logFolder, folder);
     pointToLatest(runs, folder);
@@ -119,6 +120,6 @@ function historyOf({ result: { calls } }: ReportedTrial, workload: string): read
 
 function writeLines(path: string, items: readonly object[]): void {
   const file = new LineFile(path);
-  for (const item of items) file.add(JSON.stringify(item));
+  for (const item of items) file.add(stringifyExact(item));
   file.close();
 }

@@ -2,6 +2,7 @@
 
 import { realpathSync } from "node:fs";
 import { basename } from "node:path";
+import { stringifyExact } from "../../device/node/exact-json.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import type { NodeEvent } from "../../sim/nodes.ts";
@@ -94,5 +95,5 @@ function textOf({ request, answer }: Call): string {
 
 /** The type and the values of a message, without their names. */
 function valuesOf({ type = "", msg_id: _, in_reply_to: __, ...fields }: Call["request"]): string {
-  return [type, ...Object.values(fields).map((value) => JSON.stringify(value))].join(" ").trim();
+  return [type, ...Object.values(fields).map((value) => stringifyExact(value))].join(" ").trim();
 }

@@ -19,6 +19,7 @@ import {
 import { basename, join, resolve } from "node:path";
 import { platform } from "../../device/board/platform.ts";
 import { errorCode, messageOf } from "../../device/errors.ts";
+import { parseExact } from "../../device/node/exact-json.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import type { RealRecord, RunEvent, RunRecord, SimulatedRecord } from "../experiment/run-result.ts";
 import { adrift } from "../invocation.ts";
@@ -261,7 +262,7 @@ export function parseLines<Line>(
   const lines = kept[file].split("\n").filter((line) => line !== "");
   return lines.map((line, at) => {
     try {
-      return JSON.parse(line) as Line;
+      return parseExact(line) as Line;
     } catch {
       throw new UserError(`${join(kept.path, runFiles[file])}, line ${at + 1}, is not JSON. Was the file changed?`);
     }

@@ -3,6 +3,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { stringifyExact } from "../../device/node/exact-json.ts";
 import { judgeTrial, type TrialDemands } from "../analysis/trial.ts";
 import { Warden } from "../benches/local/warden.ts";
 import type { Watcher } from "../benches/programs/drive.ts";
@@ -100,7 +101,7 @@ function firstDifference(one: TrialResult, other: TrialResult): ReportedTrial["d
   if (one.fingerprint === other.fingerprint || other.interrupted) return null;
   for (let at = 0; ; at += 1) {
     const [first = null, second = null] = [one.events[at], other.events[at]].map((event) =>
-      event === undefined ? null : JSON.stringify(event),
+      event === undefined ? null : stringifyExact(event),
     );
     if (first !== second || first === null) return { first, second };
   }

@@ -1,5 +1,6 @@
 /** The workloads `g-counter` and `pn-counter`: in the end, every node reports the sum. */
 
+import { magnitudeOf } from "../../device/node/exact-json.ts";
 import { checkCounter } from "../check/counters.ts";
 import { answered, readOnce, type Workload } from "./workload.ts";
 
@@ -11,9 +12,9 @@ export const counterWithDecrements: Workload = counter(-5);
 
 function counter(deltaMin: number): Workload {
   return {
-    answers: { add: {}, read: { value: "a number" } },
+    answers: { add: {}, read: { value: "a whole number" } },
     start: (random) => ({
-      next: () => (random.chance(1, 2) ? { type: "read" } : { type: "add", delta: random.between(deltaMin, 6) }),
+      next: () => (random.chance(1, 2) ? { type: "read" } : { type: "add", delta: random.between(deltaMin, 5) }),
       final: readOnce,
     }),
     judge: (calls) =>
@@ -21,7 +22,7 @@ function counter(deltaMin: number): Workload {
         adds: calls
           .filter(({ request }) => request.type === "add")
           .map((call) => ({ delta: call.request["delta"], call })),
-        reads: answered(calls, "read").map((call) => ({ value: call.answer["value"], call })),
+        reads: answered(calls, "read").map((call) => ({ value: Number(magnitudeOf(call.answer["value"])), call })),
       }),
   };
 }

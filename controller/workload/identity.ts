@@ -6,12 +6,13 @@ import { answered, type Workload } from "./workload.ts";
 /** A node answers with what it was sent. */
 export const echo: Workload = {
   answers: { echo: { echo: "anything" } },
+  isAlwaysAvailable: true,
   start: () => {
     let count = 0;
     return {
       next: () => {
         count += 1;
-        return { type: "echo", echo: `message ${count}` };
+        return { type: "echo", echo: `Please echo ${count}` };
       },
       final: () => null,
     };

@@ -1,9 +1,10 @@
 /** The workload `lock`: a lock that expires, and a value that only its current holder may write. */
 
+import { type JsonNumber, magnitudeOf } from "../../device/node/exact-json.ts";
 import { checkFencing } from "../check/fencing.ts";
 import { answered, readOnce, type Workload } from "./workload.ts";
 
-type Holder = { token: number | null; writes: number; lost: number[] };
+type Holder = { token: JsonNumber | null; writes: number; lost: JsonNumber[] };
 
 /** Clients acquire the lock, write and release it. Some forget to release it, and write later with their old token. */
 export const fencedLock: Workload = {
@@ -12,7 +13,7 @@ export const fencedLock: Workload = {
   start: (random) => {
     const holders = new Map<number, Holder>();
     let values = 0;
-    const write = (token: number) => {
+    const write = (token: JsonNumber) => {
       values += 1;
       return { type: "write", token, value: values };
     };
@@ -47,10 +48,10 @@ export const fencedLock: Workload = {
   },
   judge: (calls) =>
     checkFencing(calls, {
-      acquires: answered(calls, "acquire").map((call) => ({ token: call.answer["token"], call })),
+      acquires: answered(calls, "acquire").map((call) => ({ token: magnitudeOf(call.answer["token"]), call })),
       writes: calls
         .filter(({ request, outcome }) => request.type === "write" && outcome !== "fail")
-        .map((call) => ({ token: call.request["token"], value: call.request["value"], call })),
+        .map((call) => ({ token: magnitudeOf(call.request["token"]), value: call.request["value"], call })),
       reads: answered(calls, "read").map((call) => ({ value: call.answer["value"], call })),
     }),
 };

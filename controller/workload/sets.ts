@@ -12,12 +12,13 @@ import { answered, type Requests, readOnce, type Workload } from "./workload.ts"
 export const broadcast: Workload = {
   answers: { topology: {}, broadcast: {}, read: { messages: "a list" } },
   setup: (nodes, { topology }) => ({ type: "topology", topology: neighboursOf(topology, nodes) }),
-  start: (random, { promise }) => growing(random, (message) => ({ type: "broadcast", message }), promise === null),
+  start: (random) => growing(random, (message) => ({ type: "broadcast", message })),
   judge: (calls, { promise }) => {
     const complete = checkSet(calls, {
       adds: changesOf(calls, "broadcast", "message"),
       removes: [],
       reads: readsOf(calls, "messages"),
+      allowsRepeats: promise === null,
     });
     return promise === null || complete.verdict !== "valid" ? complete : judgeOrder(calls, promise);
   },
@@ -44,14 +45,14 @@ function judgeOrder(calls: readonly Call[], promise: BroadcastPromise): Judged {
 export const growOnlySet: Workload = {
   answers: { add: {}, read: { value: "a list" } },
   start: (random) => growing(random, (element) => ({ type: "add", element })),
-  judge: judgeSet,
+  judge: (calls) => judgeSet(calls, true),
 };
 
 /** A set from which elements are also removed. A client removes only what its node has returned. */
 export const removableSet: Workload = {
   answers: { add: {}, remove: {}, read: { value: "a list" } },
   start: (random) => {
-    const adds = growing(random, (element) => ({ type: "add", element }));
+    const adds = growing(random, (element) => ({ type: "add", element }), true);
     const known = new Map<number, readonly unknown[]>();
     return {
       ...adds,
@@ -67,19 +68,20 @@ export const removableSet: Workload = {
       },
     };
   },
-  judge: judgeSet,
+  judge: (calls) => judgeSet(calls, false),
 };
 
-function judgeSet(calls: readonly Call[]) {
+function judgeSet(calls: readonly Call[], allowsRepeats: boolean) {
   return checkSet(calls, {
     adds: changesOf(calls, "add", "element"),
     removes: changesOf(calls, "remove", "element"),
     reads: readsOf(calls, "value"),
+    allowsRepeats,
   });
 }
 
 /** Adds new elements and reads, in equal parts. If `repeats`, sometimes adds an element for the second time. */
-function growing(random: Random, add: (element: number) => Body, repeats = true): Requests {
+function growing(random: Random, add: (element: number) => Body, repeats = false): Requests {
   let count = 0;
   return {
     next: () => {

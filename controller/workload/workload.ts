@@ -1,5 +1,6 @@
 /** What clients ask of nodes that speak Maelstrom's protocol, and what the answers must show. One file for each workload. */
 
+import { ExactNumber, isWhole, stringifyExact } from "../../device/node/exact-json.ts";
 import type { Body } from "../../device/node/message.ts";
 import type { Random } from "../../device/random.ts";
 import type { Call, Judged } from "../check/calls.ts";
@@ -15,6 +16,8 @@ export type Workload = {
   readonly setup?: (nodes: readonly string[], settings: WorkloadSettings) => Body;
   /** By request type: the error codes that state a fact about the data, and so count as answers, not refusals. */
   readonly answeringErrors?: { readonly [type: string]: readonly number[] };
+  /** Whether every request must succeed, in a run without faults. */
+  readonly isAlwaysAvailable?: true;
   /** How long a client waits for an answer, if it differs from the default. */
   readonly patienceMs?: number;
   /** Creates the request generator for a run. */
@@ -31,9 +34,10 @@ export type FieldKind =
   | "anything"
   | "a list"
   | "a number"
+  | "a whole number"
   | "a text"
   | "a list of steps, each as [function, key, value]"
-  | "an object with a number for each key"
+  | "an object with a whole number for each key"
   | "an object with a list of [offset, message] for each key";
 
 /** Options that concern workloads. */
@@ -74,12 +78,29 @@ export function answered(calls: readonly Call[], type: string): readonly (Call &
   );
 }
 
+/** Replaces `null` by an empty list or object where one is expected. Go prints them so, if it never added to them. */
+export function withEmptyFields(answer: Body, fields: AnswerFields): Body {
+  const empty = Object.entries(fields).flatMap(([field, kind]) => {
+    if (answer[field] !== null) return [];
+    if (kind.startsWith("a list")) return [[field, []]];
+    return kind.startsWith("an object") ? [[field, {}]] : [];
+  });
+  return empty.length === 0 ? answer : { ...answer, ...Object.fromEntries(empty) };
+}
+
+/** The first field of an answer that the workload does not define; `undefined` if there is none. */
+export function extraField(answer: Body, fields: AnswerFields): string | undefined {
+  return Object.keys(answer).find((field) => !Object.hasOwn(fields, field) && !protocolFields.includes(field));
+}
+
+const protocolFields = ["type", "msg_id", "in_reply_to"];
+
 /** What is wrong with the fields of an answer, or `null`. */
 export function answerProblem(answer: Body, fields: AnswerFields): string | null {
   for (const [field, kind] of Object.entries(fields)) {
     const value: unknown = answer[field];
     if (value === undefined) return `has no "${field}"${kind === "anything" ? "" : `, which must be ${kind}`}`;
-    if (!isKind(value, kind)) return `has the "${field}" ${JSON.stringify(value)}, which must be ${kind}`;
+    if (!isKind(value, kind)) return `has the "${field}" ${stringifyExact(value)}, which must be ${kind}`;
   }
   return null;
 }
@@ -91,24 +112,29 @@ function isKind(value: unknown, kind: FieldKind): boolean {
     case "a list":
       return Array.isArray(value);
     case "a number":
-      return typeof value === "number";
+      return typeof value === "number" || value instanceof ExactNumber;
+    case "a whole number":
+      return isWhole(value);
     case "a text":
       return typeof value === "string";
     case "a list of steps, each as [function, key, value]":
       return Array.isArray(value) && value.every((step) => Array.isArray(step) && step.length === 3);
-    case "an object with a number for each key":
-      return isObject(value) && Object.values(value).every((each) => typeof each === "number");
+    case "an object with a whole number for each key":
+      return isObject(value) && Object.values(value).every(isWhole);
     case "an object with a list of [offset, message] for each key":
-      return isObject(value) && Object.values(value).every((list) => Array.isArray(list) && list.every(isRecord));
+      return (
+        isObject(value) &&
+        Object.values(value).every((list) => list === null || (Array.isArray(list) && list.every(isRecord)))
+      );
     default:
       return kind satisfies never;
   }
 }
 
 function isObject(value: unknown): value is object {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+  return typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof ExactNumber);
 }
 
 function isRecord(value: unknown): boolean {
-  return Array.isArray(value) && value.length === 2 && typeof value[0] === "number";
+  return Array.isArray(value) && value.length === 2 && isWhole(value[0]);
 }

@@ -29,9 +29,9 @@ export const errorCodes = {
   transactionConflict: 30,
 } as const;
 
-/** Whether an error means that the operation had no effect. After any other error, the outcome is unknown. */
+/** Whether an error means that the operation had no effect. After any other error, also an unlisted one, the outcome is unknown. */
 export function isDefinite(code: number): boolean {
-  return code !== errorCodes.timeout && code !== errorCodes.crash && code < 1000;
+  return code !== errorCodes.timeout && code !== errorCodes.crash && Object.values<number>(errorCodes).includes(code);
 }
 
 /** Thrown by a handler to reply with an error. */

@@ -1,10 +1,11 @@
 /** The clients of a trial: they send requests to nodes, and validate the format of the answers. */
 
-import { type Body, isDefinite, type Message } from "../../../device/node/message.ts";
+import { stringifyExact } from "../../../device/node/exact-json.ts";
+import { type Body, errorCodes, isDefinite, type Message } from "../../../device/node/message.ts";
 import type { NodeWorld } from "../../../sim/nodes.ts";
 import { noTicket, type Ticket } from "../../../sim/queue.ts";
 import type { Call } from "../../check/calls.ts";
-import { answerProblem, type Workload } from "../../workload/workload.ts";
+import { answerProblem, type Workload, withEmptyFields } from "../../workload/workload.ts";
 import { NodeFailure } from "./trial-types.ts";
 
 /** A request to a node. */
@@ -20,6 +21,8 @@ type OpenCall = Question & {
   readonly invokedAtUs: number;
   readonly timeout: Ticket;
   readonly isFinal: boolean;
+  /** An answer that arrived without "in_reply_to". It explains the timeout, if no other answer follows. */
+  unaddressed?: Message;
   then(call: Call): void;
 };
 
@@ -54,49 +57,59 @@ export class Clients {
     // Only the bench sends a new request while one is still open, and only after it has killed the node.
     queue.cancel(this.#open.get(client)?.timeout ?? noTicket);
     const invokedAtUs = queue.nowUs;
-    const timeout = queue.at(invokedAtUs + timeoutUs, () => this.#complete(client, null, "info"));
+    const timeout = queue.at(invokedAtUs + timeoutUs, () => this.#giveUp(client));
     this.#open.set(client, { ...question, id, invokedAtUs, timeout, isFinal, then });
     this.#send({ src: client, dest: node, body: { ...body, msg_id: id } });
   }
 
   /**
-   * Receives a message from a node. Ignores late and repeated answers.
+   * Receives a message from a node. Like Maelstrom, ignores all but the answer to the open request.
    *
-   * @throws {NodeFailure} if it is not an answer, or malformed
+   * @throws {NodeFailure} if the answer is malformed
    */
-  #receive({ src: from, dest: client, body }: Message): void {
+  #receive(message: Message): void {
+    const { src: from, dest: client, body } = message;
     const open = this.#open.get(client);
-    const answered = body.in_reply_to;
-    if (typeof answered !== "number") {
-      throw new NodeFailure(
-        `${from} sent ${client} a message without "in_reply_to": ${JSON.stringify(body)}. ` +
-          `An answer needs "in_reply_to" with the "msg_id" of the request.`,
-      );
+    if (open === undefined) return;
+    const { type = "" } = open.body;
+    const answered: unknown = body.in_reply_to;
+    if (answered === open.id) {
+      const answer = body.type === "error" ? body : withEmptyFields(body, this.#workload.answers[type] ?? {});
+      this.#complete(client, answer, this.#outcomeOf(from, open, answer));
+      return;
     }
-    if (answered > (this.#lastIds.get(client) ?? 0)) {
+    const isLate = typeof answered === "number" && answered >= 1 && answered < open.id;
+    if (!isLate && body.type === `${type}_ok`) open.unaddressed = message;
+  }
+
+  /** @throws {NodeFailure} if the node did answer, but with a wrong "in_reply_to" */
+  #giveUp(client: string): void {
+    const open = this.#open.get(client);
+    if (open?.unaddressed !== undefined) {
+      const { src, body } = open.unaddressed;
       throw new NodeFailure(
-        `${from} answered request ${answered} of ${client}, which has not sent it yet: ${JSON.stringify(body)}. ` +
+        `${src} answered request ${open.id} of ${client} without "in_reply_to": ${open.id}, in ${stringifyExact(body)}. ` +
           `Copy "msg_id" from the request into "in_reply_to".`,
       );
     }
-    if (open === undefined || open.id !== answered) return;
-    this.#complete(client, body, this.#outcomeOf(from, open, body));
+    this.#complete(client, null, "info");
   }
 
   #outcomeOf(from: string, { body: request }: OpenCall, body: Body): Call["outcome"] {
     const { type = "" } = request;
-    const shown = `${from} answered "${type}" with ${JSON.stringify(body)}`;
+    const shown = () => `${from} answered "${type}" with ${stringifyExact(body)}`;
     if (body.type === "error") {
-      const code: unknown = body["code"];
-      if (typeof code !== "number") throw new NodeFailure(`${shown}. An error needs a "code", which is a number.`);
+      // Maelstrom's library for Go omits the code 0.
+      const code: unknown = body["code"] ?? errorCodes.timeout;
+      if (typeof code !== "number") throw new NodeFailure(`${shown()}. The "code" of an error must be a number.`);
       if (this.#workload.answeringErrors?.[type]?.includes(code) === true) return "ok";
       return isDefinite(code) ? "fail" : "info";
     }
     if (body.type !== `${type}_ok`) {
-      throw new NodeFailure(`${shown}. The type of the answer must be "${type}_ok" or "error".`);
+      throw new NodeFailure(`${shown()}. The type of the answer must be "${type}_ok" or "error".`);
     }
     const problem = answerProblem(body, this.#workload.answers[type] ?? {});
-    if (problem !== null) throw new NodeFailure(`${shown}. The answer ${problem}.`);
+    if (problem !== null) throw new NodeFailure(`${shown()}. The answer ${problem}.`);
     return "ok";
   }
 

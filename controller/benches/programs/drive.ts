@@ -1,6 +1,7 @@
 /** Advances the time of a trial: from event to event in virtual time, or in real time. */
 
 import { messageOf } from "../../../device/errors.ts";
+import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Host, HostStart } from "../../../sim/node-host.ts";
 import { guarded, Interrupted } from "./guarded.ts";
 import { Trial } from "./trial.ts";
@@ -90,7 +91,7 @@ export class TrialDriver {
         return true;
       }
       const last = world.log.findLast((event) => event.kind === "message" && event.arrivedUs !== null);
-      const message = last?.kind === "message" ? ` The last message was ${JSON.stringify(last.message)}.` : "";
+      const message = last?.kind === "message" ? ` The last message was ${stringifyExact(last.message)}.` : "";
       throw new NodeFailure(
         `The program did not finish its work within ${turnMsMax / 1_000} s. Is there an endless loop?${message}`,
       );
@@ -144,7 +145,7 @@ export class TrialDriver {
       if (event?.kind === "fails") throw failureOf(event.node, event.error);
       if (event?.kind === "message" && event.lost === "unknown receiver") {
         throw new NodeFailure(
-          `${event.by} sent a message to "${event.message.dest}", which does not exist: ${JSON.stringify(event.message)}. ` +
+          `${event.by} sent a message to "${event.message.dest}", which does not exist: ${stringifyExact(event.message)}. ` +
             `There are the nodes ${nodes.join(", ")}, the clients that sent requests, and the services lin-kv, seq-kv, lww-kv and lin-tso.`,
         );
       }

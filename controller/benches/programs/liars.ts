@@ -1,6 +1,7 @@
 /** Nodes that lie to other nodes. Their programs stay honest: what they send is changed on its way out. */
 
 import type { Json } from "../../../device/json.ts";
+import { ExactNumber } from "../../../device/node/exact-json.ts";
 import type { Body } from "../../../device/node/message.ts";
 import type { Flight } from "../../../sim/nodes.ts";
 import type { Manner } from "../../bench-action.ts";
@@ -75,7 +76,7 @@ export class Liars {
         return value + lieBy;
       }
       if (Array.isArray(value)) return value.map((each) => change(field, each));
-      if (typeof value !== "object" || value === null) return value;
+      if (typeof value !== "object" || value === null || value instanceof ExactNumber) return value;
       return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, change(name, each)]));
     };
     const changed = Object.fromEntries(

@@ -2,7 +2,7 @@
 
 import type { Random } from "../../../device/random.ts";
 import type { NodeWorld } from "../../../sim/nodes.ts";
-import type { Call } from "../../check/calls.ts";
+import { type Call, keyOf } from "../../check/calls.ts";
 import type { Requests } from "../../workload/workload.ts";
 import type { Clients } from "./clients.ts";
 import type { Liars } from "./liars.ts";
@@ -11,9 +11,10 @@ import type { TrialSettings } from "./trial-types.ts";
 /** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
 const patienceMs = 5_000;
 const patienceLatencies = 10;
-/** After the faults: the quiet time before the final requests or, in real time, how long these are repeated. */
+/** After the faults: the quiet time before the final requests. Nodes that gossip every few seconds need all of it. */
 const settleUs = 10_000_000;
-const finalEveryUs = 500_000;
+/** The pause before a final request that equals the one before it. */
+const repeatUs = 200_000;
 /** At the end, the interval between checks whether all requests are answered. */
 const pollEveryUs = 10_000;
 
@@ -49,7 +50,7 @@ export class Load {
     this.#clientStates = Array.from({ length: settings.clientCount }, (_, index) => ({
       index,
       node: this.#nodes[index % this.#nodes.length] ?? "",
-      name: this.#newClient(),
+      name: this.newClient(),
       isBusy: false,
     }));
   }
@@ -80,8 +81,13 @@ export class Load {
     this.#owed = 0;
     if (clients.openCount > 0) queue.at(nowUs + pollEveryUs, () => this.finish());
     else if (requests.final(null) === null) this.isOver = true;
-    else if (this.#settings.isRealTime) this.#askFinally(nowUs + settleUs);
-    else queue.at(nowUs + settleUs, () => this.#askFinally(queue.nowUs));
+    else queue.at(nowUs + settleUs, () => this.#askFinally());
+  }
+
+  /** A name for a new client. Some programs parse these names, so they are like Maelstrom's. */
+  newClient(): string {
+    this.#clientCount += 1;
+    return `c${this.#clientCount}`;
   }
 
   /** Lets a free client send a request, if one is due. */
@@ -99,7 +105,7 @@ export class Load {
     clients.ask(question, false, (call) => {
       this.calls.push(call);
       requests.completed?.(index, call);
-      if (call.outcome === "info") client.name = this.#newClient();
+      if (call.outcome === "info") client.name = this.newClient();
       // The next request begins later than this answer, so that the order of the two is known.
       world.queue.at(world.nowUs + 1, () => {
         client.isBusy = false;
@@ -108,44 +114,35 @@ export class Load {
     });
   }
 
-  /** Sends the final requests to all nodes, and repeats them until the history is valid or the time is over. */
-  #askFinally(untilUs: number): void {
-    const { queue } = this.#parts.world;
-    const round: Call[] = [];
+  /** Sends the final requests to all nodes, once: a wrong final answer is wrong. */
+  #askFinally(): void {
+    const finals: Call[] = [];
     let open = this.#nodes.length;
     for (const node of this.#nodes) {
-      this.#askNode(node, this.#newClient(), null, round, () => {
+      this.#askNode(node, this.newClient(), null, finals, () => {
         open -= 1;
         if (open > 0) return;
-        const { workload, workloadSettings } = this.#settings;
-        const calls = [...this.calls, ...round];
-        if (queue.nowUs < untilUs && workload.judge(calls, workloadSettings).verdict !== "valid") {
-          queue.at(queue.nowUs + finalEveryUs, () => this.#askFinally(untilUs));
-          return;
-        }
-        this.calls.push(...round);
+        for (const call of finals) this.calls.push(call);
         this.isOver = true;
       });
     }
   }
 
-  #askNode(node: string, client: string, previous: Call | null, round: Call[], then: () => void): void {
+  #askNode(node: string, client: string, previous: Call | null, finals: Call[], then: () => void): void {
     const { world, clients, requests } = this.#parts;
     const body = requests.final(previous);
     if (body === null) {
       then();
       return;
     }
-    clients.ask({ client, node, body, timeoutUs: this.#patienceUs() }, true, (call) => {
-      round.push(call);
-      if (call.outcome === "info") then();
-      else world.queue.at(world.nowUs + 1, () => this.#askNode(node, client, call, round, then));
-    });
-  }
-
-  #newClient(): string {
-    this.#clientCount += 1;
-    return `c${this.#clientCount}`;
+    const pauseUs = keyOf(body) === keyOf(previous?.request) ? repeatUs : 1;
+    world.queue.at(world.nowUs + pauseUs, () =>
+      clients.ask({ client, node, body, timeoutUs: this.#patienceUs() }, true, (call) => {
+        finals.push(call);
+        if (call.outcome === "info") then();
+        else this.#askNode(node, client, call, finals, then);
+      }),
+    );
   }
 
   #patienceUs(): number {

@@ -1,5 +1,6 @@
 /** Parses what a learner's program prints. */
 
+import { parseExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/message.ts";
 import { missingLineBreak } from "./line-break.ts";
 import type { ProgramCommand } from "./program-process.ts";
@@ -12,7 +13,7 @@ export function parseMessage(node: string, line: string, command: ProgramCommand
   const shown = line.length > shownLengthMax ? `${line.slice(0, shownLengthMax)}…` : line;
   let message: unknown;
   try {
-    message = JSON.parse(line);
+    message = parseExact(line);
   } catch {
     const unended = missingLineBreak(node, line);
     if (unended !== null) return new NodeFailure(unended);

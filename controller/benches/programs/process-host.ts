@@ -1,5 +1,6 @@
 /** A node whose program is a process. */
 
+import { ExactNumber, parseExact, stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body, Message, Turn } from "../../../device/node/index.ts";
 import type { Death, Host, HostStart, TurnInput } from "../../../sim/node-host.ts";
 import type { LogFile } from "../local/log-file.ts";
@@ -71,7 +72,7 @@ export class ProcessHost implements Host {
     const line = next === null ? null : { ...next, id: this.#nextMessageId() };
     this.#hasBegun = true;
     if (!this.#keepsTurns) {
-      if (line !== null) this.#process.send(JSON.stringify(line));
+      if (line !== null) this.#process.send(stringifyExact(line));
       done({ messages: [], wakeMs: null });
       return;
     }
@@ -79,7 +80,7 @@ export class ProcessHost implements Host {
     const sent = line ?? { src: "bench", dest: id, body: { type: "wake" } };
     const deadline = this.#isPatient ? undefined : setTimeout(() => this.#fail(endlessTurn(id, sent)), turnMsMax);
     this.#open = { messages: [], deadline, done };
-    this.#process.send(JSON.stringify({ ...sent, at: atMs }));
+    this.#process.send(stringifyExact({ ...sent, at: atMs }));
   }
 
   kill(): void {
@@ -90,7 +91,9 @@ export class ProcessHost implements Host {
 
   #init(): Message {
     const { id, ids, saved, seed } = this.#start;
-    const additions = this.#keepsTurns ? { turns: true, seed, saved } : {};
+    const additions = this.#keepsTurns
+      ? { turns: true, seed, saved: typeof saved === "string" ? parseExact(saved) : null }
+      : {};
     return { src: initiator, dest: id, body: { type: "init", msg_id: 1, node_id: id, node_ids: ids, ...additions } };
   }
 
@@ -108,7 +111,7 @@ export class ProcessHost implements Host {
     if (answer.type === "init_ok") this.#listener.onReady(this.#start.id);
     else
       this.#fail(
-        new NodeFailure(`${this.#start.id} answered "init" with ${JSON.stringify(answer)}, not with "init_ok".`),
+        new NodeFailure(`${this.#start.id} answered "init" with ${stringifyExact(answer)}, not with "init_ok".`),
       );
   }
 
@@ -116,14 +119,16 @@ export class ProcessHost implements Host {
   #receiveForBench(body: Body): void {
     if (typeof body["obstacle"] === "string") this.#fail(new OutsideWorld(body["obstacle"]));
     if (body.type !== "turn") return;
-    const wakeMs: unknown = body["wake"] ?? null;
+    const wake: unknown = body["wake"] ?? null;
+    const wakeMs = wake instanceof ExactNumber ? Number(wake.text) : wake;
     if (wakeMs !== null && typeof wakeMs !== "number") {
-      const text = `${this.#start.id} ended a turn with the "wake" ${JSON.stringify(wakeMs)}. It must be a time in ms, or null.`;
+      const text = `${this.#start.id} ended a turn with the "wake" ${stringifyExact(wakeMs)}. It must be a time in ms, or null.`;
       this.#fail(new NodeFailure(text));
       return;
     }
     const messages = this.#open?.messages ?? [];
-    this.#end({ messages, wakeMs, ...("save" in body && { save: body["save"] }) });
+    // The state is saved as a text, so that its numbers keep their digits.
+    this.#end({ messages, wakeMs, ...("save" in body && { save: stringifyExact(body["save"]) }) });
   }
 
   #end(outcome: Turn | Death): void {
@@ -148,7 +153,7 @@ export class ProcessHost implements Host {
 
 function endlessTurn(id: string, message: Message): NodeFailure {
   return new NodeFailure(
-    `${id} did not finish its work on this message within ${turnMsMax / 1_000} s: ${JSON.stringify(message)}. ` +
+    `${id} did not finish its work on this message within ${turnMsMax / 1_000} s: ${stringifyExact(message)}. ` +
       "Is there an endless loop?",
   );
 }

@@ -1,5 +1,6 @@
 /** The messages to learners' nodes: they wait until their receiver is ready, and noise and liars change them. */
 
+import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Random } from "../../../device/random.ts";
 import type { Flight, NodeWorld } from "../../../sim/nodes.ts";
 import type { NoiseSettings } from "../../bench-action.ts";
@@ -108,7 +109,7 @@ export class Traffic {
     if (this.#window.count <= this.#windowMax) return;
     throw new NodeFailure(
       `The nodes sent each other more than ${this.#windowMax} messages within ${flood.windowUs / 1_000} ms. The last is ` +
-        `${JSON.stringify(message)}. Does a node forward what it has forwarded before?`,
+        `${stringifyExact(message)}. Does a node forward what it has forwarded before?`,
     );
   }
 

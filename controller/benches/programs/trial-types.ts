@@ -25,7 +25,7 @@ export type TrialSettings = {
   readonly steps: readonly Step[];
   /** How long a fault lasts, and also the pause before the next one. */
   readonly faultIntervalUs: number;
-  /** In real time, the final requests are retried until the nodes reach the expected state. */
+  /** Whether the world follows the machine's clock. */
   readonly isRealTime: boolean;
 };
 

@@ -1,5 +1,6 @@
 /** A trial: clients send requests to a learner's nodes, faults happen, and everything is recorded. */
 
+import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import type { StartNode } from "../../../sim/node-host.ts";
@@ -18,8 +19,6 @@ import { NodeFailure, type TrialSettings } from "./trial-types.ts";
 
 /** How long a node may take to start. */
 const startUsMax = 30_000_000;
-/** The prefix of the clients that send a workload's setup request. */
-const preparer = "c0";
 
 /** One trial. The caller advances the time of its world. */
 export class Trial {
@@ -34,6 +33,8 @@ export class Trial {
   readonly #load: Load;
   readonly #drawn: DrawnFaults;
   readonly #scheduled: ScheduledFaults;
+  /** For each node, the client that sends the workload's setup request after each start. */
+  readonly #preparerOf = new Map<string, string>();
 
   /** @param start Starts the program of a node. Call `isReady` when it has answered `init`. */
   constructor(settings: TrialSettings, start: StartNode) {
@@ -106,17 +107,14 @@ export class Trial {
       this.#isPrepared(node);
       return;
     }
-    this.#clients.ask(
-      { client: `${preparer}-${node}`, node, body: setup, timeoutUs: startUsMax },
-      false,
-      ({ outcome, answer }) => {
-        if (outcome === "ok") this.#isPrepared(node);
-        // Otherwise it was killed meanwhile, or it does not know this request.
-        else if (answer !== null)
-          throw new NodeFailure(`${node} answered ${JSON.stringify(answer)} to "${setup.type}".`);
-        else if (this.world.isAlive(node)) throw new NodeFailure(silence(node, setup.type ?? ""));
-      },
-    );
+    const client = this.#preparerOf.get(node) ?? this.#load.newClient();
+    this.#preparerOf.set(node, client);
+    this.#clients.ask({ client, node, body: setup, timeoutUs: startUsMax }, false, ({ outcome, answer }) => {
+      if (outcome === "ok") this.#isPrepared(node);
+      // Otherwise it was killed meanwhile, or it does not know this request.
+      else if (answer !== null) throw new NodeFailure(`${node} answered ${stringifyExact(answer)} to "${setup.type}".`);
+      else if (this.world.isAlive(node)) throw new NodeFailure(silence(node, setup.type ?? ""));
+    });
   }
 
   #isPrepared(node: string): void {
@@ -140,7 +138,7 @@ export class Trial {
   #sendRequest(request: Message): void {
     const flight = this.world.depart(request, request.src);
     // A node is ready only after its setup request, so that request must not wait.
-    if (request.src.startsWith(preparer)) this.world.travel(flight);
+    if (this.#preparerOf.get(request.dest) === request.src) this.world.travel(flight);
     else this.#traffic.fromClient(flight);
   }
 

@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { NodeEvent } from "../../../sim/nodes.ts";
 import { LogFile } from "../../benches/local/log-file.ts";
 import { Warden } from "../../benches/local/warden.ts";
@@ -69,7 +70,7 @@ function requireRepeatable({ record, verdict }: StoredTrial): void {
 
 function compare({ events }: StoredTrial, result: TrialResult): readonly Difference[] {
   const comparison = new Comparison(runFiles.events, events);
-  for (const event of result.events) comparison.add(JSON.stringify(event));
+  for (const event of result.events) comparison.add(stringifyExact(event));
   return comparison.finish();
 }
 
@@ -136,7 +137,7 @@ async function replayOne(
     else {
       const { kept, now } = difference;
       shell.out.write(
-        `, and then:\n  kept  ${JSON.stringify(kept)}\n  now   ${now === null ? "(nothing more)" : JSON.stringify(now)}\n`,
+        `, and then:\n  kept  ${stringifyExact(kept)}\n  now   ${now === null ? "(nothing more)" : stringifyExact(now)}\n`,
       );
     }
     return difference === null ? exitStatus.done : exitStatus.failed;

@@ -74,7 +74,7 @@ export function planOfFile(
   }
   const settings: TrialPlan["settings"] = {
     workload: workloads[experiment.workload],
-    workloadSettings: usualWorkloadSettings(experiment.workload),
+    workloadSettings: usualWorkloadSettings,
     bench,
     clientCount: experiment.clients ?? bench.boards.length,
     durationUs: experiment.durationUs,

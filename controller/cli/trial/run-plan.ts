@@ -1,6 +1,7 @@
 /** Runs trials as planned, stores the last one, and prints the verdict. */
 
 import { join, relative } from "node:path";
+import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { createProgressBar } from "../../progress.ts";
 import { painter } from "../../report/paint.ts";
 import { trialDocument } from "../../report/trial-document.ts";
@@ -45,7 +46,7 @@ export async function runPlan(
     kept.folder = keepTrial(trials, { ...inputs, startedAt, logFolder }, shell);
   });
   if (json) {
-    shell.out.write(`${JSON.stringify({ ...trialDocument(finished), run: kept.folder }, null, 2)}\n`);
+    shell.out.write(`${stringifyExact({ ...trialDocument(finished), run: kept.folder }, 2)}\n`);
   } else {
     const layout = { columns: Math.min(shell.out.columns, 120), paint: painter(shell.out.isColoured) };
     shell.out.write(trialText(finished, layout));

@@ -4,7 +4,6 @@ import type { Latency, TrialSettings } from "../../benches/programs/trial-types.
 import type { TextFile } from "../../ready.ts";
 import { UserError } from "../../shell.ts";
 import { workloads } from "../../workload/index.ts";
-import type { WorkloadName } from "../../workload/names.ts";
 import type { WorkloadSettings } from "../../workload/workload.ts";
 import { benchOfNodes } from "./find-bench.ts";
 import type { TestOptions } from "./options.ts";
@@ -17,14 +16,13 @@ export function settingsOf(
   const bench = benchOfNodes(benchFile, options.nodeCount ?? options.nodes?.length ?? null);
   const durationUs = Math.round(options.timeLimit * 1_000_000);
   const latency: Latency = { meanMs: options.latency, distribution: options.latencyDist };
-  const usual = usualWorkloadSettings(options.workload);
   return {
     workload: workloads[options.workload],
     workloadSettings: {
       promise: options.promise ?? null,
       topology: options.topology,
       consistencyModel: options.consistencyModels,
-      keyCount: options.keyCount ?? usual.keyCount,
+      keyCount: options.keyCount ?? usualWorkloadSettings.keyCount,
       transactionLengthMax: options.maxTxnLength,
       writesPerKeyMax: options.maxWritesPerKey,
     },
@@ -40,16 +38,14 @@ export function settingsOf(
 }
 
 /** The default settings of a workload. */
-export function usualWorkloadSettings(workload: WorkloadName): WorkloadSettings {
-  return {
-    promise: null,
-    topology: "grid",
-    consistencyModel: "strict-serializable",
-    keyCount: workload === "kafka" ? 4 : 10,
-    transactionLengthMax: 4,
-    writesPerKeyMax: 16,
-  };
-}
+export const usualWorkloadSettings: WorkloadSettings = {
+  promise: null,
+  topology: "grid",
+  consistencyModel: "strict-serializable",
+  keyCount: 10,
+  transactionLengthMax: 4,
+  writesPerKeyMax: 16,
+};
 
 /** `10` clients in total, or `2n`: two for each node. */
 function clientCountOf(text: string, nodeCount: number): number {
