@@ -33,7 +33,7 @@ export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTr
     return { verdict: "invalid", promises, story: [], advice: null };
   }
   const { workload, workloadSettings } = demands;
-  const isTotal = workload.isAlwaysAvailable === true && result.faults.length === 0;
+  const isTotal = workload.isAlwaysAvailable === true && result.faults.length === 0 && !interrupted;
   const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
   const hasAnswers = calls.length === 0 || calls.some(({ outcome }) => outcome === "ok");
   const promises = [
