@@ -107,9 +107,10 @@ export async function bundlePage(folder) {
   const outputs = await Promise.all([
     bundle(folder, {
       tab: "controller/page/tab/main.tsx",
-      "whole-worker": "controller/page/worker/entry.ts",
+      "whole-worker": "controller/page/worker/whole-entry.ts",
       editor: "controller/page/editor/entry.ts",
       page: "controller/page/tab/page.css",
+      extras: "controller/page/tab/extras.css",
       labs: "controller/page/labs/main.tsx",
       "labs-tools": "controller/page/labs/tools-entry.ts",
     }),

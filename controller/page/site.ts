@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { parseBench } from "../../hardware/bench.ts";
+import { type Bench, parseBench } from "../../hardware/bench.ts";
 import { mutants } from "../../sim/mutants.ts";
 import { findBundle } from "../bundled.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
@@ -34,6 +34,7 @@ const bundledTypes = {
   "labs-tools.js": "text/javascript; charset=utf-8",
   "labs-judge.js": "text/javascript; charset=utf-8",
   "page.css": "text/css; charset=utf-8",
+  "extras.css": "text/css; charset=utf-8",
   "labs.css": "text/css; charset=utf-8",
   "font.woff2": "font/woff2",
   "font-license.txt": "text/plain; charset=utf-8",
@@ -107,7 +108,8 @@ const labsPage: SiteFile = {
 `,
 };
 
-function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
+/** The benches and experiments that the page offers. */
+export function readOffered(): { readonly benches: readonly Bench[]; readonly experiments: readonly Experiment[] } {
   const benches = readyBenchNames().flatMap((name) => {
     const file = readyBench(name);
     return file === null ? [] : [parseBench(file.text, file.name)];
@@ -116,6 +118,10 @@ function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
     const file = readyExperiment(name);
     return file === null ? [] : [parseExperiment(file.text, file.name)];
   });
+  return { benches, experiments: [readFreeExperiment(), ...experiments] };
+}
+
+function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
   const brokenRules = mutants.map(({ name, consequence }) => ({ name, consequence }));
   return `<!doctype html>
 <html lang="en">
@@ -126,7 +132,7 @@ function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
 <link rel="stylesheet" href="page.css">
 <link rel="preload" href="font.woff2" as="font" type="font/woff2" crossorigin>
 <div id="page"></div>
-${dataElement("ready", { benches, experiments: [readFreeExperiment(), ...experiments], mutants: brokenRules })}
+${dataElement("ready", { ...readOffered(), mutants: brokenRules })}
 ${opened === null ? "" : dataElement("opened", opened)}
 ${beside === null ? "" : dataElement("beside", beside)}
 <script src="tab.js"></script>

@@ -5,11 +5,8 @@ import type { ActName } from "../../experiment/acts.ts";
 import { listed } from "../../words.ts";
 import { changeSide, showSidePlan } from "./board-drag.ts";
 import { boardAt } from "./board-state.ts";
-import type { Row } from "./layout.ts";
-import type { Player } from "./player.ts";
+import type { BoardMenuProps } from "./extras.ts";
 import { groupsOf } from "./preview.ts";
-
-type BoardMenuProps = { readonly player: Player; readonly rows: readonly Row[] };
 
 type Choice = { readonly act: ActName; readonly label: string; readonly key: string };
 

@@ -2,9 +2,8 @@
 
 import type { Branch } from "./branch.ts";
 import type { FilmEvent } from "./cause/film-event.ts";
-import { pickEvent } from "./cause/pick.ts";
 import type { StripView } from "./drawing.ts";
-import { withExtras } from "./extras.ts";
+import { type Extras, extras, withExtras } from "./extras.ts";
 import type { Player } from "./player.ts";
 
 /** A pointer movement of more than this many pixels is a drag, not a click. */
@@ -53,8 +52,7 @@ export type ShownStrip = {
 /** The strip's handlers: a drag pans, and a click explains an event. @param shown what the strip currently shows */
 export function handleStrip(player: Player, shown: { readonly current: ShownStrip }) {
   const { hasMoved, handlers } = dragTime(player);
-  const eventAt = ({ currentTarget, clientX, clientY }: MouseEvent): FilmEvent | null => {
-    const element = currentTarget as Element;
+  const eventAt = ({ pickEvent }: Extras, element: Element, { clientX, clientY }: MouseEvent): FilmEvent | null => {
     const { left, top } = element.getBoundingClientRect();
     const zoom = element.currentCSSZoom ?? 1;
     const reach = matchMedia("(pointer: coarse)").matches ? reachPx.finger : reachPx.mouse;
@@ -62,18 +60,23 @@ export function handleStrip(player: Player, shown: { readonly current: ShownStri
   };
   return {
     ...handlers,
+    onPointerEnter: () => void withExtras(player),
     onPointerMove(event: PointerEvent) {
-      if (event.buttons === 0) {
-        (event.currentTarget as HTMLElement).style.cursor = eventAt(event) === null ? "" : "pointer";
+      const element = event.currentTarget as HTMLElement;
+      if (event.buttons === 0 && extras.value !== null) {
+        element.style.cursor = eventAt(extras.value, element, event) === null ? "" : "pointer";
       }
       handlers.onPointerMove(event);
     },
     onClick(event: MouseEvent) {
       if (hasMoved()) return;
-      const chosen = eventAt(event);
-      const { branch, aheadUs } = shown.current;
-      if (chosen === null) player.endExplanation();
-      else void withExtras(player, ({ explain }) => player.explain(explain(branch, chosen), aheadUs));
+      const element = event.currentTarget as Element;
+      void withExtras(player, (loaded) => {
+        const chosen = eventAt(loaded, element, event);
+        const { branch, aheadUs } = shown.current;
+        if (chosen === null) player.endExplanation();
+        else player.explain(loaded.explain(branch, chosen), aheadUs);
+      });
     },
   };
 }

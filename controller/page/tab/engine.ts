@@ -1,7 +1,7 @@
 /** The page's side of the worker that runs the simulator. */
 
 import type { FilmPart } from "../film/film.ts";
-import type { FromWorker, RunDescription, SurveyedRun, ToWorker } from "../worker/protocol.ts";
+import type { FromWorker, RunDescription, SeedRequest, ToWorker } from "../worker/protocol.ts";
 
 /** Called with each part of a run's film. */
 export type OnPart = (part: FilmPart) => void;
@@ -63,17 +63,10 @@ export class Engine {
     };
   }
 
-  /** Looks for a seed with a wrong answer. Returns a function that ends the search. */
-  search(run: RunDescription, seedsMax: number, onProgress: (tried: number, found: number | null) => void): () => void {
-    const id = this.#listen((message) => message.type === "searched" && onProgress(message.tried, message.found));
-    this.#send({ type: "search", id, run, seedsMax });
-    return () => this.#forget(id);
-  }
-
-  /** Measures several seeds. Returns a function that ends the survey. */
-  survey(run: RunDescription, count: number, onResults: (results: readonly SurveyedRun[]) => void): () => void {
-    const id = this.#listen((message) => message.type === "surveyed" && onResults(message.results));
-    this.#send({ type: "survey", id, run, count });
+  /** Runs many seeds. Returns a function that ends the work. */
+  trySeeds(request: SeedRequest, onResult: (message: FromWorker) => void): () => void {
+    const id = this.#listen(onResult);
+    this.#send({ ...request, id });
     return () => this.#forget(id);
   }
 
@@ -94,7 +87,10 @@ export class Engine {
   }
 
   #send(message: ToWorker): void {
-    if ("run" in message) this.#workerOf.set(message.id, this.#workerFor(scriptOf(message.run)));
+    if ("run" in message) {
+      const script = message.type === "run" ? scriptOf(message.run) : "whole-worker.js";
+      this.#workerOf.set(message.id, this.#workerFor(script));
+    }
     this.#workerOf.get(message.id)?.postMessage(message);
   }
 

@@ -1,12 +1,13 @@
 /** The entry point of the script that `extras.ts` loads. */
 
+import { BoardMenu } from "./board-menu.tsx";
 import { drawExplanation } from "./cause/draw.ts";
 import { explain } from "./cause/explanation.ts";
 import { explainLast } from "./cause/last.ts";
+import { pickEvent } from "./cause/pick.ts";
 import { Choices } from "./compare/choices.tsx";
 import { Comparison } from "./compare/comparison.tsx";
 import { Service } from "./coordination/panel.tsx";
-import { adoptStyle } from "./coordination/style.ts";
 import { Editor } from "./editor.tsx";
 import type { DialogsProps, Extras } from "./extras.ts";
 import { followBench } from "./follow-bench.ts";
@@ -33,7 +34,7 @@ function Dialogs(props: DialogsProps) {
 }
 
 const program: Extras = {
-  ...{ Dialogs, Comparison, Service, explain, explainLast, drawExplanation, drawMessageTexts, planSide, followBench },
+  ...{ Dialogs, BoardMenu, Comparison, Service },
+  ...{ pickEvent, explain, explainLast, drawExplanation, drawMessageTexts, planSide, followBench },
 };
-adoptStyle();
 Object.assign(globalThis, { adriftExtras: program });

@@ -9,8 +9,10 @@ import type { Branch } from "./branch.ts";
 import type { drawExplanation } from "./cause/draw.ts";
 import type { explain } from "./cause/explanation.ts";
 import type { explainLast } from "./cause/last.ts";
+import type { pickEvent } from "./cause/pick.ts";
 import type { followBench } from "./follow-bench.ts";
-import { loadScript } from "./load-script.ts";
+import type { Row } from "./layout.ts";
+import { loadScript, loadStyle } from "./load-script.ts";
 import type { drawMessageTexts } from "./message-texts.ts";
 import type { Player } from "./player.ts";
 import type { OpenRun, Ready } from "./ready.ts";
@@ -19,6 +21,8 @@ import type { planSide } from "./sides.ts";
 /** What the script offers. */
 export type Extras = {
   readonly Dialogs: preact.FunctionComponent<DialogsProps>;
+  readonly BoardMenu: preact.FunctionComponent<BoardMenuProps>;
+  readonly pickEvent: typeof pickEvent;
   readonly explain: typeof explain;
   readonly explainLast: typeof explainLast;
   readonly planSide: typeof planSide;
@@ -28,6 +32,8 @@ export type Extras = {
   readonly Comparison: preact.FunctionComponent<ComparisonProps>;
   readonly Service: preact.FunctionComponent<ServiceProps>;
 };
+
+export type BoardMenuProps = { readonly player: Player; readonly rows: readonly Row[] };
 
 export type ServiceProps = { readonly player: Player; readonly film: Film };
 
@@ -46,15 +52,20 @@ declare const adriftExtras: Extras;
 /** `null` until the script is loaded. */
 export const extras = signals.signal<Extras | null>(null);
 
+/** The download that is under way or has succeeded. */
+let loading: Promise<unknown> | null = null;
+
 /** Calls a function with the extras, which are loaded if need be. Reports a failure on the page, and opens no dialog then. */
-export async function withExtras(player: Player, use: (loaded: Extras) => void): Promise<void> {
+export async function withExtras(player: Player, use?: (loaded: Extras) => void): Promise<void> {
   try {
     // In a single-file page, the extras script comes after this one.
     if (document.readyState === "loading") await new Promise((resolve) => addEventListener("load", resolve));
-    if (!("adriftExtras" in globalThis)) await loadScript("extras.js");
+    if (!("adriftExtras" in globalThis)) loading ??= Promise.all([loadScript("extras.js"), loadStyle("extras.css")]);
+    await loading;
     extras.value = adriftExtras;
-    use(adriftExtras);
+    use?.(adriftExtras);
   } catch (error) {
+    loading = null;
     player.ui.dialog(null);
     player.ui.hint.value = messageOf(error);
   }

@@ -79,7 +79,8 @@ effect(() => {
   const { run, film } = player.branch.value ?? {};
   const hasPanel = film !== undefined && film.coordination.length > 0;
   const isNeeded = hasPanel || run?.recordedOn === "program" || player.beside.value !== null;
-  if (isNeeded || player.ui.shownDialog.value !== null) void withExtras(player, () => undefined);
+  const isAskedFor = player.ui.shownDialog.value !== null || player.ui.selected.value !== null;
+  if (isNeeded || isAskedFor) void withExtras(player);
 });
 
 // Browsers rate-limit URL changes, so update the URL only after the run has been paused for a moment.

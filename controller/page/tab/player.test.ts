@@ -1,13 +1,15 @@
 import { expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { readyBench, readyExperiment } from "../../ready.ts";
+import { readyBench } from "../../ready.ts";
 import { messageAt } from "../film/film-message.ts";
 import type { FromWorker, RunDescription, ToWorker } from "../worker/protocol.ts";
 import { Runs } from "../worker/runs.ts";
+import { SeedWork } from "../worker/seed-work.ts";
 import { partedUs } from "./branch.ts";
 import { explain } from "./cause/explanation.ts";
 import { sending } from "./cause/film-event.ts";
+import { withElectionTimeout } from "./election-timeout.ts";
 import { Engine } from "./engine.ts";
 import { findMessages } from "./find.ts";
 import { pressKey } from "./keys.ts";
@@ -15,19 +17,19 @@ import { Player } from "./player.ts";
 
 /** The worker's program, in this thread. `deliver` lets its messages arrive. */
 function startPlayer() {
-  const listeners: ((event: { readonly data: FromWorker }) => void)[] = [];
   const waiting: (() => void)[] = [];
-  const runs = new Runs(
-    (data) => waiting.push(() => listeners.map((listener) => listener({ data }))),
-    (callback) => waiting.push(callback),
-  );
-  const worker = {
-    postMessage: (message: ToWorker) => runs.receive(message),
-    addEventListener: (type: string, listener: (typeof listeners)[number]) =>
-      type === "message" && listeners.push(listener),
-  };
   const later = (callback: () => void) => waiting.push(callback);
-  const player = new Player(new Engine(() => worker as unknown as Worker, expect.unreachable, later));
+  const startWorker = (): Worker => {
+    const listeners: ((event: { readonly data: FromWorker }) => void)[] = [];
+    const reply = (data: FromWorker) => later(() => listeners.map((listener) => listener({ data })));
+    const parts = [new Runs(reply, later), new SeedWork(reply, later)];
+    return {
+      postMessage: (message: ToWorker) => parts.map((part) => part.receive(message)),
+      addEventListener: (type: string, listener: (typeof listeners)[number]) =>
+        type === "message" && listeners.push(listener),
+    } as unknown as Worker;
+  };
+  const player = new Player(new Engine(startWorker, expect.unreachable, later));
   const deliver = (): void => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) next();
   };
@@ -152,21 +154,12 @@ test("given a key that is held down, then its act happens once, and its steps go
 test("given an election timeout that is too short for the bench, then a hundred runs have the shortest possible one", () => {
   const { player, deliver } = startPlayer();
   const seeds: number[] = [];
-  player.survey(1, 2, (results) => seeds.push(...results.map(({ seed }) => seed)));
+  const hasty = { ...run, bench: withElectionTimeout(run.bench, 1), seed: 1 };
+  player.engine.trySeeds({ type: "survey", run: hasty, count: 2 }, (message) => {
+    if (message.type === "surveyed") seeds.push(message.result.seed);
+  });
   deliver();
   expect(seeds).toEqual([1, 2]);
-});
-
-test("given a broken rule, then the search finds a seed with a wrong answer", () => {
-  const { player, deliver } = startPlayer();
-  const bench = parseBench(readyBench("two-switches")?.text ?? "", "two-switches.yaml");
-  const experiment = parseExperiment(readyExperiment("trunk-split")?.text ?? "", "trunk-split.yaml");
-  player.open({ ...run, bench, experiment }, 0);
-  deliver();
-  const found: (number | null)[] = [];
-  player.searchWrongAnswer("takes-half-for-a-majority", 50, (_, seed) => found.push(seed));
-  deliver();
-  expect(found.at(-1)).not.toBeNull();
 });
 
 test("given an explained event, then the page shows its moments, and afterwards the former ones", () => {

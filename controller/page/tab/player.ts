@@ -6,11 +6,10 @@
 import { batch, computed, type ReadonlySignal, signal } from "@preact/signals-core";
 import type { ActName } from "../../experiment/acts.ts";
 import { Film, type FilmPart, type FilmSentence, type FilmSummary } from "../film/film.ts";
-import type { RunDescription, SurveyedRun } from "../worker/protocol.ts";
+import type { RunDescription } from "../worker/protocol.ts";
 import { Acts } from "./acts.ts";
 import { type Branch, openingUs, partedUs, setupOf, withSummaryOnly } from "./branch.ts";
 import type { Explanation } from "./cause/explanation.ts";
-import { withElectionTimeout } from "./election-timeout.ts";
 import type { Engine, EngineRun } from "./engine.ts";
 import type { LiveBench } from "./live.ts";
 import { type Period, periodAround, periodBetween } from "./period.ts";
@@ -30,7 +29,7 @@ const speeds = { min: 1, max: 60_000_000 } as const;
 
 /** The state of the page: its runs and the cursor, with the user's acts and selections. */
 export class Player {
-  readonly #engine: Engine;
+  readonly engine: Engine;
   readonly ui = new UiState();
   readonly acts: Acts = new Acts(this);
   readonly branches = signal<readonly Branch[]>([]);
@@ -74,7 +73,7 @@ export class Player {
   readonly branch: ReadonlySignal<Branch | null> = computed(() => this.branches.value[this.current.value] ?? null);
 
   constructor(engine: Engine) {
-    this.#engine = engine;
+    this.engine = engine;
   }
 
   /**
@@ -118,7 +117,7 @@ export class Player {
       isFirst = false;
       this.revision.value += 1;
     };
-    if (whole === null) this.#besideRun = this.#engine.run(run, this.#aheadOf(run), onPart);
+    if (whole === null) this.#besideRun = this.engine.run(run, this.#aheadOf(run), onPart);
     else onPart(whole);
   }
 
@@ -260,21 +259,6 @@ export class Player {
     this.#start({ ...run, acts }, atUs, kept);
   }
 
-  /** Runs the current experiment with a broken rule until a client gets a wrong answer. Returns a function that ends the search. */
-  searchWrongAnswer(mutant: string, seedsMax: number, onProgress: (tried: number, found: number | null) => void) {
-    const run = this.branch.value?.run;
-    if (run === undefined) return undefined;
-    return this.#engine.search({ ...run, mutant, seed: 1, acts: [] }, seedsMax, onProgress);
-  }
-
-  /** Measures a hundred runs of the current experiment with another election timeout. Returns a function that ends it. */
-  survey(electionMs: number, count: number, onResults: (results: readonly SurveyedRun[]) => void) {
-    const run = this.branch.value?.run;
-    if (run === undefined) return undefined;
-    const bench = withElectionTimeout(run.bench, electionMs);
-    return this.#engine.survey({ ...run, bench, seed: 1, acts: [] }, count, onResults);
-  }
-
   /** Moves to the previous or next sentence of the story. */
   step(direction: -1 | 1, isWanted: (sentence: FilmSentence) => boolean = () => true): void {
     const nowUs = this.nowUs.value;
@@ -350,7 +334,7 @@ export class Player {
       this.revision.value += 1;
       if (film.summary.endUs < untilUs) engineRun.extend(untilUs);
     };
-    const engineRun = this.#engine.run(run, firstUs, onPart, sinceUs);
+    const engineRun = this.engine.run(run, firstUs, onPart, sinceUs);
     this.#engineRun = engineRun;
   }
 

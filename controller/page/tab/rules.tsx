@@ -26,12 +26,14 @@ export function Rules({ player, branch, ready, onOpen }: RulesProps) {
   useEffect(() => {
     if (wanted === null) return;
     setTried(0);
-    return player.searchWrongAnswer(wanted, seedsMax, (count, found) => {
-      setTried(count);
-      if (found === null) return;
+    const run = { ...branch.run, mutant: wanted, seed: 1, acts: [] };
+    return player.engine.trySeeds({ type: "search", run, count: seedsMax, wanted: "wrong answer" }, (message) => {
+      if (message.type !== "searched") return;
+      setTried(message.seed);
+      if (message.failure !== "wrong answer") return;
       setWanted(null);
       player.ui.dialog(null);
-      onOpen({ seed: found, mutant: wanted });
+      onOpen({ seed: message.seed, mutant: wanted });
     });
   }, [wanted]);
   return (

@@ -4,7 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { SurveyedRun } from "../worker/protocol.ts";
 import type { Branch } from "./branch.ts";
 import { Dialog } from "./dialog.tsx";
-import { electionMsMin } from "./election-timeout.ts";
+import { electionMsMin, withElectionTimeout } from "./election-timeout.ts";
 import type { Player } from "./player.ts";
 import type { OpenRun } from "./ready.ts";
 import { ticksOf } from "./time.ts";
@@ -32,7 +32,10 @@ export function Seeds({ player, branch, onOpen }: SeedsProps) {
   useEffect(() => {
     if (!isOpen) return setChosenMs(null);
     setResults([]);
-    return player.survey(electionMs, runs, (more) => setResults((known) => [...known, ...more]));
+    const run = { ...branch.run, bench: withElectionTimeout(bench, electionMs), seed: 1, acts: [] };
+    return player.engine.trySeeds({ type: "survey", run, count: runs }, (message) => {
+      if (message.type === "surveyed") setResults((known) => [...known, message.result]);
+    });
   }, [isOpen, electionMs]);
   const worst = results.reduce((most, { waitedUs }) => Math.max(most, waitedUs), 0);
   const scaleUs = scalesUs.find((us) => us >= worst) ?? worst;

@@ -2,7 +2,6 @@
 
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { dragBoards } from "./board-drag.ts";
-import { BoardMenu } from "./board-menu.tsx";
 import type { Branch } from "./branch.ts";
 import { Canvas } from "./canvas.tsx";
 import { handleStrip, type ShownStrip, zoomByWheel } from "./drag.ts";
@@ -49,7 +48,7 @@ export function Stage({ player, branch }: StageProps) {
   const pointer = useMemo(() => handleStrip(player, shown), [player]);
   const planned = player.ui.planned.value;
   const dragOf = useMemo(() => dragBoards(player), [player]);
-  const { Service } = extras.value ?? {};
+  const { Service, BoardMenu } = extras.value ?? {};
   return (
     <>
       {film.coordination.length > 0 && Service !== undefined && <Service {...{ player, film }} />}
@@ -86,7 +85,7 @@ export function Stage({ player, branch }: StageProps) {
             }}
           />
         )}
-        {!player.isRecorded.value && <BoardMenu player={player} rows={layout.rows} />}
+        {!player.isRecorded.value && BoardMenu !== undefined && <BoardMenu player={player} rows={layout.rows} />}
       </div>
       <Foot player={player} view={{ ...view, boards, branches: branches.value, current: current.value }} />
     </>

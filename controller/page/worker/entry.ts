@@ -1,11 +1,6 @@
-/** The worker's entry point. */
+/** The entry point of the worker that starts with the page. */
 
-import type { ToWorker } from "./protocol.ts";
+import { connect } from "./connect.ts";
 import { Runs } from "./runs.ts";
 
-const runs = new Runs(
-  (message) => postMessage(message),
-  (callback) => setTimeout(callback),
-);
-
-addEventListener("message", ({ data }: MessageEvent<ToWorker>) => runs.receive(data));
+connect(Runs);

@@ -27,8 +27,17 @@ export type RunDescription = {
   readonly conditions?: Conditions;
 };
 
+/** How a run with a broken rule fails. `no recovery`: the healed bench does not meet a demand of liveness. */
+export type FailureKind = "wrong answer" | "broken invariant" | "no recovery";
+
 /** A run of a survey, and the longest time in it during which clients waited and none got an answer. */
 export type SurveyedRun = { readonly seed: number; readonly waitedUs: number };
+
+/** Runs `count` seeds from `run.seed` on. A survey measures each; a search ends at the first that fails as `wanted`. */
+export type SeedRequest = { readonly run: RunDescription; readonly count: number } & (
+  | { readonly type: "survey" }
+  | { readonly type: "search"; readonly wanted: FailureKind }
+);
 
 /** A request to the worker. `id` is chosen by the page and names the run from then on. */
 export type ToWorker =
@@ -43,10 +52,7 @@ export type ToWorker =
     }
   /** Continues a run. */
   | { readonly type: "extend"; readonly id: number; readonly untilUs: number }
-  /** Runs seeds from `run.seed` on, until a client gets a wrong answer. */
-  | { readonly type: "search"; readonly id: number; readonly run: RunDescription; readonly seedsMax: number }
-  /** Runs `count` seeds from `run.seed` on, and measures each. */
-  | { readonly type: "survey"; readonly id: number; readonly run: RunDescription; readonly count: number }
+  | (SeedRequest & { readonly id: number })
   /** Frees the memory of a run, or ends a search or survey. */
   | { readonly type: "forget"; readonly id: number };
 
@@ -59,14 +65,7 @@ export type FromWorker =
       readonly fingerprint: string;
       readonly isLast: boolean;
     }
-  /** The progress of a search. `found`: the first seed with a wrong answer. Without one, `isOver` ends the search. */
-  | {
-      readonly type: "searched";
-      readonly id: number;
-      readonly tried: number;
-      readonly found: number | null;
-      readonly isOver: boolean;
-    }
-  /** Some results of a survey. */
-  | { readonly type: "surveyed"; readonly id: number; readonly results: readonly SurveyedRun[] }
+  /** A run of a search. */
+  | { readonly type: "searched"; readonly id: number; readonly seed: number; readonly failure: FailureKind | null }
+  | { readonly type: "surveyed"; readonly id: number; readonly result: SurveyedRun }
   | { readonly type: "failed"; readonly id: number; readonly reason: string };

@@ -1,0 +1,21 @@
+/** Finds out how a run with a broken rule fails, without recording a film. */
+
+import { isContradictory } from "../../check/contradiction.ts";
+import { historyOf } from "../../check/operations.ts";
+import { Session } from "../../experiment/session.ts";
+import { lawsOf } from "./course.ts";
+import type { FailureKind, RunDescription } from "./protocol.ts";
+
+/**
+ * How the run fails when the page shows it; `null` if it does not.
+ *
+ * @param wanted Only for a wrong answer does the run continue after a broken invariant.
+ */
+export function failureKindOf(run: RunDescription, wanted: FailureKind): FailureKind | null {
+  const session = new Session(run.experiment, run.bench, { seed: run.seed, ...run.conditions, ...lawsOf(run) });
+  while (session.isRunning && (wanted === "wrong answer" || session.world.violation === null)) session.advance();
+  const { history, violation, liveness } = run.conditions?.adversarial ? session.finish() : session.interrupt();
+  if (isContradictory(historyOf(history))) return "wrong answer";
+  if (violation !== null) return "broken invariant";
+  return liveness === null ? null : "no recovery";
+}
