@@ -32,7 +32,11 @@ export type NodeWorldSettings = {
    * decide about each message. Default: all travel at once.
    */
   readonly onDeparture?: (by: string, flights: readonly Flight[]) => void;
+  readonly onMessage?: MessageLog | undefined;
 };
+
+/** Called when a message is sent, and when it is received. */
+export type MessageLog = (step: "send" | "recv", message: Message, atUs: number) => void;
 
 /** What happened, in order. */
 export type NodeEvent =
@@ -162,6 +166,7 @@ export class NodeWorld {
   depart(message: Message, by: string): Flight {
     const flight: Flight = { kind: "message", atUs: this.nowUs, message, by, arrivedUs: null, lost: null };
     this.log.push(flight);
+    this.#settings.onMessage?.("send", message, this.nowUs);
     return flight;
   }
 
@@ -240,18 +245,14 @@ export class NodeWorld {
   #deliver(flight: Flight): void {
     const { message } = flight;
     const neighbour = this.#neighbours.get(message.dest);
-    if (neighbour !== undefined) {
-      flight.arrivedUs = this.nowUs;
-      neighbour.receive(message);
-      return;
-    }
-    const node = this.#node(message.dest);
-    if (!node.isAlive) {
+    if (neighbour === undefined && !this.isAlive(message.dest)) {
       flight.lost = "dead receiver";
       return;
     }
     flight.arrivedUs = this.nowUs;
-    node.act(message);
+    this.#settings.onMessage?.("recv", message, this.nowUs);
+    if (neighbour === undefined) this.#node(message.dest).act(message);
+    else neighbour.receive(message);
   }
 
   #createNode(id: string, random: Random, timing: DiskTiming): SimNode {

@@ -21,6 +21,7 @@ function verdictOn(interrupted: boolean): string {
     beganAtUs: 0,
     endedAtUs: 5_000_000,
     calls: [unanswered],
+    unsentRequests: 0,
     events: [],
     faults: [],
     failure: null,

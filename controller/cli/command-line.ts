@@ -14,11 +14,13 @@ import type { OpenOptions } from "./open.ts";
 import {
   countOption,
   folderOption,
+  loopbackOption,
   minutesOption,
   pagePort,
   portOption,
   type RunOptions,
   seedOption,
+  servePort,
 } from "./options.ts";
 import { addPlanCommands } from "./plan/commands.ts";
 import { createProgram } from "./program.ts";
@@ -84,6 +86,17 @@ export function createCommandLine(shell: Shell): CommandLine {
     .option("--port <port>", "the page's port on this machine, or the next free one", portOption, pagePort)
     .option("--no-browser", "only print the address")
     .option("--export <dir>", "write the page into this folder, for any web server", folderOption)
+    .action((runs: readonly string[], options: OpenOptions) =>
+      exitWith(import("./open.ts").then(({ open }) => open(shell, runs, options))),
+    );
+
+  program
+    .command("serve")
+    .description("Maelstrom's name for opening a stored run")
+    .argument("[runs...]", "the folder of a run; two to compare them", ["latest"])
+    .option("-p, --port <port>", "the page's port on this machine, or the next free one", portOption, servePort)
+    .option("-b, --host <host>", "localhost or 127.0.0.1: only this machine can connect", loopbackOption)
+    .option("--no-browser", "only print the address")
     .action((runs: readonly string[], options: OpenOptions) =>
       exitWith(import("./open.ts").then(({ open }) => open(shell, runs, options))),
     );

@@ -81,7 +81,7 @@ function find(given: string, folder: string, { what, known, ready }: Kind): Text
 }
 
 /** The text of a file. @throws {UserError} if it cannot be read. */
-function readText(path: string, given: string): string {
+export function readText(path: string, given: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch (error) {

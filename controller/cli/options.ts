@@ -10,6 +10,8 @@ const minutesMax = 7 * 24 * 60;
 const leaseMsMax = 86_400_000;
 /** The default port of the page. It is fixed, so that addresses which users keep remain valid. */
 export const pagePort = 2014;
+/** The default port of `maelstrom serve`, which its guide links to. */
+export const servePort = 8080;
 
 /** A seed. */
 export function seedOption(text: string): number {
@@ -48,6 +50,14 @@ export function quotaOption(text: string): number {
 /** A port number. */
 export function portOption(text: string): number {
   return wholeNumber(text, 1, 65_535);
+}
+
+/** The host of the page, which is served only on this machine. */
+export function loopbackOption(text: string): string {
+  if (text === "localhost" || text === "127.0.0.1") return text;
+  throw new InvalidArgumentError(
+    'It must be localhost or 127.0.0.1. For other machines, "adrift open latest --export DIR" writes a page for any web server.',
+  );
 }
 
 /** A folder. The empty string, as from an unset variable, is rejected: it would mean the current folder. */

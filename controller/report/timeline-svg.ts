@@ -8,6 +8,7 @@ import type { Contradiction, Operation } from "../check/index.ts";
 import { count, seconds } from "../words.ts";
 import { faultLabel } from "./fault-words.ts";
 import { type Markup, markup } from "./markup.ts";
+import { axis, rounded, type Scale } from "./time-axis.ts";
 
 /** Sizes in the drawing's own units, which are pixels on a wide page. */
 const width = 1160;
@@ -21,9 +22,6 @@ const gap = 5;
 const axisHeight = 26;
 const labelUnit = 6.4;
 const faultRowsMax = 6;
-
-/** Converts times to positions. */
-type Scale = { readonly x: (us: number) => number; readonly endUs: number };
 
 /** Draws the timeline, as wide as the page. All elements have tooltips. */
 export function timelineSvg(run: ConcludedRun): Markup {
@@ -51,16 +49,6 @@ ${contradiction === null ? null : wrongMark(contradiction, { boards: [...chronic
 }
 
 const patterns = markup`<defs><pattern id="cut" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect class="cut-line" width="2.5" height="7"/></pattern></defs>`;
-
-function axis({ x, endUs }: Scale, top: number, bottom: number): Markup {
-  const steps = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_800, 3_600];
-  const step = steps.find((each) => endUs / (each * 1_000_000) <= 18) ?? 7_200;
-  const ticks = Array.from({ length: Math.floor(endUs / (step * 1_000_000)) + 1 }, (_, at) => at * step);
-  return markup`<g class="axis">${ticks.map((tick) => {
-    const at = x(tick * 1_000_000);
-    return markup`<line x1="${at}" x2="${at}" y1="${top}" y2="${bottom}"/><text x="${at}" y="${bottom + 17}">${rounded(tick)} s</text>`;
-  })}</g>`;
-}
 
 type LaidFault = { readonly span: FaultSpan; readonly row: number; readonly label: string };
 
@@ -199,10 +187,6 @@ function clientLaneOf(name: string, operations: readonly Operation[], top: numbe
   }
   return markup`<g class="client"><text class="name" x="${gutter - 10}" y="${top + 10}">${name}</text>
 <path class="ok" d="${paths.ok}"/><path class="fail" d="${paths.fail}"/><path class="info" d="${paths.info}"/></g>`;
-}
-
-function rounded(number: number): number {
-  return Math.round(number * 10) / 10;
 }
 
 /** The legend of the colours. */

@@ -17,7 +17,7 @@ export function trialDocument(trial: ReportedTrial) {
     time: realTime === null ? "virtual" : "real",
     difference,
     caveats: trialCaveats(trial),
-    figures: trialFigures(result),
+    figures: trialFigures(trial),
     faults: result.faults,
     interrupted: result.interrupted,
   };

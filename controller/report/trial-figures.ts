@@ -2,13 +2,15 @@
 
 import type { Flight } from "../../sim/nodes.ts";
 import type { JudgedTrial } from "../analysis/trial.ts";
-import { count } from "../words.ts";
+import { quantilesOf, type TrialCosts } from "../analysis/trial-costs.ts";
+import { count, grouped } from "../words.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
 export type ReportedTrial = {
   readonly result: TrialResult;
   readonly judged: JudgedTrial;
+  readonly costs: TrialCosts;
   readonly seed: number;
   /** The number of runs, not counting the repeat of the first one. */
   readonly runs: number;
@@ -21,8 +23,12 @@ export type ReportedTrial = {
   readonly difference: { readonly first: string | null; readonly second: string | null } | null;
 };
 
-/** Counts of requests and messages. */
-export function trialFigures({ calls, nodes, events }: TrialResult) {
+/** Counts of requests and messages, and latencies. */
+export function trialFigures({ result, costs }: Pick<ReportedTrial, "result" | "costs">) {
+  const { calls, unsentRequests, nodes, events } = result;
+  const { serverMessages, allMessages, operations, stable } = costs;
+  const perOperation = (messages: number) =>
+    operations === 0 ? null : Math.round((100 * messages) / operations) / 100;
   const outcomes = { ok: 0, fail: 0, info: 0 };
   for (const { outcome } of calls) outcomes[outcome] += 1;
   const between = events.filter(
@@ -32,20 +38,47 @@ export function trialFigures({ calls, nodes, events }: TrialResult) {
   return {
     requests: calls.length,
     ...outcomes,
+    unsentRequests,
     messagesBetweenNodes: between.length,
-    lostAtCuts: events.filter((event) => event.kind === "message" && event.lost === "cut").length,
+    lostAtCuts: countLostAtCuts(result),
+    serverMessages,
+    messagesPerOperation: perOperation(serverMessages),
+    allMessagesPerOperation: perOperation(allMessages),
+    requestLatencyMs: requestLatencyMs(result),
+    stableLatencyMs: quantilesOf(stable.map(({ latencyMs }) => latencyMs)),
   };
+}
+
+function countLostAtCuts({ events }: TrialResult): number {
+  return events.filter((event) => event.kind === "message" && event.lost === "cut").length;
+}
+
+function requestLatencyMs({ calls }: TrialResult) {
+  return quantilesOf(
+    calls.flatMap(({ invokedAtUs, completedAtUs }) =>
+      completedAtUs === null ? [] : (completedAtUs - invokedAtUs) / 1_000,
+    ),
+  );
+}
+
+/** `0.2 ms`, `1,250 ms`. */
+export function milliseconds(ms: number): string {
+  return `${ms < 10 ? Math.round(ms * 10) / 10 : grouped(ms)} ms`;
 }
 
 const cutKinds: ReadonlySet<string> = new Set(["partition", "one-way", "cut", "flap", "split", "isolate"]);
 
 /** The caveats that limit what the result proves. */
-export function trialCaveats({ result, realTime, difference }: ReportedTrial): readonly string[] {
+export function trialCaveats({
+  result,
+  realTime,
+  difference,
+}: Pick<ReportedTrial, "result" | "realTime" | "difference">): readonly string[] {
   const { faults, failure, interrupted } = result;
-  const caveats: string[] = [];
+  const caveats = [...shortfallOf(result)];
   const isCut = faults.some(({ kind }) => cutKinds.has(kind));
   if (isCut) {
-    const { lostAtCuts } = trialFigures(result);
+    const lostAtCuts = countLostAtCuts(result);
     caveats.push(
       lostAtCuts > 0
         ? `${count(lostAtCuts, "message was", "messages were")} lost at cuts.`
@@ -72,6 +105,29 @@ export function trialCaveats({ result, realTime, difference }: ReportedTrial): r
   }
   if (interrupted && failure === null) caveats.push("The run was stopped early.");
   return caveats;
+}
+
+/** Fewer unsent requests than this are normal at the end of a short run. */
+const unsentMin = 10;
+
+/** A caveat if the clients sent less than two thirds of the requests that were due. */
+function shortfallOf(result: TrialResult): readonly string[] {
+  const { calls, unsentRequests: unsent } = result;
+  const sent = calls.filter(({ isFinal }) => !isFinal).length;
+  if (unsent < unsentMin || sent >= 2 * unsent) return [];
+  const percent = (100 * sent) / (sent + unsent);
+  const median = requestLatencyMs(result)?.median;
+  const unanswered = calls.filter(({ answer }) => answer === null).length;
+  const reasons = [
+    "a client waits for each answer before its next request",
+    ...(median === undefined ? [] : [`the median answer took ${milliseconds(median)}`]),
+    ...(unanswered === 0 ? [] : [`${count(unanswered, "request")} timed out`]),
+  ];
+  return [
+    `Only ${grouped(sent)} of the ${grouped(sent + unsent)} requests that the rate asks for were sent ` +
+      `(${percent.toFixed(percent < 1 ? 1 : 0)} %): ${reasons.join("; ")}. ` +
+      "So this run shows nothing about that rate. Use more clients (--concurrency), or a lower --rate.",
+  ];
 }
 
 function shortened(event: string | null): string {

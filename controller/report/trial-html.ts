@@ -3,10 +3,12 @@
 import { readFileSync } from "node:fs";
 import type { Flight } from "../../sim/nodes.ts";
 import { lossReasons } from "../analysis/trial.ts";
+import { isClient, type Quantiles } from "../analysis/trial-costs.ts";
 import { grouped, seconds } from "../words.ts";
 import { type Markup, markup, trusted } from "./markup.ts";
 import { framePlace } from "./page-frame.ts";
-import { type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
+import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
+import { trialPlots } from "./trial-plots.ts";
 import { bodyText } from "./trial-text.ts";
 
 const styleFile = new URL("./report.css", import.meta.url);
@@ -45,12 +47,10 @@ ${trialCaveats(trial).map((caveat) => markup`<p class="warning">${caveat}</p>`)}
 ${lastErrors(trial)}
 ${trusted(framePlace)}
 ${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(trial)}</div></section>`}
+${trialPlots(trial)}
 <div class="columns">
 <section class="wide"><h2>Faults</h2>${faults(trial)}</section>
-<section><h2>Figures</h2><table class="figures"><tbody>${Object.entries(trialFigures(result)).map(
-    ([name, value]) =>
-      markup`<tr><td>${name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)}</td><td class="number">${grouped(value)}</td></tr>`,
-  )}</tbody></table></section>
+<section><h2>Figures</h2>${figuresTable(trial)}</section>
 </div>
 </body>
 </html>
@@ -63,6 +63,29 @@ const looks = { valid: "met", invalid: "unmet", unknown: "open" } as const;
 function lastErrors({ result: { failure } }: ReportedTrial): Markup | null {
   if (failure === null || failure.lastErrors.length === 0) return null;
   return markup`<section><h2>Its last errors</h2><pre class="command">${failure.lastErrors.join("\n")}</pre></section>`;
+}
+
+function figuresTable(trial: ReportedTrial): Markup {
+  const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs, ...counts } =
+    trialFigures(trial);
+  const inWords = (name: string) => name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+  const spread = (name: string, quantiles: Quantiles | null) =>
+    quantiles === null
+      ? []
+      : (["median", "p95", "p99", "max"] as const).map((point) => [
+          `${name}, ${point}`,
+          milliseconds(quantiles[point]),
+        ]);
+  const rows = [
+    ...Object.entries(counts).map(([name, value]) => [inWords(name), grouped(value)]),
+    ["msgs-per-op of servers", messagesPerOperation],
+    ["msgs-per-op with clients", allMessagesPerOperation],
+    ...spread("request latency", requestLatencyMs),
+    ...spread("stable latency", stableLatencyMs),
+  ];
+  return markup`<table class="figures"><tbody>${rows.map(
+    ([name = null, value]) => markup`<tr><td>${name}</td><td class="number">${value ?? "none"}</td></tr>`,
+  )}</tbody></table>`;
 }
 
 function faults({ result: { faults: all, beganAtUs } }: ReportedTrial): Markup {
@@ -84,7 +107,8 @@ const textWidth = 480;
 function diagram({ result, judged: { story } }: ReportedTrial): Markup {
   const involved = new Set(story.flatMap(({ by, message }) => [by, message.dest]));
   const names = [...involved].sort(
-    (one, other) => rank(one) - rank(other) || one.localeCompare(other, "en", { numeric: true }),
+    (one, other) =>
+      rank(one, result.nodes) - rank(other, result.nodes) || one.localeCompare(other, "en", { numeric: true }),
   );
   const x = (name: string) => timeWidth + names.indexOf(name) * columnWidth + columnWidth / 2;
   const height = headHeight + story.length * rowHeight + 10;
@@ -123,6 +147,6 @@ function arrow(
 }
 
 /** Clients first, then nodes, then services. */
-function rank(name: string): number {
-  return name.startsWith("c") ? 0 : /^n\d/.test(name) ? 1 : 2;
+function rank(name: string, nodes: readonly string[]): number {
+  return isClient(name) ? 0 : nodes.includes(name) ? 1 : 2;
 }

@@ -4,11 +4,12 @@ import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Body } from "../../device/node/message.ts";
 import type { Flight } from "../../sim/nodes.ts";
 import { lossReasons } from "../analysis/trial.ts";
+import type { Quantiles } from "../analysis/trial-costs.ts";
 import { count, seconds } from "../words.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import type { Paint } from "./paint.ts";
 import { outcomesText, verdictWord, wrapped } from "./text.ts";
-import { type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
+import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
 
 /** The verdict, each promise, and the messages that show what went wrong. */
 export function trialText(
@@ -17,7 +18,8 @@ export function trialText(
 ): string {
   const { result, judged } = trial;
   const { verdict, promises, story, advice } = judged;
-  const lines = [`${verdictWord(verdict, paint)}  ${summaryOf(trial)}`, ""];
+  const figures = trialFigures(trial);
+  const lines = [`${verdictWord(verdict, paint)}  ${summaryOf(trial, figures)}`, ""];
   const marks = { valid: paint("green", "✓"), invalid: paint("red", "✗"), unknown: paint("yellow", "?") };
   const width = Math.max(...promises.map(({ name }) => name.length));
   for (const { name, verdict: each, reason } of promises) {
@@ -29,20 +31,34 @@ export function trialText(
   if (lastErrors.length > 0) lines.push("", ...lastErrors.map((line) => `    ${paint("dim", line)}`));
   if (story.length > 0) lines.push("", ...storyLines(result, story, columns, paint));
   if (advice !== null) lines.push("", ...wrapped(advice, columns - 1));
+  if (result.failure === null && figures.requests > 0) lines.push("", ...costLines(figures));
   for (const caveat of trialCaveats(trial)) lines.push("", ...wrapped(caveat, columns - 1));
   return `${lines.join("\n")}\n`;
 }
 
-function summaryOf({ result, seed, runs }: ReportedTrial): string {
-  const figures = trialFigures(result);
+type Figures = ReturnType<typeof trialFigures>;
+
+function summaryOf({ result, seed, runs }: ReportedTrial, figures: Figures): string {
   const { requests, messagesBetweenNodes: messages } = figures;
-  const perRequest = messages === 0 || requests === 0 ? "" : `, ${(messages / requests).toFixed(1)} for each request`;
   const parts = [
     `${count(requests, "request")} to ${count(result.nodes.length, "node")}: ${outcomesText(figures)}`,
-    `${count(messages, "message")} between nodes${perRequest}`,
+    `${count(messages, "message")} between nodes`,
     ...(runs > 1 ? [`run ${runs}, with seed ${seed}`] : []),
   ];
   return result.nodes.length === 0 ? "The program did not start as a node." : `${parts.join("; ")}.`;
+}
+
+/** The figures by which efficiency is graded, under names close to Maelstrom's. */
+function costLines(figures: Figures): readonly string[] {
+  const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs } = figures;
+  const spread = ({ median, max }: Quantiles) => `median ${milliseconds(median)}, maximum ${milliseconds(max)}`;
+  return [
+    `  msgs-per-op      ${messagesPerOperation} for each request, among nodes and services; ${allMessagesPerOperation} with those of clients`,
+    ...(requestLatencyMs === null ? [] : [`  request latency  ${spread(requestLatencyMs)}`]),
+    ...(stableLatencyMs === null
+      ? []
+      : [`  stable latency   ${spread(stableLatencyMs)}, until a value is visible on all nodes`]),
+  ];
 }
 
 /** Messages in the order of time, and the faults between them. */

@@ -4,7 +4,9 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringifyExact } from "../../device/node/exact-json.ts";
+import type { MessageLog } from "../../sim/nodes.ts";
 import { judgeTrial, type TrialDemands } from "../analysis/trial.ts";
+import { measureTrial } from "../analysis/trial-costs.ts";
 import { Warden } from "../benches/local/warden.ts";
 import type { Watcher } from "../benches/programs/drive.ts";
 import { findWhetherItKeepsTurns, type NodeProgram, runTrial, type TrialTools } from "../benches/programs/run-trial.ts";
@@ -31,6 +33,7 @@ export type NodeProgramGiven =
 /** Follows the runs. */
 export type TrialsWatcher = Watcher & {
   onRun(run: number): void;
+  readonly onMessage?: MessageLog | undefined;
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
 };
 
@@ -80,19 +83,27 @@ async function runSeeds(
   watcher: TrialsWatcher,
   tools: TrialTools,
 ): Promise<ReportedTrial> {
-  const run = (seed: number) => {
+  const run = (seed: number, onMessage?: MessageLog) => {
     for (const log of readdirSync(tools.logFolder)) rmSync(join(tools.logFolder, log));
-    return runTrial({ ...settings, seed, isRealTime: realTime !== null }, program, tools);
+    return runTrial({ ...settings, seed, isRealTime: realTime !== null, onMessage }, program, tools);
   };
   let difference: ReportedTrial["difference"] = null;
   for (let number = 1; ; number += 1) {
     watcher.onRun(number);
     const seed = firstSeed + number - 1;
-    const result = await run(seed);
+    const result = await run(seed, watcher.onMessage);
     const judged = judgeTrial(result, demands);
     if (number === 1 && realTime === null && !result.interrupted) difference = firstDifference(result, await run(seed));
     if (number === runs || judged.verdict !== "valid" || difference !== null) {
-      return { result, judged, seed, runs: number, realTime, difference };
+      return {
+        result,
+        judged,
+        costs: measureTrial(result, demands.workload),
+        seed,
+        runs: number,
+        realTime,
+        difference,
+      };
     }
   }
 }
@@ -114,13 +125,23 @@ function failedStart({ demands, firstSeed }: TrialPlan, { message, lastErrors }:
     beganAtUs: null,
     endedAtUs: 0,
     calls: [],
+    unsentRequests: 0,
     events: [],
     faults: [],
     failure: { message, lastErrors },
     interrupted: false,
     fingerprint: "",
   };
-  return { result, judged: judgeTrial(result, demands), seed: firstSeed, runs: 1, realTime: null, difference: null };
+  const costs = measureTrial(result, demands.workload);
+  return {
+    result,
+    judged: judgeTrial(result, demands),
+    costs,
+    seed: firstSeed,
+    runs: 1,
+    realTime: null,
+    difference: null,
+  };
 }
 
 /** Copies the nodes' logs into the folder of a run. */

@@ -15,6 +15,7 @@ export const recordLogs: Workload = {
     commit_offsets: {},
     list_committed_offsets: { offsets: "an object with a whole number for each key" },
   },
+  followUps: ["commit_offsets"],
   start: (random, settings) => new LogRequests(random, settings),
   judge: (calls) =>
     checkRecords(calls, {

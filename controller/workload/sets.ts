@@ -13,6 +13,7 @@ export const broadcast: Workload = {
   answers: { topology: {}, broadcast: {}, read: { messages: "a list" } },
   setup: (nodes, { topology }) => ({ type: "topology", topology: neighboursOf(topology, nodes) }),
   start: (random) => growing(random, (message) => ({ type: "broadcast", message })),
+  growingSet: (calls) => ({ adds: changesOf(calls, "broadcast", "message"), reads: readsOf(calls, "messages") }),
   judge: (calls, { promise }) => {
     const complete = checkSet(calls, {
       adds: changesOf(calls, "broadcast", "message"),
@@ -45,6 +46,7 @@ function judgeOrder(calls: readonly Call[], promise: BroadcastPromise): Judged {
 export const growOnlySet: Workload = {
   answers: { add: {}, read: { value: "a list" } },
   start: (random) => growing(random, (element) => ({ type: "add", element })),
+  growingSet: (calls) => ({ adds: changesOf(calls, "add", "element"), reads: readsOf(calls, "value") }),
   judge: (calls) => judgeSet(calls, true),
 };
 

@@ -34,6 +34,8 @@ export type TrialResult = {
   readonly beganAtUs: number | null;
   readonly endedAtUs: number;
   readonly calls: readonly Call[];
+  /** The requests that were due at the given rate, but for which no client became free. */
+  readonly unsentRequests: number;
   /** All messages, and what happened to nodes and cables. */
   readonly events: readonly NodeEvent[];
   readonly faults: readonly NodeFault[];

@@ -5,6 +5,7 @@ import type { Body } from "../../device/node/message.ts";
 import type { Random } from "../../device/random.ts";
 import type { Call, Judged } from "../check/calls.ts";
 import type { BroadcastPromise } from "../check/orders.ts";
+import type { SetHistory } from "../check/sets.ts";
 import type { ConsistencyModel } from "../check/transactions.ts";
 import type { TopologyName } from "./topology.ts";
 
@@ -22,6 +23,10 @@ export type Workload = {
   readonly patienceMs?: number;
   /** Creates the request generator for a run. */
   readonly start: (random: Random, settings: WorkloadSettings) => Requests;
+  /** Types of requests that complete the operation before them, and so do not count as operations. */
+  readonly followUps?: readonly string[];
+  /** For a set that only grows: its additions and reads, which show how fast elements spread. */
+  readonly growingSet?: (calls: readonly Call[]) => Pick<SetHistory, "adds" | "reads">;
   /** Judges all calls of a run. */
   readonly judge: (calls: readonly Call[], settings: WorkloadSettings) => Judged;
 };

@@ -46,6 +46,9 @@ export class TrialDriver {
     this.#isRealTime = settings.isRealTime;
     this.#watcher = watcher;
     const listener: HostListener = {
+      onHandshake: (message) => {
+        for (const step of ["send", "recv"] as const) settings.onMessage?.(step, message, this.trial.world.nowUs);
+      },
       onReady: (node) => this.#act(() => this.trial.isReady(node)),
       onMessage: (node, message) => this.#act(() => this.trial.printed(node, message)),
       onFailure: (error) => {

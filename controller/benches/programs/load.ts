@@ -35,6 +35,8 @@ export class Load {
   readonly calls: Call[] = [];
   /** Whether the final requests are answered. */
   isOver = false;
+  /** The requests that were still due at the time limit; 0 before it. */
+  unsent = 0;
   readonly #settings: TrialSettings;
   readonly #parts: LoadParts;
   readonly #nodes: readonly string[];
@@ -78,6 +80,7 @@ export class Load {
   finish(): void {
     const { world, clients, requests } = this.#parts;
     const { queue, nowUs } = world;
+    this.unsent += this.#owed;
     this.#owed = 0;
     if (clients.openCount > 0) queue.at(nowUs + pollEveryUs, () => this.finish());
     else if (requests.final(null) === null) this.isOver = true;

@@ -5,9 +5,9 @@ import { meshOf } from "../../../sim/nodes.ts";
 
 const cutter = { name: "virtual", driver: "virtual" } as const;
 
-/** A bench with the nodes `n0`, `n1`, … and a cable between every two of them. */
-export function meshBench(nodeCount: number): Bench {
-  const nodes = Array.from({ length: nodeCount }, (_, node) => `n${node}`);
+/** A bench with a cable between every two nodes, which are given by name or, as `n0`, `n1`, …, by their number. */
+export function meshBench(given: number | readonly string[]): Bench {
+  const nodes = typeof given === "number" ? Array.from({ length: given }, (_, node) => `n${node}`) : given;
   return {
     name: "own-nodes",
     cluster: "own-nodes",

@@ -70,6 +70,7 @@ export class ProcessHost implements Host {
   turn({ atMs, message }: TurnInput, done: (outcome: Turn | Death) => void): void {
     const next = this.#hasBegun ? message : this.#init();
     const line = next === null ? null : { ...next, id: this.#nextMessageId() };
+    if (!this.#hasBegun && next !== null) this.#listener.onHandshake?.(next);
     this.#hasBegun = true;
     if (!this.#keepsTurns) {
       if (line !== null) this.#process.send(stringifyExact(line));
@@ -102,12 +103,14 @@ export class ProcessHost implements Host {
     const message = parseMessage(id, line, this.#command);
     if (message instanceof NodeFailure) this.#fail(message);
     else if (message.dest === "bench") this.#receiveForBench(message.body);
-    else if (message.dest === initiator) this.#begin(message.body);
+    else if (message.dest === initiator) this.#begin(message);
     else if (this.#keepsTurns) this.#open?.messages.push(message);
     else this.#listener.onMessage(id, message);
   }
 
-  #begin(answer: Body): void {
+  #begin(message: Message): void {
+    const { body: answer } = message;
+    this.#listener.onHandshake?.(message);
     if (answer.type === "init_ok") this.#listener.onReady(this.#start.id);
     else
       this.#fail(

@@ -47,12 +47,13 @@ export async function recordTrial(driver: TrialDriver): Promise<TrialResult> {
     if (!(error instanceof NodeFailure)) throw error;
     end.failure = error;
   }
-  const { nodes, beganAtUs, calls, faults, world } = driver.trial;
+  const { nodes, beganAtUs, calls, unsentRequests, faults, world } = driver.trial;
   return {
     nodes,
     beganAtUs,
     endedAtUs: world.nowUs,
     calls,
+    unsentRequests,
     events: world.log,
     faults,
     failure: end.failure === null ? null : { message: end.failure.message, lastErrors: end.failure.lastErrors },

@@ -2,6 +2,7 @@
 
 import type { Message } from "../../../device/node/message.ts";
 import type { Bench } from "../../../hardware/model.ts";
+import type { MessageLog } from "../../../sim/nodes.ts";
 import type { Step } from "../../experiment/schedule.ts";
 import type { NodeFaultKind } from "../../workload/trial-result.ts";
 import type { Workload, WorkloadSettings } from "../../workload/workload.ts";
@@ -27,6 +28,7 @@ export type TrialSettings = {
   readonly faultIntervalUs: number;
   /** Whether the world follows the machine's clock. */
   readonly isRealTime: boolean;
+  readonly onMessage?: MessageLog | undefined;
 };
 
 /** The travel time of messages between nodes, in addition to that of a fast network. */
@@ -37,6 +39,8 @@ export type LatencyDistribution = "constant" | "uniform" | "exponential";
 
 /** What the programs of a trial report, besides the results of their turns. */
 export type HostListener = {
+  /** The program was sent `init`, or has replied to it. These messages do not pass through the world. */
+  onHandshake?(message: Message): void;
   /** The program has answered `init`. */
   onReady(node: string): void;
   /** The program printed a message outside of turns. */

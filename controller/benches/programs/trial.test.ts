@@ -152,8 +152,8 @@ describe("a wrong program is invalid, with the reason", () => {
 
 test("a run without lost messages says that it shows nothing about cuts", async () => {
   const { trialCaveats } = await import("../../report/trial-figures.ts");
-  const { result, ...judged } = await tryProgram("echo", answerWithRequest, { faults: ["partition"] });
-  const caveats = trialCaveats({ result, judged, seed: 1, runs: 1, realTime: null, difference: null });
+  const { result } = await tryProgram("echo", answerWithRequest, { faults: ["partition"] });
+  const caveats = trialCaveats({ result, realTime: null, difference: null });
   expect(caveats.join()).toContain("this run shows nothing about cuts");
 });
 

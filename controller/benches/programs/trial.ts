@@ -47,6 +47,7 @@ export class Trial {
       seed,
       start,
       wiring: bench,
+      onMessage: settings.onMessage,
       latencyUs: (drawn) => travelUs(latency, isRealTime, drawn),
       onDeparture: (_by, flights) => {
         for (const flight of flights) this.#traffic.fromNode(flight);
@@ -76,6 +77,11 @@ export class Trial {
   /** The calls that have ended. */
   get calls(): readonly Call[] {
     return this.#load.calls;
+  }
+
+  /** The requests for which no client became free in time. */
+  get unsentRequests(): number {
+    return this.#load.unsent;
   }
 
   get isOver(): boolean {

@@ -1,11 +1,12 @@
 /** The command `adrift test`. */
 
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import type { LatencyDistribution } from "../../benches/programs/trial-types.ts";
 import type { Shell } from "../../shell.ts";
 import { workloadNames, workloadPromises } from "../../workload/names.ts";
 import { countOption, seedOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
+import { addJepsenOptions } from "./jepsen-options.ts";
 import {
   availabilityOption,
   consistencyOption,
@@ -15,6 +16,7 @@ import {
   numberFrom,
   oneOf,
   promiseOption,
+  repeatedOption,
   type TestOptions,
   topologyOption,
 } from "./options.ts";
@@ -24,7 +26,7 @@ const distributions = ["constant", "uniform", "exponential"] as const satisfies 
 
 /** Adds `adrift test`. */
 export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWith): void {
-  program
+  const command = program
     .command("test")
     .description("test your own nodes, in any language, with Maelstrom's protocol and options")
     .argument("[program...]", "after --: the command that runs a node; or a file with a program, see the guide")
@@ -32,7 +34,9 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("--bin <file>", "the program that runs a node; arguments for it follow after --")
     .option("--bench <bench>", "a bench to simulate, whose boards are the nodes (default: a cable between every two)")
     .option("--node-count <number>", "how many nodes (default: 5)", nodeCountOption)
-    .option("--nodes <names>", "the same as a list, such as n1,n2,n3; only its length matters", nodeNamesOption)
+    .option("--nodes <names>", "their names instead, such as n1,n2,n3", nodeNamesOption)
+    .option("-n, --node <name>", "the name of one node; repeat it for each", repeatedOption)
+    .option("--nodes-file <file>", "a file with the name of a node on each line")
     .option("--concurrency <number>", "how many clients, or for each node, as in 2n", "1n")
     .option("--time-limit <seconds>", "how long clients send requests", numberFrom(0.1, day), 10)
     .option("--rate <number>", "requests a second, of all clients together", numberFrom(0, 100_000), 20)
@@ -75,15 +79,20 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
       promiseOption,
     )
     .option("--log-stderr", "print what nodes write to standard error")
+    .option("--log-net-send", "print each message when it is sent")
+    .option("--log-net-recv", "print each message when it is received")
     .option("--seed <number>", "the seed of the first run (default: 1)", seedOption)
     .option("--runs <number>", "run with this many seeds, until one fails", countOption, 1)
+    .addOption(new Option("--test-count <number>", "the same as --runs").argParser(countOption).conflicts("runs"))
     .option("--real", "run in real time, also if the program could keep virtual time")
     .option("--json", "print one JSON document and nothing else")
     .addHelpText(
       "after",
       `\nWhat must hold:\n${workloadNames.map((name) => `  ${name.padEnd(17)}${workloadPromises[name]}`).join("\n")}`,
-    )
-    .action((words: readonly string[], options: TestOptions) =>
-      exitWith(import("./test.ts").then(({ test }) => test(shell, words, options))),
     );
+  addJepsenOptions(command);
+  const flags = command.options.flatMap(({ short, long }) => [short ?? [], long ?? []].flat());
+  command.action((words: readonly string[], options: TestOptions) =>
+    exitWith(import("./test.ts").then(({ test }) => test(shell, words, options, flags))),
+  );
 }

@@ -22,11 +22,11 @@ export function findNodeBench(given: string | null | undefined, folder: string):
 }
 
 /** The nodes and their cables: those of the bench or, without one, a cable between every two nodes. */
-export function benchOfNodes(file: TextFile | null, nodeCount: number | null): Bench {
-  if (file === null) return meshBench(nodeCount ?? nodeCountDefault);
+export function benchOfNodes(file: TextFile | null, nodes: number | readonly string[] | null): Bench {
+  if (file === null) return meshBench(nodes ?? nodeCountDefault);
   const bench = nodeBench(parseBench(file.text, file.name));
-  if (nodeCount === null) return bench;
+  if (nodes === null) return bench;
   throw new UserError(
-    `${file.name} has ${bench.boards.length} boards, which are the nodes: give either a bench or a number of nodes.`,
+    `${file.name} has ${bench.boards.length} boards, which are the nodes: give either a bench or ${typeof nodes === "number" ? "a number of nodes" : "their names"}.`,
   );
 }

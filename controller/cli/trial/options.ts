@@ -17,6 +17,10 @@ export type TestOptions = {
   readonly bench?: string;
   readonly nodeCount?: number;
   readonly nodes?: readonly string[];
+  readonly node?: readonly string[];
+  readonly nodesFile?: string;
+  /** The names from the three options above. Runs that were stored without it have `n0`, `n1`, …, one for each of `nodes`. */
+  readonly nodeNames?: readonly string[] | undefined;
   readonly concurrency: string;
   readonly timeLimit: number;
   readonly rate: number;
@@ -31,15 +35,18 @@ export type TestOptions = {
   readonly maxTxnLength: number;
   readonly maxWritesPerKey: number;
   readonly logStderr?: true;
+  readonly logNetSend?: true;
+  readonly logNetRecv?: true;
   readonly promise?: BroadcastPromise;
   readonly seed?: number;
   readonly runs: number;
+  readonly testCount?: number;
   readonly real?: true;
   readonly json?: true;
 };
 
 /** Limited, because each node is a process. */
-const nodeCountMax = 100;
+export const nodeCountMax = 100;
 
 /** Parses one of several names. */
 export function oneOf<Name extends string>(names: readonly Name[]): (text: string) => Name {
@@ -77,6 +84,11 @@ export function nodeNamesOption(text: string): readonly string[] {
   const names = text.split(",");
   if (names.length <= nodeCountMax) return names;
   throw new InvalidArgumentError(`It must not name more than ${nodeCountMax} nodes.`);
+}
+
+/** Collects the values of an option that may be repeated. */
+export function repeatedOption(text: string, earlier: readonly string[] = []): readonly string[] {
+  return [...earlier, text];
 }
 
 /** Parses the share of requests that must succeed: `total`, or a fraction. */

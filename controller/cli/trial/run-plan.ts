@@ -2,6 +2,7 @@
 
 import { join, relative } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
+import type { MessageLog } from "../../../sim/nodes.ts";
 import { createProgressBar } from "../../progress.ts";
 import { painter } from "../../report/paint.ts";
 import { trialDocument } from "../../report/trial-document.ts";
@@ -17,20 +18,30 @@ export type PlanOutput = Omit<TrialInputs, "startedAt" | "logFolder"> & {
   readonly json: boolean;
   /** Whether to print what nodes write to standard error. */
   readonly showsErrors: boolean;
+  /** Whether to print messages when they are sent, and when they are received. */
+  readonly showsMessages?: { readonly send: boolean; readonly recv: boolean };
 };
 
 /** Returns the exit status for the verdict. */
 export async function runPlan(
   shell: Shell,
   plan: TrialPlan,
-  { json, showsErrors, ...inputs }: PlanOutput,
+  { json, showsErrors, showsMessages, ...inputs }: PlanOutput,
 ): Promise<ExitStatus> {
   const startedAt = new Date();
   const interruption = shell.noteInterruption();
   const bar = createProgressBar(shell.err, inputs.name);
   const progress = { run: 1 };
   const kept: { folder: string | null } = { folder: null };
+  const onMessage: MessageLog = (step, { src, dest, body }, atUs) => {
+    if (showsMessages?.[step] !== true) return;
+    bar.clear();
+    shell.err.write(
+      `${(atUs / 1_000_000).toFixed(4).padStart(9)} s  ${step}  ${stringifyExact({ src, dest, body })}\n`,
+    );
+  };
   const watcher = {
+    onMessage,
     onRun: (run: number) => {
       progress.run = run;
     },

@@ -13,7 +13,7 @@ export function settingsOf(
   options: TestOptions,
   benchFile: TextFile | null,
 ): Omit<TrialSettings, "seed" | "isRealTime"> {
-  const bench = benchOfNodes(benchFile, options.nodeCount ?? options.nodes?.length ?? null);
+  const bench = benchOfNodes(benchFile, options.nodeCount ?? options.nodeNames ?? options.nodes?.length ?? null);
   const durationUs = Math.round(options.timeLimit * 1_000_000);
   const latency: Latency = { meanMs: options.latency, distribution: options.latencyDist };
   return {

@@ -7,16 +7,27 @@ import type { NodeProgramGiven, TrialPlan } from "../../runs/trials.ts";
 import type { ExitStatus, Shell } from "../../shell.ts";
 import { findNodeBench } from "./find-bench.ts";
 import { findCommand, isModule } from "./find-program.ts";
+import { nodeNamesOf } from "./node-names.ts";
 import type { TestOptions } from "./options.ts";
 import { runPlan } from "./run-plan.ts";
 import { settingsOf } from "./settings.ts";
+import { checkStrayOptions } from "./stray-options.ts";
 
-/** Tests the program in `words`, or in `--bin`, and stores the last run. */
-export async function test(shell: Shell, words: readonly string[], options: TestOptions): Promise<ExitStatus> {
+/** Tests the program in `words`, or in `--bin`, and stores the last run. @param flags The names of all options */
+export async function test(
+  shell: Shell,
+  words: readonly string[],
+  given: TestOptions,
+  flags: readonly string[],
+): Promise<ExitStatus> {
+  for (const warning of checkStrayOptions(words, flags)) shell.err.write(`${warning}\n`);
+  const { testCount, ...others } = given;
+  const options = { ...others, runs: testCount ?? given.runs, nodeNames: nodeNamesOf(given, shell.folder) };
   const bench = findNodeBench(options.bench, shell.folder);
   const plan = planOf(await findProgram(shell.folder, words, options.bin), options, bench);
   const { workload, json = false, logStderr: showsErrors = false } = options;
-  return runPlan(shell, plan, { name: workload, workload, words, options, bench, json, showsErrors });
+  const showsMessages = { send: options.logNetSend === true, recv: options.logNetRecv === true };
+  return runPlan(shell, plan, { name: workload, workload, words, options, bench, json, showsErrors, showsMessages });
 }
 
 /** What to run for these options. */
