@@ -32,6 +32,31 @@ const programs = {
   ),
   "numbered.js": skeleton("(_body, message) => ({ id: message.id })"),
   "unended.js": skeleton("({ echo }) => ({ echo })", "console.log = (text) => process.stdout.write(text);"),
+  // Stores an id of 64 bits in a service, reads it again, and never parses it.
+  "large.js": `
+let count = 0n;
+require("node:readline").createInterface({ input: process.stdin }).on("line", (line) => {
+  const { src, dest: id, body } = JSON.parse(line);
+  const send = (dest, fields) => console.log(\`{"src":"\${id}","dest":"\${dest}","body":{\${fields}}}\`);
+  if (body.type === "init") send(src, '"type":"init_ok","in_reply_to":1');
+  if (body.type === "generate") {
+    const key = 2n ** 62n + (count += 2n) + BigInt(id.slice(1));
+    send("lin-kv", \`"type":"write","key":\${key},"value":\${key},"msg_id":"\${src} \${body.msg_id} \${key}"\`);
+  }
+  const [client, request, key] = String(body.in_reply_to).split(" ");
+  if (body.type === "write_ok") send("lin-kv", \`"type":"read","key":\${key},"msg_id":"\${body.in_reply_to}"\`);
+  if (body.type === "read_ok") send(client, \`"type":"generate_ok","in_reply_to":\${request},"id":\${/"value":(\\d+)/.exec(line)[1]}\`);
+});
+`,
+  // Its count is stale once, for the first read after a pause.
+  "stale.js": skeleton(
+    "({ delta }) => { if (delta === undefined) return { value: Date.now() - addedMs < 5_000 || reads++ > 0 ? sum : 0 }; " +
+      "addedMs = Date.now(); sum += delta; return {}; }",
+    "let sum = 0, reads = 0, addedMs = Date.now();",
+  ),
+  "saves.py":
+    'from adrift import Node\nnode = Node()\n\n\n@node.on("generate")\ndef generate(body, src):\n' +
+    '    count = (node.saved or 2**62) + 1\n    node.save(count)\n    return {"id": [node.id, count]}\n\n\nnode.run()\n',
   "debug.js": skeleton("() => ({})", 'console.log("listening on stdin");'),
   "dies.js": skeleton('() => { throw new Error("out of ideas"); }'),
   "network.js": skeleton("({ echo }) => ({ echo })", 'require("node:net").createServer().listen(0);'),
@@ -76,6 +101,25 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
   test("a Node.js program that starts again after a crash reads the current time while it loads", async () => {
     const { out } = await run("-w unique-ids --nemesis crash --time-limit 40 --rate 2 --json -- node started.js");
     expect(JSON.parse(out)).toMatchObject({ verdict: "valid", time: "virtual" });
+  });
+
+  test.each(["", "--real "])("numbers keep their digits in services, stored runs and replays: %s", async (option) => {
+    expect((await run(`-w unique-ids --time-limit 1 ${option}-- node large.js`)).status).toBe(0);
+    for (const file of ["history.jsonl", "events.jsonl"]) {
+      expect(readFileSync(join(folder, "runs/latest", file), "utf8")).toContain(`"id":${2n ** 62n + 3n}`);
+    }
+    expect((await adrift(["replay", "latest", "--node", "n1"])).out).toContain("THE SAME");
+    if (option === "") expect((await adrift(["replay", "latest"])).out).toContain("THE SAME");
+  });
+
+  test("in real time, a stale final read is not repeated", async () => {
+    const { status, out } = await run("-w g-counter --node-count 1 --time-limit 1 --real -- node stale.js");
+    expect(out).toContain("n0 reports 0 in the end");
+    expect(status).toBe(1);
+  });
+
+  test("numbers keep their digits in the state that a node saves", async () => {
+    expect((await run("-w unique-ids --nemesis crash -- python3 saves.py")).status).toBe(0);
   });
 
   test("a Python program with the library keeps virtual time", async () => {

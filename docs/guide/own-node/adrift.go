@@ -15,7 +15,7 @@ import (
 // Body is the content of a message. Numbers are float64.
 type Body = map[string]any
 
-// Refusal is a panic with which a handler answers with an error. Codes 0, 13, and 1000 and above: the outcome is unknown.
+// Refusal is a panic with which a handler answers with an error. With 0, 13, or a code that Maelstrom does not list, the outcome is unknown.
 type Refusal struct {
 	Code int
 	Text string

@@ -9,7 +9,7 @@ import time
 
 
 class Refusal(Exception):
-    """Raised by a handler to answer with an error. Codes 0, 13, and 1000 and above mean: the outcome is unknown."""
+    """Raised by a handler to answer with an error. With 0, 13, or a code that Maelstrom does not list, the outcome is unknown."""
 
     def __init__(self, code, text):
         super().__init__(text)
