@@ -19,7 +19,7 @@ export type Miscount = {
 };
 
 /** The first miscount of each key that has one. Finding none does not prove that there is none. */
-export function findMiscounts(history: History): Miscount[] {
+export function findMiscounts(history: Pick<History, "byKey">): Miscount[] {
   const found: Miscount[] = [];
   for (const [key, all] of history.byKey) {
     const operations = all.filter(({ outcome }) => outcome !== "fail");

@@ -97,7 +97,7 @@ export function countOf(count: number, thing: string): string {
 }
 
 /** Maps the lines at which operations begin and end to the columns of the diagram. */
-export function momentsOf(operations: readonly Operation[]): ReadonlyMap<number, number> {
+export function momentsOf(operations: readonly Span[]): ReadonlyMap<number, number> {
   const lines = new Set<number>();
   for (const { invokeLine, completeLine, outcome } of operations) {
     lines.add(invokeLine);
@@ -106,8 +106,21 @@ export function momentsOf(operations: readonly Operation[]): ReadonlyMap<number,
   return new Map([...lines].sort((a, b) => a - b).map((line, number) => [line, number]));
 }
 
+/** The part of an operation that its bar shows. */
+export type Span = Pick<Operation, "invokeLine" | "completeLine" | "outcome">;
+
+/** The bars of operations that are drawn together, all of the same length. */
+export function barsOf(spans: readonly Span[]): readonly string[] {
+  const moments = momentsOf(spans);
+  const end = moments.size * columnWidth;
+  return spans.map((span) => {
+    const start = (moments.get(span.invokeLine) ?? 0) * columnWidth;
+    return `${" ".repeat(start)}${barOf(span, start, end, moments)}`.padEnd(end + 1);
+  });
+}
+
 function barOf(
-  { outcome, completeLine }: Operation,
+  { outcome, completeLine }: Span,
   start: number,
   end: number,
   moments: ReadonlyMap<number, number>,

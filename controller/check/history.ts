@@ -56,7 +56,8 @@ export class HistoryError extends Error {
 const operationNames: ReadonlyMap<unknown, OperationName> = new Map(
   (["read", "write", "cas", "append", "add", "delete"] as const).map((name) => [name, name]),
 );
-const eventTypes: ReadonlyMap<unknown, EventType> = new Map(
+/** The types of events, by their names. */
+export const eventTypes: ReadonlyMap<unknown, EventType> = new Map(
   (["invoke", "ok", "fail", "info"] as const).map((type) => [type, type]),
 );
 
@@ -81,12 +82,22 @@ export function parseEvent(text: string, place: string, line: number): HistoryEv
   if (key === null) throw refuse(misfit(fields, "key", 'the name of a key, such as "x"'));
   const atUs = fields["atUs"];
   if (typeof atUs !== "number" || !Number.isSafeInteger(atUs)) {
-    throw refuse(misfit(fields, "atUs", "a whole number of microseconds"));
+    const isLarge = typeof atUs === "number" && atUs > Number.MAX_SAFE_INTEGER;
+    throw refuse(
+      isLarge
+        ? '"atUs" is too large for microseconds, and looks like nanoseconds; divide all times by 1000.'
+        : misfit(fields, "atUs", "a whole number of microseconds"),
+    );
   }
   const board = nameIn(fields["board"]) ?? undefined;
   const token = tokenIn(fields["token"]);
   if (token === null) throw refuse(misfit(fields, "token", "the number of a lock's holder"));
-  return { process, type, op, key, value: fields["value"], result: fields["result"], board, token, atUs };
+  const { value, result } = fields;
+  // Jepsen puts the result of a read into `value`.
+  if (op === "read" && type === "ok" && result === undefined) {
+    return { process, type, op, key, value: undefined, result: value, board, token, atUs };
+  }
+  return { process, type, op, key, value, result, board, token, atUs };
 }
 
 /** A value, shortened for a message or a diagram. */
@@ -103,7 +114,8 @@ function shortened(text: string, lengthMax: number): string {
   return printable(text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`);
 }
 
-type Fields = { readonly [field: string]: Json | undefined };
+/** The fields of an event, before they are checked. */
+export type Fields = { readonly [field: string]: Json | undefined };
 
 function parseObject(text: string, refuse: (problem: string) => HistoryError): Fields {
   let parsed: Json;
@@ -122,7 +134,7 @@ function parseObject(text: string, refuse: (problem: string) => HistoryError): F
 }
 
 /** How deeply lists and objects may be nested in an event, which is itself the first level. */
-const depthMax = 256;
+export const depthMax = 256;
 
 function depthProblem(text: string, fields: Fields): string | null {
   // Each list or object takes at least two characters.
@@ -166,7 +178,8 @@ function tokenIn(field: Json | undefined): number | undefined | null {
   return field === undefined || (typeof field === "number" && Number.isSafeInteger(field)) ? field : null;
 }
 
-function misfit(fields: Fields, field: string, allowed: string): string {
+/** The message for a field that is missing or has a wrong value. */
+export function misfit(fields: Fields, field: string, allowed: string): string {
   const found = fields[field];
   return found === undefined
     ? `"${field}" is missing; it must be ${allowed}.`

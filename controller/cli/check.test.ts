@@ -55,8 +55,9 @@ describe("adrift check", () => {
     expect((await adrift(["check", "-"], { input: stale })).status).toBe(1);
   });
 
-  it("given an empty history, then it is valid", async () => {
-    expect((await adrift(["check", "-"], { input: "" })).status).toBe(0);
+  it("given an empty history, then the verdict is unknown", async () => {
+    const out = "UNKNOWN  The file has no operations, so nothing was checked.\n";
+    expect(await adrift(["check", "-"], { input: "" })).toEqual({ status: 2, out, err: "" });
   });
 
   it.each([

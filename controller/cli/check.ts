@@ -1,98 +1,153 @@
-/** `adrift check`: the verdict on any history file. */
+/** `adrift check`: the verdict on history files, ours and Jepsen's. */
 
 import { createReadStream, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { type History, judge, readHistory, type Verdict } from "../check/index.ts";
+import type { AnyVerdict, Question } from "../check/any-verdict.ts";
+import { ChoiceError, modelNamed, requireConsistencyModels } from "../check/jepsen/choice.ts";
+import { models } from "../check/jepsen/models.ts";
 import { createProgressBar } from "../progress.ts";
 import { painter } from "../report/paint.ts";
 import { outcomesText, verdictWord, wrapped } from "../report/text.ts";
-import { type ExitStatus, type Shell, UserError } from "../shell.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
 import { count, grouped, seconds } from "../words.ts";
+import { Checker } from "./checker.ts";
 import { unreadable } from "./files.ts";
 import { statusOf } from "./status.ts";
 
-/** Prints the verdict on the history in a file, or in standard input if `-` is given. */
-export async function check(shell: Shell, given: string, options: { readonly json?: true }): Promise<ExitStatus> {
-  const history = await read(shell, given);
-  const verdict = judgeWithProgress(history, shell);
-  shell.out.write(options.json === true ? `${JSON.stringify(verdict, null, 2)}\n` : textOf(verdict, shell));
-  return statusOf(verdict.verdict);
+/** The options of `adrift check`. */
+export type CheckCommandOptions = Question & { readonly json?: true };
+
+/** The operations of a larger history would not fit Node's heap. */
+const historyBytesMax = 4 * 2 ** 30;
+
+/** Prints the verdict on the history in each file; `-` is standard input. */
+export async function check(shell: Shell, files: readonly string[], options: CheckCommandOptions): Promise<ExitStatus> {
+  const { json, ...question } = options;
+  requireAnswerable(question);
+  if (files.indexOf("-") !== files.lastIndexOf("-"))
+    throw new UserError("Standard input can be read once: give one -.");
+  const checker = new Checker();
+  try {
+    const [only = ""] = files;
+    if (files.length > 1) return await checkSeveral(shell, checker, files, options);
+    const verdict = await verdictOn(shell, checker, only, question);
+    shell.out.write(json === true ? `${JSON.stringify(verdict, null, 2)}\n` : textOf(verdict, question, shell));
+    return statusOf(verdict.verdict);
+  } finally {
+    checker.end();
+  }
 }
 
-async function read(shell: Shell, given: string): Promise<History> {
-  if (given === "-") return readHistory(shell.input, "standard input");
-  if (given === "") throw new UserError("The name of the history is empty: give a file, or - for standard input.");
-  const path = resolve(shell.folder, given);
-  const bar = createProgressBar(shell.err, "reading");
+/** Refuses a model or a consistency model before any file is read. */
+function requireAnswerable({ model, consistencyModels }: Question): void {
   try {
-    const sizeBytes = statSync(path).size;
-    const pieces = createReadStream(path);
-    return await readHistory(
-      withProgress(pieces, (readBytes) => {
-        // A pipe has the size 0.
-        bar.show(sizeBytes === 0 ? null : readBytes / sizeBytes, `${grouped(readBytes / 1_000_000)} MB`);
-      }),
-      basename(given),
-    );
+    requireConsistencyModels(model === undefined ? models : [modelNamed(model)], consistencyModels);
   } catch (error) {
-    throw isFileSystemError(error) ? unreadable(given, error) : error;
-  } finally {
-    bar.clear();
+    throw error instanceof ChoiceError ? new UserError(error.message) : error;
   }
 }
 
-async function* withProgress(
-  pieces: AsyncIterable<Uint8Array>,
-  show: (readBytes: number) => void,
-): AsyncGenerator<Uint8Array> {
-  let readBytes = 0;
-  for await (const piece of pieces) {
-    readBytes += piece.length;
-    show(readBytes);
-    yield piece;
-  }
-}
-
-/** Updates the progress bar whenever the checker reads the clock. */
-function judgeWithProgress(history: History, shell: Shell): Verdict {
-  const bar = createProgressBar(shell.err, "checking");
-  const startedMs = performance.now();
-  const operations = count(history.operations.length, "operation");
-  try {
-    return judge(history, {
-      nowMs: () => {
-        const nowMs = performance.now();
-        bar.show(null, `${operations}, ${Math.round((nowMs - startedMs) / 1_000)} s`);
-        return nowMs;
-      },
+/** One line for each file. A file that is refused does not stop the others. */
+async function checkSeveral(
+  shell: Shell,
+  checker: Checker,
+  files: readonly string[],
+  { json, ...question }: CheckCommandOptions,
+): Promise<ExitStatus> {
+  const paint = painter(shell.out.isColoured);
+  const width = files.reduce((widest, { length }) => Math.max(widest, length), 0);
+  const documents: object[] = [];
+  const statuses = new Set<ExitStatus>();
+  for (const file of files) {
+    const result = await verdictOn(shell, checker, file, question).catch((error: unknown) => {
+      if (error instanceof UserError) return { verdict: null, error: error.message };
+      throw error;
     });
+    statuses.add(result.verdict === null ? exitStatus.usage : statusOf(result.verdict));
+    if (json === true) documents.push({ file, ...result });
+    else if (result.verdict === null)
+      shell.out.write(`${paint("red", "ERROR")}    ${file.padEnd(width)}  ${result.error}\n`);
+    else {
+      const word = verdictWord(result.verdict, paint) + (result.verdict === "valid" ? "  " : "");
+      shell.out.write(`${word}  ${file.padEnd(width)}  ${[summaryOf(result, question), ...result.notes].join(". ")}\n`);
+    }
+  }
+  if (json === true) shell.out.write(`${JSON.stringify(documents, null, 2)}\n`);
+  return (
+    [exitStatus.usage, exitStatus.failed, exitStatus.unknown].find((each) => statuses.has(each)) ?? exitStatus.done
+  );
+}
+
+async function verdictOn(shell: Shell, checker: Checker, given: string, question: Question): Promise<AnyVerdict> {
+  if (given === "") throw new UserError("The name of the history is empty: give a file, or - for standard input.");
+  const name = given === "-" ? "standard input" : basename(given);
+  const tooLarge = new UserError(
+    `${name}: it is larger than ${historyBytesMax / 2 ** 30} GiB, the limit for a history. Split it by keys, or record a shorter one.`,
+  );
+  const reading = createProgressBar(shell.err, "reading");
+  const checking = createProgressBar(shell.err, "checking");
+  let ticker: NodeJS.Timeout | undefined;
+
+  async function* pieces(source: AsyncIterable<Uint8Array>, sizeBytes: number): AsyncGenerator<Uint8Array> {
+    let readBytes = 0;
+    for await (const piece of source) {
+      readBytes += piece.length;
+      if (readBytes > historyBytesMax) throw tooLarge;
+      // A pipe has the size 0.
+      reading.show(sizeBytes === 0 ? null : readBytes / sizeBytes, `${grouped(readBytes / 1_000_000)} MB`);
+      yield piece;
+    }
+    const startedMs = performance.now();
+    ticker = setInterval(() => checking.show(null, `${Math.round((performance.now() - startedMs) / 1_000)} s`), 100);
+  }
+
+  try {
+    if (given === "-") return await checker.check({ name, question }, pieces(shell.input, 0));
+    const path = resolve(shell.folder, given);
+    const { size } = statSync(path);
+    if (size > historyBytesMax) throw tooLarge;
+    return await checker.check({ name, question }, pieces(bytesOf(path), size));
+  } catch (error) {
+    throw error instanceof Error && "syscall" in error ? unreadable(given, error) : error;
   } finally {
-    bar.clear();
+    clearInterval(ticker);
+    reading.clear();
+    checking.clear();
   }
 }
 
-function isFileSystemError(error: unknown): boolean {
-  return error instanceof Error && "syscall" in error;
+/** Opens the file only when its first piece is needed, so that an error of opening has a receiver. */
+async function* bytesOf(path: string): AsyncGenerator<Uint8Array> {
+  yield* createReadStream(path, { highWaterMark: 1 << 18 });
 }
 
-function textOf(verdict: Verdict, { out }: Shell): string {
+/** `3 operations of 2 processes on 1 key: 3 ok`, and the model. */
+function summaryOf({ checks, reason, statistics, model }: AnyVerdict, question: Question): string {
+  if (checks.length === 0) return reason;
+  const keys = statistics.keys === 0 ? "" : ` on ${count(statistics.keys, "key")}`;
+  const choice = model === null ? "" : `; model ${model}${question.model === undefined ? " (inferred)" : ""}`;
+  return (
+    `${count(statistics.operations, "operation")} of ${count(statistics.processes, "process", "processes")}${keys}: ` +
+    `${outcomesText(statistics)}${choice}`
+  );
+}
+
+function textOf(verdict: AnyVerdict, question: Question, { out }: Shell): string {
   const paint = painter(out.isColoured);
-  const { statistics, progress, diagram } = verdict;
   const marks = { valid: paint("green", "✓"), invalid: paint("red", "✗"), unknown: paint("yellow", "?") };
-  const lines = [
-    `${verdictWord(verdict.verdict, paint)}  ${count(statistics.operations, "operation")} of ` +
-      `${count(statistics.processes, "process", "processes")} on ${count(statistics.keys, "key")}: ` +
-      outcomesText(statistics),
-    "",
-    ...verdict.checks.flatMap((each) => [
-      `${marks[each.verdict]} ${each.name}`,
-      ...wrapped(each.reason, out.columns - 5).map((line) => `    ${line}`),
-    ]),
-  ];
-  if (progress.longestStallAtUs !== null) {
-    const stall = `longest time without an answer: ${seconds(progress.longestStallUs)}, from ${seconds(progress.longestStallAtUs)}`;
-    lines.push(`  ${stall}`);
+  const checks = verdict.checks.flatMap((each) => [
+    `${marks[each.verdict]} ${each.name}`,
+    ...wrapped(each.reason, out.columns - 5).map((line) => `    ${line}`),
+  ]);
+  if ("progress" in verdict && verdict.progress.longestStallAtUs !== null) {
+    const { longestStallUs, longestStallAtUs } = verdict.progress;
+    checks.push(`  longest time without an answer: ${seconds(longestStallUs)}, from ${seconds(longestStallAtUs)}`);
   }
-  if (diagram !== "") lines.push("", ...diagram.split("\n").map((line) => `  ${line}`));
-  return `${lines.join("\n")}\n`;
+  const paragraphs = [
+    `${verdictWord(verdict.verdict, paint)}  ${summaryOf(verdict, question)}`,
+    checks.join("\n"),
+    verdict.diagram.replaceAll(/^(?=.)/gm, "  "),
+    ...verdict.notes.map((note) => wrapped(note, out.columns - 1).join("\n")),
+  ];
+  return `${paragraphs.filter((paragraph) => paragraph !== "").join("\n\n")}\n`;
 }

@@ -1,9 +1,11 @@
 /** The commands of `adrift`. Each one's module is loaded only when it is called. */
 
+import { Option } from "commander";
 import { adrift } from "../invocation.ts";
 import type { Shell } from "../shell.ts";
 import { version } from "../version.ts";
 import { addCardCommands } from "./cards/commands.ts";
+import type { CheckCommandOptions } from "./check.ts";
 import { addClientCommands } from "./client/commands.ts";
 import type { DemoOptions } from "./demo.ts";
 import type { FuzzOptions } from "./fuzz.ts";
@@ -103,11 +105,21 @@ export function createCommandLine(shell: Shell): CommandLine {
 
   program
     .command("check")
-    .description("print the verdict on any history file")
-    .argument("<history>", "a history.jsonl, or - for standard input")
+    .description("print the verdict on history files, of Adrift or of Jepsen")
+    .argument("<history...>", "files in JSON or EDN, Jepsen's history.txt or log, or - for standard input")
+    .option("--model <model>", "the meaning of Jepsen's operations (default: the only model that fits)", keywordOption)
+    .option("--consistency-models <names>", "what transactions must obey, with commas between", (names: string) =>
+      names.split(",").map(keywordOption),
+    )
+    .addOption(
+      new Option(
+        "--equal-times <meaning>",
+        "whether events with the same time are ordered as in the file (the default)",
+      ).choices(["ordered", "concurrent"]),
+    )
     .option("--json", "print one JSON document and nothing else")
-    .action((history: string, options: { json?: true }) =>
-      exitWith(import("./check.ts").then(({ check }) => check(shell, history, options))),
+    .action((files: readonly string[], options: CheckCommandOptions) =>
+      exitWith(import("./check.ts").then(({ check }) => check(shell, files, options))),
     );
 
   program
@@ -137,6 +149,15 @@ export function createCommandLine(shell: Shell): CommandLine {
 
   for (const add of commandGroups) add(program, shell, exitWith);
   return { execute };
+}
+
+/** A name as Clojure or a person may write it: `:serializable`, `Read committed`. */
+function keywordOption(text: string): string {
+  return text
+    .trim()
+    .replace(/^:/, "")
+    .toLowerCase()
+    .replaceAll(/[\s_\p{Dash}]+/gu, "-");
 }
 
 /** The benches that the page can show as they run. */

@@ -1,0 +1,192 @@
+/** The verdict of `adrift check` on a history of any format. */
+
+import { Budget, checkLimits } from "./budget.ts";
+import { judge, type Verdict, type VerdictName } from "./check.ts";
+import { concurrentOrder, firstTie, type Moment } from "./equal-times.ts";
+import type { AnyHistory } from "./formats.ts";
+import { HistoryError } from "./history.ts";
+import { ChoiceError, inferModel, modelNamed, requireConsistencyModels } from "./jepsen/choice.ts";
+import { type JepsenOperation, OperationError } from "./jepsen/event.ts";
+import { withKeys } from "./jepsen/keys.ts";
+import type { Finding, ModelOptions } from "./jepsen/model.ts";
+import type { JepsenHistory } from "./jepsen/pairing.ts";
+import { checkKeys, diagramOfFinding } from "./jepsen/verdict.ts";
+import { type History, historyOf, type Operation } from "./operations.ts";
+
+/** The options of `adrift check` that affect the verdict. Plain JSON. */
+export type Question = Omit<ModelOptions, "budget"> & {
+  readonly model?: string;
+  readonly equalTimes?: "ordered" | "concurrent";
+};
+
+/** The verdict on a file. Plain JSON. */
+export type AnyVerdict = (Verdict | JepsenVerdict) & {
+  /** `null` for our own format, whose operations have one meaning, and if nothing was checked. */
+  readonly model: string | null;
+  /** What the user should know about the verdict, in whole sentences. */
+  readonly notes: readonly string[];
+};
+
+type JepsenVerdict = Required<Omit<Finding, "name">> & {
+  readonly checks: readonly Required<Finding>[];
+  readonly statistics: Omit<Verdict["statistics"], "durationUs" | "configurationsExplored" | "configurationsMax">;
+};
+
+/**
+ * Checks a history.
+ *
+ * @param file The name of the file, for messages.
+ * @throws ChoiceError if the question does not suit the history; HistoryError if an operation does not suit the model.
+ */
+export function judgeAny(read: AnyHistory, file: string, question: Question, nowMs: () => number): AnyVerdict {
+  if (read.history.operations.length === 0) return undecided("The file has no operations, so nothing was checked.");
+  if (read.format === "history.jsonl") return judgeOwn(read.history, file, question, nowMs);
+  try {
+    return judgeJepsen(read.history, file, question, nowMs);
+  } catch (error) {
+    if (!(error instanceof OperationError)) throw error;
+    throw new HistoryError(`${file}, line`, error.operation.invokeLine, error.message);
+  }
+}
+
+/** The verdict `unknown` without any check. */
+export function undecided(reason: string): AnyVerdict {
+  return { ...judge(historyOf([])), verdict: "unknown", reason, checks: [], model: null, notes: [] };
+}
+
+function judgeOwn(history: History, file: string, question: Question, nowMs: () => number): AnyVerdict {
+  if (question.model !== undefined && question.model !== "cas-register" && question.model !== "kv") {
+    throw new ChoiceError(
+      `${file} has the fields of a history.jsonl, which is checked for linearizability. ` +
+        `The model ${question.model} needs Jepsen's fields: process, type, f and value.`,
+    );
+  }
+  requireConsistencyModels([], question.consistencyModels);
+  const { result, notes } = withEqualTimes<Operation, Verdict>(history.operations, question, {
+    momentsOf: ({ process, invokeLine, completeLine, invokedAtUs, completedAtUs }) =>
+      momentsOfEnds(process, [invokeLine, invokedAtUs, invokeLine], [completeLine, completedAtUs, completeLine]),
+    check(moved) {
+      if (moved.size === 0) return judge(history, { nowMs });
+      const operations = history.operations.map((each) => movedLines(each, moved));
+      operations.sort((a, b) => a.invokeLine - b.invokeLine);
+      const byKey = new Map([...history.byKey.keys()].map((key): [string, Operation[]] => [key, []]));
+      for (const operation of operations) byKey.get(operation.key)?.push(operation);
+      const verdict = judge({ ...history, operations, byKey }, { nowMs });
+      const back = new Map([...moved].map(([from, to]) => [to, from]));
+      const restored = <Part extends Pick<Verdict, "operations">>(part: Part): Part => ({
+        ...part,
+        operations: part.operations.map((each) => movedLines(each, back)),
+      });
+      return { ...restored(verdict), checks: verdict.checks.map(restored) };
+    },
+  });
+  return { ...result, model: null, notes: [...notes, ...notesOnOutcomes(result.statistics)] };
+}
+
+function movedLines(operation: Operation, moved: Moves): Operation {
+  const { invokeLine, completeLine } = operation;
+  return {
+    ...operation,
+    invokeLine: moved.get(invokeLine) ?? invokeLine,
+    completeLine: moved.get(completeLine ?? 0) ?? completeLine,
+  };
+}
+
+function judgeJepsen(history: JepsenHistory, file: string, question: Question, nowMs: () => number): AnyVerdict {
+  const operations = withKeys(history.operations);
+  const model = question.model === undefined ? inferModel(operations, file) : modelNamed(question.model);
+  requireConsistencyModels([model], question.consistencyModels);
+  const { result, notes } = withEqualTimes<JepsenOperation, Finding>(operations, question, {
+    momentsOf: (each) =>
+      momentsOfEnds(
+        each.process,
+        [each.invokePosition, each.invokedAtNs, each.invokeLine],
+        [each.completePosition, each.completedAtNs, each.completeLine],
+      ),
+    check(moved) {
+      const ordered = moved.size === 0 ? operations : movedPositions(operations, moved);
+      return checkKeys(ordered, model, { ...question, budget: new Budget(checkLimits, nowMs) });
+    },
+  });
+  const count = (outcome: JepsenOperation["outcome"]): number =>
+    operations.reduce((sum, each) => (each.outcome === outcome ? sum + 1 : sum), 0);
+  const statistics = {
+    events: history.events,
+    operations: operations.length,
+    ok: count("ok"),
+    fail: count("fail"),
+    info: count("info"),
+    processes: new Set(operations.map(({ process }) => process)).size,
+    keys: new Set(operations.flatMap(({ key }) => key ?? [])).size,
+  };
+  const check = { ...result, diagram: diagramOfFinding(result) };
+  return {
+    verdict: check.verdict,
+    reason: check.reason,
+    operations: check.operations,
+    diagram: check.diagram,
+    checks: [check],
+    statistics,
+    model: model.name,
+    notes: [...history.notes, ...notes, ...notesOnOutcomes(statistics)],
+  };
+}
+
+function movedPositions(operations: readonly JepsenOperation[], moved: Moves): readonly JepsenOperation[] {
+  return operations
+    .map((operation) => ({
+      ...operation,
+      invokePosition: moved.get(operation.invokePosition) ?? operation.invokePosition,
+      completePosition: moved.get(operation.completePosition ?? 0) ?? operation.completePosition,
+    }))
+    .sort((a, b) => a.invokePosition - b.invokePosition);
+}
+
+function notesOnOutcomes({ ok }: { readonly ok: number }): readonly string[] {
+  return ok === 0 ? ["No operation completed with ok, so the history shows nothing about the system."] : [];
+}
+
+type Moves = ReadonlyMap<number, number>;
+type LinedMoment = Moment & { readonly line: number };
+type End = readonly [position: number | null, time: number | null, line: number | null];
+
+function momentsOfEnds(process: string, ...ends: readonly [invocation: End, completion: End]): readonly LinedMoment[] {
+  return ends.flatMap(([position, time, line], index) =>
+    position === null || line === null ? [] : [{ process, isInvocation: index === 0, position, time, line }],
+  );
+}
+
+/** What differs between the formats when events change their places. */
+type Ordered<Op, Result> = {
+  readonly momentsOf: (operation: Op) => readonly LinedMoment[];
+  /** Checks the history after some of its events have moved. */
+  readonly check: (moved: Moves) => Result;
+};
+
+/** Checks a history in the order that the user asked for, and notes if equal times decide an `invalid`. */
+function withEqualTimes<Op, Result extends { readonly verdict: VerdictName; readonly operations: readonly Op[] }>(
+  operations: readonly Op[],
+  { equalTimes }: Question,
+  { momentsOf, check }: Ordered<Op, Result>,
+): { result: Result; notes: readonly string[] } {
+  if (equalTimes === "concurrent") {
+    const { moved, overlapsOwn } = concurrentOrder(operations.flatMap(momentsOf));
+    const result = check(moved);
+    const note =
+      "Several processes complete an operation and invoke their next one at the same time. " +
+      "Some of these operations of one process count as concurrent too.";
+    return { result, notes: overlapsOwn && result.verdict === "valid" ? [note] : [] };
+  }
+  const result = check(new Map());
+  if (result.verdict !== "invalid") return { result, notes: [] };
+  const moments = operations.flatMap(momentsOf);
+  const tie = firstTie(result.operations.flatMap(momentsOf)) ?? firstTie(moments);
+  const otherwise = tie === null ? "invalid" : check(concurrentOrder(moments).moved).verdict;
+  if (tie === null || otherwise === "invalid") return { result, notes: [] };
+  const [{ line: first }, { line: second }] = tie;
+  const note =
+    `The verdict ${otherwise === "valid" ? "depends" : "may depend"} on the order of events that have the same time, ` +
+    `such as ${first === second ? `two in line ${first}` : `those in lines ${first} and ${second}`}. ` +
+    `With --equal-times concurrent, such events count as concurrent, and the verdict is ${otherwise}.`;
+  return { result, notes: [note] };
+}

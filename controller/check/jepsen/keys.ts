@@ -1,0 +1,58 @@
+/** Finds the keys of a history. Operations on different keys are independent, so each key is checked by itself. */
+
+import type { Json } from "../../../device/json.ts";
+import { show } from "../history.ts";
+import { isPair } from "../operations.ts";
+import { type JepsenOperation, OperationError } from "./event.ts";
+import { nameOf } from "./notation.ts";
+
+/**
+ * Takes the keys off the values, if these are the pairs `[key value]` of `jepsen.independent`.
+ *
+ * @throws OperationError if only some operations have a key.
+ */
+export function withKeys(operations: readonly JepsenOperation[]): readonly JepsenOperation[] {
+  const keyless = operations.filter(({ key }) => key === null);
+  const [first] = keyless;
+  if (first === undefined) return operations;
+  if (keyless.length < operations.length) {
+    throw new OperationError(first, '"key" is missing, although other operations have one.');
+  }
+  return operations.some(isReadOfKey) || operations.every(mayHaveKey) ? operations.map(withKey) : operations;
+}
+
+/** The operations of each key, in the order of their invocations. Without keys, all are under `null`. */
+export function byKey(operations: readonly JepsenOperation[]): ReadonlyMap<string | null, readonly JepsenOperation[]> {
+  const groups = new Map<string | null, JepsenOperation[]>();
+  for (const operation of operations) {
+    const group = groups.get(operation.key);
+    if (group === undefined) groups.set(operation.key, [operation]);
+    else group.push(operation);
+  }
+  return groups;
+}
+
+/** A read has no argument, so `[key nil]` can only name a key. */
+function isReadOfKey({ f, value }: JepsenOperation): boolean {
+  return (f === "read" || f === "get") && isPair(value) && value[1] === null;
+}
+
+/** A cas without a key and a transaction of two steps are pairs too. */
+function mayHaveKey({ f, value }: JepsenOperation): boolean {
+  return isPair(value) && typeof value[0] !== "object" && (f !== "cas" || isPair(value[1]));
+}
+
+function withKey(operation: JepsenOperation): JepsenOperation {
+  const { value, result } = operation;
+  const refuse = (what: string, found: Json): OperationError =>
+    new OperationError(
+      operation,
+      `${what} is ${show(found)}; in a history of independent keys it must be [key value].`,
+    );
+  if (!isPair(value)) throw refuse("the value", value);
+  const key = nameOf(value[0]);
+  if (result === null && !isReadOfKey(operation)) return { ...operation, key, value: value[1] };
+  if (operation.outcome !== "ok") return { ...operation, key, value: value[1] };
+  if (!isPair(result) || nameOf(result[0]) !== key) throw refuse(`the result for key ${show(value[0])}`, result);
+  return { ...operation, key, value: value[1], result: result[1] };
+}

@@ -1,0 +1,112 @@
+/** The models that promise linearizability. Each translates its operations into those of our own histories. */
+
+import { findMiscounts } from "../exactly-once.ts";
+import { countOf } from "../explain.ts";
+import { show } from "../history.ts";
+import { linearize } from "../linearize.ts";
+import { isPair, type Operation } from "../operations.ts";
+import { shrink } from "../shrink.ts";
+import { type JepsenOperation, OperationError } from "./event.ts";
+import type { Finding, Model, ModelOptions } from "./model.ts";
+
+/** What an operation does to its key; `null` if nothing. */
+type Meaning = Pick<Operation, "op" | "value" | "result"> | null;
+type Meanings = Readonly<Record<string, (operation: JepsenOperation) => Meaning>>;
+
+/** A register that is `nil` at first. A failed cas had no effect, and shows nothing about the value. */
+export const casRegister = linearizableModel("cas-register", ["write", "cas"], {
+  read: ({ result }) => ({ op: "read", value: undefined, result }),
+  // As in Knossos, the value of the completion counts: a client may choose it after the invocation.
+  write: ({ value, result }) => ({ op: "write", value: result ?? value, result: undefined }),
+  cas: (operation) => {
+    const { value, result } = operation;
+    const pair = isPair(result) ? result : value;
+    if (isPair(pair)) return { op: "cas", value: pair, result: result !== false };
+    throw new OperationError(operation, `the value of a cas must be [expected new], not ${show(value)}.`);
+  },
+});
+
+/** A lock that is free at first. As in Knossos, any process may release it. */
+export const mutex = linearizableModel("mutex", ["acquire", "release"], {
+  acquire: () => ({ op: "cas", value: [null, true], result: true }),
+  release: () => ({ op: "cas", value: [true, null], result: true }),
+});
+
+/** Porcupine's key-value store, in which an absent key and the empty text are the same. */
+export const keyValue = linearizableModel("kv", ["get", "put", "append"], {
+  get: ({ result }) => ({ op: "read", value: undefined, result: result === "" ? null : result }),
+  put: ({ value }) => ({ op: "write", value: value === "" ? null : value, result: undefined }),
+  append: (operation) => {
+    const { value } = operation;
+    if (typeof value === "string") return value === "" ? null : { op: "append", value, result: undefined };
+    throw new OperationError(operation, `the value of an append must be a text, not ${show(value)}.`);
+  },
+});
+
+/** @param typical The functions that no other model has. */
+function linearizableModel(name: string, typical: readonly string[], table: Meanings): Model {
+  const meanings = new Map(Object.entries(table));
+
+  function meaningOf(operation: JepsenOperation): Meaning {
+    const meaning = meanings.get(operation.f ?? "");
+    if (meaning !== undefined) return meaning(operation);
+    const known = [...meanings.keys()].join(", ");
+    throw new OperationError(operation, `"f" is ${show(operation.f)}; the model ${name} has only ${known}.`);
+  }
+  return {
+    name,
+    fits: (operations) =>
+      operations.every(({ f }) => meanings.has(f ?? "")) && operations.some(({ f }) => typical.includes(f ?? "")),
+    check: (operations, options) => check(operations, meaningOf, options),
+  };
+}
+
+function check(
+  operations: readonly JepsenOperation[],
+  meaningOf: (operation: JepsenOperation) => Meaning,
+  { budget }: ModelOptions,
+): Finding {
+  const name = "linearizable";
+  const translated = operations.flatMap((operation) => translate(operation, meaningOf(operation)));
+  const invalid = (contradiction: readonly Operation[]): Finding => {
+    const positions = new Set(contradiction.map(({ invokeLine }) => invokeLine));
+    const shown = operations.filter(({ invokePosition }) => positions.has(invokePosition));
+    const reason =
+      shown.length === 1
+        ? "No order of the other operations explains the result of this one."
+        : `These ${shown.length} operations contradict each other: in whatever order they took effect, each at one ` +
+          "moment between its invocation and its completion, clients cannot have seen what they saw.";
+    return { name, verdict: "invalid", reason, operations: shown };
+  };
+  const [miscount] = findMiscounts({ byKey: new Map([["", translated]]) });
+  if (miscount !== undefined) return invalid(miscount.operations);
+  const outcome = linearize(translated, budget);
+  if (outcome.verdict === "invalid") return invalid(shrink(translated, outcome.at));
+  const reason =
+    outcome.verdict === "valid"
+      ? `One order of ${countOf(operations.length, "operation")} explains all results, and agrees with real time.`
+      : `No verdict, because ${outcome.reason}. Try a shorter history, or one with fewer concurrent or unanswered operations.`;
+  return { name, verdict: outcome.verdict, reason, operations: [] };
+}
+
+/** Positions take the place of lines, which define real time for the search. */
+function translate(operation: JepsenOperation, meaning: Meaning): readonly Operation[] {
+  if (meaning === null) return [];
+  const { process, outcome, invokePosition, completePosition } = operation;
+  return [
+    {
+      process,
+      op: meaning.op,
+      key: "",
+      value: meaning.value,
+      result: outcome === "ok" ? meaning.result : undefined,
+      outcome,
+      board: null,
+      token: null,
+      invokedAtUs: invokePosition,
+      completedAtUs: completePosition,
+      invokeLine: invokePosition,
+      completeLine: completePosition,
+    },
+  ];
+}

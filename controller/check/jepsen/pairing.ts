@@ -1,0 +1,178 @@
+/** Pairs Jepsen's events into operations. As in Jepsen, the order of the events is real time. */
+
+import type { Json } from "../../../device/json.ts";
+import { eventTypes, type Fields, HistoryError, misfit, show, showName } from "../history.ts";
+import type { JepsenEvent, JepsenOperation } from "./event.ts";
+import { nameOf } from "./notation.ts";
+
+/** The operations of a file. */
+export type JepsenHistory = {
+  /** In the order of their invocations. */
+  readonly operations: readonly JepsenOperation[];
+  /** The events of clients. */
+  readonly events: number;
+  /** What the user should know about how the file was read, in whole sentences. */
+  readonly notes: readonly string[];
+};
+
+type Draft = { -readonly [Field in keyof JepsenOperation]: JepsenOperation[Field] };
+
+/** Jepsen's threads take the time before they add an event, so times may decrease a little. */
+const disorderNsMax = 1e9;
+
+/** Builds a history from the fields of events, given in order. */
+export class Pairing {
+  readonly #place: string;
+  readonly #operations: Draft[] = [];
+  readonly #open = new Map<string, Draft>();
+  /** Transactions that were recorded without an invocation, as in Elle's examples. Empty if there is any invocation. */
+  readonly #uninvoked: JepsenEvent[] = [];
+  #events = 0;
+  #originNs: bigint | null = null;
+  #latestNs = 0;
+  /** The first line whose time is far before that of an earlier line. */
+  #disorderLine: number | null = null;
+
+  /** @param place What the line numbers count, for messages: `history.edn, line`. */
+  constructor(place: string) {
+    this.#place = place;
+  }
+
+  /** @throws HistoryError if the fields are no event, or the event cannot follow the previous ones. */
+  add(fields: Fields, line: number): void {
+    const event = this.#eventOf(fields, line);
+    if (event === null) return;
+    const open = this.#open.get(event.process);
+    if (event.type === "invoke") this.#invoke(event, open);
+    else if (open !== undefined) this.#complete(open, event);
+    else if (this.#operations.length === 0 && isTransaction(event)) this.#uninvoked.push(event);
+    // Any process may log an `info` that completes nothing.
+    else if (event.type !== "info") throw this.#withoutInvocation(event);
+  }
+
+  /** The history of all added events. Open operations have the outcome `info`. */
+  finish(): JepsenHistory {
+    const notes: string[] = [];
+    const uninvoked = this.#uninvoked.splice(0);
+    if (uninvoked.length > 0) {
+      notes.push("The history has no invocations, so all transactions count as concurrent.");
+      const begun = uninvoked.map((event) => ({ event, operation: this.#begin({ ...event, timeNs: null }) }));
+      for (const { event, operation } of begun) this.#complete(operation, event);
+    }
+    if (this.#disorderLine !== null) {
+      notes.push(
+        `The time in line ${this.#disorderLine} is more than 1 s before that of an earlier event. Only the order of ` +
+          "the events counts: if the file was joined from several, sort it by time.",
+      );
+    }
+    return { operations: this.#operations, events: this.#events - uninvoked.length, notes };
+  }
+
+  /** `null` for an event of the nemesis. */
+  #eventOf(fields: Fields, line: number): JepsenEvent | null {
+    const { process = null, f = null, key = null, value, time } = fields;
+    if (keywordOf(process) === "nemesis") return null;
+    const type = eventTypes.get(keywordOf(fields["type"]));
+    if (type === undefined) throw this.#refuse(line, misfit(fields, "type", "invoke, ok, fail or info"));
+    if (process === null) throw this.#refuse(line, misfit(fields, "process", "the number of a client"));
+    if (
+      type === "ok" &&
+      (value ?? null) === null &&
+      (fields["result"] ?? null) !== null &&
+      /read|get/.test(nameOf(f))
+    ) {
+      throw this.#refuse(line, 'with Jepsen\'s field names, the result of a read belongs in "value", not in "result".');
+    }
+    const timeNs = this.#sinceOriginNs(time);
+    if (timeNs !== null && timeNs < this.#latestNs - disorderNsMax) this.#disorderLine ??= line;
+    this.#latestNs = Math.max(this.#latestNs, timeNs ?? 0);
+    return {
+      process: nameOf(process),
+      type,
+      f: keywordOf(f),
+      value: value ?? null,
+      key: key === null ? null : nameOf(key),
+      timeNs,
+      line,
+    };
+  }
+
+  /** Nanoseconds since 1970 are too large for a number, but their differences are not. */
+  #sinceOriginNs(time: Json | undefined): number | null {
+    const isDigits = typeof time === "string" && /^-?\d{1,30}$/.test(time);
+    if (typeof time !== "number" && !isDigits) return null;
+    this.#originNs ??= BigInt(typeof time === "number" ? Math.trunc(time) : time);
+    return typeof time === "number" ? time - Number(this.#originNs) : Number(BigInt(time) - this.#originNs);
+  }
+
+  #invoke(event: JepsenEvent, open: Draft | undefined): void {
+    const [uninvoked] = this.#uninvoked;
+    if (uninvoked !== undefined) throw this.#withoutInvocation(uninvoked);
+    if (open !== undefined) {
+      throw this.#refuse(
+        event.line,
+        `process ${showName(event.process)} invokes while its operation of line ${open.invokeLine} is open; ` +
+          "that one must first complete with ok, fail or info.",
+      );
+    }
+    this.#open.set(event.process, this.#begin(event));
+  }
+
+  #begin({ process, f, key, value, timeNs, line }: JepsenEvent): Draft {
+    this.#events += 1;
+    const operation: Draft = {
+      process,
+      f,
+      key,
+      value,
+      result: null,
+      outcome: "info",
+      invokePosition: this.#events,
+      completePosition: null,
+      invokeLine: line,
+      completeLine: null,
+      invokedAtNs: timeNs,
+      completedAtNs: null,
+    };
+    this.#operations.push(operation);
+    return operation;
+  }
+
+  #complete(open: Draft, event: JepsenEvent): void {
+    for (const field of ["f", "key"] as const) {
+      if (event[field] === null || event[field] === open[field]) continue;
+      throw this.#refuse(
+        event.line,
+        `"${field}" is ${show(event[field])}, but ${show(open[field])} in the invocation of process ` +
+          `${showName(event.process)} in line ${open.invokeLine}; both must be the same.`,
+      );
+    }
+    this.#events += 1;
+    open.outcome = event.type === "invoke" ? "info" : event.type;
+    open.result = event.type === "ok" ? event.value : null;
+    open.completePosition = this.#events;
+    open.completeLine = event.line;
+    open.completedAtNs = event.timeNs;
+    this.#open.delete(event.process);
+  }
+
+  #withoutInvocation({ process, type, line }: JepsenEvent): HistoryError {
+    return this.#refuse(
+      line,
+      `process ${showName(process)} has no open operation that "${type}" could complete; an "invoke" must come first.`,
+    );
+  }
+
+  #refuse(line: number, problem: string): HistoryError {
+    return new HistoryError(this.#place, line, problem);
+  }
+}
+
+/** Some converters to JSON keep the colon of a keyword, and some languages print its name in capitals. */
+function keywordOf(value: Json | undefined): string | null {
+  return value === undefined || value === null ? null : nameOf(value).replace(/^:/, "").toLowerCase();
+}
+
+function isTransaction({ f, value }: JepsenEvent): boolean {
+  return (f === null || f === "txn") && Array.isArray(value);
+}

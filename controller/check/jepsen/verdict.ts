@@ -1,0 +1,73 @@
+/** Checks the operations of a Jepsen history against a model, key by key. */
+
+import type { Json } from "../../../device/json.ts";
+import { isEqual } from "../../../device/machine/json-equal.ts";
+import { barsOf, countOf } from "../explain.ts";
+import { show, showName } from "../history.ts";
+import type { JepsenOperation } from "./event.ts";
+import { byKey } from "./keys.ts";
+import type { Finding, Model, ModelOptions } from "./model.ts";
+
+/** The finding of the first invalid key; otherwise that of the first undecided one; otherwise one for all keys. */
+export function checkKeys(operations: readonly JepsenOperation[], model: Model, options: ModelOptions): Finding {
+  const keys = byKey(operations);
+  let decisive: Finding | null = null;
+  for (const [key, ofKey] of keys) {
+    const finding = model.check(ofKey, options);
+    const named = key === null ? finding : { ...finding, reason: `Key ${show(key)}: ${finding.reason}` };
+    if (named.verdict === "invalid") return named;
+    if (decisive === null || (decisive.verdict === "valid" && named.verdict === "unknown")) decisive = named;
+  }
+  if (decisive === null) return model.check([], options);
+  if (decisive.verdict !== "valid" || keys.size === 1) return decisive;
+  return { ...decisive, reason: `Each of ${keys.size} keys is valid by itself. ${decisive.reason}` };
+}
+
+/**
+ * The model's own diagram, and one line for each operation of the finding, with a bar as in `diagramOf`.
+ *
+ * ```
+ * line 1  process 0  ├──┤           write 1
+ * line 3  process 1        ├──┤     read → 2
+ * ```
+ */
+export function diagramOfFinding({ operations, diagram = "" }: Finding): string {
+  const drawn = operations.toSorted((a, b) => a.invokePosition - b.invokePosition).slice(-drawnMax);
+  const bars = barsOf(
+    drawn.map(({ invokePosition, completePosition, outcome }) => ({
+      invokeLine: invokePosition,
+      completeLine: completePosition,
+      outcome,
+    })),
+  );
+  const lines = padded(drawn.map(({ invokeLine }) => `line ${invokeLine}`));
+  const processes = padded(drawn.map(({ process }) => `process ${showName(process)}`));
+  const rows = drawn.map((operation, at) => `${lines[at]}  ${processes[at]}  ${bars[at]}${describe(operation)}`);
+  if (operations.length > drawnMax) rows.unshift(`… ${countOf(operations.length - drawnMax, "operation")} before`);
+  return [diagram, rows.join("\n")].filter((part) => part !== "").join("\n\n");
+}
+
+const drawnMax = 16;
+const valueLengthMax = 120;
+const textLengthMax = 48;
+
+/** `write 1`, `read → 1`, `cas [1,2] → ?`. A transaction's result repeats its steps, so only that is shown. */
+function describe({ f, value, result, outcome }: JepsenOperation): string {
+  const name = showName(f ?? "txn");
+  const given = value === null ? name : `${name} ${showValue(value)}`;
+  if (outcome !== "ok") return `${given} → ${outcome === "info" ? "?" : "failed"}`;
+  if (name === "read" || name === "get") return `${name} → ${showValue(result)}`;
+  if (result === null || isEqual(value, result)) return given;
+  return name === "txn" ? `${name} ${showValue(result)}` : `${given} → ${showValue(result)}`;
+}
+
+/** Texts that grow by appends differ at their ends. */
+function showValue(value: Json): string {
+  const isLongText = typeof value === "string" && value.length > textLengthMax;
+  return show(isLongText ? `…${value.slice(-textLengthMax)}` : value, valueLengthMax);
+}
+
+function padded(texts: readonly string[]): readonly string[] {
+  const width = Math.max(...texts.map(({ length }) => length));
+  return texts.map((text) => text.padEnd(width));
+}

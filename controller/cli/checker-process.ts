@@ -1,0 +1,48 @@
+/** The process that reads and checks histories for `checker.ts`, one after another. */
+
+import { on } from "node:events";
+import { stackOf } from "../../device/errors.ts";
+import { judgeAny } from "../check/any-verdict.ts";
+import { readAnyHistory } from "../check/formats.ts";
+import { HistoryError } from "../check/history.ts";
+import { ChoiceError } from "../check/jepsen/choice.ts";
+import type { CheckerMessage, Job } from "./checker.ts";
+
+const inbox = on(process, "message");
+process.on("disconnect", () => process.exit());
+
+for (;;) {
+  const { name, question } = await ask<Job>({ kind: "ready" });
+  try {
+    const history = await readAnyHistory(pieces(), name);
+    send({ kind: "verdict", verdict: judgeAny(history, name, question, () => performance.now()) });
+  } catch (error) {
+    send(explain(error));
+  }
+}
+
+async function* pieces(): AsyncGenerator<Uint8Array> {
+  for (;;) {
+    const { piece } = await ask<{ piece: Uint8Array | null }>({ kind: "more" });
+    if (piece === null) return;
+    yield piece;
+  }
+}
+
+function explain(error: unknown): CheckerMessage {
+  if (error instanceof HistoryError || error instanceof ChoiceError) return { kind: "refusal", message: error.message };
+  // Maps, arrays and texts have largest sizes of their own.
+  const isTooLarge = error instanceof RangeError && /maximum size|Invalid \w+ length|allocation/.test(error.message);
+  return isTooLarge ? { kind: "full" } : { kind: "fault", stack: stackOf(error) };
+}
+
+async function ask<Answer>(message: CheckerMessage): Promise<Answer> {
+  send(message);
+  const { value } = await inbox.next();
+  return value[0];
+}
+
+function send(message: CheckerMessage): void {
+  // Sending fails only if the command has ended, and then this process exits.
+  process.send?.(message, () => undefined);
+}
