@@ -1,5 +1,6 @@
 /** Converts a bench file to a complete bench: fills in defaults and checks that the parts fit together. */
 
+import { nameOfFile } from "../device/spelling/words.ts";
 import { type CableSurroundings, resolveCables } from "./cables.ts";
 import { resolveCutters } from "./cutters.ts";
 import { type Host, type Named, type Placed, placed, repeated } from "./entries.ts";
@@ -40,7 +41,7 @@ export function resolveBench(file: BenchFile, fileName: string, problems: Proble
   const switchEntries = placed<SwitchEntry>("switches", file.switches ?? ["switch"], (name) => ({ name }));
   checkNames([...boardEntries, ...brokerEntries, ...switchEntries], problems);
 
-  const name = file.name ?? nameFromFile(fileName, problems);
+  const name = file.name ?? nameOfFile(fileName, "bench", 32);
   const timing = resolveTiming(file, problems);
   const brokers = resolveBrokers(brokerEntries, boardEntries, problems);
   const boards = resolveBoards(boardEntries, brokers, problems);
@@ -85,16 +86,6 @@ function checkNames(nodes: readonly Placed<Named>[], problems: Problems): void {
     const message = `"${entry.name}" is reserved: it has another meaning in experiments and commands.`;
     problems.add([...path, "name"], message);
   }
-}
-
-function nameFromFile(fileName: string, problems: Problems): string {
-  const name = (fileName.split(/[/\\]/).at(-1) ?? "").replace(/\.ya?ml$/, "");
-  if (/^[a-z][a-z0-9-]{0,31}$/.test(name)) return name;
-  problems.add(
-    [],
-    `The bench has no name, and "${name}" from the file name is not a valid one. Write one, such as "name: my-bench".`,
-  );
-  return "unnamed";
 }
 
 function resolveTiming(file: BenchFile, problems: Problems): Timing {

@@ -1,6 +1,8 @@
 /** Converts zod's issues to messages with the value found, the values allowed, and a suggestion. */
 
 import * as z from "zod";
+import { colonAdvice } from "../device/spelling/words.ts";
+import { mistakesMax } from "../device/spelling/yaml-document.ts";
 import { closest, suggestion } from "./suggestion.ts";
 
 /** A value or key that does not match the schema. */
@@ -14,12 +16,12 @@ export type Complaint = {
 
 type Issue = z.core.$ZodIssue;
 
-/** All complaints of `schema` about `value`. */
+/** The first complaints of `schema` about `value`. */
 export function schemaComplaints(schema: z.ZodType, value: unknown): readonly Complaint[] {
   const result = schema.safeParse(value, { error: allowedText, reportInput: true });
   if (result.success) return [];
-  const issues = flatten(result.error.issues);
-  return issues.flatMap((issue) => complaints(issue, schema, unknownKeysBeside(issue, issues)));
+  const issues = flatten(result.error.issues.slice(0, mistakesMax));
+  return issues.flatMap((issue) => complaints(issue, schema, unknownKeysBeside(issue, issues))).slice(0, mistakesMax);
 }
 
 function complaints(issue: Issue, schema: z.ZodType, unknownKeys: readonly string[]): readonly Complaint[] {
@@ -29,14 +31,16 @@ function complaints(issue: Issue, schema: z.ZodType, unknownKeys: readonly strin
     return issue.keys.map((key) => ({
       path,
       key,
-      message: (place) => `${place} is not a setting; use one of ${known.join(", ")}.${suggestion(key, known)}`,
+      message: (place) =>
+        `${place} is not a setting; use one of ${known.join(", ")}.${colonAdvice(key) || suggestion(key, known)}`,
     }));
   }
   const missing = issue.input === undefined && path.length > 0;
   // Otherwise a misspelt setting would be reported twice: as unknown and as missing.
   if (missing && unknownKeys.some((key) => closest(key, [String(path.at(-1))]) !== null)) return [];
   const word = writtenWord(issue);
-  const hint = word === null ? "" : suggestion(word, allowedWords(issue));
+  const isForMapping = issue.code === "invalid_type" && issue.expected === "object";
+  const hint = word === null ? "" : (isForMapping && colonAdvice(word)) || suggestion(word, allowedWords(issue));
   return [
     {
       path,

@@ -1,6 +1,7 @@
 /** The schema of `bench.yaml`. `resolve.ts` fills in defaults. Editors show the descriptions by JSON Schema. */
 
 import * as z from "zod";
+import { jsonSchemaText } from "./yaml-file.ts";
 
 const aName = "a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters)";
 const name = z.string({ error: aName }).regex(/^[a-z][a-z0-9-]{0,31}$/, { error: aName });
@@ -225,5 +226,5 @@ export type BenchFile = z.output<typeof benchFile>;
 
 /** The JSON Schema for editors: the text of `bench.schema.json`. */
 export function benchJsonSchema(): string {
-  return `${JSON.stringify(z.toJSONSchema(benchFile, { io: "input" }), null, 2)}\n`;
+  return jsonSchemaText(benchFile);
 }

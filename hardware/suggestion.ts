@@ -1,5 +1,7 @@
 /** Suggestions for misspelt names. */
 
+import { characterAdvice } from "../device/spelling/words.ts";
+
 /**
  * The most similar name in `known`, or `null`. One change (a letter added, removed or replaced, or two neighbours
  * swapped) is allowed for every three letters of `typed`.
@@ -18,10 +20,10 @@ export function closest(typed: string, known: Iterable<string>): string | null {
   return best;
 }
 
-/** ` Did you mean "broker"?` with a leading space, or an empty text without a similar name. */
+/** ` Did you mean "broker"?` with a leading space, or an empty text without a similar name. Names a character outside ASCII. */
 export function suggestion(typed: string, known: Iterable<string>): string {
   const name = closest(typed, known);
-  return name === null ? "" : ` Did you mean "${name}"?`;
+  return characterAdvice(typed) + (name === null ? "" : ` Did you mean "${name}"?`);
 }
 
 /** The message for an unknown name: `there is no broker "brokr" (known: broker). Did you mean "broker"?` */

@@ -1,14 +1,40 @@
-/** Durations as text, such as `300ms`, `5s`, `1.5s`, `2m`, and as whole microseconds. */
+/** Durations as text, such as `300ms`, `1.5 s`, `2 minutes` or `1m30s`, and as whole microseconds. */
 
-const unitsUs: Readonly<Record<string, number>> = { us: 1, ms: 1_000, s: 1_000_000, m: 60_000_000, h: 3_600_000_000 };
+import { plainWord } from "../device/spelling/words.ts";
 
-/** Matches a duration without a sign. */
-export const durationPattern = /^\d{1,9}(\.\d{1,6})?(us|ms|s|m|h)$/;
+const units = [
+  [/^h((ou)?rs?)?$/, 3_600_000_000],
+  [/^m(in(ute)?s?)?$/, 60_000_000],
+  [/^s(ec(ond)?s?)?$/, 1_000_000],
+  [/^(m|milli)s(ec(ond)?s?)?$/, 1_000],
+  [/^([uµμ]|micro)s(ec(ond)?s?)?$/, 1],
+] as const;
 
-/** Converts a duration that matches `durationPattern`, with or without a minus sign, to rounded microseconds. */
+/** A number and its unit. A comma before three digits could separate thousands, so it is no decimal comma. */
+const part = /(\d{1,9}(?:\.\d{1,6}|,\d{1,2})?|\.\d{1,6}) ?([a-zµμ]+) ?/gy;
+
+/** Whether the text is a duration without a minus sign. */
+export function isDuration(text: string): boolean {
+  return parseDurationUs(text) >= 0;
+}
+
+/** Converts a duration, with or without a sign, to rounded microseconds; `NaN` if the text is not a duration. */
 export function parseDurationUs(text: string): number {
-  const unit = /[a-z]+$/.exec(text)?.[0] ?? "";
-  return Math.round(Number(text.slice(0, text.length - unit.length)) * (unitsUs[unit] ?? Number.NaN));
+  const signed = plainWord(text);
+  const unsigned = signed.replace(/^[-+]/, "");
+  if (unsigned === "0") return 0;
+  let totalUs = 0;
+  let length = 0;
+  let previousUnitUs = Number.POSITIVE_INFINITY;
+  for (const [whole, amount = "", unit = ""] of unsigned.matchAll(part)) {
+    const unitUs = units.find(([spelling]) => spelling.test(unit))?.[1];
+    if (unitUs === undefined || unitUs >= previousUnitUs) return Number.NaN;
+    totalUs += Number(amount.replace(",", ".")) * unitUs;
+    length += whole.length;
+    previousUnitUs = unitUs;
+  }
+  if (length === 0 || length < unsigned.length) return Number.NaN;
+  return Math.round(signed.startsWith("-") ? -totalUs : totalUs);
 }
 
 /** The shortest exact text of a duration: `1.5s`, `300ms`, `2m`. */

@@ -3,7 +3,7 @@
 import { defaultReplicaOptions, type ReplicaOptions, raftTimersOf } from "../device/replica/options.ts";
 import type { PeerMessage, ReadMode } from "../device/transport/protocol.ts";
 import { type Bench, parseBench } from "../hardware/bench.ts";
-import { durationPattern, parseDurationUs } from "./duration.ts";
+import { isDuration, parseDurationUs } from "./duration.ts";
 import { defaultWorkload, type Workload } from "./workload.ts";
 import type { WorldSettings } from "./world-settings.ts";
 
@@ -43,7 +43,7 @@ export type CurrentOptions = {
 /** Converts a duration to microseconds. @throws RangeError if it is not a duration. */
 export function durationUs(duration: Duration): number {
   if (typeof duration === "number" && Number.isSafeInteger(duration) && duration >= 0) return duration;
-  if (typeof duration === "string" && durationPattern.test(duration)) return parseDurationUs(duration);
+  if (typeof duration === "string" && isDuration(duration)) return parseDurationUs(duration);
   throw new RangeError(`"${duration}" is not a duration. Write 300ms, 5s or 2m, or a whole number of microseconds.`);
 }
 

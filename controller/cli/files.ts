@@ -1,8 +1,10 @@
 /** Finds the experiment or bench that an argument names: a file, or a ready one. */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { FileTooLargeError, readTextFile } from "../../device/board/text-file.ts";
 import { errorCode, messageOf } from "../../device/errors.ts";
+import { characterAdvice, findWord } from "../../device/spelling/words.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
 import { type BenchKind, realKinds } from "../bench.ts";
 import {
@@ -27,7 +29,7 @@ export type BenchChoice = { readonly kind: BenchKind; readonly bench: string | n
  */
 export function chooseBench(given: string | undefined): BenchChoice {
   const [name = "", bench = null] = given === undefined ? [] : splitOnce(given);
-  const kind = realKinds.find((each) => each === name);
+  const kind = findWord(name, realKinds);
   if (kind === "rack" && bench === null)
     throw new UserError("Which rack? Give the file that describes it, as in --bench rack:bench.yaml.");
   if (kind !== undefined) return { kind, bench };
@@ -76,14 +78,16 @@ function find(given: string, folder: string, { what, known, ready }: Kind): Text
   const file = looksLikeFile ? null : ready(given);
   if (file !== null) return file;
   const path = resolve(folder, given);
-  if (!looksLikeFile && !existsSync(path)) throw new UserError(capitalized(unknownName(`ready ${what}`, given, known)));
-  return { name: given, text: readText(path, given) };
+  if (looksLikeFile || existsSync(path)) return { name: given, text: readText(path, given) };
+  const respelt = ready(findWord(given, known) ?? given);
+  if (respelt === null) throw new UserError(capitalized(unknownName(`ready ${what}`, given, known)));
+  return respelt;
 }
 
 /** The text of a file. @throws {UserError} if it cannot be read. */
 export function readText(path: string, given: string): string {
   try {
-    return readFileSync(path, "utf8");
+    return readTextFile(path);
   } catch (error) {
     throw unreadable(given, error);
   }
@@ -108,7 +112,10 @@ export function unwritable(given: string, error: unknown): unknown {
 
 /** The error for a file that cannot be read. */
 export function unreadable(given: string, error: unknown): UserError {
+  if (error instanceof FileTooLargeError) return new UserError(`${given}: ${error.reason}. Is it the right file?`);
   const code = errorCode(error);
-  const why = code === "ENOENT" ? "there is no such file" : code === "EISDIR" ? "that is a folder" : messageOf(error);
-  return new UserError(`${given}: ${why}.`);
+  if (code !== "ENOENT")
+    return new UserError(`${given}: ${code === "EISDIR" ? "that is a folder" : messageOf(error)}.`);
+  // Letters such as "é" are normal in a path.
+  return new UserError(`${given}: there is no such file.${characterAdvice(given.replaceAll(/[\p{L}\p{M}]/gu, ""))}`);
 }

@@ -1,5 +1,6 @@
 /** `adrift fuzz`: many random runs on all cores; or, for a mutant, the search for a seed that catches it. */
 
+import { plainWord } from "../../device/spelling/words.ts";
 import { mutants } from "../../sim/mutants.ts";
 import { withFormerLosses } from "../report/former-fields.ts";
 import { painter } from "../report/paint.ts";
@@ -24,7 +25,7 @@ const defaultSeeds = 100;
 export async function fuzz(shell: Shell, options: FuzzOptions): Promise<ExitStatus> {
   const { mutant } = options;
   if (mutant !== undefined) {
-    const names = mutant === "all" ? mutants.map(({ name }) => name) : [findMutant(mutant, ["all"]).name];
+    const names = plainWord(mutant) === "all" ? mutants.map(({ name }) => name) : [findMutant(mutant, ["all"]).name];
     return testMutants(shell, names, options);
   }
   const { from, seeds, minutes } = options;

@@ -1,5 +1,6 @@
 /** Finds mutants by name, and seeds with which a client observes the damage. */
 
+import { findWord } from "../../device/spelling/words.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
 import type { Mutant } from "../../sim/laws.ts";
 import { mutantNamed, mutants } from "../../sim/mutants.ts";
@@ -10,9 +11,9 @@ import { type Shell, UserError } from "../shell.ts";
 
 /** @throws {UserError} for an unknown name, with suggestions; `others` are further values that the option accepts. */
 export function findMutant(name: string, others: readonly string[] = []): Mutant {
-  const mutant = mutantNamed(name);
-  if (mutant !== undefined) return mutant;
   const known = [...others, ...mutants.map((each) => each.name)];
+  const mutant = mutantNamed(findWord(name, known) ?? name);
+  if (mutant !== undefined) return mutant;
   throw new UserError(`With --mutant ${name}: ${unknownName("mutant", name, known)}`);
 }
 

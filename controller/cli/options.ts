@@ -1,7 +1,8 @@
 /** Parsers for the values of options. Their errors state the allowed values. */
 
 import { InvalidArgumentError } from "commander";
-import { durationPattern, parseDurationUs } from "../../sim/duration.ts";
+import { characterAdvice, plainWord } from "../../device/spelling/words.ts";
+import { parseDurationUs } from "../../sim/duration.ts";
 
 /** The limit of seeds in experiment files, too. */
 const seedMax = 4_294_967_295;
@@ -28,18 +29,18 @@ export function changeOption(text: string): number {
   return wholeNumber(text, 0, 999_999_999_999_999);
 }
 
-/** A duration in minutes, with decimals. */
+/** A duration in minutes. */
 export function minutesOption(text: string): number {
-  const minutes = /^\d{1,6}(\.\d{1,6})?$/.test(text) ? Number(text) : Number.NaN;
+  const minutes = amountOf(text, "m");
   if (minutes > 0 && minutes <= minutesMax) return minutes;
-  throw new InvalidArgumentError(`It must be a number above 0, at most ${minutesMax}.`);
+  throw invalidValue(`It must be a number above 0, at most ${minutesMax}.`, text);
 }
 
 /** The duration of a cut, such as `30s`, in milliseconds. */
 export function leaseOption(text: string): number {
-  const leaseMs = durationPattern.test(text) ? Math.round(parseDurationUs(text) / 1_000) : Number.NaN;
+  const leaseMs = Math.round(parseDurationUs(text) / 1_000);
   if (leaseMs >= 1 && leaseMs <= leaseMsMax) return leaseMs;
-  throw new InvalidArgumentError("It must be a duration from 1ms to 24h, such as 500ms, 30s or 2m.");
+  throw invalidValue("It must be a duration from 1ms to 24h, such as 500ms, 30s or 2m.", text);
 }
 
 /** A quota in megabytes. */
@@ -66,10 +67,23 @@ export function folderOption(text: string): string {
   throw new InvalidArgumentError("It must name a folder.");
 }
 
-function wholeNumber(text: string, min: number, max: number): number {
-  const number = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN;
+/** A whole number from `min` to `max`. */
+export function wholeNumber(text: string, min: number, max: number): number {
+  const digits = plainWord(text);
+  const number = /^\d{1,15}$/.test(digits) ? Number(digits) : Number.NaN;
   if (number >= min && number <= max) return number;
-  throw new InvalidArgumentError(`It must be a whole number from ${min} to ${max}.`);
+  throw invalidValue(`It must be a whole number from ${min} to ${max}.`, text);
+}
+
+/** A time in the option's unit, from a number alone or from a duration such as `90s`; `NaN` if it is neither. */
+export function amountOf(text: string, unit: "ms" | "s" | "m"): number {
+  const word = plainWord(text);
+  return /^\d*\.?\d+$/.test(word) ? Number(word) : parseDurationUs(word) / parseDurationUs(`1${unit}`);
+}
+
+/** The error for the value of an option. */
+export function invalidValue(requirement: string, text: string): InvalidArgumentError {
+  return new InvalidArgumentError(requirement + characterAdvice(text));
 }
 
 /** The options of `adrift run`. */

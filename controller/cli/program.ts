@@ -2,6 +2,7 @@
 
 import { Command, CommanderError } from "commander";
 import { DataFolderError } from "../../device/board/disk/data-folder-error.ts";
+import { FileTooLargeError } from "../../device/board/text-file.ts";
 import { BrokerError } from "../../device/broker/broker.ts";
 import { stackOf } from "../../device/errors.ts";
 import { KeysError } from "../../device/mqtt/read-keys.ts";
@@ -11,6 +12,7 @@ import { HistoryError } from "../check/history.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
 import { version } from "../version.ts";
 import { explainFileError } from "./file-error.ts";
+import { respellArguments } from "./respell-arguments.ts";
 
 /** Awaits a command; the program then ends with its exit status: an `ExitStatus`, or that of a program which it ran. */
 export type ExitWith = (command: Promise<number>) => Promise<void>;
@@ -38,7 +40,7 @@ export function createProgram(name: string, shell: Shell): Program {
     },
     async execute(args) {
       try {
-        await command.parseAsync(args, { from: "user" });
+        await command.parseAsync(respellArguments(command, args), { from: "user" });
         return status;
       } catch (error) {
         return explain(error, shell);
@@ -69,5 +71,7 @@ export function explain(error: unknown, shell: Shell): ExitStatus {
 
 /** Wrong arguments or files, found by libraries that cannot import `UserError`. */
 function isLibraryError(error: unknown): error is Error {
-  return [BrokerError, DataFolderError, HistoryError, KeysError, YamlFileError].some((kind) => error instanceof kind);
+  return [BrokerError, DataFolderError, FileTooLargeError, HistoryError, KeysError, YamlFileError].some(
+    (kind) => error instanceof kind,
+  );
 }

@@ -1,5 +1,6 @@
 /** Parses `experiment.yaml`. */
 
+import { nameOfFile } from "../../device/spelling/words.ts";
 import { type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
 import { parseDurationUs } from "../../sim/duration.ts";
 import { adrift } from "../invocation.ts";
@@ -34,7 +35,7 @@ export function parseExperiment(text: string, fileName: string): Experiment {
   }
   const durationUs = resolveDuration(file, problems);
   const experiment: Experiment = {
-    name: file.name ?? nameFromFile(fileName, problems),
+    name: file.name ?? nameFromFile(fileName),
     description: file.description?.trim() ?? "",
     bench: file.bench ?? null,
     durationUs,
@@ -59,14 +60,8 @@ export function resolveDuration({ duration }: ExperimentFile, problems: Problems
 }
 
 /** The name of an experiment whose file has none. */
-export function nameFromFile(fileName: string, problems: Problems): string {
-  const name = (fileName.split(/[/\\]/).at(-1) ?? "").replace(/\.ya?ml$/, "");
-  if (/^[a-z][a-z0-9-]{0,31}$/.test(name)) return name;
-  problems.add(
-    [],
-    `The experiment has no name, and "${name}" is not a valid one. Add one, such as "name: my-experiment".`,
-  );
-  return "unnamed";
+export function nameFromFile(fileName: string): string {
+  return nameOfFile(fileName, "experiment", 96);
 }
 
 function resolveRaft(file: ExperimentFile, problems: Problems): RaftSettings {

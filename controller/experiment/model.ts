@@ -87,7 +87,12 @@ export const triggers = [
 export type Trigger = (typeof triggers)[number];
 
 /** The target of a fault, resolved only when the fault begins (`resolve.ts`). */
-export type Target =
+export type Target = TargetChoice & {
+  /** The word in the file, if a board or cable may have it as its name: see `preferNames`. */
+  readonly unlessNamed?: string;
+};
+
+type TargetChoice =
   | { readonly kind: "leader" }
   /** A random voter that does not lead. */
   | { readonly kind: "follower" }

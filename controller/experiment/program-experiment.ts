@@ -1,6 +1,6 @@
 /** Parses an experiment that runs a learner's own nodes instead of Raft: an `experiment.yaml` with `program`. */
 
-import { parseDocument } from "yaml";
+import { YamlDocument } from "../../device/spelling/yaml-document.ts";
 import { type Path, type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
 import { parseDurationUs } from "../../sim/duration.ts";
 import { defaultWorkload } from "../../sim/workload.ts";
@@ -30,7 +30,7 @@ export type ProgramExperiment = Pick<
 
 /** Whether the text of an `experiment.yaml` names a program. The text may be invalid. */
 export function hasProgram(text: string): boolean {
-  return parseDocument(text, { logLevel: "silent" }).has("program");
+  return new YamlDocument(text).sourceOf(["program"]) !== "";
 }
 
 /**
@@ -44,7 +44,7 @@ export function parseProgramExperiment(text: string, fileName: string): ProgramE
   const { program = [], workload = {} } = file;
   const durationUs = resolveDuration(file, problems);
   const experiment = {
-    name: file.name ?? nameFromFile(fileName, problems),
+    name: file.name ?? nameFromFile(fileName),
     description: file.description?.trim() ?? "",
     bench: file.bench ?? null,
     durationUs,

@@ -25,7 +25,7 @@ export function resolveBoards(target: Target, { bench, view, random, times }: Su
     case "holder":
       return inOrder([view.holder ?? ""]);
     case "follower": {
-      const followers = voters.filter((name) => name !== view.leader && view.boards.includes(name));
+      const followers = inOrder(followersIn(view));
       return followers.length === 0 ? [] : [random.pick(followers)];
     }
     case "minority":
@@ -41,6 +41,11 @@ export function resolveBoards(target: Target, { bench, view, random, times }: Su
     default:
       return target satisfies never;
   }
+}
+
+/** The running voters that do not lead. */
+export function followersIn({ voters, leader, boards }: ClusterView): readonly string[] {
+  return voters.filter((name) => name !== leader && boards.includes(name));
 }
 
 /**

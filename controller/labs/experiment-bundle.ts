@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { FileTooLargeError, readTextFile } from "../../device/board/text-file.ts";
 import { parseBench, YamlFileError } from "../../hardware/bench.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
 import { formatDurationUs } from "../../sim/duration.ts";
@@ -25,8 +26,8 @@ export function isExperiment(file: string): boolean {
 
 /** Reads an experiment, its bench, and its run on a real bench. */
 export function bundleExperiment(folder: string, file: string): Bundle | Mistake {
-  const text = readFileSync(join(folder, file), "utf8");
   try {
+    const text = readTextFile(join(folder, file));
     const experiment = parseExperiment(text, file);
     const name = experiment.bench ?? defaultBench;
     const benchFile = readyBench(name);
@@ -43,6 +44,7 @@ export function bundleExperiment(folder: string, file: string): Bundle | Mistake
     const exported: LearnersExperiment = { file: basename(file), experiment, bench, secondRun };
     return { code: `module.exports = ${JSON.stringify(exported)};`, map: withoutLines };
   } catch (error) {
+    if (error instanceof FileTooLargeError) return { problem: `${file}: ${error.reason}.`, place: null };
     const [first] = error instanceof YamlFileError ? error.problems : [];
     if (first === undefined) throw error;
     return { problem: first.message, place: `${file}:${first.line}` };

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { findWord, plainWord } from "../../device/spelling/words.ts";
 import { readYamlFile } from "../../hardware/yaml-file.ts";
 import { adrift } from "../invocation.ts";
 import { UserError } from "../shell.ts";
@@ -26,7 +27,8 @@ function readLab(path: string): Lab {
 /** @throws {UserError} if there is no lab with this number or name */
 export function findLab(given: string): Lab {
   const labs = readLabs();
-  const lab = labs.find(({ number, name }) => given === String(number) || given === name);
+  const typed = plainWord(given).replace(/^0(?=\d$)/, "");
+  const lab = labs.find(({ number, name }) => typed === String(number) || findWord(given, [name]) === name);
   if (lab !== undefined) return lab;
   const numbers = labs.map(({ number }) => number).join(", ");
   throw new UserError(`There is no lab "${given}". There are labs ${numbers}: "${adrift} lab" lists them.`);

@@ -1,9 +1,11 @@
 /** A learner's folder for one lab: `my-labs/14-tell-everybody/`. */
 
-import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { readTextFile } from "../../device/board/text-file.ts";
 import { errorCode } from "../../device/errors.ts";
+import { plainText } from "../../device/spelling/words.ts";
 import { bundle } from "./bundle.ts";
 import { secondRunFile } from "./experiment-bundle.ts";
 import type { Lab } from "./lab.ts";
@@ -41,7 +43,9 @@ export class Workspace implements Desk {
 
   /** The prediction in `answers.yaml`, or `null`. */
   get prediction(): string | null {
-    const [, choice = ""] = /^prediction: *["']?([a-z])\b/m.exec(readText(this.#answers) ?? "") ?? [];
+    // Not parsed as YAML, so that `prediction:b` and `prediction: b) because …` count too.
+    const text = plainText(readText(this.#answers) ?? "").toLowerCase();
+    const [, choice = ""] = /^[ \t]*["']?prediction["']? *:\s*["'([]?([a-z])\b/m.exec(text) ?? [];
     return choice in this.#lab.question.choices ? choice : null;
   }
 
@@ -133,7 +137,7 @@ export class Workspace implements Desk {
 /** Reads a file that may be missing, a folder, or in the middle of being replaced. */
 function readText(path: string): string | null {
   try {
-    return readFileSync(path, "utf8");
+    return readTextFile(path);
   } catch (error) {
     if (["ENOENT", "ENOTDIR", "EISDIR"].includes(errorCode(error))) return null;
     throw error;

@@ -1,5 +1,6 @@
 /** Prepares stored runs for the page: it repeats simulated ones, and shows a film of those on real benches. */
 
+import { preferNames } from "../experiment/file/target.ts";
 import { realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
@@ -109,9 +110,7 @@ function nameOf({ path }: KeptRun): string {
   return basename(realpathSync(path));
 }
 
-function inputsOf({ experiment, bench }: KeptRun) {
-  return {
-    experiment: parseExperiment(experiment.text, experiment.name),
-    bench: parseBench(bench.text, bench.name),
-  };
+function inputsOf(kept: KeptRun) {
+  const bench = parseBench(kept.bench.text, kept.bench.name);
+  return { experiment: preferNames(parseExperiment(kept.experiment.text, kept.experiment.name), bench), bench };
 }

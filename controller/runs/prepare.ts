@@ -5,6 +5,7 @@ import type { BenchKind } from "../bench.ts";
 import { systemProblems } from "../benches/system-limits.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { problems, workloadProblem } from "../experiment/feasibility/problems.ts";
+import { preferNames } from "../experiment/file/target.ts";
 import type { Experiment } from "../experiment/model.ts";
 import type { TextFile } from "../ready.ts";
 
@@ -26,9 +27,10 @@ export function prepare(
   benchFileOf: (experiment: Experiment) => TextFile,
   isDryRun = false,
 ): Prepared {
-  const experiment = parseExperiment(experimentFile.text, experimentFile.name);
-  const benchFile = benchFileOf(experiment);
+  const written = parseExperiment(experimentFile.text, experimentFile.name);
+  const benchFile = benchFileOf(written);
   const bench = parseBench(benchFile.text, benchFile.name);
+  const experiment = preferNames(written, bench);
   const workload = workloadProblem(experiment, kind);
   const found = [
     ...(workload === null ? [] : [{ line: 1, message: workload }]),

@@ -1,6 +1,5 @@
 /** Creates and connects the parts of a board's process: data folder, disk, broker, clock, telemetry and indicators. */
 
-import { readFileSync } from "node:fs";
 import type { Keys } from "../mqtt/keys.ts";
 import type { BoardStatus } from "../transport/envelope.ts";
 import { Board } from "./board.ts";
@@ -21,6 +20,7 @@ import { type FlightRecorder, openFlightRecorder } from "./telemetry/flight-reco
 import type { Log } from "./telemetry/log.ts";
 import type { MetricsSource } from "./telemetry/metrics.ts";
 import { OptionalMetrics } from "./telemetry/optional-metrics.ts";
+import { readTextFile } from "./text-file.ts";
 import { version } from "./version.ts";
 
 /** Settings of a `BoardRuntime`. */
@@ -261,8 +261,8 @@ function ownBrokerOf({ serves, cluster, boards }: BoardConfiguration, keys: Keys
 
 function readKeyTexts({ authority, certificate, privateKey }: NonNullable<BoardConfiguration["keys"]>): Keys {
   return {
-    authority: readFileSync(authority, "utf8"),
-    certificate: readFileSync(certificate, "utf8"),
-    privateKey: readFileSync(privateKey, "utf8"),
+    authority: readTextFile(authority),
+    certificate: readTextFile(certificate),
+    privateKey: readTextFile(privateKey),
   };
 }

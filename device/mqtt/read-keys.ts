@@ -61,6 +61,8 @@ export function readKeys(folder: string, name: string): Keys {
 
 function readText(file: string, name: string): string {
   try {
+    const stats = statSync(file);
+    if (!stats.isFile() || stats.size > 1 << 20) throw new Error("it is not a regular file of at most 1 MiB.");
     return readFileSync(file, "utf8");
   } catch (error) {
     const code = errorCode(error);

@@ -22,10 +22,11 @@ beforeEach(async () => {
   path = controlAddress(folder);
   cuts = new Map();
   const bench = parseBench(readyBench("two-switches")?.text ?? "", "two-switches.yaml");
+  const boards = bench.boards.map(({ name }) => name);
   const on: Controllable = {
     bench,
     machines: { boards: [] },
-    leader: () => leader,
+    view: () => ({ boards, voters: boards, leader }),
     cabling: {
       get cuts() {
         return Array.from(cuts, ([cable, { direction, leaseMs }]) => ({ cable, direction, remainingMs: leaseMs }));
@@ -56,6 +57,16 @@ async function errorOf(request: ControlRequest) {
 const lease = { leaseMs: 30_000 };
 
 describe("a request over the socket", () => {
+  test("cuts another follower each time, until none is connected", async () => {
+    leader = "pi-1";
+    const cut = (...names: string[]) => ({ do: "cut" as const, names, from: null, ...lease });
+    expect((await did(cut("follower"))).cables).toEqual(["pi-2"]);
+    expect((await did(cut("Follower", "a follower"))).cables).toEqual(["pi-3", "pi-4"]);
+    expect((await did(cut("PI\u20115", "Leader"))).cables).toEqual(["pi-5", "pi-1"]);
+    expect(await errorOf(cut("follower"))).toMatch(/^No connected board is a follower/);
+    expect((await did({ do: "heal", names: ["Pi-2"] })).cables).toEqual(["pi-2"]);
+  });
+
   test("cuts a cable for a limited time, and returns the connected groups", async () => {
     expect(await did({ do: "cut", names: ["trunk"], from: null, ...lease })).toEqual({
       cables: ["trunk"],

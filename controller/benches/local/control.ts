@@ -1,8 +1,12 @@
 /** Carries out the requests of other processes to a local bench. */
 
+import { findWord } from "../../../device/spelling/words.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import type { CutDirection } from "../../../sim/network-types.ts";
+import type { ClusterView } from "../../bench.ts";
+import { parseTarget } from "../../experiment/file/target.ts";
+import { followersIn } from "../../experiment/resolve.ts";
 import { UserError } from "../../shell.ts";
 import { capitalized } from "../../words.ts";
 import type { Cabling } from "./cabling.ts";
@@ -15,8 +19,8 @@ export type Controllable = {
   readonly bench: Bench;
   readonly cabling: Pick<Cabling, "cuts" | "cut" | "heal">;
   readonly machines: Pick<ProcessMachines, "boards">;
-  /** The board that leads; `null` if none does. */
-  leader(): string | null;
+  /** The cluster as the controller sees it; `null` until it has connected. */
+  view(): ClusterView | null;
 };
 
 /** Carries out one request. */
@@ -33,17 +37,20 @@ export function carryOutRequest(on: Controllable, request: ControlRequest): Cont
 function perform(on: Controllable, request: ControlRequest): ControlResult {
   switch (request.do) {
     case "cut": {
-      const names = request.names.map((name) => resolveLeader(on, name));
+      const names: string[] = [];
+      for (const typed of request.names) names.push(resolveName(on, typed, names));
+      const from = request.from === null ? null : resolveName(on, request.from, []);
       const cables = cablesOf(on.bench, names);
       if (cables.length === 0) throw new UserError("Which cable? Name at least one.");
       // All names are checked before the first cut.
-      const cuts = cables.map((cable) => ({ cable, direction: directionOf(on.bench, cable, request.from) }));
+      const cuts = cables.map((cable) => ({ cable, direction: directionOf(on.bench, cable, from) }));
       for (const { cable, direction } of cuts) on.cabling.cut(cable, direction, request.leaseMs);
       return resultOf(on, cables);
     }
     case "heal": {
       const cut = on.cabling.cuts.map(({ cable }) => cable);
-      const cables = request.names.length === 0 ? cut : cablesOf(on.bench, request.names);
+      const names = request.names.map((typed) => findName(on.bench, typed) ?? typed);
+      const cables = names.length === 0 ? cut : cablesOf(on.bench, names);
       for (const cable of cables) on.cabling.heal(cable);
       return resultOf(
         on,
@@ -68,14 +75,32 @@ function resultOf({ bench, cabling }: Controllable, cables: readonly string[]): 
   return { cables, groups, alone: [] };
 }
 
-/** Replaces the word `leader` by that board's name, unless the bench itself uses the word as a name. */
-function resolveLeader({ bench, leader }: Controllable, name: string): string {
-  const isNamed = bench.cables.some((cable) => cable.name === name || cable.ends.some(({ node }) => node === name));
-  if (name !== "leader" || isNamed) return name;
-  const board = leader();
+/** The name on the bench for what the user typed. `leader` and `follower` select a board, unless a cable has that name. */
+function resolveName(on: Controllable, typed: string, taken: readonly string[]): string {
+  const name = findName(on.bench, typed);
+  if (name !== undefined) return name;
+  const { kind } = parseTarget(typed);
+  if (kind === "follower") return selectFollower(on, taken);
+  if (kind !== "leader") return typed;
+  const board = on.view()?.leader ?? null;
   if (board === null)
     throw new UserError("No board leads at the moment. Try again after the election, or name a board.");
   return board;
+}
+
+function findName({ cables }: Bench, typed: string): string | undefined {
+  const names = cables.flatMap(({ name, ends }) => [name, ...ends.map(({ node }) => node)]);
+  return findWord(typed, names);
+}
+
+/** The first follower that has a cable left to cut, so that each `follower` cuts off another board. */
+function selectFollower({ bench, cabling, view }: Controllable, taken: readonly string[]): string {
+  const isWhole = (name: string): boolean => cabling.cuts.every(({ cable }) => cable !== name);
+  const cluster = view();
+  const followers = cluster === null ? [] : followersIn(cluster);
+  const board = followers.find((name) => !taken.includes(name) && cablesOf(bench, [name]).some(isWhole));
+  if (board !== undefined) return board;
+  throw new UserError("No connected board is a follower at the moment. Heal a cable, or name a board.");
 }
 
 /** The cables that the names select: one for a cable's name, all its cables for a machine or switch. */

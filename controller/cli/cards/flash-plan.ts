@@ -1,8 +1,9 @@
 /** Reads and checks the arguments of `adrift flash` before anything is written. */
 
-import { readFileSync, realpathSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
+import { readTextFile } from "../../../device/board/text-file.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import { adrift } from "../../invocation.ts";
@@ -186,7 +187,7 @@ function readSshKey(folder: string, given: string | undefined): FlashPlan["ssh"]
   const name = given ?? join(homedir(), ".ssh", "id_ed25519.pub");
   let key: string;
   try {
-    key = readFileSync(resolve(folder, name), "utf8");
+    key = readTextFile(resolve(folder, name));
   } catch (error) {
     if (given === undefined) return null;
     throw unreadable(name, error);

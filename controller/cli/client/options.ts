@@ -2,8 +2,9 @@
 
 import { InvalidArgumentError } from "commander";
 import type { Fence } from "../../../device/mqtt/client.ts";
-import { durationPattern, parseDurationUs } from "../../../sim/duration.ts";
+import { parseDurationUs } from "../../../sim/duration.ts";
 import { adrift } from "../../invocation.ts";
+import { invalidValue } from "../options.ts";
 
 /** The values of these options. */
 export type ClientOptions = {
@@ -25,9 +26,9 @@ const durationMsMax = 600_000;
 
 /** Parses a duration into milliseconds. */
 export function durationOption(text: string): number {
-  const durationMs = durationPattern.test(text) ? parseDurationUs(text) / 1_000 : Number.NaN;
+  const durationMs = parseDurationUs(text) / 1_000;
   if (durationMs >= 1 && durationMs <= durationMsMax) return durationMs;
-  throw new InvalidArgumentError("It must be a time from 1ms to 10m, such as 500ms or 5s.");
+  throw invalidValue("It must be a time from 1ms to 10m, such as 500ms or 5s.", text);
 }
 
 /** Writes a fence as `adrift lock` passes it to its command: `PATH@TOKEN`. */

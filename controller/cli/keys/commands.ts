@@ -1,7 +1,8 @@
 /** The command that creates a bench's folder. */
 
-import { type Command, InvalidArgumentError } from "commander";
+import type { Command } from "commander";
 import type { Shell } from "../../shell.ts";
+import { wholeNumber } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { InitOptions } from "./init.ts";
 
@@ -24,7 +25,5 @@ export function addKeyCommands(program: Command, shell: Shell, exitWith: ExitWit
 const daysMax = 3_650;
 
 function daysOption(text: string): number {
-  const days = /^\d{1,4}$/.test(text) ? Number(text) : 0;
-  if (days >= 1 && days <= daysMax) return days;
-  throw new InvalidArgumentError(`It must be a whole number from 1 to ${daysMax}.`);
+  return wholeNumber(text, 1, daysMax);
 }

@@ -1,7 +1,8 @@
 /** `adrift init`: creates a bench's folder with its bench.yaml and keys. Run again, it adds what is missing. */
 
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import { readTextFile } from "../../../device/board/text-file.ts";
 import { errorCode } from "../../../device/errors.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
@@ -95,7 +96,7 @@ const heading = `# The bench. After a change, run "adrift init" again: it create
 
 function readOrNull(path: string, shown: string): string | null {
   try {
-    return readFileSync(path, "utf8");
+    return readTextFile(path);
   } catch (error) {
     if (errorCode(error) === "ENOENT") return null;
     throw unwritable(shown, error);

@@ -35,7 +35,10 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
   program
     .command("cut")
     .description("cut cables of the bench that runs in this folder")
-    .argument("<cables...>", "cables; or boards, brokers, switches or leader, for all cables plugged in there")
+    .argument(
+      "<cables...>",
+      "cables; or boards, brokers, switches, leader or follower, for all cables plugged in there",
+    )
     .addOption(leaseFor())
     .option("--from <end>", "lose only data from this end of the cable")
     .option(...json)

@@ -60,7 +60,7 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
     const control = controlAddress(local.runFolder);
     let connected: Pick<ExperimentBench, "view"> | null = null;
     const { cabling, machines } = local;
-    const controlled = { bench, cabling, machines, leader: () => connected?.view().leader ?? null };
+    const controlled = { bench, cabling, machines, view: () => connected?.view() ?? null };
     const server = await ControlServer.open(control, (request) => carryOutRequest(controlled, request));
     toClose.push(() => server.close());
     await writeUpFileOf(local, shell.folder, keys);

@@ -3,7 +3,7 @@
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import { completeGroups } from "../../benches/local/partition.ts";
-import { parseGroups } from "../../experiment/file/target.ts";
+import { parseGroups, parseNames } from "../../experiment/file/target.ts";
 import { adrift } from "../../invocation.ts";
 import { type Plan, plan, type Wish } from "../../planner/plan.ts";
 import { painter } from "../../report/paint.ts";
@@ -94,10 +94,7 @@ function oneWay(from: readonly string[], to: readonly string[]): Wish {
 
 /** Parses names separated by commas. @throws {UserError} for an unknown name. */
 function namesIn(text: string, what: string, known: readonly string[]): readonly string[] {
-  const names = text
-    .split(",")
-    .map((name) => name.trim())
-    .filter((name) => name !== "");
+  const names = parseNames(text);
   if (names.length === 0) throw new UserError(`Which ${what}? Known: ${known.join(", ")}.`);
   for (const name of names) if (!known.includes(name)) throw new UserError(capitalized(unknownName(what, name, known)));
   return [...new Set(names)];

@@ -1,9 +1,9 @@
 /** The command that measures speed. */
 
-import { type Command, InvalidArgumentError, Option } from "commander";
+import { type Command, Option } from "commander";
 import { layouts, partNames, peerNames } from "../../benches/speed/choices.ts";
 import type { Shell } from "../../shell.ts";
-import { countOption } from "../options.ts";
+import { amountOf, countOption, invalidValue } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BenchOptions } from "./bench.ts";
 
@@ -26,7 +26,7 @@ export function addSpeedCommand(program: Command, shell: Shell, exitWith: ExitWi
 }
 
 function secondsOption(text: string): number {
-  const seconds = Number(text);
+  const seconds = amountOf(text, "s");
   if (Number.isFinite(seconds) && seconds > 0) return seconds;
-  throw new InvalidArgumentError("It must be a number of seconds above 0, such as 5 or 0.5.");
+  throw invalidValue("It must be a number of seconds above 0, such as 5 or 0.5.", text);
 }

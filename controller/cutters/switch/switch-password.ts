@@ -1,8 +1,9 @@
 /** Reads the password file of a managed switch. Only its owner may have access to it. */
 
-import { readFile, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
+import { FileTooLargeError, readTextFile } from "../../../device/board/text-file.ts";
 import { messageOf } from "../../../device/errors.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
 import { CutterFailure } from "../cutter.ts";
@@ -41,11 +42,10 @@ export async function readSecrets(management: SwitchManagement, folder: string):
 
 async function readSmallFile(file: string): Promise<{ readonly mode: number; readonly text: string }> {
   try {
-    const { mode, size } = await stat(file);
-    if (size > sizeBytesMax) throw new Error(`it has ${size} bytes, more than a password file needs`);
-    return { mode, text: await readFile(file, "utf8") };
+    const { mode } = await stat(file);
+    return { mode, text: readTextFile(file, sizeBytesMax) };
   } catch (cause) {
-    const reason = messageOf(cause);
+    const reason = cause instanceof FileTooLargeError ? cause.reason : messageOf(cause);
     throw new CutterFailure(
       `The password file ${file} cannot be read: ${reason}. Its path is relative to the folder of the bench's file.`,
       { cause },

@@ -1,6 +1,7 @@
 /** What an experiment expects of its run. */
 
-import { formatDurationUs, parseDurationUs } from "../../../sim/duration.ts";
+import { findWord, plainWord } from "../../../device/spelling/words.ts";
+import { formatDurationUs, isDuration, parseDurationUs } from "../../../sim/duration.ts";
 
 /** A promise that a run can keep or break. */
 export type Promised =
@@ -37,12 +38,18 @@ function isSafety(kind: string): kind is SafetyKind {
 
 /** The notation of a promise in a file. */
 export const promisePattern =
-  /^(linearizable|exactly-once|one-holder|no-late-writes|(available|leader) within \d{1,9}(\.\d{1,6})?(us|ms|s|m|h) of (heal|fault))$/;
+  /^(?:linearizable|exactly-once|one-holder|no-late-writes|(available|leader) within (.+) of (heal|fault))$/;
 
-/** Parses a promise that matches `promisePattern`. */
+/** Whether the text is a promise, in any spelling. */
+export function isPromise(text: string): boolean {
+  return findWord(text, safety) !== undefined || isDuration(promisePattern.exec(plainWord(text))?.[2] ?? "");
+}
+
+/** Parses a text for which `isPromise` holds. */
 export function parsePromise(text: string): Promised {
-  if (isSafety(text)) return { kind: text };
-  const [what, , duration = "", , moment] = text.split(" ");
+  const kind = findWord(text, safety);
+  if (kind !== undefined) return { kind };
+  const [, what, duration = "", moment] = promisePattern.exec(plainWord(text)) ?? [];
   return {
     kind: what === "leader" ? "leader" : "available",
     withinUs: parseDurationUs(duration),

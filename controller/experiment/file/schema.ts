@@ -4,11 +4,12 @@
  */
 
 import * as z from "zod";
+import { jsonSchemaText } from "../../../hardware/yaml-file.ts";
 import { applicationKinds } from "../../../sim/applications/settings.ts";
-import { durationPattern } from "../../../sim/duration.ts";
+import { isDuration, parseDurationUs } from "../../../sim/duration.ts";
 import { manners } from "../../bench-action.ts";
 import { workloadNames } from "../../workload/names.ts";
-import { promisePattern } from "./expectations.ts";
+import { isPromise, promisePattern } from "./expectations.ts";
 import { targetWords } from "./target.ts";
 
 const aName = "a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters)";
@@ -18,10 +19,18 @@ const name = z.string({ error: aName }).regex(/^[a-z][a-z0-9-]{0,31}$/, { error:
 const aTitle = aName.replace("32", "96");
 const title = z.string({ error: aTitle }).regex(/^[a-z][a-z0-9-]{0,95}$/, { error: aTitle });
 
+/** For editors, which cannot call the parser: numbers, each with a word. */
+const durationSource = "(0|([0-9.,]+ ?[A-Za-zµμ]+ ?)+)$";
 const aDuration = "a duration, such as 300ms, 5s or 2m";
-const duration = z.string({ error: aDuration }).regex(durationPattern, { error: aDuration });
+const duration = z
+  .string({ error: aDuration })
+  .refine(isDuration, { error: aDuration })
+  .meta({ pattern: `^${durationSource}` });
 const aShift = "a positive or negative duration, such as 90s or -2m";
-const shift = z.string({ error: aShift }).regex(new RegExp(`^-?${durationPattern.source.slice(1)}`), { error: aShift });
+const shift = z
+  .string({ error: aShift })
+  .refine((text) => !Number.isNaN(parseDurationUs(text)), { error: aShift })
+  .meta({ pattern: `^[-+]?${durationSource}` });
 
 function number(min: number, max: number) {
   const error = `a number, ${min} to ${max}`;
@@ -235,7 +244,10 @@ const fault = z.discriminatedUnion("fault", [
 
 const aPromise =
   "linearizable, exactly-once, one-holder, no-late-writes, or as in: available within 2s of heal, leader within 1s of fault";
-const promise = z.string({ error: aPromise }).regex(promisePattern, { error: aPromise });
+const promise = z
+  .string({ error: aPromise })
+  .refine(isPromise, { error: aPromise })
+  .meta({ pattern: promisePattern.source });
 
 const aProgram = "a command as a list, such as [python3, raft.py], or a file with a program";
 
@@ -278,5 +290,5 @@ export type FaultEntry = z.output<typeof fault>;
 
 /** The JSON Schema for editors: the text of `experiment.schema.json`. */
 export function experimentJsonSchema(): string {
-  return `${JSON.stringify(z.toJSONSchema(experimentFile, { io: "input" }), null, 2)}\n`;
+  return jsonSchemaText(experimentFile);
 }

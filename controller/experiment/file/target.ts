@@ -1,6 +1,8 @@
 /** Parses and formats targets: `leader`, `a follower`, a name, a list of names, or the groups of a split. */
 
-import type { Target } from "../model.ts";
+import { plainWord } from "../../../device/spelling/words.ts";
+import type { Bench } from "../../../hardware/model.ts";
+import type { Experiment, ScheduledFault, Target } from "../model.ts";
 
 const wordKinds = {
   leader: "leader",
@@ -18,8 +20,27 @@ export const targetWords: readonly string[] = Object.keys(wordKinds);
 /** Parses a target. `problems` checks its names. */
 export function parseTarget(written: string | readonly string[]): Target {
   if (typeof written !== "string") return { kind: "named", names: written };
-  const word = written.trim().replaceAll(/\s+/g, " ");
-  return isTargetWord(word) ? { kind: wordKinds[word] } : { kind: "named", names: [word] };
+  const typed = plainWord(written);
+  const word = targetWords.find((each) => withoutArticle(each) === withoutArticle(typed));
+  if (word === undefined || !isTargetWord(word)) return { kind: "named", names: typed.split(/ ?, ?/) };
+  return word === written.trim() ? { kind: wordKinds[word] } : { kind: wordKinds[word], unlessNamed: typed };
+}
+
+function withoutArticle(word: string): string {
+  return word.replace(/^(a|any|one|the) /, "");
+}
+
+/** The experiment on this bench: a target such as `follower` means the board or cable of that name, if there is one. */
+export function preferNames(experiment: Experiment, { boards, cables }: Bench): Experiment {
+  const faults = experiment.faults.map((scheduled): ScheduledFault => {
+    const { fault } = scheduled;
+    if (!("target" in fault)) return scheduled;
+    const things = fault.kind === "cut" || fault.kind === "flap" ? [...boards, ...cables] : boards;
+    const named = things.find(({ name }) => name === fault.target.unlessNamed);
+    if (named === undefined) return scheduled;
+    return { ...scheduled, fault: { ...fault, target: { kind: "named", names: [named.name] } } };
+  });
+  return { ...experiment, faults };
 }
 
 function isTargetWord(word: string): word is keyof typeof wordKinds {
@@ -44,10 +65,13 @@ export function parseGroups(written: string | readonly (string | readonly string
 }
 
 function partGroups(text: string): readonly (readonly string[])[] {
-  return text.split("|").map((group) =>
-    group
-      .split(",")
-      .map((name) => name.trim())
-      .filter((name) => name !== ""),
-  );
+  return plainWord(text).split("|").map(parseNames);
+}
+
+/** Parses names with commas between them. */
+export function parseNames(text: string): readonly string[] {
+  return text
+    .split(",")
+    .map(plainWord)
+    .filter((name) => name !== "");
 }

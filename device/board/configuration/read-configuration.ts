@@ -1,9 +1,11 @@
 /** Reads and validates `board.yaml`. An error lists all problems, with lines, values found and values allowed. */
 
-import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { isMap, isNode, isScalar, LineCounter, parseDocument } from "yaml";
 import { messageOf } from "../../errors.ts";
+import { respell } from "../../spelling/respell.ts";
+import { characterAdvice, colonAdvice } from "../../spelling/words.ts";
+import { type Mistake, mistakesMax, type Path, YamlDocument } from "../../spelling/yaml-document.ts";
+import { FileTooLargeError, readTextFile } from "../text-file.ts";
 import type { BoardConfiguration } from "./configuration.ts";
 import { readOverrides } from "./configuration-overrides.ts";
 import { brokenRules } from "./configuration-rules.ts";
@@ -21,9 +23,6 @@ export class ConfigurationError extends Error {
   }
 }
 
-/** Much more than any configuration needs. */
-const sizeBytesMax = 262_144;
-
 /**
  * Reads the configuration at `path`. Environment variables override it (see `configuration-overrides.ts`). Paths in the
  * file are relative to the file's folder.
@@ -34,99 +33,53 @@ export function readBoardConfiguration(
   path: string,
   environment: Readonly<Record<string, string | undefined>>,
 ): BoardConfiguration {
-  const file = parseFile(readText(path), path);
-  const written = boardFile.safeParse(file.value, { reportInput: true });
+  const file = new YamlDocument(readText(path));
+  if (file.mistakes.length > 0) throw new ConfigurationError(sorted(file.mistakes, path));
+  const written = boardFile.safeParse(respell(file.value, boardFile), { reportInput: true });
   if (!written.success) {
-    throw new ConfigurationError(sorted(written.error.issues.flatMap((issue) => problemsOf(issue, file))));
+    const mistakes = written.error.issues.slice(0, mistakesMax).flatMap((issue) => mistakesOf(issue, file));
+    throw new ConfigurationError(sorted(mistakes, path));
   }
 
   const { configuration, variables, problems } = readOverrides(withDefaults(written.data, dirname(path)), environment);
-  const broken = brokenRules(configuration).map(({ path: place, message }) => {
+  const inFile: Mistake[] = [];
+  const inVariables: string[] = [];
+  for (const { path: place, message } of brokenRules(configuration)) {
     const variable = variables.get(placeText(place));
-    return variable === undefined ? file.problem(place, message) : { at: null, text: `${variable}: ${message}` };
-  });
-  if (problems.length + broken.length > 0) throw new ConfigurationError([...sorted(broken), ...problems]);
+    if (variable === undefined) inFile.push({ ...file.positionOf(place), message });
+    else inVariables.push(`${variable}: ${message}`);
+  }
+  const all = [...sorted(inFile, path), ...inVariables, ...problems];
+  if (all.length > 0) throw new ConfigurationError(all);
   return configuration;
 }
 
-/** The keys and positions that lead to a value in the file. */
-type Path = readonly PropertyKey[];
-
-/** A problem and its offset in the file; `null`: it is not in the file. */
-type Problem = { readonly at: number | null; readonly text: string };
-
-type ParsedFile = {
-  readonly value: unknown;
-  /** Locates a problem with the value at a path. If there is no such value, the problem is at its nearest parent. */
-  problem(path: Path, message: string): Problem;
-  /** Locates a problem with a key instead of its value. */
-  problemOfKey(path: Path, key: string, message: string): Problem;
-};
-
 function readText(path: string): string {
   try {
-    const bytes = readFileSync(path);
-    if (bytes.length <= sizeBytesMax) return bytes.toString("utf8");
+    return readTextFile(path);
   } catch (error) {
+    if (error instanceof FileTooLargeError) throw new ConfigurationError([error.message]);
     throw new ConfigurationError([
       `${path}: The board's configuration cannot be read (${messageOf(error)}). Use --config to give another path.`,
     ]);
-  }
-  throw new ConfigurationError([`${path}: The file has more than ${sizeBytesMax} bytes. Is it the right one?`]);
-}
-
-function parseFile(text: string, fileName: string): ParsedFile {
-  const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: "error" });
-
-  function problemAt(offset: number, message: string): Problem {
-    const { line, col } = lines.linePos(offset);
-    return { at: offset, text: `${fileName}:${Math.max(line, 1)}:${Math.max(col, 1)}: ${message}` };
-  }
-  function offsetOf(path: Path): number {
-    const node = path.length === 0 ? document.contents : document.getIn(path, true);
-    if (isNode(node) && node.range) return node.range[0];
-    return path.length === 0 ? 0 : offsetOf(path.slice(0, -1));
-  }
-  const syntax = [...document.errors, ...document.warnings];
-  if (syntax.length > 0) {
-    throw new ConfigurationError(
-      sorted(syntax.map(({ pos, message }) => problemAt(pos[0], `This is not valid YAML: ${message}.`))),
-    );
-  }
-  return {
-    value: plainValue(() => document.toJS(), fileName),
-    problem: (path, message) => problemAt(offsetOf(path), message),
-    problemOfKey(path, key, message) {
-      const map = path.length === 0 ? document.contents : document.getIn(path, true);
-      const item = isMap(map)
-        ? map.items.find((each) => isScalar(each.key) && String(each.key.value) === key)
-        : undefined;
-      const offset = isScalar(item?.key) ? item.key.range?.[0] : undefined;
-      return problemAt(offset ?? offsetOf(path), message);
-    },
-  };
-}
-
-/** Resolving aliases may fail after parsing: they can be undefined, or expand to an excessive size. */
-function plainValue(value: () => unknown, fileName: string): unknown {
-  try {
-    return value();
-  } catch (error) {
-    throw new ConfigurationError([`${fileName}:1:1: The file's aliases cannot be resolved: ${messageOf(error)}.`]);
   }
 }
 
 type Issue = NonNullable<ReturnType<typeof boardFile.safeParse>["error"]>["issues"][number];
 
-function problemsOf(issue: Issue, file: ParsedFile): readonly Problem[] {
-  const { path, message } = issue;
+function mistakesOf(issue: Issue, file: YamlDocument): readonly Mistake[] {
+  const { path, message, input } = issue;
   if (issue.code === "unrecognized_keys") {
-    return issue.keys.map((key) => file.problemOfKey(path, key, `\`${placeText([...path, key])}\` ${message}.`));
+    return issue.keys.slice(0, mistakesMax).map((key) => ({
+      ...file.positionOfKey(path, key),
+      message: `\`${placeText([...path, key])}\` ${message}.${colonAdvice(key) || characterAdvice(key)}`,
+    }));
   }
   const place = path.length === 0 ? "The file" : `\`${placeText(path)}\``;
-  if (issue.input === undefined) return [file.problem(path, `${place} is missing; it ${message}.`)];
-  return [file.problem(path, `${place} is ${describeValue(issue.input)}, but ${message}.`)];
+  if (input === undefined) return [{ ...file.positionOf(path), message: `${place} is missing; it ${message}.` }];
+  const adviceFor = issue.code === "invalid_type" && issue.expected === "object" ? colonAdvice : characterAdvice;
+  const advice = typeof input === "string" ? adviceFor(input) : "";
+  return [{ ...file.positionOf(path), message: `${place} is ${describeValue(input)}, but ${message}.${advice}` }];
 }
 
 /** Formats a path, such as `boards[2].inbox`. */
@@ -144,8 +97,10 @@ function describeValue(value: unknown): string {
   return text.length > 40 ? `${text.slice(0, 40)}…` : text;
 }
 
-function sorted(problems: readonly Problem[]): readonly string[] {
-  return problems.toSorted((one, other) => (one.at ?? Infinity) - (other.at ?? Infinity)).map(({ text }) => text);
+function sorted(mistakes: readonly Mistake[], fileName: string): readonly string[] {
+  return mistakes
+    .toSorted((one, other) => one.line - other.line || one.column - other.column)
+    .map(({ line, column, message }) => `${fileName}:${line}:${column}: ${message}`);
 }
 
 function withDefaults(file: BoardFile, folder: string): BoardConfiguration {
