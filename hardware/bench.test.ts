@@ -171,7 +171,7 @@ describe("a wrong setting", () => {
     expect(
       complaintsAbout(`
 boards: 5
-timing: { heartbeatMs: 0.5, electionMinMs: "300" }
+timing: { heartbeatMs: 0.5, electionMinMs: "3OO" }
 cutters:
   - { name: one, driver: rely }
   - { name: two, driver: relay, port: /dev/ttyACM0 }
@@ -340,7 +340,7 @@ controller: [a]
     `);
   });
 
-  it("report a missing inbox and a missing name", () => {
+  it("report a missing inbox", () => {
     expect(complaintsAbout("boards: 1\nbrokers: [a, b]", "My Bench.yml")).toMatchInlineSnapshot(`
       "My Bench.yml:1:1: The bench has no name, and "My Bench" from the file name is not a valid one. Write one, such as "name: my-bench".
       My Bench.yml:1:9: pi-1 has no inbox. Write "inbox:" with one of a, b."

@@ -170,12 +170,12 @@ describe("an invalid file", () => {
   it("gives errors with the line, the value found, the values allowed and a suggestion", () => {
     expect(
       complaintsAbout(`
-name: Mine
+name: Mine!
 duration: 30
 workload: { client: 3, readMode: leese, mix: { reads: 1 } }
 faults:
   - { fault: cutt, target: leader, at: 5s, for: 4s }
-  - { fault: cut, target: leader, at: 5 s, fro: 4s }
+  - { fault: cut, target: leader, at: 5 x, fro: 4s }
   - { fault: flap, target: 7, every: 2s, for: 1s }
   - { target: leader, at: 5s }
   - { fault: crash, target: leader, at: 5s }
@@ -183,17 +183,17 @@ faults:
 expect:
   - linearisable
   - available within 2s after heal
-  - fails: exactly once
+  - fails: exactly one
   - fail: linearizable
 `),
     ).toMatchInlineSnapshot(`
-      "mine.yaml:2:7: \`name\` is \`Mine\`, but must be a name (lower-case letters, digits and hyphens, starting with a letter, at most 96 characters).
+      "mine.yaml:2:7: \`name\` is \`Mine!\`, but must be a name (lower-case letters, digits and hyphens, starting with a letter, at most 96 characters).
       mine.yaml:3:11: \`duration\` is \`30\`, but must be a duration, such as 300ms, 5s or 2m.
       mine.yaml:4:13: \`workload.client\` is not a setting; use one of kind, hold, session, tokens, clients, operationsPerSecond, keys, mix, readMode, timeout, retryAfter. Did you mean "clients"?
       mine.yaml:4:34: \`workload.readMode\` is \`leese\`, but must be one of linearizable, lease, stale. Did you mean "lease"?
       mine.yaml:4:48: \`workload.mix.reads\` is not a setting; use one of read, write, cas, append, add, delete. Did you mean "read"?
       mine.yaml:6:14: \`faults[0].fault\` is \`cutt\`, but must be one of cut, flap, one-way, split, isolate, switch-off, broker-down, noise, power-cut, crash, pause, disk-stall, disk-slow, disk-full, bit-rot, lost-flush, wipe, replace, clock-drift, clock-jump, lie, transfer-leadership, add-member, remove-member, demote-member. Did you mean "cut"?
-      mine.yaml:7:39: \`faults[1].at\` is \`5 s\`, but must be a duration, such as 300ms, 5s or 2m.
+      mine.yaml:7:39: \`faults[1].at\` is \`5 x\`, but must be a duration, such as 300ms, 5s or 2m.
       mine.yaml:7:44: \`faults[1].fro\` is not a setting; use one of fault, at, every, until, times, for, target. Did you mean "for"?
       mine.yaml:8:5: \`faults[2].period\` is missing; it must be a duration, such as 300ms, 5s or 2m.
       mine.yaml:8:28: \`faults[2].target\` is \`7\`, but must be one of leader, a follower, minority, majority, all, the next board, holder, a name, or a list of names.
@@ -202,7 +202,7 @@ expect:
       mine.yaml:11:57: \`faults[5].driftPercent\` is \`fast\`, but must be a number, -50 to 50.
       mine.yaml:13:5: \`expect[0]\` is \`linearisable\`, but must be linearizable, exactly-once, one-holder, no-late-writes, or as in: available within 2s of heal, leader within 1s of fault.
       mine.yaml:14:5: \`expect[1]\` is \`available within 2s after heal\`, but must be linearizable, exactly-once, one-holder, no-late-writes, or as in: available within 2s of heal, leader within 1s of fault.
-      mine.yaml:15:12: \`expect[2].fails\` is \`exactly once\`, but must be linearizable, exactly-once, one-holder, no-late-writes, or as in: available within 2s of heal, leader within 1s of fault.
+      mine.yaml:15:12: \`expect[2].fails\` is \`exactly one\`, but must be linearizable, exactly-once, one-holder, no-late-writes, or as in: available within 2s of heal, leader within 1s of fault.
       mine.yaml:16:5: \`expect[3].fail\` is not a setting; use one of fails. Did you mean "fails"?"
     `);
   });

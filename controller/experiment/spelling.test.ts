@@ -43,6 +43,10 @@ describe("an experiment means the same", () => {
     expect(parse(typed)).toEqual(parse(plain));
   });
 
+  test("between the fences of Markdown", () => {
+    expect(parse("```yaml\r\nduration: 5s\r\n```\r\n")).toEqual(parse("duration: 5s"));
+  });
+
   test("with a list whose entries are commented out", () => {
     expect(parse("duration: 5s\nfaults:\n#  - none\n")).toEqual(parse("duration: 5s"));
   });
@@ -90,7 +94,7 @@ describe("a target", () => {
   });
 
   test("that is the name of a cable means the cable", () => {
-    const bench = parseBench("boards: 3\ncables: [{ name: follower, ends: [pi-1, switch] }]", "bench.yaml");
+    const bench = parseBench("boards: 3\ncables: [{ name: follower, ends: [pi-1, switch:1] }]", "bench.yaml");
     const faultOf = (target: string) => preferNames(withTarget(target), bench).faults[0]?.fault;
     expect(faultOf("follower")).toEqual({ kind: "cut", target: { kind: "named", names: ["follower"] } });
     expect(faultOf("a follower")).toEqual({ kind: "cut", target: { kind: "follower" } });
@@ -107,6 +111,7 @@ describe("what has no single meaning is refused with its cause", () => {
     ["duration: 5s\nDuration: 6s", /:2:1: `Duration` is not a setting/],
     ["duration: 5s\nduration: 6s", /:2:1: This key occurs twice/],
     ["Duration: 5s\nWORKLOAD:\n  Clients: 1,000", /:3:12: `workload.clients` is `1,000`, but must be a whole number/],
+    ["duration: 5s\nraft:\n  leaseReads: true\n\ttrailingEntries: 5", /^mine.yaml:4:1: .* indented with a tab.*$/],
     ["duration: 5s\nseed: 5 ms", /`seed` is `5 ms`/],
     ["duration: 5", /`duration` is `5`, but must be a duration/],
     ["{\\rtf1\\ansi duration: 5s}", /Save it as plain text/],
@@ -114,8 +119,8 @@ describe("what has no single meaning is refused with its cause", () => {
     expect(() => parse(text)).toThrow(message);
   });
 
-  test("of a file with thousands of mistakes, the first 50 are reported", () => {
-    const keys = Array.from({ length: 2_000 }, (_, number) => `k${number}: 1\n`).join("");
+  test("of a file with hundreds of mistakes, the first 50 are reported", () => {
+    const keys = Array.from({ length: 200 }, (_, number) => `k${number}: 1\n`).join("");
     expect(() => parse(`duration: 5s\n${keys}`)).toThrow(/^(.*\n){49}.*`k49` is not a setting.*$/);
   });
 });

@@ -2,6 +2,8 @@
 
 import { plainText } from "./words.ts";
 
+/** A line around a block of code in Markdown. */
+const fence = /^```(ya?ml)?[ \t]*$/gim;
 /** Matches where a key or a value may begin. */
 const start = String.raw`(?<=(?:^|[-–—:,[{])[\t\p{Zs}\p{Cf}]{0,40})`;
 const quoted = String.raw`"(?:[^"\\]|\\[^])*"|'[^']*'`;
@@ -21,7 +23,7 @@ const token = new RegExp(
  * value. Those inside a value remain, since a path or a description may mean them. Lines keep their numbers.
  */
 export function plainPunctuation(written: string): string {
-  const text = written.replaceAll(/\r(?!\n)/g, "\n");
+  const text = written.replaceAll(/\r(?!\n)/g, "\n").replaceAll(fence, "");
   let plain = "";
   let end = 0;
   for (const { 0: found, index, groups = {} } of text.matchAll(token)) {

@@ -12,8 +12,13 @@ type Entry = readonly [key: string, value: unknown];
  */
 export function respell(value: unknown, schema: $ZodType): unknown {
   if (safeParse(schema, value).success) return value;
-  return conform(value, [toJSONSchema(schema, { io: "input", unrepresentable: "any" })], "");
+  const shape = shapesBySchema.get(schema) ?? toJSONSchema(schema, { io: "input", unrepresentable: "any" });
+  shapesBySchema.set(schema, shape);
+  return conform(value, [shape], "");
 }
+
+/** The page's editor parses its text after every key. */
+const shapesBySchema = new WeakMap<$ZodType, Shape>();
 
 /** @param key the setting that has this value */
 function conform(value: unknown, allowed: readonly unknown[], key: string): unknown {

@@ -35,7 +35,11 @@ export class YamlDocument {
     // The library's own search for repeated keys takes quadratic time.
     const options = { lineCounter: this.#lines, prettyErrors: false, logLevel: "error", uniqueKeys: false } as const;
     this.#document = parseDocument(this.#text, options);
-    for (const error of [...this.#document.errors, ...this.#document.warnings]) this.#addSyntaxError(error);
+    const errors = [...this.#document.errors, ...this.#document.warnings];
+    // A tab causes other errors, also in the lines around it.
+    const tab = errors.length === 0 ? -1 : this.#text.search(/^ *\t[ \t]*[^\s#]/m);
+    if (tab >= 0) this.#add(tab, "This line is indented with a tab, which YAML does not allow. Use spaces.");
+    else for (const error of errors) this.#addSyntaxError(error);
     if (this.#document.contents === null && this.#mistakes.length === 0) this.#add(0, refusal ?? "The file is empty.");
     if (this.#mistakes.length === 0) this.#findRepeatedKeys();
     if (this.#mistakes.length > 0) return;

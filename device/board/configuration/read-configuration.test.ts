@@ -139,12 +139,12 @@ serves: { broker: post, host: 127.0.0.1, port: 1883 }
 
   test.each([
     ["not YAML", "board: [pi-1\n", /^board\.yaml:2:1: This is not valid YAML: .+\.$/],
-    ["empty", "", /^board\.yaml:1:1: The file is empty, but must be a mapping with board, /],
+    ["empty", "", /^board\.yaml:1:1: The file is empty\.$/],
     ["an unresolved alias", "board: *missing\n", /^board\.yaml:1:\d+: /],
     [
       "larger than any configuration",
       `#${"x".repeat(262_144)}\n`,
-      /^board\.yaml: The file has more than 262144 bytes\./,
+      /^board\.yaml:1:1: The file has \d+ characters; at most 262144 are read\./,
     ],
   ])("when it is %s, then the error says so", (_, text, message) => {
     expect(errorsOf(text)).toEqual([expect.stringMatching(message)]);
