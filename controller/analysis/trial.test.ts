@@ -31,7 +31,7 @@ function verdictOn(interrupted: boolean): string {
   const workloadSettings = {
     promise: null,
     topology: "grid",
-    consistencyModel: "serializable",
+    consistencyModels: ["serializable"],
     keyCount: 1,
     writesPerKeyMax: 1,
     transactionLengthMax: 1,

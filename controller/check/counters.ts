@@ -1,6 +1,7 @@
 /** Counters on several nodes: in the end, does every node report the sum? */
 
 import { broken, type Call, endOf, type Judged, kept, lastFinalCalls, silentNode } from "./calls.ts";
+import { counterBounds } from "./counter-bounds.ts";
 
 /** What clients did to a counter. */
 export type CounterHistory = {
@@ -42,19 +43,16 @@ export function checkCounter(calls: readonly Call[], { adds, reads }: CounterHis
 
 /** Checks that each read lies between the sums of all decrements and of all increments that had begun. */
 function checkBounds({ adds, reads }: CounterHistory): Judged | null {
-  const begun = adds
-    .filter(({ call }) => call.outcome !== "fail")
-    .sort((one, other) => one.call.invokedAtUs - other.call.invokedAtUs);
-  const bounds = { min: 0, max: 0 };
-  let count = 0;
-  for (const { value, call } of [...reads].sort((one, other) => endOf(one.call) - endOf(other.call))) {
-    for (let add = begun[count]; add !== undefined && add.call.invokedAtUs <= endOf(call); add = begun[count]) {
-      bounds[add.delta < 0 ? "min" : "max"] += add.delta;
-      count += 1;
-    }
+  const boundsOf = counterBounds(
+    adds
+      .filter(({ call }) => call.outcome !== "fail")
+      .map(({ delta, call }) => ({ delta, beganAt: call.invokedAtUs, certainAt: Number.POSITIVE_INFINITY })),
+  );
+  for (const { value, call } of reads) {
+    const bounds = boundsOf(call.invokedAtUs, endOf(call));
     if (value >= bounds.min && value <= bounds.max) continue;
     const reason =
-      `${call.node} reported ${value}, but the ${count} operations that had begun by then can only add up to between ` +
+      `${call.node} reported ${value}, but the ${bounds.begun} operations that had begun by then can only add up to between ` +
       `${bounds.min} and ${bounds.max}. A read may miss operations, but it must count none twice.`;
     return broken(name, reason, [call]);
   }

@@ -80,9 +80,10 @@ function checkEnd(
     const add = element.adds.find(({ call }) => call.outcome === "ok");
     const read = add === undefined ? element.firstRead : undefined;
     const why = read === undefined ? `${add?.call.node} acknowledged it` : `${read.node} had returned it`;
+    const where = finals.size > 1 ? ", counted on each node" : "";
     const reason =
       `${final.node} does not have ${element.key} in the end, although ${why}. ` +
-      `${missing.length === 1 ? "Everything else arrived" : `${missing.length} elements are missing, counted on each node`}.`;
+      `${missing.length === 1 ? "Everything else arrived" : `${missing.length} elements are missing${where}`}.`;
     const changes = [...element.adds, ...element.removes].map(callOf);
     return broken(name, reason, [...changes, read ?? final, final], element.value);
   }

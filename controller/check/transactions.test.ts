@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { Call } from "./calls.ts";
-import type { Step } from "./dependencies.ts";
-import { type ConsistencyModel, checkTransactions } from "./transactions.ts";
+import type { ConsistencyModel } from "./isolation/levels.ts";
+import type { Step } from "./isolation/transaction.ts";
+import { checkTransactions } from "./transactions.ts";
 
 let clients = 0;
 
@@ -23,7 +24,7 @@ const models: readonly ConsistencyModel[] = [
 
 /** The weakest model that the transactions violate. */
 function violated(data: "lists" | "registers", calls: readonly Call[]): ConsistencyModel | undefined {
-  const broken = models.filter((model) => checkTransactions(calls, data, model).verdict === "invalid");
+  const broken = models.filter((model) => checkTransactions(calls, data, [model]).verdict === "invalid");
   expect(broken).toEqual(models.slice(models.length - broken.length));
   return broken[0];
 }
@@ -44,7 +45,7 @@ describe("the weakest model that is violated", () => {
     const read = transaction(20, 30, [["r", 1, null]]);
     const calls = [write, read, transaction(40, 50, [["r", 1, [1]]])];
     expect(violated("lists", calls)).toBe("strict-serializable");
-    expect(checkTransactions(calls, "lists", "strict-serializable").reason).toContain("had its answer before");
+    expect(checkTransactions(calls, "lists", ["strict-serializable"]).reason).toContain("had its answer before");
   });
 
   test("serializable, if each of two transactions misses the other's write", () => {
@@ -81,7 +82,7 @@ describe("the weakest model that is violated", () => {
 test("two reads that disagree about the order of a list show a lost append", () => {
   const appends = [1, 2].map((element) => transaction(0, 10, [["append", 1, element]]));
   const reads = [[1], [2]].map((elements) => transaction(20, 30, [["r", 1, elements]]));
-  const { verdict, reason, calls } = checkTransactions([...appends, ...reads], "lists", "read-committed");
+  const { verdict, reason, calls } = checkTransactions([...appends, ...reads], "lists", ["read-committed"]);
   expect(verdict).toBe("invalid");
   expect(reason).toContain("disagree about element 1");
   expect(calls).toEqual(reads);

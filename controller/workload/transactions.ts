@@ -34,6 +34,6 @@ function transactions(write: "append" | "w", data: "lists" | "registers"): Workl
         final: () => null,
       };
     },
-    judge: (calls, { consistencyModel }) => checkTransactions(calls, data, consistencyModel),
+    judge: (calls, { consistencyModels }) => checkTransactions(calls, data, consistencyModels),
   };
 }

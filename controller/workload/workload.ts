@@ -4,9 +4,9 @@ import { ExactNumber, isWhole, stringifyExact } from "../../device/node/exact-js
 import type { Body } from "../../device/node/message.ts";
 import type { Random } from "../../device/random.ts";
 import type { Call, Judged } from "../check/calls.ts";
+import type { ConsistencyModel } from "../check/isolation/levels.ts";
 import type { BroadcastPromise } from "../check/orders.ts";
 import type { SetHistory } from "../check/sets.ts";
-import type { ConsistencyModel } from "../check/transactions.ts";
 import type { TopologyName } from "./topology.ts";
 
 /** A workload. */
@@ -50,7 +50,7 @@ export type WorkloadSettings = {
   /** For broadcasts: what must hold in addition. */
   readonly promise: BroadcastPromise | null;
   readonly topology: TopologyName;
-  readonly consistencyModel: ConsistencyModel;
+  readonly consistencyModels: readonly ConsistencyModel[];
   /** For transactions and logs: how many keys are in use at a time, and how often each is written before another replaces it. */
   readonly keyCount: number;
   readonly writesPerKeyMax: number;

@@ -2,7 +2,7 @@
 
 import type { Program } from "../../../device/node/index.ts";
 import { judgeTrial } from "../../analysis/trial.ts";
-import type { ConsistencyModel } from "../../check/transactions.ts";
+import type { ConsistencyModel } from "../../check/isolation/levels.ts";
 import { workloads } from "../../workload/index.ts";
 import type { WorkloadName } from "../../workload/names.ts";
 import { type StartHost, TrialDriver } from "./drive.ts";
@@ -30,7 +30,7 @@ export async function tryHosts(
     workloadSettings: {
       promise: null,
       topology: "grid",
-      consistencyModel: model ?? "strict-serializable",
+      consistencyModels: [model ?? "strict-serializable"],
       keyCount: 3,
       writesPerKeyMax: 16,
       transactionLengthMax: 4,

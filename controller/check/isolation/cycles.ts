@@ -22,7 +22,8 @@ export function anomalyOfCycle(whole: readonly Dependency[]): Anomaly {
   }
   const order = ["realtime", "process"].find((kind) => all.some((dependency) => dependency.kind === kind));
   const explain = (nameOf: NameOf) => {
-    const listed = (dependencies: readonly Dependency[]) => dependencies.map((each) => describe(each, nameOf)).join("; ");
+    const listed = (dependencies: readonly Dependency[]) =>
+      dependencies.map((each) => describe(each, nameOf)).join("; ");
     const reasons = Array.from(
       premises,
       ([{ earlier, later }, because]) =>

@@ -66,7 +66,8 @@ export class Dependencies {
       }
     }
     for (const key of versions.keys.values()) this.#addOrderOf(key);
-    if (versions.data === "registers" && (writesFollowReads || isAtLeast(level, "snapshot"))) this.#addUpdates(versions);
+    if (versions.data === "registers" && (writesFollowReads || isAtLeast(level, "snapshot")))
+      this.#addUpdates(versions);
     if (level.order !== "none") this.#addProcesses();
     if (level.order === "realtime") this.#addRealTime();
   }

@@ -52,7 +52,8 @@ export function checkIsolation<Each extends Transaction>(history: readonly Each[
 
 /** Why there can be no verdict; `null` if there can. */
 function obstacleOf({ ambiguous, footprints }: Versions): string | null {
-  if (ambiguous === null) return footprints.size === 0 ? "No transaction succeeded, so there is nothing to check." : null;
+  if (ambiguous === null)
+    return footprints.size === 0 ? "No transaction succeeded, so there is nothing to check." : null;
   const how = ambiguous.writer === null ? "is written, and is also the initial value" : "is written more than once";
   return (
     `At key ${ambiguous.key.name}, ${keyOf(ambiguous.value)} ${how}, so a read does not show which write it saw. ` +

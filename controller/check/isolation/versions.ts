@@ -98,7 +98,8 @@ export class Versions {
       for (const version of longest?.versions ?? []) version.isPlaced = true;
     }
     for (const [each, footprint] of footprints) {
-      if (each.outcome === "ok" || (each.outcome === "info" && observed.has(each))) this.footprints.set(each, footprint);
+      if (each.outcome === "ok" || (each.outcome === "info" && observed.has(each)))
+        this.footprints.set(each, footprint);
     }
   }
 

@@ -32,7 +32,8 @@ export function cycleByInference(
     const cycle = dependencies.cycle();
     if (cycle !== null || spent >= stepsMax) return cycle;
     let added = 0;
-    for (const [writer, span] of dependencies.spans) added += inferFromPaths(writer, span, steps, footprints, dependencies);
+    for (const [writer, span] of dependencies.spans)
+      added += inferFromPaths(writer, span, steps, footprints, dependencies);
     if (added === 0) return null;
   }
 }
@@ -51,7 +52,9 @@ function infer(dependencies: Dependencies, first: Use, second: Use, between: () 
 }
 
 function readOf({ version, by }: Use): Dependency[] {
-  return version.writer === null || version.writer === by ? [] : [{ kind: "wr", version, from: version.writer, to: by }];
+  return version.writer === null || version.writer === by
+    ? []
+    : [{ kind: "wr", version, from: version.writer, to: by }];
 }
 
 function inferFromProcesses(footprints: Footprints, dependencies: Dependencies): void {
@@ -117,7 +120,8 @@ function inferFromPaths(
         const read = isVisible ? footprint?.reads.get(version.key) : undefined;
         const later = read ?? footprint?.writes.get(version.key);
         if (later === undefined) continue;
-        if (infer(dependencies, { version, by: writer }, { version: later, by }, () => dependenciesOn(path))) added += 1;
+        if (infer(dependencies, { version, by: writer }, { version: later, by }, () => dependenciesOn(path)))
+          added += 1;
       }
       return "follow";
     });

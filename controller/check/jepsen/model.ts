@@ -24,6 +24,10 @@ export type Model = {
 export type ModelOptions = {
   /** Some of the model's `consistencyModels`; missing for its default. */
   readonly consistencyModels?: readonly string[];
+  /** For a bank: the sum of all balances; missing for that of the first read. */
+  readonly totalAmount?: number;
+  /** For a bank: whether an account may be overdrawn. */
+  readonly allowNegativeBalances?: boolean;
   /** The limits of a search, shared by all keys. */
   readonly budget: Budget;
 };

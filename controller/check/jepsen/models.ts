@@ -1,7 +1,11 @@
 /** The models of `adrift check --model`. */
 
 import { casRegister, keyValue, mutex } from "./linearizable.ts";
+import { bank } from "./bank.ts";
+import { counter } from "./counter.ts";
 import type { Model } from "./model.ts";
+import { set } from "./set.ts";
+import { listAppend, rwRegister } from "./transactions.ts";
 
 /** All models, in the order in which messages list them. */
-export const models: readonly Model[] = [casRegister, mutex, keyValue];
+export const models: readonly Model[] = [casRegister, mutex, keyValue, counter, set, bank, listAppend, rwRegister];

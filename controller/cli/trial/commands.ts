@@ -61,9 +61,8 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     )
     .option(
       "--consistency-models <name>",
-      "for transactions: read-uncommitted, read-committed, serializable, strict-serializable",
+      "for transactions: read-committed, snapshot-isolation, serializable and others (default: strict-serializable)",
       consistencyOption,
-      "strict-serializable",
     )
     .option("--key-count <number>", "for transactions and kafka: keys in use at a time", countOption)
     .option("--max-txn-length <number>", "the most steps of a transaction", countOption, 4)

@@ -3,8 +3,8 @@
 import { InvalidArgumentError } from "commander";
 import { closest } from "../../../hardware/suggestion.ts";
 import type { LatencyDistribution } from "../../benches/programs/trial-types.ts";
+import { type ConsistencyModel, consistencyModels, isConsistencyModel } from "../../check/isolation/levels.ts";
 import { type BroadcastPromise, broadcastPromises } from "../../check/orders.ts";
-import { type ConsistencyModel, consistencyModels } from "../../check/transactions.ts";
 import { listed } from "../../words.ts";
 import type { WorkloadName } from "../../workload/names.ts";
 import { type TopologyName, topologyNames } from "../../workload/topology.ts";
@@ -30,7 +30,7 @@ export type TestOptions = {
   readonly latencyDist: LatencyDistribution;
   readonly topology: TopologyName;
   readonly availability?: number;
-  readonly consistencyModels: ConsistencyModel;
+  readonly consistencyModels?: readonly ConsistencyModel[];
   readonly keyCount?: number;
   readonly maxTxnLength: number;
   readonly maxWritesPerKey: number;
@@ -99,17 +99,13 @@ export function availabilityOption(text: string): number {
   throw new InvalidArgumentError('It must be "total", or a number from 0 to 1.');
 }
 
-/** Parses consistency models. Only the strictest of several matters, since it includes the others. */
-export function consistencyOption(text: string): ConsistencyModel {
-  const names = Object.keys(consistencyModels) as ConsistencyModel[];
-  const given = text.split(",").map((name) => {
-    const model = names.find((each) => each === name.trim());
-    if (model !== undefined) return model;
-    throw new InvalidArgumentError(
-      `"${name.trim()}" is not supported. It must be ${either(names)}: choose the next stricter one.`,
-    );
+/** Parses a list of consistency models. */
+export function consistencyOption(text: string): ConsistencyModel[] {
+  return text.split(",").map((part) => {
+    const name = part.trim().toLowerCase();
+    if (isConsistencyModel(name)) return name;
+    throw new InvalidArgumentError(`"${part.trim()}" cannot be checked. It must be ${either(consistencyModels)}.`);
   });
-  return names.findLast((name) => given.includes(name)) ?? "strict-serializable";
 }
 
 /** Parses the name of a topology. */

@@ -1,6 +1,7 @@
 /** Converts the options of `adrift test` to the settings of a trial. */
 
 import type { Latency, TrialSettings } from "../../benches/programs/trial-types.ts";
+import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
 import type { TextFile } from "../../ready.ts";
 import { UserError } from "../../shell.ts";
 import { workloads } from "../../workload/index.ts";
@@ -21,7 +22,7 @@ export function settingsOf(
     workloadSettings: {
       promise: options.promise ?? null,
       topology: options.topology,
-      consistencyModel: options.consistencyModels,
+      consistencyModels: options.consistencyModels ?? [defaultConsistencyModel],
       keyCount: options.keyCount ?? usualWorkloadSettings.keyCount,
       transactionLengthMax: options.maxTxnLength,
       writesPerKeyMax: options.maxWritesPerKey,
@@ -41,7 +42,7 @@ export function settingsOf(
 export const usualWorkloadSettings: WorkloadSettings = {
   promise: null,
   topology: "grid",
-  consistencyModel: "strict-serializable",
+  consistencyModels: [defaultConsistencyModel],
   keyCount: 10,
   transactionLengthMax: 4,
   writesPerKeyMax: 16,
