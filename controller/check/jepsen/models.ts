@@ -1,8 +1,8 @@
 /** The models of `adrift check --model`. */
 
-import { casRegister, keyValue, mutex } from "./linearizable.ts";
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
+import { casRegister, keyValue, mutex } from "./linearizable.ts";
 import type { Model } from "./model.ts";
 import { set } from "./set.ts";
 import { listAppend, rwRegister } from "./transactions.ts";
