@@ -84,6 +84,13 @@ describe("house rules", () => {
     expect(linesMatching(guarded, /\\(?:u001b|x1b|u\{1b\})(?:\[|\])/i)).toEqual([]);
   });
 
+  test("paths in commands that the user may copy are quoted", () => {
+    const product = code.filter(({ path }) => /^(?:controller|device)\//.test(path) && !isTest(path));
+    const hint =
+      /(?:\bchmod \S+|\$\{adrift\} (?:check|open|replay|run|test)|--(?:bench|keys|data)) \$\{(?!commandText|shellWord)\w*(?:[pP]ath|[fF]ile|[fF]older|join\()/;
+    expect(linesMatching(product, hint)).toEqual([]);
+  });
+
   test("no test is skipped or run alone, and no type error is suppressed", () => {
     expect(linesMatching(code, /\.(?:only|skip)\(|@ts-(?:ignore|nocheck)/)).toEqual([]);
   });

@@ -1,6 +1,7 @@
 /** Finds out how the user called Adrift. A process sees only the path of its script, not the words that were typed. */
 
 import { type PlatformPath, posix, win32 } from "node:path";
+import { commandText } from "../command-text.ts";
 
 /** What a process knows about its start. */
 export type Start = {
@@ -26,8 +27,8 @@ export function findInvocation({ script, realScript, folder, environment, platfo
   if (environment["npm_package_name"] === "adrift-raft") return "npx adrift";
   const near = paths.relative(folder, script);
   const path = near.startsWith("..") ? script : near;
-  if (script.endsWith(".mjs")) return `node ${quoted(path, platform)}`;
-  return quoted(path === script ? path : `./${path}`, platform);
+  if (script.endsWith(".mjs")) return `node ${commandText([path], platform)}`;
+  return commandText([path === script ? path : `./${path}`], platform);
 }
 
 /** The folders that may contain a command `adrift` for this script. */
@@ -37,9 +38,4 @@ function commandFolders(script: string, paths: PlatformPath): readonly string[] 
   const modules = paths.resolve(script, "../../..");
   const isInstalled = paths === win32 && paths.basename(modules) === "node_modules";
   return isInstalled ? [paths.join(modules, ".bin"), paths.dirname(modules)] : [];
-}
-
-function quoted(path: string, platform: NodeJS.Platform): string {
-  if (platform === "win32") return /^[\w.:\\@-]+$/.test(path) ? path : `"${path}"`;
-  return /^[\w./@-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -1,6 +1,8 @@
 /** `adrift replay`: repeats a stored run from its seed, and compares both byte for byte. */
 
 import { basename, join } from "node:path";
+import { printable } from "../../device/printable.ts";
+import { commandText } from "../command-text.ts";
 import type { RunEvent, SimulatedRecord, SimulatedRun } from "../experiment/run-result.ts";
 import { runSeed } from "../fuzz/seed-run.ts";
 import { adrift, asCalled } from "../invocation.ts";
@@ -62,8 +64,8 @@ function repeatable(kept: KeptRun): KeptRun<SimulatedRecord> {
   if (record.kind === "simulated") return { ...kept, record };
   throw new UserError(
     `${kept.path} is a run on a ${record.kind} bench, and runs in real time cannot be repeated exactly. ` +
-      `See its report.html. "${adrift} check ${join(kept.path, runFiles.history)}" judges its history again, and ` +
-      `"${asCalled(record.commandLine)}" runs the experiment again. Without --bench, the simulator runs it, so that it can be repeated.`,
+      `See its report.html. "${adrift} check ${commandText([join(kept.path, runFiles.history)])}" judges its history again, and ` +
+      `"${printable(asCalled(record.commandLine))}" runs the experiment again. Without --bench, the simulator runs it, so that it can be repeated.`,
   );
 }
 
@@ -113,7 +115,7 @@ function textOf(
   lines.push(
     `fingerprint  kept ${record.fingerprint}, now ${run.fingerprint}`,
     hint(kept),
-    `"${adrift} open ${path}" shows the run as it was stored.`,
+    `"${adrift} open ${commandText([path])}" shows the run as it was stored.`,
   );
   return `${lines.join("\n")}\n`;
 }

@@ -12,6 +12,7 @@ import { isIP } from "node:net";
 import { platform } from "../../device/board/platform.ts";
 import { errorCode } from "../../device/errors.ts";
 import { commonNameOf, keyFiles } from "../../device/mqtt/read-keys.ts";
+import { shellWord } from "../../device/printable.ts";
 import { UserError } from "../shell.ts";
 import {
   type Authority,
@@ -219,7 +220,7 @@ function canonical(place: string): string {
 
 function warnIfOpen(path: string, { warnings }: Report): void {
   if (!platform.isOpenToOthers(statSync(path))) return;
-  warnings.push(`Other users can read ${path}: run "chmod 600 ${path}".`);
+  warnings.push(`Other users can read ${path}: run "chmod 600 ${shellWord(path)}".`);
 }
 
 function explained(error: unknown, folder: string): unknown {

@@ -1,6 +1,7 @@
 /** Renders the report of a run as a single self-contained HTML page, light or dark by the reader's settings. */
 
 import { readFileSync } from "node:fs";
+import { shellWord } from "../../device/printable.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { JudgedExpectation } from "../analysis/judge.ts";
 import type { RunRecord, SimulatedRun } from "../experiment/run-result.ts";
@@ -167,9 +168,10 @@ function cuts({ cuts }: ConcludedRun): Markup | null {
 }
 
 function again(record: RunRecord, folder: string): Markup {
-  const check = markup`<p>Check the clients' history again:</p><pre class="command">${adrift} check runs/${folder}/history.jsonl</pre>`;
+  const typed = shellWord(`runs/${folder}`);
+  const check = markup`<p>Check the clients' history again:</p><pre class="command">${adrift} check ${typed}/history.jsonl</pre>`;
   if (record.kind !== "simulated") {
-    const files = `adrift run runs/${folder}/experiment.yaml --bench ${record.kind}:runs/${folder}/bench.yaml`;
+    const files = `adrift run ${typed}/experiment.yaml --bench ${record.kind}:${typed}/bench.yaml`;
     // A rack's keys are stored next to the original bench file.
     const command = record.kind === "rack" ? record.commandLine : files;
     return markup`<p>Repeat the experiment; in real time, no two runs are the same:</p><pre class="command">${asCalled(command)}</pre>
@@ -180,6 +182,6 @@ ${check}`;
     source.kind === "fuzz"
       ? markup`<p>The seed with all its faults:</p><pre class="command">${adrift} fuzz --seeds 1 --from ${seed}${source.mutant === null ? null : ` --mutant ${source.mutant}`}</pre>`
       : null;
-  return markup`<p>Replay this run and compare it byte for byte:</p><pre class="command">${adrift} replay runs/${folder}</pre>
+  return markup`<p>Replay this run and compare it byte for byte:</p><pre class="command">${adrift} replay ${typed}</pre>
 ${fuzz}${check}`;
 }

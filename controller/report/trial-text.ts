@@ -2,6 +2,7 @@
 
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Body } from "../../device/node/message.ts";
+import { printable } from "../../device/printable.ts";
 import type { Flight } from "../../sim/nodes.ts";
 import { lossReasons } from "../analysis/trial.ts";
 import type { Quantiles } from "../analysis/trial-costs.ts";
@@ -84,7 +85,7 @@ function storyLines(
 }
 
 function messageLine({ by, message: { dest, body }, lost, meant }: Flight, columns: number, paint: Paint): string {
-  const route = `${by} ${lost === null ? "→" : "✂"} ${dest}`.padEnd(12);
+  const route = printable(`${by} ${lost === null ? "→" : "✂"} ${dest}`).padEnd(12);
   const loss = lost !== null ? `  lost: ${lossReasons[lost]}` : meant !== undefined ? "  a lie" : "";
   const text = `${route}${bodyText(body, Math.max(20, columns - 14 - loss.length))}${loss}`;
   return loss === "" ? text : paint("red", text);
@@ -93,6 +94,6 @@ function messageLine({ by, message: { dest, body }, lost, meant }: Flight, colum
 /** The content of a message without its ids, shortened: `broadcast message: 17`. */
 export function bodyText({ type = "", msg_id: _, in_reply_to: __, ...fields }: Body, lengthMax: number): string {
   const parts = Object.entries(fields).map(([field, value]) => `${field}: ${stringifyExact(value)}`);
-  const text = [type, ...parts].join("  ");
+  const text = printable([type, ...parts].join("  "));
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
 }

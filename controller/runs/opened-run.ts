@@ -9,6 +9,7 @@ import { lawful } from "../../sim/laws.ts";
 import { mutantNamed } from "../../sim/mutants.ts";
 import { createNetworkCounters } from "../../sim/network-types.ts";
 import type { Judgement } from "../analysis/judge.ts";
+import { commandText } from "../command-text.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import type { RunEvent, RunResult, RunSource, SimulatedRecord } from "../experiment/run-result.ts";
 import { simulate } from "../experiment/simulate.ts";
@@ -65,7 +66,7 @@ function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readon
   if (result.durationUs === 0) {
     throw new UserError(
       `${kept.path} has no records of its boards, because the run was killed before its end. ` +
-        `"${adrift} check ${join(kept.path, runFiles.history)}" judges its history.`,
+        `"${adrift} check ${commandText([join(kept.path, runFiles.history)])}" judges its history.`,
     );
   }
   const { experiment, bench } = inputsOf(kept);

@@ -25,7 +25,7 @@ describe.skipIf(lacks("mosquitto"))("Debian's mosquitto, with the files that Adr
 });
 
 async function startMosquitto(settings: BrokerSettings): Promise<RunningBroker> {
-  const folder = mkdtempSync(join(tmpdir(), "adrift-mosquitto-"));
+  const folder = mkdtempSync(join(tmpdir(), `adrift-mosquitto #"é' -`));
   const port = settings.port === 0 ? await freePort() : settings.port;
   const rulesFile = join(folder, "mosquitto.acl");
   const { keys } = settings;

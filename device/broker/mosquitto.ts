@@ -4,7 +4,9 @@
  */
 
 import { keyFiles } from "../mqtt/read-keys.ts";
+import { printable } from "../printable.ts";
 import { controllerName } from "../transport/topics.ts";
+import { BrokerError } from "./broker.ts";
 import { brokerLimits } from "./broker-limits.ts";
 import { requireKeysUnlessLoopback } from "./loopback.ts";
 import { rules, topicsFor } from "./permissions.ts";
@@ -28,15 +30,30 @@ export type MosquittoFiles = { readonly configuration: string; readonly rules: s
 /**
  * Generates both texts.
  *
- * @throws {BrokerError} if there are no keys and the address is not loopback.
+ * @throws {BrokerError} if there are no keys and the address is not loopback, or if the file cannot hold the address or a path.
  */
 export function mosquittoFiles(settings: MosquittoSettings): MosquittoFiles {
   const { keys, cluster, boards } = settings;
+  requireWritable(settings);
   requireKeysUnlessLoopback(settings, keys !== null);
   return {
     configuration: `${configurationLines(settings).join("\n")}\n`,
     rules: keys === null ? null : `${ruleLines(cluster, boards).join("\n")}\n`,
   };
+}
+
+/** Mosquitto's format has no quotes and no escapes: a value ends with its line, and an address with a space. */
+function requireWritable({ host, keys }: MosquittoSettings): void {
+  if (!/^[\w.:%-]+$/.test(host)) {
+    throw new BrokerError(`"${printable(host)}" is not an IP address or a host name. Give one such as 127.0.0.1.`);
+  }
+  for (const path of keys === null ? [] : [keys.folder, keys.rulesFile]) {
+    if (printable(path) === path) continue;
+    throw new BrokerError(
+      `${printable(path)}: Mosquitto's configuration cannot hold a path with a line break or another control character. ` +
+        "Rename the folder, or choose another.",
+    );
+  }
 }
 
 function configurationLines(settings: MosquittoSettings): readonly string[] {

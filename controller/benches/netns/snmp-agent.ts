@@ -41,14 +41,16 @@ export class SnmpAgent {
     const passwordFile = join(folder, "password");
     const [authentication, privacy] = [randomBytes(16).toString("hex"), randomBytes(16).toString("hex")];
     writeFileSync(passwordFile, `${authentication}\n${privacy}\n`, { mode: 0o600 });
-    const configuration = join(folder, "snmpd.conf");
-    writeFileSync(configuration, configurationText({ name, address, authentication, privacy }), { mode: 0o600 });
+    writeFileSync(join(folder, "snmpd.conf"), configurationText({ name, address, authentication, privacy }), {
+      mode: 0o600,
+    });
     this.management = { protocol: "snmp-v3", address, user: userName, passwordFile };
     this.name = name;
     this.#log = new LogFile(join(folder, "snmpd.log"));
     // snmpd stores its keys and the number of its starts, which SNMPv3 requires.
-    const environment = ["env", `SNMP_PERSISTENT_DIR=${join(folder, "state")}`, "MIBS="];
-    const daemon = ["snmpd", "-f", "-Lo", "-C", "-c", configuration, "-p", join(folder, "snmpd.pid")];
+    const environment = ["env", "-C", folder, `SNMP_PERSISTENT_DIR=${join(folder, "state")}`, "MIBS="];
+    // The path is relative, because snmpd would split an absolute one at each comma.
+    const daemon = ["snmpd", "-f", "-Lo", "-C", "-c", "./snmpd.conf", "-p", join(folder, "snmpd.pid")];
     this.#process = new SupervisedProcess({
       command: ["ip", "netns", "exec", namespace, ...environment, ...daemon],
       hasChannel: false,

@@ -59,7 +59,7 @@ async function configure(folder: string, warden: Warden): Promise<readonly Serve
       "tickTime=2000",
       "initLimit=10",
       "syncLimit=5",
-      `dataDir=${data}`,
+      `dataDir=${asProperty(data)}`,
       `clientPort=${client}`,
       "clientPortAddress=127.0.0.1",
       "admin.enableServer=false",
@@ -85,4 +85,9 @@ async function leaderOf(servers: readonly Server[]): Promise<Server | null> {
 /** `leader` or `follower`; `null` for a server that does not serve clients. */
 async function modeOf({ address }: Server): Promise<string | null> {
   return /^Mode: (\w+)$/m.exec(await askWord(address, "srvr"))?.[1] ?? null;
+}
+
+/** A value in a file of Java properties, which is read as Latin-1 and has backslash escapes. */
+function asProperty(value: string): string {
+  return value.replaceAll(/[^\w./-]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }

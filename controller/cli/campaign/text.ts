@@ -1,6 +1,7 @@
 /** The result of a campaign as text: a table of figures and, if a seed failed, its faults and how to reproduce it. */
 
 import { situations as allSituations } from "../../../sim/situations.ts";
+import { commandText } from "../../command-text.ts";
 import { isHostileSeed } from "../../fuzz/seed.ts";
 import type { Failure } from "../../fuzz/seed-run.ts";
 import type { Totals } from "../../fuzz/totals.ts";
@@ -142,7 +143,7 @@ function failureLines(failures: readonly FailureReport[], paint: Paint, columns:
 
 /** The commands that show and repeat a stored run; none if it could not be stored. */
 export function runLines(run: string | null): readonly string[] {
-  return run === null ? [] : [`  ${adrift} open ${run}`, `  ${adrift} replay ${run}`];
+  return run === null ? [] : [`  ${adrift} open ${commandText([run])}`, `  ${adrift} replay ${commandText([run])}`];
 }
 
 /** The faults that are left after shrinking; for a hostile seed, the steps. */

@@ -4,6 +4,7 @@ import { realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { readTextFile } from "../../../device/board/text-file.ts";
+import { printableLines } from "../../../device/printable.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import { adrift } from "../../invocation.ts";
@@ -191,6 +192,12 @@ function readSshKey(folder: string, given: string | undefined): FlashPlan["ssh"]
   } catch (error) {
     if (given === undefined) return null;
     throw unreadable(name, error);
+  }
+  const line = key.split(/\r?\n/).findIndex((each) => printableLines(each) !== each) + 1;
+  if (line > 0) {
+    throw new UserError(
+      `${name}:${line}: a public SSH key has no control characters. Name the .pub file, as ssh-keygen wrote it.`,
+    );
   }
   if (/^(ssh-|ecdsa-|sk-)\S+ [A-Za-z0-9+/=]+/m.test(key) && !/PRIVATE KEY/.test(key)) return { name, key };
   throw new UserError(

@@ -5,6 +5,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import * as z from "zod";
+import { commandText } from "../../command-text.ts";
 import { CutterFailure, type CutterIdentity } from "../../cutters/cutter.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { readAnswer } from "../answer.ts";
@@ -47,7 +48,7 @@ export async function flashRelay(shell: Shell, options: FlashRelayOptions): Prom
   const report = { port: options.port, firmware: { version: firmware.version, sha256: firmware.sha256 }, command };
   shell.err.write(
     `Writes ${firmware.name} ${firmware.version} to the ATmega328P (Arduino Uno or compatible) at ${options.port}. This overwrites its ` +
-      `current program.\n  ${command.join(" ")}\n`,
+      `current program.\n  ${commandText(command)}\n`,
   );
   if (options.dryRun === true) {
     return print(shell, options, { ...report, isWritten: false, identity: null }, "Nothing was written.\n");

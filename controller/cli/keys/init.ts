@@ -6,6 +6,7 @@ import { readTextFile } from "../../../device/board/text-file.ts";
 import { errorCode } from "../../../device/errors.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
+import { commandText } from "../../command-text.ts";
 import { adrift } from "../../invocation.ts";
 import { fillKeyFolder, type KeyFolderReport } from "../../keys/key-folder.ts";
 import { createFile } from "../../keys/new-file.ts";
@@ -154,8 +155,8 @@ function nextStep({ boards, brokers }: Bench, folder: string): string {
   const file = join(folder, "bench.yaml");
   const [first] = boards;
   if (first === undefined || [...boards, ...brokers].every(({ address }) => address === null)) {
-    return `${adrift} up --bench ${file} --keys ${join(folder, "keys")}`;
+    return `${adrift} up ${commandText(["--bench", file, "--keys", join(folder, "keys")])}`;
   }
   const others = boards.length === 1 ? "" : ", and likewise for each board";
-  return `${adrift} flash ${first.name} --bench ${file} --image FILE --drive DRIVE${others} (hardware/README.md, step 3).`;
+  return `${adrift} flash ${first.name} --bench ${commandText([file])} --image FILE --drive DRIVE${others} (hardware/README.md, step 3).`;
 }

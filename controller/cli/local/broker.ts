@@ -8,6 +8,7 @@ import { mosquittoFiles } from "../../../device/broker/mosquitto.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { printable } from "../../../device/printable.ts";
 import { type Bench, type Broker, parseBench } from "../../../hardware/bench.ts";
+import { commandText } from "../../command-text.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { findBenchHere, unwritable } from "../files.ts";
 import { untilInterrupted } from "../interruption.ts";
@@ -112,7 +113,7 @@ function writeMosquittoFiles(shell: Shell, options: BrokerOptions, bench: Bench,
   } catch (error) {
     throw unwritable(options.write, error);
   }
-  shell.out.write(`Written. Start it with: mosquitto -c ${configurationFile}\n`);
+  shell.out.write(`Written. Start it with: ${commandText(["mosquitto", "-c", configurationFile])}\n`);
   if (files.rules === null) return;
   shell.out.write(
     `Mosquitto must be able to read its keys and ${rulesFile}: if root starts it, it runs as the user mosquitto.\n`,

@@ -10,6 +10,7 @@ import { ControlServer, controlAddress } from "../../benches/local/control-serve
 import { type LocalBench, type LocalBenchEvent, startLocalBench } from "../../benches/local/local-bench.ts";
 import { connectLocalBench } from "../../benches/local/open.ts";
 import { portsFrom } from "../../benches/local/ports.ts";
+import { commandText } from "../../command-text.ts";
 import { adrift } from "../../invocation.ts";
 import { type BenchPage, serveBenchPage } from "../../page/live/live-page.ts";
 import { painter } from "../../report/paint.ts";
@@ -172,7 +173,7 @@ function asOption(keys: string, bench: Bench): string {
 function tlsOptions(keys: string | null): string {
   if (keys === null) return "";
   const { authority, certificate, privateKey } = keyFiles(keys, controllerName);
-  return ` \\\n    --cafile ${authority} --cert ${certificate} --key ${privateKey}`;
+  return ` \\\n    ${commandText(["--cafile", authority, "--cert", certificate, "--key", privateKey])}`;
 }
 
 /** `5 boards and 1 broker` */

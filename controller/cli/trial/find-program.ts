@@ -4,6 +4,7 @@ import { accessSync, closeSync, constants, existsSync, openSync, readFileSync, r
 import { extname, resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
 import type { ProgramCommand } from "../../benches/programs/program-process.ts";
+import { commandText } from "../../command-text.ts";
 import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
 
@@ -54,11 +55,11 @@ function checkedFile(path: string, name: string, args: readonly string[]): strin
   if (stats.isDirectory()) throw new UserError(`${name} is a folder. Give the program in it that runs a node.`);
   if (platform.hasProgramEnding(name)) return path;
   const interpreter = interpreters[extname(name)];
-  const instead = interpreter === undefined ? "" : `, or write: -- ${[interpreter, name, ...args].join(" ")}`;
+  const instead = interpreter === undefined ? "" : `, or write: -- ${commandText([interpreter, name, ...args])}`;
   try {
     accessSync(path, constants.X_OK);
   } catch {
-    throw new UserError(`${name} is not executable. Run \`chmod +x ${name}\`${instead}.`);
+    throw new UserError(`${name} is not executable. Run \`chmod +x ${commandText([name])}\`${instead}.`);
   }
   if (isScriptWithoutInterpreter(path)) {
     throw new UserError(

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
+import { printable } from "../../../device/printable.ts";
 import type { NodeEvent } from "../../../sim/nodes.ts";
 import { LogFile } from "../../benches/local/log-file.ts";
 import { Warden } from "../../benches/local/warden.ts";
@@ -64,7 +65,7 @@ function requireRepeatable({ record, verdict }: StoredTrial): void {
     : "This run was in real time, so it cannot be repeated exactly.";
   throw new UserError(
     `${why} \`--node n0\` repeats one node alone, with the messages that it received. The same command runs everything again, ` +
-      `with the same requests and faults:\n  ${asCalled(record.commandLine)}`,
+      `with the same requests and faults:\n  ${printable(asCalled(record.commandLine))}`,
   );
 }
 

@@ -5,8 +5,8 @@
 
 import { spawn } from "node:child_process";
 import { lstatSync, mkdirSync } from "node:fs";
-import { join } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
+import { commandText } from "../../command-text.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { CommandResult, HostPlace } from "../cutter-context.ts";
 import { quoted } from "./quoted.ts";
@@ -32,7 +32,7 @@ export function explainSsh({ status, err }: CommandResult, place: SshPlace): str
   if (status !== sshFailed) return null;
   const lastLine = err.trim().split("\n").at(-1) ?? "";
   const known = reasons.find(([pattern]) => pattern.test(err));
-  const login = `"ssh ${destination(place).join(" ")}"`;
+  const login = `"ssh ${commandText(destination(place))}"`;
   return known === undefined ? `SSH failed (${lastLine}). Try ${login}.` : `${known[1](login)} (SSH: ${lastLine})`;
 }
 
@@ -78,11 +78,14 @@ function destination({ host, user }: SshPlace): readonly string[] {
 /** The options with which all processes of this user share one connection to each machine. */
 function sharingOptions(): readonly string[] {
   const folder = platform.sshSocketFolder;
-  if (folder === null) return [];
+  // SSH would expand a variable in the path, and has no escape for it or for a line break.
+  if (folder === null || /\$\{|\p{Cc}/u.test(folder)) return [];
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const found = lstatSync(folder);
   if (found.isDirectory() && platform.isOwn(found) && !platform.isOpenToOthers(found)) {
-    return ["-o", "ControlMaster=auto", "-o", "ControlPersist=60", "-o", `ControlPath=${join(folder, "%C")}`];
+    // SSH parses an option like a line of its configuration, and then expands tokens that begin with %.
+    const literal = folder.replaceAll(/["\\]/g, "\\$&").replaceAll("%", "%%");
+    return ["-o", "ControlMaster=auto", "-o", "ControlPersist=60", "-o", `ControlPath="${literal}/%C"`];
   }
   throw new CutterFailure(
     `${folder} must be a folder that only you have access to. Remove it, and it will be created again.`,

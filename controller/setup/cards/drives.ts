@@ -4,6 +4,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import * as z from "zod/mini";
 import { messageOf } from "../../../device/errors.ts";
+import { shellWord } from "../../../device/printable.ts";
 import { UserError } from "../../shell.ts";
 
 /** A drive, as lsblk reports it. */
@@ -45,7 +46,7 @@ export function refusalOf(drive: Drive, neededBytes: number | null): string | nu
     return `${path} (${drive.model}) has ${gigabytes(drive.sizeBytes)}: too large for a card. Name the card's drive.`;
   }
   if (mountPoints.length > 0) {
-    return `${path} is in use: it is mounted at ${mountPoints.join(", ")}. Unmount it (umount ${mountPoints.join(" ")}), and try again.`;
+    return `${path} is in use: it is mounted at ${mountPoints.join(", ")}. Unmount it (umount ${mountPoints.map(shellWord).join(" ")}), and try again.`;
   }
   if (drive.isReadOnly) return `${path} is read-only: push the small switch at the edge of the card's adapter up.`;
   if (neededBytes !== null && drive.sizeBytes < neededBytes) {

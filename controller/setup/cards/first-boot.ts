@@ -4,6 +4,7 @@
  */
 
 import { stringify } from "yaml";
+import { quoted } from "../../cutters/hosts/quoted.ts";
 import { UserError } from "../../shell.ts";
 import { type BootPartition, type CardFile, listRoot, readText } from "./boot-partition.ts";
 
@@ -74,11 +75,16 @@ function cloudInitFiles({ hostname, address, sshKey, card }: SystemSettings, com
   const ethernet = address === null ? { dhcp4: true } : { dhcp4: false, addresses: [`${address}/${prefixLength}`] };
   const network = { version: 2, ethernets: { eth0: { ...ethernet, optional: true } } };
   return {
-    "network-config": stringify({ network }),
-    "meta-data": stringify({ "instance-id": instance, dsmode: "local" }),
+    "network-config": cloudInitYaml({ network }),
+    "meta-data": cloudInitYaml({ "instance-id": instance, dsmode: "local" }),
     "cmdline.txt": commandLine.replace(/\bds=nocloud\S*/, `ds=nocloud;i=${instance}`),
-    "user-data": `#cloud-config\n${stringify(userData(hostname, sshKey), { lineWidth: 0 })}`,
+    "user-data": `#cloud-config\n${cloudInitYaml(userData(hostname, sshKey))}`,
   };
+}
+
+/** cloud-init reads YAML 1.1, in which a board's name such as `no` or `on` needs quotes. */
+function cloudInitYaml(content: unknown): string {
+  return stringify(content, { lineWidth: 0, version: "1.1" });
 }
 
 function userData(hostname: string, sshKey: string | null): unknown {
@@ -118,9 +124,7 @@ function firstRunScript(sshKey: string | null): string {
 user=$(getent passwd 1000 | cut -d: -f1)
 home=$(getent passwd 1000 | cut -d: -f6)
 install -d -m 700 -o "$user" "$home/.ssh"
-cat >"$home/.ssh/authorized_keys" <<'KEYS'
-${linesOf(sshKey).join("\n")}
-KEYS
+printf '%s\\n' ${quoted(linesOf(sshKey))} >"$home/.ssh/authorized_keys"
 chown "$user" "$home/.ssh/authorized_keys"
 chmod 600 "$home/.ssh/authorized_keys"
 echo 'PasswordAuthentication no' >/etc/ssh/sshd_config.d/adrift.conf
