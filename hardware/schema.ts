@@ -30,7 +30,12 @@ const powerOutlet = z
   .regex(/^[a-z][a-z0-9-]{0,31}:[A-Za-z0-9][A-Za-z0-9/._-]{0,31}$/, { error: anOutlet });
 
 const milliseconds = count(1, 600_000, "of milliseconds");
-const shortText = z.string().min(1).max(256);
+const aLine = "one line without control characters";
+const shortText = z
+  .string()
+  .min(1)
+  .max(256)
+  .refine((text) => !/\p{Cc}/u.test(text), { error: aLine });
 
 const anAddress = "a host name or an IP address, as in 192.168.7.11 or pi-1.local";
 const hostAddress = z

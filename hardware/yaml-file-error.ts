@@ -15,7 +15,9 @@ export class YamlFileError extends Error {
 
   constructor(problems: readonly Problem[]) {
     super(
-      problems.map((problem) => `${problem.file}:${problem.line}:${problem.column}: ${problem.message}`).join("\n"),
+      problems
+        .map(({ file, line, column, message }) => `${file}:${line}:${column}: ${message}`.replaceAll("\n", "\\u000a"))
+        .join("\n"),
     );
     this.problems = problems;
   }

@@ -54,7 +54,7 @@ describe("foreign text neither controls the terminal nor begins a line", () => {
     const whole = { ...experiment, name: "one", bench: "three-boards", expect: ["linearizable"] };
     for (const variant of [...variantsOf(whole), { ...experiment, workload: "echo", program: [foreign] }]) {
       save("one.yaml", variant);
-      expect.soft(await unsafeLines(["run", "one.yaml"])).toEqual([]);
+      expect(await unsafeLines(["run", "one.yaml"])).toEqual([]);
     }
   });
 
@@ -62,7 +62,7 @@ describe("foreign text neither controls the terminal nor begins a line", () => {
     const cutters = [{ name: "relays", driver: "relay", serialPort: "/dev/adrift-none" }];
     for (const variant of variantsOf({ name: "one", cluster: "one", boards: 3, cutters })) {
       save("bench.yaml", variant);
-      expect.soft(await unsafeLines(["broker", "--mosquitto"])).toEqual([]);
+      expect(await unsafeLines(["broker", "--mosquitto"])).toEqual([]);
     }
   });
 
@@ -72,13 +72,13 @@ describe("foreign text neither controls the terminal nor begins a line", () => {
     const file = join(shell.folder, "runs", "latest", "run.json");
     for (const variant of variantsOf(JSON.parse(readFileSync(file, "utf8")))) {
       writeFileSync(file, JSON.stringify(variant));
-      expect.soft(await unsafeLines(["replay", "latest"])).toEqual([]);
+      expect(await unsafeLines(["replay", "latest"])).toEqual([]);
     }
   });
 
   test.each([[], ["run"], ["check"], ["replay"], ["lab"], ["run", "--seed"], ["fuzz", "--mutant"]])(
     "given it as an argument of %s",
-    async (...args) => expect.soft(await unsafeLines([...args, foreign])).toEqual([]),
+    async (...args) => expect(await unsafeLines([...args, foreign])).toEqual([]),
   );
 });
 

@@ -96,7 +96,7 @@ function textOf(
   const paint = painter(out.isColoured);
   const { record, path } = kept;
   const [first] = differences;
-  const title = `${record.experiment} on ${record.bench}, seed ${record.seed}`;
+  const title = printable(`${record.experiment} on ${record.bench}, seed ${record.seed}`);
   if (first === undefined && run.fingerprint === record.fingerprint) {
     return (
       `${paint("bold", paint("green", "THE SAME"))}  ${title}\n\n` +
@@ -113,8 +113,8 @@ function textOf(
     );
   }
   lines.push(
-    `fingerprint  kept ${record.fingerprint}, now ${run.fingerprint}`,
-    hint(kept),
+    `fingerprint  kept ${printable(String(record.fingerprint))}, now ${run.fingerprint}`,
+    printable(hint(kept)),
     `"${adrift} open ${commandText([path])}" shows the run as it was stored.`,
   );
   return `${lines.join("\n")}\n`;

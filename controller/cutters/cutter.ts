@@ -3,6 +3,7 @@
 import type { Cable } from "../../hardware/bench.ts";
 import type { CutDirection } from "../../sim/network-types.ts";
 import { BenchFailure } from "../bench.ts";
+import { asOneLine } from "../terminal.ts";
 
 /**
  * An open cutter, created by `openCutter`.
@@ -80,4 +81,9 @@ export type OpenPowerSource = {
 };
 
 /** A device is missing, does not answer, or does not do what was requested. The message says what to do. */
-export class CutterFailure extends BenchFailure {}
+export class CutterFailure extends BenchFailure {
+  /** The message often quotes a device or a tool, so its lines are joined. */
+  constructor(message: string, options?: ErrorOptions) {
+    super(asOneLine(message), options);
+  }
+}

@@ -121,16 +121,16 @@ function whyNotWritten(text: string, port: string): string {
   if (/not in sync|getsync|not responding|timeout/i.test(text)) {
     return (
       `No device at ${port} answers like the boot loader of an Arduino Uno. Is it the right port, and an ATmega328P with ` +
-      `Optiboot? (Old Nanos have another boot loader; write Optiboot to them first.) avrdude reports:\n${last}`
+      `Optiboot? (Old Nanos have another boot loader; write Optiboot to them first.) avrdude reports: ${last}`
     );
   }
   if (/permission denied/i.test(text)) {
-    return `You have no permission to use ${port}: join the group that owns it, usually dialout. avrdude reports:\n${last}`;
+    return `You have no permission to use ${port}: join the group that owns it, usually dialout. avrdude reports: ${last}`;
   }
   if (/busy|resource temporarily/i.test(text)) {
-    return `Another program uses ${port}, such as a run whose bench has these relays: end it first. avrdude reports:\n${last}`;
+    return `Another program uses ${port}, such as a run whose bench has these relays: end it first. avrdude reports: ${last}`;
   }
-  return `avrdude could not write the firmware:\n${last}`;
+  return `avrdude could not write the firmware: ${last}`;
 }
 
 /** @throws {CutterFailure} if the firmware does not answer */

@@ -51,7 +51,7 @@ export async function tree(shell: Shell, given: TreeArguments, options: TreeOpti
         return names;
       }
       const node = existing(path, await nodes.get(path));
-      printed = `${asData(node.data, shell.out)}\n`;
+      printed = `${asData(String(node.data), shell.out)}\n`;
       return node;
     },
     shell,

@@ -2,6 +2,7 @@
 
 import { existsSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { printable } from "../../../device/printable.ts";
 import { bundle } from "../../labs/bundle.ts";
 import { Judge } from "../../labs/judge.ts";
 import type { Lab } from "../../labs/lab.ts";
@@ -37,9 +38,11 @@ export async function gradeClass(
       for (const { lab, path } of found) cells.push(await gradeFolder(judge, lab, path, seed));
       learners.push({ folder: name, labs: cells });
       if (json === true) continue;
-      out.write(`${paint("bold", basename(resolve(folder, name)))}\n`);
+      out.write(`${paint("bold", printable(basename(resolve(folder, name))))}\n`);
       for (const { lab, isPassed, text } of cells) {
-        out.write(`  ${isPassed ? paint("green", "✓") : paint("red", "✗")} ${String(lab).padStart(2)}  ${text}\n`);
+        out.write(
+          `  ${isPassed ? paint("green", "✓") : paint("red", "✗")} ${String(lab).padStart(2)}  ${printable(text)}\n`,
+        );
       }
     }
   } finally {

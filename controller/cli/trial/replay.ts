@@ -82,7 +82,7 @@ function textOf(
   isSame: boolean,
   shell: Shell,
 ): string {
-  const title = `${titleOf(isSame, shell)}  ${record.workload}, seed ${record.seed}\n\n`;
+  const title = `${titleOf(isSame, shell)}  ${printable(`${record.workload}, seed ${record.seed}`)}\n\n`;
   if (isSame) return `${title}All ${events.length} events and the fingerprint ${fingerprint} are identical.\n`;
   const places = differences.map(
     ({ file, line, kept, now }) =>

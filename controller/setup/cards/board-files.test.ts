@@ -50,12 +50,17 @@ describe("the files of a board", () => {
     expect(texts.get("config.txt")).toBe("arm_64bit=1\n\n[all]\nenable_uart=1\n");
   });
 
+  it("given a board named no, then cloud-init's YAML 1.1 reads a name", () => {
+    const texts = textsOf(cloudInit, { card: { ...settings.card, board: "no" } });
+    expect(parse(texts.get("user-data") ?? "", { version: "1.1" })).toMatchObject({ hostname: "no" });
+  });
+
   it("given an older Raspberry Pi OS, then its command line names a script that runs once", () => {
     const texts = textsOf(firstRun);
     expect(texts.get("cmdline.txt")).toMatch(
       / init=\S+ systemd\.run=\/boot\/firmware\/firstrun\.sh .*kernel-command-line\.target\n$/,
     );
-    expect(texts.get("firstrun.sh")).toContain("ssh-ed25519 AAAAC3Nz ada@laptop\n");
+    expect(texts.get("firstrun.sh")).toContain("'ssh-ed25519 AAAAC3Nz ada@laptop' >");
     expect(texts.get("adrift/adrift.nmconnection")).toContain("address1=192.168.7.11/24");
     expect(texts.get("adrift/hostname")).toBe("pi-1\n");
   });

@@ -16,6 +16,14 @@ describe("given the log of a board", () => {
     });
   });
 
+  test("when a message has control characters, then the line has none, and JSON restores them", () => {
+    const lines = collect();
+    const msg = "\u001b[2J\n\u007f\u009b\u202e";
+    createLog("info", "pi-1", lines).info(msg);
+    expect(lines.written.join("")).toMatch(/^[ -~]+\n$/);
+    expect(JSON.parse(lines.written.join(""))).toMatchObject({ msg });
+  });
+
   test("when a message is below the log's level, then nothing is written", () => {
     const lines = collect();
     createLog("warn", "pi-1", lines).info("All is well.");
