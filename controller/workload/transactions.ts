@@ -1,5 +1,6 @@
 /** The workloads `txn-list-append` and `txn-rw-register`. */
 
+import type { Call } from "../check/calls.ts";
 import { checkTransactions } from "../check/transactions.ts";
 import type { Workload } from "./workload.ts";
 
@@ -7,7 +8,21 @@ import type { Workload } from "./workload.ts";
 export const listTransactions: Workload = transactions("append", "lists");
 
 /** Transactions that read and write registers. */
-export const registerTransactions: Workload = transactions("w", "registers");
+export const registerTransactions: Workload = withZeroForAbsent(transactions("w", "registers"));
+
+/** Go's maps return 0 for a missing key. Maelstrom accepts that, and no client writes 0, so it counts as `null`. */
+function withZeroForAbsent(workload: Workload): Workload {
+  const isZero = ([kind, , value]: readonly unknown[]) => kind === "r" && value === 0;
+  const withNull = (call: Call): Call => {
+    const steps: readonly (readonly unknown[])[] = call.outcome === "ok" ? call.answer?.["txn"] : [];
+    if (!steps.some(isZero)) return call;
+    return {
+      ...call,
+      answer: { ...call.answer, txn: steps.map((step) => (isZero(step) ? step.with(2, null) : step)) },
+    };
+  };
+  return { ...workload, judge: (calls, settings) => workload.judge(calls.map(withNull), settings) };
+}
 
 function transactions(write: "append" | "w", data: "lists" | "registers"): Workload {
   return {

@@ -4,7 +4,7 @@ import { type Body, isRefusal, type Message } from "../../../device/node/index.t
 import type { WorkloadName } from "../../workload/names.ts";
 import type { StartHost } from "./drive.ts";
 import { meshBench } from "./node-bench.ts";
-import { startLock, startLogs, startText } from "./programs.fixture.ts";
+import { startDatabase, startLock, startLogs, startText } from "./programs.fixture.ts";
 import { tryHosts } from "./trial.fixture.ts";
 
 type Execute = (request: Body) => Body;
@@ -21,6 +21,7 @@ const rightNodes = {
   kafka: startLogs,
   lock: () => startLock(true),
   text: startText,
+  "txn-rw-register": startDatabase,
 } satisfies { [Name in WorkloadName]?: () => Execute };
 
 type Name = keyof typeof rightNodes;
@@ -34,6 +35,11 @@ describe("valid, as in Maelstrom", () => {
     ["null for a log without records", "kafka", once("poll", () => ({ msgs: { 0: null } }))],
     ["-1 for a log without commits", "kafka", always("list_committed_offsets", () => ({ offsets: { 0: -1 } }))],
     ["an element that is listed twice", "g-set", always("read", ({ value }) => ({ value: [...value, ...value] }))],
+    [
+      "0 for a missing key",
+      "txn-rw-register",
+      always("txn", ({ txn }) => ({ txn: txn.map(([kind, key, value]: unknown[]) => [kind, key, value ?? 0]) })),
+    ],
     ["ids beyond 2^53", "unique-ids", (_answer, _request, count) => ({ id: beyond(count) })],
     ["an add that had an effect despite an unlisted error", "g-set", once("add", () => ({ type: "error", code: 500 }))],
     ["an error without a code", "g-set", once("add", () => ({ type: "error" }))],
