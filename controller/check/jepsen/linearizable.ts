@@ -1,5 +1,6 @@
 /** The models that promise linearizability. Each translates its operations into those of our own histories. */
 
+import type { Json } from "../../../device/json.ts";
 import { findMiscounts } from "../exactly-once.ts";
 import { countOf } from "../explain.ts";
 import { show } from "../history.ts";
@@ -11,7 +12,7 @@ import type { Finding, Model, ModelOptions } from "./model.ts";
 
 /** What an operation does to its key; `null` if nothing. */
 type Meaning = Pick<Operation, "op" | "value" | "result"> | null;
-type Meanings = Readonly<Record<string, (operation: JepsenOperation) => Meaning>>;
+type Meanings = Readonly<Record<string, (operation: JepsenOperation, hasAppends: boolean) => Meaning>>;
 
 /** A register that is `nil` at first. A failed cas had no effect, and shows nothing about the value. */
 export const casRegister = linearizableModel("cas-register", ["write", "cas"], {
@@ -26,16 +27,10 @@ export const casRegister = linearizableModel("cas-register", ["write", "cas"], {
   },
 });
 
-/** A lock that is free at first. As in Knossos, any process may release it. */
-export const mutex = linearizableModel("mutex", ["acquire", "release"], {
-  acquire: () => ({ op: "cas", value: [null, true], result: true }),
-  release: () => ({ op: "cas", value: [true, null], result: true }),
-});
-
 /** Porcupine's key-value store, in which an absent key and the empty text are the same. */
 export const keyValue = linearizableModel("kv", ["get", "put", "append"], {
-  get: ({ result }) => ({ op: "read", value: undefined, result: result === "" ? null : result }),
-  put: ({ value }) => ({ op: "write", value: value === "" ? null : value, result: undefined }),
+  get: (get, hasAppends) => ({ op: "read", value: undefined, result: stored(get, get.result, hasAppends) }),
+  put: (put, hasAppends) => ({ op: "write", value: stored(put, put.value, hasAppends), result: undefined }),
   append: (operation) => {
     const { value } = operation;
     if (typeof value === "string") return value === "" ? null : { op: "append", value, result: undefined };
@@ -43,13 +38,23 @@ export const keyValue = linearizableModel("kv", ["get", "put", "append"], {
   },
 });
 
-/** @param typical The functions that no other model has. */
-function linearizableModel(name: string, typical: readonly string[], table: Meanings): Model {
+/** What an append does to other values than texts is not defined, so no verdict on them would be sound. */
+function stored(operation: JepsenOperation, value: Json, hasAppends: boolean): Json {
+  if (!hasAppends || value === null || typeof value === "string") return value === "" ? null : value;
+  throw new OperationError(operation, `a key with appends must hold a text, not ${show(value)}.`);
+}
+
+/**
+ * A model whose functions have the meanings in `table`.
+ *
+ * @param typical The functions that no other model has.
+ */
+export function linearizableModel(name: string, typical: readonly string[], table: Meanings): Model {
   const meanings = new Map(Object.entries(table));
 
-  function meaningOf(operation: JepsenOperation): Meaning {
+  function meaningOf(operation: JepsenOperation, hasAppends: boolean): Meaning {
     const meaning = meanings.get(operation.f ?? "");
-    if (meaning !== undefined) return meaning(operation);
+    if (meaning !== undefined) return meaning(operation, hasAppends);
     const known = [...meanings.keys()].join(", ");
     throw new OperationError(operation, `"f" is ${show(operation.f)}; the model ${name} has only ${known}.`);
   }
@@ -57,9 +62,14 @@ function linearizableModel(name: string, typical: readonly string[], table: Mean
     name,
     fits: (operations) =>
       operations.every(({ f }) => meanings.has(f ?? "")) && operations.some(({ f }) => typical.includes(f ?? "")),
-    check: (operations, options) => check(operations, meaningOf, options),
+    check(operations, options) {
+      const hasAppends = operations.some(({ f }) => f === "append");
+      return check(operations, (operation) => meaningOf(operation, hasAppends), options);
+    },
   };
 }
+
+const aboutNil = "A read of nil means that the register is empty; Knossos would accept it in any state.";
 
 function check(
   operations: readonly JepsenOperation[],
@@ -76,7 +86,8 @@ function check(
         ? "No order of the other operations explains the result of this one."
         : `These ${shown.length} operations contradict each other: in whatever order they took effect, each at one ` +
           "moment between its invocation and its completion, clients cannot have seen what they saw.";
-    return { name, verdict: "invalid", reason, operations: shown };
+    const readsNil = shown.some(({ f, outcome, result }) => f === "read" && outcome === "ok" && result === null);
+    return { name, verdict: "invalid", reason: readsNil ? `${reason} ${aboutNil}` : reason, operations: shown };
   };
   const [miscount] = findMiscounts({ byKey: new Map([["", translated]]) });
   if (miscount !== undefined) return invalid(miscount.operations);

@@ -49,10 +49,10 @@ export class Parser {
   /** Skips spaces, separators, comments and discarded values. Returns the next character; `""` at the end. */
   peek(depth = 0): string {
     for (;;) {
-      this.#take(this.#patterns.gap);
+      this.#skip(this.#patterns.gap);
       const next = this.#text.charAt(this.at);
       if (!this.#isEdn) return next;
-      if (next === ";") this.#take(/[^\n]*/y);
+      if (next === ";") this.#skip(/[^\n]*/y);
       else if (this.#text.startsWith("#_", this.at)) {
         this.at += 2;
         this.value(depth + 1);
@@ -109,9 +109,13 @@ export class Parser {
 
   #take(pattern: RegExp): string {
     const start = this.at;
-    pattern.lastIndex = start;
-    if (pattern.test(this.#text)) this.at = pattern.lastIndex;
+    this.#skip(pattern);
     return this.#text.slice(start, this.at);
+  }
+
+  #skip(pattern: RegExp): void {
+    pattern.lastIndex = this.at;
+    if (pattern.test(this.#text)) this.at = pattern.lastIndex;
   }
 }
 

@@ -47,7 +47,7 @@ export function diagramOfFinding({ operations, diagram = "" }: Finding): string 
   return [diagram, rows.join("\n")].filter((part) => part !== "").join("\n\n");
 }
 
-const drawnMax = 16;
+const drawnMax = 12;
 const valueLengthMax = 120;
 const textLengthMax = 48;
 
