@@ -2,7 +2,8 @@
 
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
-import { casRegister, keyValue, mutex } from "./linearizable.ts";
+import { mutex } from "./mutex.ts";
+import { casRegister, keyValue } from "./linearizable.ts";
 import type { Model } from "./model.ts";
 import { set } from "./set.ts";
 import { listAppend, rwRegister } from "./transactions.ts";
