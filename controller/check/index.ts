@@ -1,4 +1,4 @@
-/** The history checker. All of it except `file.ts` also runs in a browser. */
+/** The history checker. All of it except the readers of files also runs in a browser. */
 
 export { type CheckLimits, checkLimits } from "./budget.ts";
 export { type CheckOptions, type CheckResult, checkHistory, judge, type Verdict, type VerdictName } from "./check.ts";

@@ -28,6 +28,8 @@ function file(name: string, text: string): string {
 const valid = history(...write(1, 10), ...write(2, 20), ...read(2, 30));
 const stale = history(...write(1, 10), ...write(2, 20), ...read(1, 30));
 
+const lock = "{:process 0, :type :invoke, :f :acquire}\n{:process 0, :type :ok, :f :acquire}\n";
+
 describe("adrift check", () => {
   it("given a linearizable history, then it is valid, and the status is 0", async () => {
     const { status, out, err } = await adrift(["check", file("valid.jsonl", valid)]);
@@ -71,5 +73,35 @@ describe("adrift check", () => {
     const { status, out, err } = await adrift(["check", file("broken.jsonl", `${valid}{"process":"c1"}\n`), "--json"]);
     expect({ status, out }).toEqual({ status: 64, out: "" });
     expect(err).toMatch(/^broken\.jsonl, line 7: "type" is missing/);
+  });
+
+  it("given several files, then each gets one line, and a refused one stops no other", async () => {
+    const files = [file("a.edn", lock), file("cut.edn", lock.slice(0, -3)), "nowhere", file("stale.jsonl", stale)];
+    const { status, out } = await adrift(["check", ...files]);
+    expect(status).toBe(64);
+    expect(out.trimEnd().split("\n")).toEqual([
+      "VALID    a.edn        1 operation of 1 process: 1 ok; model mutex (inferred)",
+      expect.stringMatching(/^ERROR {4}cut.edn +cut.edn, line 2: the file ends within this event/),
+      "ERROR    nowhere      nowhere: there is no such file.",
+      "INVALID  stale.jsonl  3 operations of 2 processes on 1 key: 3 ok",
+    ]);
+  });
+
+  it("given several files and --json, then an array names each file, and an invalid one decides the status", async () => {
+    const { status, out } = await adrift(["check", "-", file("stale.jsonl", stale), "--json"], { input: "" });
+    expect(status).toBe(1);
+    expect(JSON.parse(out)).toMatchObject([
+      { file: "-", verdict: "unknown" },
+      { file: "stale.jsonl", verdict: "invalid" },
+    ]);
+  });
+
+  it.each([
+    [["--model", "long-fork"], /^The model "long-fork" cannot be checked. The models are cas-register, /],
+    [["--consistency-models", "serializable,strong"], /^The consistency model "strong" cannot be checked/],
+    [["--model", ":Mutex", "--consistency-models", "serializable"], /"serializable" cannot be checked here/],
+  ])("given %j, then it is refused by name before a file is read", async (options, message) => {
+    const { status, err } = await adrift(["check", "nowhere", ...options]);
+    expect({ status, err }).toEqual({ status: 64, err: expect.stringMatching(message) });
   });
 });

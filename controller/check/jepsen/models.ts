@@ -2,9 +2,9 @@
 
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
-import { mutex } from "./mutex.ts";
 import { casRegister, keyValue } from "./linearizable.ts";
 import type { Model } from "./model.ts";
+import { mutex } from "./mutex.ts";
 import { set } from "./set.ts";
 import { listAppend, rwRegister } from "./transactions.ts";
 
