@@ -38,7 +38,14 @@ function judgeOrder(calls: readonly Call[], promise: BroadcastPromise): Judged {
       const before = reads.filter((read) => read.node === node && (read.completedAtUs ?? 0) < invokedAtUs).at(-1);
       return { message: request["message"], node, after: before?.answer["messages"] ?? [] };
     });
-  const wrong = checkDeliveries(promise, { sent, nodes });
+  // A node that sorts its answers has still delivered each message when a read first returned it.
+  const asFirstRead = nodes.map((row) => {
+    const lists = reads.filter(({ node }) => node === row.node).map(({ answer }) => answer["messages"]);
+    const inOrder = new Set<number>();
+    for (const list of lists) for (const message of list) if (delivered.has(message)) inOrder.add(message);
+    return { ...row, messages: [...inOrder] };
+  });
+  const wrong = checkDeliveries(promise, { sent, nodes }) ?? checkDeliveries(promise, { sent, nodes: asFirstRead });
   return wrong === null ? kept(promise, `It holds: ${broadcastPromises[promise]}.`) : broken(promise, wrong, last);
 }
 

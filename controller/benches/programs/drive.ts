@@ -18,6 +18,8 @@ export type Watcher = {
 export type StartHost = (start: HostStart, listener: HostListener) => Host;
 
 const watchEveryMs = 50;
+/** A timer takes at least 1 ms, ten times as long as a message to a client or a service. Shorter waits use none. */
+const shortWaitUs = 100;
 /** The virtual time between two checks of the trial by the driver. */
 const sliceUs = 20_000;
 const guardedSliceUs = 200_000;
@@ -122,8 +124,9 @@ export class TrialDriver {
   async #wait(isForProgram: boolean): Promise<void> {
     await new Promise<void>((resolve) => {
       this.#continue = resolve;
-      const waitMs = isForProgram ? watchEveryMs : Math.ceil((this.trial.world.queue.nextUs - this.#untilUs()) / 1_000);
-      this.#timer = setTimeout(resolve, Math.min(Math.max(waitMs, 0), watchEveryMs));
+      const waitUs = isForProgram ? watchEveryMs * 1_000 : this.trial.world.queue.nextUs - this.#untilUs();
+      if (waitUs <= shortWaitUs) setImmediate(resolve);
+      else this.#timer = setTimeout(resolve, Math.min(Math.ceil(waitUs / 1_000), watchEveryMs));
     });
     clearTimeout(this.#timer);
   }

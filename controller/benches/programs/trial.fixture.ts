@@ -3,6 +3,7 @@
 import type { Program } from "../../../device/node/index.ts";
 import { judgeTrial } from "../../analysis/trial.ts";
 import type { ConsistencyModel } from "../../check/isolation/levels.ts";
+import type { BroadcastPromise } from "../../check/orders.ts";
 import { workloads } from "../../workload/index.ts";
 import type { WorkloadName } from "../../workload/names.ts";
 import { type StartHost, TrialDriver } from "./drive.ts";
@@ -11,7 +12,10 @@ import { recordTrial, startInProcess } from "./run-trial.ts";
 import type { TrialSettings } from "./trial-types.ts";
 
 /** What differs from the usual settings. */
-export type Options = Partial<Omit<TrialSettings, "workload">> & { readonly model?: ConsistencyModel };
+export type Options = Partial<Omit<TrialSettings, "workload">> & {
+  readonly model?: ConsistencyModel;
+  readonly promise?: BroadcastPromise;
+};
 
 /** Runs a program on three nodes in virtual time. */
 export function tryProgram(name: WorkloadName, program: Program, options: Options = {}) {
@@ -22,13 +26,13 @@ export function tryProgram(name: WorkloadName, program: Program, options: Option
 export async function tryHosts(
   name: WorkloadName,
   start: StartHost,
-  { model, ...options }: Options = {},
+  { model, promise, ...options }: Options = {},
   isInterrupted = () => false,
 ) {
   const settings: TrialSettings = {
     workload: workloads[name],
     workloadSettings: {
-      promise: null,
+      promise: promise ?? null,
       topology: "grid",
       consistencyModels: [model ?? "strict-serializable"],
       keyCount: 3,

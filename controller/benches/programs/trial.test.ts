@@ -35,6 +35,16 @@ test.each([
   },
 );
 
+test("a node that sorts its messages delivers them in no total order", async () => {
+  const sorting: Program = (node) => {
+    const { read, ...handlers } = gossipingSet(node);
+    const sorted = (messages: readonly number[]) => messages.toSorted((one, other) => one - other);
+    return { ...handlers, read: (body, request) => ({ messages: sorted(read?.(body, request)?.["messages"]) }) };
+  };
+  const { promises } = await tryProgram("broadcast", sorting, { promise: "total", durationUs: 2_000_000 });
+  expect(promises[0]?.reason).toContain("the other way round");
+});
+
 const answerWithRequest: Program = () => ({ echo: ({ echo }) => ({ echo }) });
 const numberWithName: Program = ({ id }) => {
   let count = 0;
