@@ -58,7 +58,7 @@ describe("adrift flash relay, with a fake avrdude", () => {
     ["stk500_getsync() attempt 10 of 10: not in sync: resp=0x00", /boot loader of an Arduino Uno/],
     ["can't open device: Permission denied", /dialout/],
     ["can't open device: Device or resource busy", /Another program uses/],
-    ["verification error, first mismatch at byte 0x0000", /could not write the firmware:\n.*verification error/],
+    ["verification error, first mismatch at byte 0x0000", /could not write the firmware: .*verification error/],
   ])("given that avrdude fails with %s, then the error explains the reason", async (says, reason) => {
     fakeAvrdude(`echo "avrdude: ${says}" >&2; exit 1`);
     await expect(run({ port: "/dev/null", yes: true })).rejects.toThrow(reason);
