@@ -26,6 +26,7 @@ function verdictOn(interrupted: boolean): string {
     faults: [],
     failure: null,
     interrupted,
+    lagUs: 0,
     fingerprint: "",
   };
   const workloadSettings = {

@@ -66,6 +66,9 @@ export function milliseconds(ms: number): string {
   return `${ms < 10 ? Math.round(ms * 10) / 10 : grouped(ms)} ms`;
 }
 
+/** A longer lag is in the range of the timeouts that programs use. */
+const lagUsMax = 200_000;
+
 const cutKinds: ReadonlySet<string> = new Set(["partition", "one-way", "cut", "flap", "split", "isolate"]);
 
 /** The caveats that limit what the result proves. */
@@ -94,6 +97,12 @@ export function trialCaveats({
   if (realTime !== null) {
     caveats.push(
       `This run was in real time, because ${realTime}. So it cannot be repeated exactly, and another run may end differently.`,
+    );
+  }
+  if (result.lagUs > lagUsMax) {
+    caveats.push(
+      `This machine was too busy: messages were delivered up to ${milliseconds(result.lagUs / 1_000)} late. ` +
+        "That adds to the latencies, and can cause timeouts and retries. Repeat the run when the machine is idle.",
     );
   }
   if (difference !== null) {

@@ -130,6 +130,7 @@ function failedStart({ demands, firstSeed }: TrialPlan, { message, lastErrors }:
     faults: [],
     failure: { message, lastErrors },
     interrupted: false,
+    lagUs: 0,
     fingerprint: "",
   };
   const costs = measureTrial(result, demands.workload);

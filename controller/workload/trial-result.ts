@@ -41,6 +41,8 @@ export type TrialResult = {
   readonly faults: readonly NodeFault[];
   readonly failure: ProgramFailure | null;
   readonly interrupted: boolean;
+  /** In real time: how far the bench fell behind its schedule at worst. 0 in virtual time. */
+  readonly lagUs: number;
   /** Runs in virtual time with the same fingerprint had the same events. */
   readonly fingerprint: string;
 };

@@ -30,6 +30,8 @@ const turnMsMax = 10_000;
 export class TrialDriver {
   readonly trial: Trial;
   interrupted = false;
+  /** In real time: the longest that an event was overdue since the clients began. */
+  lagUs = 0;
   readonly #isGuarded: boolean;
   readonly #isRealTime: boolean;
   readonly #watcher: Watcher;
@@ -85,7 +87,7 @@ export class TrialDriver {
   /** Runs the world for one time slice, with a timeout for in-process programs, which might never return. */
   #runWorld(): boolean {
     const { world } = this.trial;
-    const run = () => world.runUntil(this.#untilUs());
+    const run = () => this.#advance();
     if (!this.#isGuarded) return run();
     try {
       return guarded(turnMsMax, run);
@@ -103,6 +105,13 @@ export class TrialDriver {
     }
   }
 
+  #advance(): boolean {
+    const { world, beganAtUs } = this.trial;
+    const untilUs = this.#untilUs();
+    if (this.#isRealTime && beganAtUs !== null) this.lagUs = Math.max(this.lagUs, untilUs - world.queue.nextUs);
+    return world.runUntil(untilUs);
+  }
+
   #untilUs(): number {
     const { nowUs, queue } = this.trial.world;
     if (this.#isRealTime) return Math.max(nowUs, Math.round((performance.now() - this.#startedMs) * 1_000));
@@ -112,7 +121,7 @@ export class TrialDriver {
   /** In real time, advances the world to the current time before it runs the action. */
   #act(action: () => void): void {
     try {
-      if (this.#isRealTime) this.trial.world.runUntil(this.#untilUs());
+      if (this.#isRealTime) this.#advance();
       action();
     } catch (error) {
       this.#failure ??= error instanceof Error ? error : new Error(String(error));

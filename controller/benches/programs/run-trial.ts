@@ -58,6 +58,7 @@ export async function recordTrial(driver: TrialDriver): Promise<TrialResult> {
     faults,
     failure: end.failure === null ? null : { message: end.failure.message, lastErrors: end.failure.lastErrors },
     interrupted: driver.interrupted,
+    lagUs: driver.lagUs,
     fingerprint: world.fingerprint,
   };
 }
@@ -93,20 +94,41 @@ export function inVirtualTime(command: ProgramCommand): ProgramCommand {
 }
 
 const startMsMax = 30_000;
+/** The time for a second start, if the first has used up its own. */
+const restartMsMin = 5_000;
 
 /**
- * Starts a program once, to find out whether it acts in turns, and so can run in virtual time.
+ * Starts a program, to find out whether it acts in turns, and so can run in virtual time.
  *
  * @throws {NodeFailure} if it does not start, or does not answer `init`; {OutsideWorld} if it needs real time
  */
 export async function findWhetherItKeepsTurns(
   command: ProgramCommand,
   nodes: readonly string[],
+  tools: TrialTools,
+): Promise<boolean> {
+  const startedMs = performance.now();
+  try {
+    return await probe(command, nodes, tools, { offersTurns: true, timeoutMs: startMsMax });
+  } catch (error) {
+    if (!(error instanceof NodeFailure)) throw error;
+    // A strict parser rejects the fields that offer turns, which Maelstrom does not send.
+    const timeoutMs = Math.max(restartMsMin, startedMs + startMsMax - performance.now());
+    await probe(command, nodes, tools, { offersTurns: false, timeoutMs });
+    throw new OutsideWorld(`the program fails if "init" offers turns, which virtual time needs`);
+  }
+}
+
+/** Sends `init` to the first node, and returns whether it accepts turns. */
+async function probe(
+  command: ProgramCommand,
+  nodes: readonly string[],
   { warden, logFolder }: TrialTools,
+  { offersTurns, timeoutMs }: { readonly offersTurns: boolean; readonly timeoutMs: number },
 ): Promise<boolean> {
   const [node = ""] = nodes;
   const log = new LogFile(join(logFolder, "start.log"));
-  const environment = { ...inVirtualTime(command).environment, ADRIFT_SEED: "0" };
+  const environment = offersTurns ? { ...inVirtualTime(command).environment, ADRIFT_SEED: "0" } : command.environment;
   const trial: { process: ProgramProcess | null; deadline?: NodeJS.Timeout } = { process: null };
   try {
     return await new Promise<boolean>((resolve, reject) => {
@@ -124,9 +146,11 @@ export async function findWhetherItKeepsTurns(
         else if (dest === initiator && !hasTurns && body["turns"] !== true) resolve(false);
       };
       trial.process = new ProgramProcess(node, { ...command, environment }, log, warden, { onLine, onFailure: reject });
-      trial.deadline = setTimeout(() => reject(new NodeFailure(silence(node, "init"))), startMsMax);
-      const body = { type: "init", msg_id: 1, node_id: node, node_ids: nodes, turns: true, seed: "0", saved: null };
-      trial.process.send(JSON.stringify({ src: initiator, dest: node, body, id: 0, at: 0 }));
+      trial.deadline = setTimeout(() => reject(new NodeFailure(silence(node, "init"))), timeoutMs);
+      const body = { type: "init", msg_id: 1, node_id: node, node_ids: nodes };
+      const init = { src: initiator, dest: node, body, id: 0 };
+      const offer = { ...init, body: { ...body, turns: true, seed: "0", saved: null }, at: 0 };
+      trial.process.send(JSON.stringify(offersTurns ? offer : init));
     });
   } finally {
     clearTimeout(trial.deadline);

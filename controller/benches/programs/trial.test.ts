@@ -1,7 +1,8 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { asNode, reliable } from "../../../device/algorithms/broadcast/index.ts";
 import { bracha } from "../../../device/algorithms/byzantine/index.ts";
 import type { Program } from "../../../device/node/index.ts";
+import { trialCaveats } from "../../report/trial-figures.ts";
 import type { WorkloadName } from "../../workload/names.ts";
 import { Interrupted } from "./guarded.ts";
 import { meshBench } from "./node-bench.ts";
@@ -116,10 +117,20 @@ describe("a wrong program is invalid, with the reason", () => {
 });
 
 test("a run without lost messages says that it shows nothing about cuts", async () => {
-  const { trialCaveats } = await import("../../report/trial-figures.ts");
   const { result } = await tryProgram("echo", answerWithRequest, { faults: ["partition"] });
   const caveats = trialCaveats({ result, realTime: null, difference: null });
   expect(caveats.join()).toContain("this run shows nothing about cuts");
+});
+
+test("a run in real time that falls behind says that the machine was too busy", async () => {
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => {
+    nowMs += 300;
+    return nowMs;
+  });
+  onTestFinished(() => clock.mockRestore());
+  const { result } = await tryProgram("echo", answerWithRequest, { isRealTime: true, durationUs: 1_000_000 });
+  expect(trialCaveats({ result, realTime: "--real was given", difference: null }).join()).toContain("too busy");
 });
 
 test("Ctrl-C while a program computes in this process ends the run", async () => {

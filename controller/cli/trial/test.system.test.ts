@@ -57,6 +57,10 @@ require("node:readline").createInterface({ input: process.stdin }).on("line", (l
   "saves.py":
     'from adrift import Node\nnode = Node()\n\n\n@node.on("generate")\ndef generate(body, src):\n' +
     '    count = (node.saved or 2**62) + 1\n    node.save(count)\n    return {"id": [node.id, count]}\n\n\nnode.run()\n',
+  "strict.js": skeleton(
+    "({ echo }) => ({ echo })",
+    `process.stdin.on("data", (text) => String(text).includes('"turns"') && process.exit(1));`,
+  ),
   "debug.js": skeleton("() => ({})", 'console.log("listening on stdin");'),
   "dies.js": skeleton('() => { throw new Error("out of ideas"); }'),
   "network.js": skeleton("({ echo }) => ({ echo })", 'require("node:net").createServer().listen(0);'),
@@ -155,6 +159,12 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
     const { status, out } = await run(`-w echo ${option}-- node unended.js`);
     expect(out.replaceAll(/\s+/g, " ")).toMatch(/printed \S+"init_ok"\S+ without a line break/);
     expect(status).toBe(1);
+  });
+
+  test("a program that rejects unknown fields of init runs in real time", async () => {
+    const { status, out } = await run("-w echo -- node strict.js");
+    expect(out.replaceAll(/\s+/g, " ")).toContain('in real time, because the program fails if "init" offers turns');
+    expect(status).toBe(0);
   });
 
   test("a debug print names the way to standard error", async () => {
