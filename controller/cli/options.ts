@@ -67,6 +67,16 @@ export function folderOption(text: string): string {
   throw new InvalidArgumentError("It must name a folder.");
 }
 
+/** The name of a board or broker, which is in lower case on every bench. */
+export function nameOption(text: string): string {
+  return plainWord(text);
+}
+
+/** Collects such names. */
+export function namesOption(text: string, earlier: readonly string[] = []): readonly string[] {
+  return [...earlier, nameOption(text)];
+}
+
 /** A whole number from `min` to `max`. */
 export function wholeNumber(text: string, min: number, max: number): number {
   const digits = plainWord(text);
@@ -77,8 +87,14 @@ export function wholeNumber(text: string, min: number, max: number): number {
 
 /** A time in the option's unit, from a number alone or from a duration such as `90s`; `NaN` if it is neither. */
 export function amountOf(text: string, unit: "ms" | "s" | "m"): number {
+  const number = decimalOf(text);
+  return Number.isNaN(number) ? parseDurationUs(text) / parseDurationUs(`1${unit}`) : number;
+}
+
+/** A number without a sign, with or without decimals; `NaN` for other text. */
+export function decimalOf(text: string): number {
   const word = plainWord(text);
-  return /^\d*\.?\d+$/.test(word) ? Number(word) : parseDurationUs(word) / parseDurationUs(`1${unit}`);
+  return /^(\d+|\d*\.\d+)$/.test(word) ? Number(word) : Number.NaN;
 }
 
 /** The error for the value of an option. */

@@ -52,12 +52,15 @@ describe("an experiment means the same", () => {
   });
 });
 
-test.each(["“Split” brain – it’s 5\u00a0s", "Zoë: “a”, “b”\u00a0", "a\u200db"])("the text %j stays as it is", (text) => {
-  const description = `${text}.`;
-  expect(parse(`Duration: 5 s\ndescription: "${description}"`).description).toBe(description);
-  const unquoted = description.replace(/: .*/, "");
-  expect(parse(`Duration: 5 s\ndescription: ${unquoted}`).description).toBe(unquoted);
-});
+test.each(["“Split” brain – it’s 5\u00a0s", "Zoë: “a”, “b”\u00a0", "a\u200db"])(
+  "the text %j stays as it is",
+  (text) => {
+    const description = `${text}.`;
+    expect(parse(`Duration: 5 s\ndescription: "${description}"`).description).toBe(description);
+    const unquoted = description.replace(/: .*/, "");
+    expect(parse(`Duration: 5 s\ndescription: ${unquoted}`).description).toBe(unquoted);
+  },
+);
 
 test.each([
   ["My Experiment.yaml", "my-experiment"],
@@ -116,6 +119,15 @@ describe("what has no single meaning is refused with its cause", () => {
     ["duration: 5", /`duration` is `5`, but must be a duration/],
     ["{\\rtf1\\ansi duration: 5s}", /Save it as plain text/],
   ])("%j", (text, message) => {
+    expect(() => parse(text)).toThrow(message);
+  });
+
+  test.each([
+    ["nesting", "[".repeat(5_000), /nested too deeply/],
+    ["aliases", `a: &a 1\nb: [${"*a,".repeat(1_001)}]`, /more than 1000 aliases/],
+    ["repetition", `a: &a []\nb: &b [${"*a,".repeat(300)}]\nc: [${"*b,".repeat(300)}]`, /more than 50000 values/],
+    ["a list that contains itself", "faults: &f [*f]", /more than 50000 values/],
+  ])("past the limit, by %s", (_, text, message) => {
     expect(() => parse(text)).toThrow(message);
   });
 

@@ -1,9 +1,23 @@
 /** Compiles a learner's TypeScript into one script, with a source map. */
 
-import { join } from "node:path";
-import type { BuildFailure, BuildResult } from "esbuild";
+import { extname, join } from "node:path";
+import type { BuildFailure, BuildResult, Plugin } from "esbuild";
+import { readTextFile } from "../../device/board/text-file.ts";
 import { bundleExperiment, isExperiment } from "./experiment-bundle.ts";
 import type { Bundle, Mistake } from "./learner.ts";
+
+/** The limit for a file in a learner's folder. */
+export const codeBytesMax = 16 << 20;
+
+/** By itself, esbuild reads only UTF-8, and files of any size. */
+const anyEncoding: Plugin = {
+  name: "any encoding",
+  setup({ onLoad }) {
+    onLoad({ filter: /\.[jt]s$/ }, ({ path }) => {
+      return { contents: readTextFile(path, codeBytesMax), loader: extname(path) === ".ts" ? "ts" : "js" };
+    });
+  },
+};
 
 /** Bundles a file with its local imports. Packages stay external. Takes about 10 ms. */
 export async function bundle(folder: string, file: string): Promise<Bundle | Mistake> {
@@ -25,6 +39,7 @@ export async function bundle(folder: string, file: string): Promise<Bundle | Mis
       sourcesContent: false,
       tsconfigRaw: {},
       logLevel: "silent",
+      plugins: [anyEncoding],
     });
   } catch (error) {
     return mistakeIn(error);

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { readTextFile } from "../../device/board/text-file.ts";
 import { errorCode } from "../../device/errors.ts";
 import { plainText } from "../../device/spelling/words.ts";
-import { bundle } from "./bundle.ts";
+import { bundle, codeBytesMax } from "./bundle.ts";
 import { secondRunFile } from "./experiment-bundle.ts";
 import type { Lab } from "./lab.ts";
 import type { Bundle, Mistake } from "./learner.ts";
@@ -137,7 +137,7 @@ export class Workspace implements Desk {
 /** Reads a file that may be missing, a folder, or in the middle of being replaced. */
 function readText(path: string): string | null {
   try {
-    return readTextFile(path);
+    return readTextFile(path, codeBytesMax);
   } catch (error) {
     if (["ENOENT", "ENOTDIR", "EISDIR"].includes(errorCode(error))) return null;
     throw error;

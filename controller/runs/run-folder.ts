@@ -18,6 +18,7 @@ import {
 } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { platform } from "../../device/board/platform.ts";
+import { readTextFile, textFileBytesMax } from "../../device/board/text-file.ts";
 import { errorCode, messageOf } from "../../device/errors.ts";
 import { parseExact } from "../../device/node/exact-json.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
@@ -243,10 +244,13 @@ function latestIn(runs: string): string {
   }
 }
 
+/** The longest string that Node can hold. */
+const recordsBytesMax = 512 << 20;
+
 /** The text of a file of a run. @throws {UserError} if it cannot be read */
 export function readFrom(path: string, file: string): string {
   try {
-    return readFileSync(join(path, file), "utf8");
+    return readTextFile(join(path, file), file.endsWith(".yaml") ? textFileBytesMax : recordsBytesMax);
   } catch (error) {
     throw new UserError(`${path} is not the folder of a complete run: ${whyNot(file, error)}. ${whatToGive}`, {
       cause: error,

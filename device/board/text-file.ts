@@ -1,6 +1,6 @@
 /** Reads text files as editors and shells save them, up to a limit. */
 
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 
 /** The limit for files that people write: experiments, benches, configurations, keys. */
 export const textFileBytesMax = 1 << 20;
@@ -22,13 +22,14 @@ export class FileTooLargeError extends Error {
 const pieceBytes = 65_536;
 
 /**
- * The text of a file, a pipe or a device. Reading stops at the limit, since only a file has a size to ask for.
+ * The text of a file, a pipe or a device. Pipes and devices have no size, so reading them stops at the limit.
  *
  * @throws {FileTooLargeError} above `bytesMax`; the error of `node:fs` if it cannot be read.
  */
 export function readTextFile(path: string, bytesMax = textFileBytesMax): string {
   const descriptor = openSync(path, "r");
   try {
+    if (fstatSync(descriptor).size > bytesMax) throw new FileTooLargeError(path, bytesMax);
     const buffer = Buffer.allocUnsafe(pieceBytes);
     const pieces: Buffer[] = [];
     for (let total = 0; total <= bytesMax; ) {

@@ -17,13 +17,17 @@ export type Mistake = Position & { readonly message: string };
 
 /** Far more than a file written by hand. */
 const charactersMax = 262_144;
+/** The library searches the whole document for each alias. */
+const aliasesMax = 1_000;
+/** With expanded aliases. */
+const valuesMax = 50_000;
 /** How many mistakes are reported. A file with more is of another kind, and the rest would not help. */
 export const mistakesMax = 50;
 
 /** A YAML file. Its keys are found in any spelling that `respell` accepts. */
 export class YamlDocument {
   /** The content as plain values, with resolved aliases; `null` if there are mistakes. */
-  readonly value: unknown = null;
+  readonly value: unknown;
   readonly #mistakes: Mistake[] = [];
   readonly #lines = new LineCounter();
   readonly #text: string;
@@ -35,20 +39,10 @@ export class YamlDocument {
     // The library's own search for repeated keys takes quadratic time.
     const options = { lineCounter: this.#lines, prettyErrors: false, logLevel: "error", uniqueKeys: false } as const;
     this.#document = parseDocument(this.#text, options);
-    const errors = [...this.#document.errors, ...this.#document.warnings];
-    // A tab causes other errors, also in the lines around it.
-    const tab = errors.length === 0 ? -1 : this.#text.search(/^ *\t[ \t]*[^\s#]/m);
-    if (tab >= 0) this.#add(tab, "This line is indented with a tab, which YAML does not allow. Use spaces.");
-    else for (const error of errors) this.#addSyntaxError(error);
+    this.#addSyntaxErrors([...this.#document.errors, ...this.#document.warnings]);
     if (this.#document.contents === null && this.#mistakes.length === 0) this.#add(0, refusal ?? "The file is empty.");
-    if (this.#mistakes.length === 0) this.#findRepeatedKeys();
-    if (this.#mistakes.length > 0) return;
-    try {
-      this.value = this.#document.toJS();
-    } catch (error) {
-      // The text is valid YAML, but aliases are undefined or expand without limit.
-      this.#add(0, `The aliases in the file cannot be resolved: ${messageOf(error)}.`);
-    }
+    if (this.#mistakes.length === 0) this.#checkKeysAndAliases();
+    this.value = this.#mistakes.length === 0 ? this.#plainValue() : null;
   }
 
   /** Why the file has no value; empty if it has one. */
@@ -84,6 +78,16 @@ export class YamlDocument {
     if (this.#mistakes.length < mistakesMax) this.#mistakes.push({ ...this.#positionAt(offset), message });
   }
 
+  #addSyntaxErrors(errors: readonly YAMLError[]): void {
+    if (errors.length === 0) return;
+    // These two cause other errors, also in the lines around them.
+    const tooDeep = errors.find(({ code }) => code === "RESOURCE_EXHAUSTION");
+    const tab = this.#text.search(/^ *\t[ \t]*[^\s#]/m);
+    if (tooDeep !== undefined) this.#add(tooDeep.pos[0], "Lists or mappings are nested too deeply here.");
+    else if (tab >= 0) this.#add(tab, "This line is indented with a tab, which YAML does not allow. Use spaces.");
+    else for (const error of errors) this.#addSyntaxError(error);
+  }
+
   #addSyntaxError({ code, message, pos: [offset] }: YAMLError): void {
     if (this.#mistakes.length === mistakesMax) return;
     const { line } = this.#positionAt(offset);
@@ -96,8 +100,13 @@ export class YamlDocument {
     else this.#add(offset, `This is not valid YAML: ${message}.${characterAdvice(source.replace(/#.*/, ""))}`);
   }
 
-  #findRepeatedKeys(): void {
+  #checkKeysAndAliases(): void {
+    let aliases = 0;
     visit(this.#document, {
+      Alias: (_, { range }) => {
+        aliases += 1;
+        if (aliases === aliasesMax + 1) this.#add(range?.[0] ?? 0, `The file has more than ${aliasesMax} aliases.`);
+      },
       Map: (_, { items }) => {
         const seen = new Set<string>();
         for (const { key } of items) {
@@ -107,6 +116,18 @@ export class YamlDocument {
         }
       },
     });
+  }
+
+  #plainValue(): unknown {
+    try {
+      const value: unknown = this.#document.toJS();
+      if (!hasTooManyValues(value)) return value;
+      this.#add(0, `The file has more than ${valuesMax} values, counting those that aliases repeat.`);
+    } catch (error) {
+      // The text is valid YAML, but aliases are undefined or expand without limit.
+      this.#add(0, `The aliases in the file cannot be resolved: ${messageOf(error)}.`);
+    }
+    return null;
   }
 
   #positionAt(offset: number): Position {
@@ -133,10 +154,18 @@ function refusalOf(text: string): string | null {
   if (text.length > charactersMax) {
     return `The file has ${text.length} characters; at most ${charactersMax} are read. Is it the right file?`;
   }
-  if (text.startsWith("{\\rtf") || text.startsWith("PK\x03\x04")) {
-    return "The file is a word processor's document or an archive. Save it as plain text.";
+  const isText = !text.startsWith("{\\rtf") && !text.includes("\0");
+  return isText ? null : "The file is a word processor's document, or binary. Save it as plain text.";
+}
+
+/** Also ends for an alias that contains itself. */
+function hasTooManyValues(root: unknown): boolean {
+  const values = [root];
+  for (const value of values) {
+    if (typeof value === "object" && value !== null) for (const inner of Object.values(value)) values.push(inner);
+    if (values.length > valuesMax) return true;
   }
-  return null;
+  return false;
 }
 
 function pairIn(map: unknown, key: string): Pair | undefined {

@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import type { Shell } from "../../shell.ts";
+import { namesOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { FlashOptions } from "./flash-plan.ts";
 import type { FlashRelayOptions } from "./flash-relay.ts";
@@ -11,7 +12,7 @@ export function addCardCommands(program: Command, shell: Shell, exitWith: ExitWi
   const flashCommand = program
     .command("flash")
     .description("write the boards' cards: the system, and each board's configuration and keys")
-    .argument("<boards...>", "boards of the bench")
+    .argument("<boards...>", "boards of the bench", namesOption)
     .option("--image <file>", "Raspberry Pi OS Lite (.img or .img.xz); without it the card keeps the system it has")
     .option("--drive <drive...>", "the cards' drives, in the order of the boards: --drive /dev/sdb --drive /dev/sdc")
     .option("--out <file...>", "image files instead of drives, in the order of the boards")

@@ -12,7 +12,7 @@ export function openKeyboard(input: ReadStream): Keyboard & { close(): void } {
     for (const key of data.toString()) {
       // A real signal would kill the process on Windows, and leave the terminal in raw mode.
       if (key === ctrlC) process.emit("SIGINT", "SIGINT");
-      else keys.push(key);
+      else keys.push(key.toLowerCase());
     }
   };
   input.setRawMode(true);

@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 import type { Shell } from "../../shell.ts";
-import { folderOption, leaseOption, portOption, quotaOption } from "../options.ts";
+import { folderOption, leaseOption, nameOption, portOption, quotaOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BrokerOptions } from "./broker.ts";
 import type { CutOptions, PartitionOptions } from "./faults.ts";
@@ -72,7 +72,7 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
       "--bench <bench>",
       "a bench.yaml, or the name of a ready bench (default: ./bench.yaml, or else five-boards)",
     )
-    .option("--broker <name>", "the broker's name, if the bench has several")
+    .option("--broker <name>", "the broker's name, if the bench has several", nameOption)
     .option("--host <address>", "the address on which it listens; other than loopback only with keys", "127.0.0.1")
     .option("--port <port>", "the port (default: 1883, with keys 8883)", portOption)
     .option("--websocket-port <port>", "also MQTT over WebSocket on this port, for browsers", portOption)

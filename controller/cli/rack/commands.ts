@@ -4,6 +4,7 @@ import { type Command, Option } from "commander";
 import type { Shell } from "../../shell.ts";
 import { addOptions as addClientOptions } from "../client/commands.ts";
 import { durationOption } from "../client/options.ts";
+import { nameOption, namesOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { DeployOptions } from "./deploy.ts";
 import type { DoctorOptions } from "./doctor.ts";
@@ -24,7 +25,7 @@ export function addRackCommands(program: Command, shell: Shell, exitWith: ExitWi
   program
     .command("deploy")
     .description("update the boards' program, one board after the other, so that a majority keeps running")
-    .argument("[boards...]", "the boards to update (default: all)")
+    .argument("[boards...]", "the boards to update (default: all)", namesOption)
     .requiredOption("--bench <file>", "the rack's file, with its keys beside it")
     .option("--bundle <file>", "the program (default: the one of this version of Adrift)")
     .option("--dry-run", "print what would be done, and change nothing")

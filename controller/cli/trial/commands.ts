@@ -38,7 +38,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("-n, --node <name>", "the name of one node; repeat it for each", repeatedOption)
     .option("--nodes-file <file>", "a file with the name of a node on each line")
     .option("--concurrency <number>", "how many clients, or for each node, as in 2n", "1n")
-    .option("--time-limit <seconds>", "how long clients send requests", numberFrom(0.1, day), 10)
+    .option("--time-limit <seconds>", "how long clients send requests", numberFrom(0.1, day, "s"), 10)
     .option("--rate <number>", "requests a second, of all clients together", numberFrom(0, 100_000), 20)
     .option(
       "--nemesis <faults>",
@@ -49,9 +49,9 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option(
       "--nemesis-interval <seconds>",
       "how long a fault lasts, and the pause after it (default: a quarter of the time limit, at most 10)",
-      numberFrom(0.01, day),
+      numberFrom(0.01, day, "s"),
     )
-    .option("--latency <ms>", "the mean travel time of messages between nodes", numberFrom(0, 100_000), 0)
+    .option("--latency <ms>", "the mean travel time of messages between nodes", numberFrom(0, 100_000, "ms"), 0)
     .option("--latency-dist <name>", distributions.join(", "), oneOf(distributions), "constant")
     .option("--topology <name>", "the neighbours that broadcast suggests", topologyOption, "grid")
     .option(

@@ -1,6 +1,7 @@
 /** The options of `adrift test`, with Maelstrom's names and meanings. */
 
 import { InvalidArgumentError } from "commander";
+import { findWord, plainWord } from "../../../device/spelling/words.ts";
 import { closest } from "../../../hardware/suggestion.ts";
 import type { LatencyDistribution } from "../../benches/programs/trial-types.ts";
 import { type ConsistencyModel, consistencyModels, isConsistencyModel } from "../../check/isolation/levels.ts";
@@ -9,6 +10,7 @@ import { listed } from "../../words.ts";
 import type { WorkloadName } from "../../workload/names.ts";
 import { type TopologyName, topologyNames } from "../../workload/topology.ts";
 import { type NodeFaultKind, nodeFaultKinds } from "../../workload/trial-result.ts";
+import { amountOf, decimalOf, invalidValue, wholeNumber } from "../options.ts";
 
 /** The options as commander parses them. */
 export type TestOptions = {
@@ -51,10 +53,10 @@ export const nodeCountMax = 100;
 /** Parses one of several names. */
 export function oneOf<Name extends string>(names: readonly Name[]): (text: string) => Name {
   return (text) => {
-    const name = names.find((each) => each === text);
+    const name = findWord(text, names);
     if (name !== undefined) return name;
     const near = closest(text, names);
-    throw new InvalidArgumentError(`${near === null ? "" : `Did you mean "${near}"? `}It must be ${either(names)}.`);
+    throw invalidValue(`${near === null ? "" : `Did you mean "${near}"? `}It must be ${either(names)}.`, text);
   };
 }
 
@@ -63,20 +65,18 @@ export function faultsOption(text: string): readonly NodeFaultKind[] {
   return text.split(",").map((name) => oneOf(nodeFaultKinds)(name.trim()));
 }
 
-/** Returns a parser for a number from `min` to `max`. */
-export function numberFrom(min: number, max: number): (text: string) => number {
+/** Returns a parser for a number from `min` to `max`. With a `unit`, it also accepts a duration. */
+export function numberFrom(min: number, max: number, unit?: "ms" | "s"): (text: string) => number {
   return (text) => {
-    const number = /^\d{1,9}(\.\d{1,6})?$/.test(text) ? Number(text) : Number.NaN;
+    const number = unit === undefined ? decimalOf(text) : amountOf(text, unit);
     if (number >= min && number <= max) return number;
-    throw new InvalidArgumentError(`It must be a number from ${min} to ${max}.`);
+    throw invalidValue(`It must be a number from ${min} to ${max}.`, text);
   };
 }
 
 /** Parses the number of nodes. */
 export function nodeCountOption(text: string): number {
-  const number = /^\d{1,4}$/.test(text) ? Number(text) : 0;
-  if (number >= 1 && number <= nodeCountMax) return number;
-  throw new InvalidArgumentError(`It must be a whole number from 1 to ${nodeCountMax}.`);
+  return wholeNumber(text, 1, nodeCountMax);
 }
 
 /** Parses a list of nodes, with commas. */
@@ -93,7 +93,7 @@ export function repeatedOption(text: string, earlier: readonly string[] = []): r
 
 /** Parses the share of requests that must succeed: `total`, or a fraction. */
 export function availabilityOption(text: string): number {
-  if (text === "total") return 1;
+  if (plainWord(text) === "total") return 1;
   const part = /^[01](\.\d+)?$/.test(text) ? Number(text) : Number.NaN;
   if (part <= 1) return part;
   throw new InvalidArgumentError('It must be "total", or a number from 0 to 1.');
