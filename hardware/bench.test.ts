@@ -117,7 +117,7 @@ describe("an invalid file", () => {
       `"my-bench.yaml:2:1: This is not valid YAML: Flow sequence in block collection must be sufficiently indented and end with a ]."`,
     );
     expect(complaintsAbout("boards: 3\n\tname: x")).toMatchInlineSnapshot(
-      `"my-bench.yaml:2:1: This is not valid YAML: Tabs are not allowed as indentation."`,
+      `"my-bench.yaml:2:1: This line is indented with a tab, which YAML does not allow. Use spaces."`,
     );
     expect(complaintsAbout("boards: 3\nboards: 4")).toMatchInlineSnapshot(
       `"my-bench.yaml:2:1: This key occurs twice. Remove one of the two."`,
@@ -183,7 +183,7 @@ cables:
     ).toMatchInlineSnapshot(`
       "my-bench.yaml:3:9: \`timing.electionMaxMs\` is missing; it must be a whole number of milliseconds, 1 to 600000.
       my-bench.yaml:3:24: \`timing.heartbeatMs\` is \`0.5\`, but must be a whole number of milliseconds, 1 to 600000.
-      my-bench.yaml:3:44: \`timing.electionMinMs\` is \`"300"\`, but must be a whole number of milliseconds, 1 to 600000.
+      my-bench.yaml:3:44: \`timing.electionMinMs\` is \`"3OO"\`, but must be a whole number of milliseconds, 1 to 600000.
       my-bench.yaml:5:26: \`cutters[0].driver\` is \`rely\`, but must be one of relay, usb-relay, switch, gpio, firewall, broker, hand, virtual. Did you mean "relay"?
       my-bench.yaml:6:5: \`cutters[1].serialPort\` is missing; it must be text.
       my-bench.yaml:6:33: \`cutters[1].port\` is not a setting; use one of name, driver, serialPort, firmware.
@@ -341,10 +341,9 @@ controller: [a]
   });
 
   it("report a missing inbox", () => {
-    expect(complaintsAbout("boards: 1\nbrokers: [a, b]", "My Bench.yml")).toMatchInlineSnapshot(`
-      "My Bench.yml:1:1: The bench has no name, and "My Bench" from the file name is not a valid one. Write one, such as "name: my-bench".
-      My Bench.yml:1:9: pi-1 has no inbox. Write "inbox:" with one of a, b."
-    `);
+    expect(complaintsAbout("boards: 1\nbrokers: [a, b]", "My Bench.yml")).toMatchInlineSnapshot(
+      `"My Bench.yml:1:9: pi-1 has no inbox. Write "inbox:" with one of a, b."`,
+    );
   });
 });
 
