@@ -16,7 +16,7 @@ const defaultBlinkMs = 10_000;
 export function addRackCommands(program: Command, shell: Shell, exitWith: ExitWith): void {
   addClientOptions(program.command("identify"))
     .description("blink a board's LED, so that you find it on the table")
-    .argument("<board>")
+    .argument("<board>", "a board of the rack", nameOption)
     .addOption(new Option("--for <time>", "the duration").argParser(durationOption).default(defaultBlinkMs, "10s"))
     .action((board: string, options: IdentifyOptions) =>
       exitWith(import("./identify.ts").then((module) => module.identify(shell, board, options))),
