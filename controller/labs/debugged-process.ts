@@ -41,8 +41,8 @@ function stopAt(url: string, positions: readonly Position[]): void {
 }
 
 /** The start of each exported function: just inside its parentheses, so that the breakpoint lands in its body. */
-function beginningsOf({ exports }: Learner, code: string): readonly Position[] {
-  return Object.values(exports).flatMap((exported) => {
+function beginningsOf(learner: Learner, code: string): readonly Position[] {
+  return Object.values(learner.instantiate()).flatMap((exported) => {
     const text = String(exported);
     const start = code.indexOf(text);
     if (typeof exported !== "function" || start < 0) return [];

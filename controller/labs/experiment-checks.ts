@@ -72,8 +72,8 @@ const secondRunSteps = [
 ];
 
 /** The bundler has checked the file. */
-function experimentOf({ exports }: Learner): LearnersExperiment {
-  return exports as LearnersExperiment;
+function experimentOf(learner: Learner): LearnersExperiment {
+  return learner.instantiate() as LearnersExperiment;
 }
 
 function runExperiment(learner: Learner, seed: number): ConcludedRun {

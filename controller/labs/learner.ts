@@ -23,7 +23,8 @@ export type Mistake = {
 
 /** The learner's code. */
 export type Learner = {
-  readonly exports: Readonly<Record<string, unknown>>;
+  /** Runs the script again, as a new process would, and returns its exports. Instances share no variable. */
+  instantiate(): Readonly<Record<string, unknown>>;
   /**
    * The learner's line that is running, or that threw `error`, such as `tell.ts:12`; `null` if there is none. About a
    * thousand times slower than a plain call, so it is used only in runs that are shown.
@@ -58,21 +59,24 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
     Math: Object.create(Math, { random: { value: random } }),
     console: { log: print, info: print, warn: print, error: print, debug: print },
   };
+  const sharedGlobal = Object.setPrototypeOf({ ...globals }, globalThis);
   // Nested functions let the script redeclare these names. The first line of a bundle has no learner's code.
-  const script = evaluate(
-    `(function (${Object.keys(globals)}) { return function (module, exports, require) {${code}\n}; })\n//# sourceURL=${url}`,
+  // Without strict mode, an undeclared variable would be a global that all instances share.
+  const scriptWith = evaluate(
+    `(function (${Object.keys(globals)}) { "use strict"; return (globalThis, global = globalThis, self = globalThis) => function (module, exports, require) {${code}\n}; })\n//# sourceURL=${url}`,
   )(...Object.values(globals));
-  const module: { exports: Record<string, unknown> } = { exports: {} };
   const placeAt = createPlaceFinder(map);
   const learner: Learner = {
-    get exports() {
+    instantiate() {
+      const module = { exports: {} };
+      scriptWith(Object.create(sharedGlobal))(module, module.exports, importPackage);
       return module.exports;
     },
     prints,
     random: null,
     lineOf: (error = new Error("here")) => placeOfError(error, placeAt),
   };
-  script(module, module.exports, importPackage);
+  learner.instantiate();
   return learner;
 }
 
@@ -85,9 +89,9 @@ export function copyFromLearner(value: unknown, name: string): Json {
   }
 }
 
-/** A function that the learner exports. */
-export function functionOf<Expected>({ exports }: Learner, name: string): Expected {
-  const given = exports[name];
+/** A function that the learner exports, from a new instance of the script. Call this at each start of a node. */
+export function functionOf<Expected>(learner: Learner, name: string): Expected {
+  const given = learner.instantiate()[name];
   if (typeof given === "function") return given as Expected;
   const beginning = name === "default" ? "export default function" : `export function ${name}`;
   throw new LearnerMistake(`A function is missing in the file. It begins with "${beginning}".`);

@@ -14,6 +14,9 @@ export type Change = Span & {
   readonly replacement: string;
 };
 
+/** A change without its name. */
+export type Edit = Span & { readonly replacement: string };
+
 /** All changes, except those that cannot affect consensus: in assertions, and in the text of messages. */
 export async function changesOf(source: Source): Promise<readonly Change[]> {
   const { path, text } = source;
@@ -24,19 +27,29 @@ export async function changesOf(source: Source): Promise<readonly Change[]> {
     ignorers: [{ shouldIgnore: () => "only listed" }],
   });
   const assertions = assertionsOf(source).whole;
-  const repeats = new Map<string, number>();
-  return mutants.flatMap(({ location, mutatorName, replacement: code }): readonly Change[] => {
+  const edits = mutants.flatMap(({ location, mutatorName, replacement: code }): readonly Edit[] => {
     const start = offsetOf(text, location.start.line + 1, location.start.column);
     const end = offsetOf(text, location.end.line + 1, location.end.column);
-    const original = text.slice(start, end);
-    const isMessage = mutatorName === "StringLiteral" && original.includes(" ");
+    const isMessage = mutatorName === "StringLiteral" && text.slice(start, end).includes(" ");
     if (isMessage || assertions.some((each) => contains(each, { start, end }))) return [];
     // Another operator may bind less tightly than those around it.
     const replacement = ["LogicalOperator", "ArithmeticOperator"].includes(mutatorName) ? `(${code})` : code;
-    const identity = [path, text.split("\n")[location.start.line]?.trim(), original, replacement].join("\n");
+    return [{ start, end, replacement }];
+  });
+  return named(source, edits);
+}
+
+/** Gives each edit of a file its name and place. */
+export function named(source: Source, edits: readonly Edit[]): readonly Change[] {
+  const { path, text } = source;
+  const repeats = new Map<string, number>();
+  return edits.map(({ start, end, replacement }) => {
+    const original = text.slice(start, end);
+    const [line = ""] = text.slice(text.slice(0, start).lastIndexOf("\n") + 1).split("\n", 1);
+    const identity = [path, line.trim(), original, replacement].join("\n");
     repeats.set(identity, (repeats.get(identity) ?? 0) + 1);
     const name = hashOf(`${identity} ${repeats.get(identity)}`);
-    return [{ name, source, place: placeOf(source, start), start, end, original, replacement }];
+    return { name, source, place: placeOf(source, start), start, end, original, replacement };
   });
 }
 

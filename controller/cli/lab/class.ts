@@ -12,7 +12,7 @@ import { painter } from "../../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 
 /** The limits on the larger random cases, per lab and learner. */
-const seedsMax = 200;
+export const seedsMax = 200;
 const secondsMax = 20;
 
 /** One learner's result in one lab. */
