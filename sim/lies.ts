@@ -20,6 +20,8 @@ export type LyingCase = {
   readonly messages: readonly (readonly Json[])[];
   /** A client's request to an honest node. */
   readonly request?: { readonly node: string; readonly body: Body };
+  /** Draws a travel time for each message from this seed. Default: messages arrive in the order of sending. */
+  readonly latencySeed?: number;
 };
 
 /** By honest node: the messages that the liar sends it. */
@@ -54,7 +56,7 @@ export function findLie(program: Program, lying: LyingCase, judge: (views: Hones
 }
 
 /** Runs the case with this lie. Returns what the honest nodes show in the end. */
-export function viewsAfter(program: Program, { ids, liar, request }: LyingCase, lie: Lie): HonestViews {
+export function viewsAfter(program: Program, { ids, liar, request, latencySeed }: LyingCase, lie: Lie): HonestViews {
   const liarProgram: Program = (node) => {
     const { send, handlers } = link<Json>(node, () => undefined);
     for (const [id, messages] of lie) for (const message of messages) send(id, message);
@@ -62,7 +64,8 @@ export function viewsAfter(program: Program, { ids, liar, request }: LyingCase, 
   };
   const world = new NodeWorld({
     ids,
-    seed: 1,
+    seed: latencySeed ?? 1,
+    ...(latencySeed !== undefined && { latencyUs: (random) => random.between(1_000, 2_000) << random.between(0, 7) }),
     start: (start) => hostOf(start.id === liar ? liarProgram : program)(start),
   });
   if (request !== undefined) world.carry({ src: "c1", dest: request.node, body: request.body });

@@ -33,6 +33,8 @@ export type NodeWorldSettings = {
    */
   readonly onDeparture?: (by: string, flights: readonly Flight[]) => void;
   readonly onMessage?: MessageLog | undefined;
+  /** Whether `onDeparture` also gets the messages that a node sends to itself. Default: no. */
+  readonly holdsOwnMessages?: boolean;
 };
 
 /** Called when a message is sent, and when it is received. */
@@ -227,6 +229,10 @@ export class NodeWorld {
     return this.#node(id).isAlive;
   }
 
+  hasUnsentTurns(id: string): boolean {
+    return this.#node(id).hasUnsentTurns;
+  }
+
   /** The clock of a node, for jumps. */
   clockOf(id: string): BoardClock {
     return this.#node(id).clock;
@@ -272,9 +278,10 @@ export class NodeWorld {
 
   /** Sends the messages of a node's turn. Those to other nodes wait for `onDeparture`, if there is one. */
   #sendFrom(id: string, messages: readonly Message[]): void {
-    const { onDeparture } = this.#settings;
+    const { onDeparture, holdsOwnMessages = false } = this.#settings;
     const flights = messages.map((message) => this.depart(message, id));
-    const isHeld = ({ message: { dest } }: Flight) => onDeparture !== undefined && this.#nodes.has(dest) && dest !== id;
+    const isHeld = ({ message: { dest } }: Flight) =>
+      onDeparture !== undefined && this.#nodes.has(dest) && (dest !== id || holdsOwnMessages);
     for (const flight of flights) if (!isHeld(flight)) this.travel(flight);
     onDeparture?.(id, flights.filter(isHeld));
   }

@@ -65,6 +65,11 @@ export class SimNode {
     return this.#host !== null;
   }
 
+  /** Whether the messages of a turn still wait for its state to be durable. */
+  get hasUnsentTurns(): boolean {
+    return this.#outbox.length > 0;
+  }
+
   /** Starts the node with the state that it saved. */
   start(): boolean {
     if (this.#host !== null) return false;

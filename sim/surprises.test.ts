@@ -41,6 +41,11 @@ describe("the search for surprises", () => {
     expect(failure?.run.places[0]).toMatchObject({ kind: "restarts", node: "n1" });
   });
 
+  test("restarts a node also after all its messages have left", () => {
+    const { places } = runWith(counterThat(false), twoRequests, []);
+    expect(places).toContainEqual({ kind: "restarts", node: "n1", lost: [] });
+  });
+
   test("executes the same run again from its list of surprises", () => {
     const run = runWith(counterThat(false), twoRequests, [1]);
     expect(runWith(counterThat(false), twoRequests, run.surprises)).toEqual(run);

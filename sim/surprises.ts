@@ -24,6 +24,16 @@ export type SmallCase = {
   readonly view?: Body;
   /** Messages to which nothing unusual happens, such as acknowledgements. Default: none. */
   readonly isRoutine?: (message: Message) => boolean;
+  /** Messages that are late in every run, without counting as surprises. Default: none. */
+  readonly isAlwaysLate?: (message: Message) => boolean;
+  /** Whether a node's messages to itself can have surprises too. Default: no. */
+  readonly holdsOwnMessages?: boolean;
+  /** Whether late messages arrive in reverse order. Default: no. */
+  readonly reversesLate?: boolean;
+  /** The nodes that can restart. Default: all. */
+  readonly restarting?: readonly string[];
+  /** How long a cut lasts, while timers run. Must be less than `settleMs`. Default: until nothing else can happen. */
+  readonly cutMs?: number;
   /** The time for timers at the end, after all surprises are over. Default: 1 s. */
   readonly settleMs?: number;
 };
@@ -41,7 +51,7 @@ export type ClientRequest = {
 /**
  * - `late`: a message waits until nothing else can happen.
  * - `dies`: a node dies, and the last messages that it sent are lost.
- * - `restarts`: the same, but the node starts again immediately.
+ * - `restarts`: the same, or after all its messages have left, and the node starts again immediately.
  * - `cut`: a cable is cut while a message is on it, until nothing else can happen.
  */
 export type SurpriseKind = "late" | "dies" | "restarts" | "cut";
@@ -139,8 +149,11 @@ export function problemOf(run: SmallRun, judge: Judge): string | null {
   return judge(run);
 }
 
-/** A small case that works has far fewer events. */
+/** A small case that works has far fewer events, apart from those of timers: one more is allowed for each ms. */
 const eventsMax = 5_000;
+
+/** Each node's wall clock is this far ahead of the previous node's, so that no program passes by comparing them. */
+const clockStepUs = 60_000_000;
 
 type Client = {
   readonly name: string;
@@ -181,14 +194,16 @@ class SurprisingRun {
       ids: small.ids,
       seed: 1,
       start: hostOf(program),
+      holdsOwnMessages: small.holdsOwnMessages === true,
       onDeparture: (by, flights) => this.#depart(by, flights),
     });
+    for (const [place, id] of small.ids.entries()) this.#world.clockOf(id).jumpWall(place * clockStepUs);
   }
 
   execute(): SmallRun {
     const world = this.#world;
     const settleUs = (this.#small.settleMs ?? 1_000) * 1_000;
-    const isEndless = () => world.log.length > eventsMax;
+    const isEndless = () => world.log.length > eventsMax + world.nowUs / 1_000;
     world.runUntil(0);
     for (const client of this.#clients) this.#prepareNext(client);
     while (!isEndless()) {
@@ -282,22 +297,34 @@ class SurprisingRun {
   #surpriseMessage(flight: Flight): void {
     const cable = cableBetween(flight.by, flight.message.dest);
     if (this.#cuts.has(cable) || !this.#world.isAlive(flight.message.dest)) return;
-    if (this.#has("late") && this.#happens({ kind: "late", flight })) {
+    const { isAlwaysLate, cutMs } = this.#small;
+    if (isAlwaysLate?.(flight.message) === true) {
+      this.#moments?.push({ kind: "surprise", atUs: this.#world.nowUs, place: { kind: "late", flight } });
+      this.#late.push(flight);
+    } else if (this.#has("late") && this.#happens({ kind: "late", flight })) {
       this.#late.push(flight);
     } else if (this.#has("cut") && this.#happens({ kind: "cut", flight })) {
-      this.#cuts.add(cable);
       this.#world.cut(cable);
+      if (cutMs === undefined) this.#cuts.add(cable);
+      else this.#world.queue.at(this.#world.nowUs + cutMs * 1_000, () => this.#world.heal(cable));
     }
   }
 
-  /** A node can die before each of its messages. If it sends none, its death matters only if late ones are lost with it. */
+  /**
+   * A node can die before each of its messages. If it sends none, its death matters only if late ones are lost with it.
+   * A restart also matters after each turn, because the node loses what it has not saved.
+   */
   #surpriseNode(id: string, flights: readonly Flight[], notable: readonly Flight[]): void {
     // A majority survives.
     const mayDie = this.#dead.size < Math.floor((this.#small.ids.length - 1) / 2);
-    const kinds = (["dies", "restarts"] as const).filter((kind) => this.#has(kind) && (kind === "restarts" || mayDie));
+    // A later turn might be saved and never show in the log, so a judge could not tell what the node has done.
+    const mayRestart = !this.#world.hasUnsentTurns(id) && (this.#small.restarting?.includes(id) ?? true);
+    const isPossible = { dies: mayDie, restarts: mayRestart };
+    const kinds = (["dies", "restarts"] as const).filter((kind) => this.#has(kind) && isPossible[kind]);
     if (kinds.length === 0) return;
     const ends = notable.map((flight) => flights.slice(flights.indexOf(flight)));
-    if (ends.length === 0 && this.#late.some(({ by }) => by === id)) ends.push([]);
+    const mayForget = kinds.includes("restarts") && this.#world.nowUs > 0;
+    if (mayForget || (ends.length === 0 && this.#late.some(({ by }) => by === id))) ends.push([]);
     for (const lost of ends) {
       const kind = kinds.find((each) => this.#happens({ kind: each, node: id, lost }));
       if (kind === undefined) continue;
@@ -331,7 +358,7 @@ class SurprisingRun {
   }
 
   #endSurprises(): void {
-    const late = this.#late;
+    const late = this.#small.reversesLate === true ? this.#late.toReversed() : this.#late;
     this.#late = [];
     for (const cable of this.#cuts) this.#world.heal(cable);
     this.#cuts.clear();

@@ -11,6 +11,7 @@ import type { Check } from "./check.ts";
 import { Delivery, placeOfDelivery } from "./delivery.ts";
 import { functionOf, type Learner } from "./learner.ts";
 import { handlersFrom, learnersProgram } from "./learners-program.ts";
+import { boardsOf } from "./scene.ts";
 import { surpriseCheck } from "./surprise-check.ts";
 
 /** What the learner writes: `deliver` shows a message to the clients of this node. */
@@ -20,7 +21,13 @@ type CreateHandlers = (node: Node, deliver: (message: Json) => void) => unknown;
 export function broadcastCheck(promise: BroadcastPromise): Check {
   return surpriseCheck({
     program: (learner, isShown) => learnersProgram(learner, (node) => startNode(learner, node, isShown), isShown),
-    small: { ...broadcastCase(promise), surprises: ["late", "dies"] },
+    cases: [
+      { ...broadcastCase(promise), surprises: ["late", "dies"], surprisesMax: 3 },
+      { ...caseOf(3, ["n1", "n1", "n2"]), surprisesMax: 1 },
+      // Of three nodes, any two are a majority.
+      { ...caseOf(5, ["n1"]), surprises: ["dies"], surprisesMax: 2 },
+      { ...caseOf(4, ["n1"]), surprisesMax: 1 },
+    ],
     draw: drawCase,
     judge: broadcastJudge(promise),
     narrator: broadcastNarrator,
@@ -43,11 +50,18 @@ function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {
 
 /** Up to five nodes, and up to three messages from any of them. */
 function drawCase(random: Random): SmallCase {
-  const ids = ["n1", "n2", "n3", "n4", "n5"].slice(0, random.between(3, 6));
-  const messages = ["A", "B", "C"].slice(0, random.between(1, 4));
+  const nodes = random.between(3, 6);
+  return caseOf(
+    nodes,
+    Array.from({ length: random.between(1, 4) }, () => random.pick(boardsOf(nodes))),
+  );
+}
+
+/** Each sender has a message of its own. All are sent at once. */
+function caseOf(nodes: number, senders: readonly string[]): SmallCase {
   return {
-    ids,
-    clients: messages.map((message) => [{ node: random.pick(ids), body: { type: "broadcast", message } }]),
+    ids: boardsOf(nodes),
+    clients: senders.map((node, place) => [{ node, body: { type: "broadcast", message: "ABC".charAt(place) } }]),
     surprises: ["late", "dies"],
     view: { type: "read" },
     settleMs: 300,

@@ -15,8 +15,8 @@ import type { Entries } from "./types.ts";
 /** Between two deaths, the others have time to elect a new leader. */
 const pauseMs = 10_000;
 
-/** Creates a check with five candidates, in which those in `deaths` die one after the other. */
-export function electionCheck(judge: Judge, deaths: readonly string[]): Check {
+/** Creates a check with five candidates, some of which die one after the other. */
+export function electionCheck(judge: Judge): Check {
   return surpriseCheck({
     program: (learner, isShown) =>
       learnersProgram(
@@ -24,12 +24,16 @@ export function electionCheck(judge: Judge, deaths: readonly string[]): Check {
         (node) => (node.id === serviceName ? startService(node) : startCandidate(learner, node, isShown)),
         isShown,
       ),
-    small: caseOf(5, deaths),
+    cases: [
+      // First the leader dies, then one that waits, then the next leader.
+      { ...caseOf(5, ["n1", "n3", "n2"]), surprisesMax: 2 },
+      // The candidates that wait die first.
+      { ...caseOf(5, ["n4", "n3", "n2", "n1"]), surprisesMax: 1 },
+    ],
     draw: drawCase,
     judge,
     narrator,
     placeOfView: ({ now }) => now["place"] ?? null,
-    surprisesMax: 2,
   });
 }
 

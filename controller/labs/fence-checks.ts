@@ -5,13 +5,14 @@ import type { Random } from "../../device/random.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../sim/surprises.ts";
 import type { Deed, Narrator } from "../report/surprise-story.ts";
 import type { Check } from "./check.ts";
-import { functionOf, type Learner, LearnerMistake } from "./learner.ts";
+import { functionOf, type Learner, LearnerMistake, withFunctions } from "./learner.ts";
 import { learnersProgram } from "./learners-program.ts";
 import { surpriseCheck } from "./surprise-check.ts";
 import type { Store } from "./types.ts";
 
 /** The clients, in the order in which they get the lock, and their tokens. */
-const tokens: Readonly<Record<string, number>> = { Anna: 33, Ben: 34 };
+const tokens: Readonly<Record<string, number>> = { Anna: 33, Ben: 34, Cleo: 100 };
+const holders = Object.keys(tokens);
 
 /** A client that is silent this long loses the lock to the next one. */
 const silenceMaxMs = 20_000;
@@ -36,24 +37,27 @@ type FenceOptions = {
 /** The check that the store accepts no write of an earlier holder after one of a later holder. */
 export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
   const caseOf = (payments: readonly (readonly number[])[]): SmallCase => ({
-    ids: [...Object.keys(tokens), "store"],
-    clients: Object.keys(tokens).map((node, turn) => requestsOf(node, payments[turn] ?? [], turn * silenceMaxMs)),
+    ids: [...holders.slice(0, payments.length), "store"],
+    clients: payments.map((amounts, turn) => requestsOf(holders[turn] ?? "", amounts, turn * silenceMaxMs)),
     surprises,
+    restarting: ["store"],
     view: { type: "view" },
-    // A late read or answer only delays the write that follows it.
-    isRoutine: ({ src, body }) => body.type === "read" || (src === "store" && !surprises.includes("restarts")),
+    // A late answer only delays the request that follows it, and a lost one only ends the client's payments.
+    isRoutine: ({ src }) => src === "store",
   });
   return surpriseCheck({
     program: (learner, isShown) =>
       learnersProgram(learner, (node) =>
         node.id === "store" ? startStore(learner, node, isShown) : startClient(node),
       ),
-    small: caseOf([[10, 20], [5]]),
-    draw: (random) => caseOf([drawPayments(random), drawPayments(random)]),
+    cases: [
+      { ...caseOf([[10, 20], [5]]), surprisesMax: 3 },
+      { ...caseOf([[10], [5], [7]]), surprisesMax: 3 },
+    ],
+    draw: (random) => caseOf(holders.map(() => drawPayments(random))),
     judge: (run) => judge(run, isSumChecked),
     narrator,
     placeOfView: ({ now }) => now["place"] ?? null,
-    surprisesMax: 2,
   });
 }
 
@@ -94,10 +98,7 @@ function startClient(node: Node): Handlers {
 
 /** Wraps the learner's store in message handlers, and records what it does. */
 function startStore(learner: Learner, node: Node, isShown: boolean): Handlers {
-  const store = functionOf<(node: Node) => Store>(learner, "default")(node);
-  for (const name of ["read", "write"] as const) {
-    if (typeof store?.[name] !== "function") throw new LearnerMistake(`The function returns no "${name}".`);
-  }
+  const store = withFunctions(functionOf<(node: Node) => Store>(learner, "default")(node), ["read", "write"]);
   let deed: (Deed & { readonly number: number }) | null = null;
   let place: string | null = null;
 

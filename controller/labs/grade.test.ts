@@ -38,3 +38,24 @@ test("given code that fails only in a larger random case, then its mistake is re
     place: null,
   });
 });
+
+test.each([
+  ["a variable of the module", "let shared = null;", "shared"],
+  ["a property of globalThis", "", "globalThis.shared"],
+  ["an undeclared variable", "", "shared"],
+])("given a register that keeps its value in %s, then the nodes do not share it", (_name, declaration, variable) => {
+  const code = `${declaration} exports.default = () => ({
+    write(value, then) { ${variable} = value; then(); },
+    read: (then) => then(${variable} ?? null),
+  });`;
+  expect(grade({ code, map }, ["majority"], null)).toMatchObject({
+    failure: { problem: expect.stringMatching(/old value|shared is not defined/) },
+  });
+});
+
+test("given a clock without its functions, then it is the learner's mistake, not a fault of Adrift", () => {
+  expect(grade({ code: "exports.lamport = () => ({});", map }, ["lamport"], null)).toEqual({
+    problem: 'The function "tick" is missing in what "lamport" returns.',
+    place: null,
+  });
+});

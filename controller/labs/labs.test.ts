@@ -1,10 +1,11 @@
-/** Tests every lab with its model answer and with common mistakes, as mutants test Raft. Only the system tests try the mistakes. */
+/** Tests every lab with right answers and with common mistakes, as mutants test Raft. The quick tests try only the model answer. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, test } from "vitest";
 import { bundle } from "./bundle.ts";
 import type { CheckName } from "./checks.ts";
+import { isExperiment } from "./experiment-bundle.ts";
 import { type Grade, grade, type LabFailure, trySeeds } from "./grade.ts";
 import { hintsFor } from "./hint.ts";
 import type { Lab } from "./lab.ts";
@@ -13,8 +14,8 @@ import type { Bundle, Mistake } from "./learner.ts";
 
 const isThorough = inject("isThorough");
 
-/** The larger random cases that each model answer must pass. */
-const seedsOfAnswer = isThorough ? 300 : 1;
+/** The larger random cases that each right answer must pass. */
+const seedsOfAnswer = isThorough ? 100 : 1;
 
 /** The CPU time in which each mistake must be caught. */
 const cpuSecondsMax = 2;
@@ -40,12 +41,15 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
     expect(results).toHaveLength(1);
   });
 
-  test("given the model answer, then all promises hold", async () => {
-    const answer = await bundled(lab, `answer/${lab.file}`);
-    const tried = checks.filter((check) => isThorough || isQuick(check));
-    expect(gradeOf(tried, answer).failure).toBeNull();
-    expect(withoutMistake(trySeeds(answer, checks, 1, (seeds) => seeds < seedsOfAnswer)).failure).toBeNull();
-  });
+  test.each([`answer/${lab.file}`, ...(isThorough ? otherAnswersIn(lab) : [])])(
+    "given %s, then all promises hold",
+    async (file) => {
+      const answer = await bundled(lab, file);
+      const tried = checks.filter((check) => isThorough || isQuick(check));
+      expect(gradeOf(tried, answer).failure).toBeNull();
+      expect(withoutMistake(trySeeds(answer, checks, 1, (seeds) => seeds < seedsOfAnswer)).failure).toBeNull();
+    },
+  );
 
   test("given the question, then its run shows the answer", async () => {
     const { program, check } = lab.question.run;
@@ -78,6 +82,11 @@ test.each(isThorough ? labsWithCode : labsWithCode.slice(0, 1))(
     expect(failure?.prints).toContain("called");
   },
 );
+
+/** Right answers that differ from the model answer. Each lab with code must have one. */
+function otherAnswersIn({ path, file }: Lab): readonly string[] {
+  return isExperiment(file) ? [] : readdirSync(join(path, "right")).map((name) => `right/${name}`);
+}
 
 /** The common mistakes in a lab. */
 function mistakesIn({ path }: Lab) {

@@ -97,6 +97,14 @@ export function functionOf<Expected>(learner: Learner, name: string): Expected {
   throw new LearnerMistake(`A function is missing in the file. It begins with "${beginning}".`);
 }
 
+/** Checks that what the learner's function `name` has returned has these functions. */
+export function withFunctions<Returned>(returned: Returned, needed: readonly string[], name = "default"): Returned {
+  const missing = needed.find((each) => typeof Object(returned)[each] !== "function");
+  if (missing === undefined) return returned;
+  const owner = name === "default" ? "your function" : `"${name}"`;
+  throw new LearnerMistake(`The function "${missing}" is missing in what ${owner} returns.`);
+}
+
 function importPackage(name: string): unknown {
   if (name === "adrift-raft/node") return nodeInterface;
   throw new Error(

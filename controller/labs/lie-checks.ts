@@ -3,11 +3,12 @@
 import { bestEffort } from "../../device/algorithms/broadcast/index.ts";
 import type { Json } from "../../device/json.ts";
 import type { Program } from "../../device/node/index.ts";
+import { createRandom, type Random } from "../../device/random.ts";
 import { findLie, type HonestViews, type Lie, type LyingCase, viewsAfter } from "../../sim/lies.ts";
 import { count } from "../words.ts";
 import type { Check, Failure } from "./check.ts";
 import { Delivery } from "./delivery.ts";
-import { functionOf, type Learner } from "./learner.ts";
+import { functionOf, type Learner, withFunctions } from "./learner.ts";
 import { learnersProgram } from "./learners-program.ts";
 import type { Note, Teller } from "./types.ts";
 
@@ -17,54 +18,87 @@ function notesOf(kinds: readonly Note["kind"][]): readonly (readonly Json[])[] {
 }
 
 const ids = ["n1", "n2", "n3", "n4"];
+const allKinds: readonly Note["kind"][] = ["message", "echo", "ready"];
+
 /** The sender is honest, and another node lies. */
-const honestSender: LyingCase = {
-  ids,
-  liar: "n4",
-  messages: notesOf(["echo", "ready"]),
-  request: { node: "n1", body: { type: "broadcast", message: "A" } },
-};
+function honestSender(message: string, messages: LyingCase["messages"]): LyingCase {
+  return { ids, liar: "n4", messages, request: { node: "n1", body: { type: "broadcast", message } } };
+}
+
+const honestSenders: readonly LyingCase[] = [
+  honestSender("A", notesOf(["echo", "ready"])),
+  // The liar claims to be the sender.
+  honestSender(
+    "B",
+    allKinds.map((kind) => [{ kind, message: "A" }]),
+  ),
+  // The liar repeats a note.
+  ...(["echo", "ready"] as const).map((kind) =>
+    honestSender(
+      "A",
+      Array.from({ length: 3 }, () => [{ kind, message: "B" }]),
+    ),
+  ),
+];
+
+/** One run is short, and few lies matter. */
+const liesPerSeed = 10;
 
 /** Checks that honest nodes never deliver different messages and, with `all`, that either all deliver or none. */
 export function lieCheck(all: boolean): Check {
   // The first promise needs no third kind of note, and is tested twenty times faster without it.
-  const kinds: readonly Note["kind"][] = all ? ["message", "echo", "ready"] : ["message", "echo"];
+  const kinds: readonly Note["kind"][] = all ? allKinds : ["message", "echo"];
   const lyingSender: LyingCase = { ids, liar: "n1", messages: notesOf(kinds) };
-  const judge = (views: HonestViews) => {
+  const judge = ({ request }: LyingCase, views: HonestViews) => {
+    if (request !== undefined) return judgeHonestSender(JSON.stringify(request.body["message"]), views);
+    const repeating = [...views].find(([, { messages = [] }]) => messages.length > 1);
+    if (repeating !== undefined) return `${repeating[0]} delivers more than once.`;
     const different = new Set(Array.from(views.values(), deliveredIn).filter((messages) => all || messages !== ""));
     if (different.size < 2) return null;
     return different.has("")
       ? "Some honest nodes deliver, and others do not."
       : "Honest nodes deliver different messages.";
   };
-  const cases = [
-    { lying: honestSender, judge: judgeHonestSender },
-    { lying: lyingSender, judge },
-  ];
+  function failureOfLie(learner: Learner, lying: LyingCase, lie: Lie, found: string): Failure | null {
+    const views = viewsAfter(programOf(learner), lying, lie);
+    const problem = judge(lying, views);
+    return problem === null ? null : failureOf(lying, lie, views, problem, found);
+  }
   return {
     search(learner) {
       let lies = 0;
-      for (const { lying, judge: judgeViews } of cases) {
-        let views: HonestViews = new Map();
-        const search = findLie(programOf(learner), lying, (found) => {
-          views = found;
-          return judgeViews(found);
-        });
+      for (const lying of [...honestSenders, lyingSender]) {
+        const search = findLie(programOf(learner), lying, (views) => judge(lying, views));
         lies += search.lies;
         if (search.failure === null) continue;
-        const { lie, problem } = search.failure;
         const found = "the smallest lie that does this";
-        return { summary: found, failure: failureOf(lying, lie, views, problem, found) };
+        return { summary: found, failure: failureOfLie(learner, lying, search.failure.lie, found) };
       }
       return { summary: `holds against all ${count(lies, "lie")}`, failure: null };
     },
-    // The search starts with the smallest lies, so it finds the same lie as quickly as a replay would.
-    repeat: () => null,
-    runAgain(learner, again) {
+    repeat(learner, again) {
       const { lying, lie } = again as Again;
-      return viewsAfter(programOf(learner), lying, new Map(lie));
+      return failureOfLie(learner, lying, new Map(lie), "the same lie as before");
+    },
+    trySeed(learner, seed) {
+      const random = createRandom(seed);
+      for (let tried = 0; tried < liesPerSeed; tried += 1) {
+        const honest = random.chance(1, 5);
+        const lying = { ...(honest ? honestSender("A", []) : lyingSender), latencySeed: seed * liesPerSeed + tried };
+        const lie = new Map(ids.filter((id) => id !== lying.liar).map((id) => [id, drawNotes(random, kinds)]));
+        const failure = failureOfLie(learner, lying, lie, `a random lie, seed ${seed}`);
+        if (failure !== null) return failure;
+      }
+      return null;
     },
   };
+}
+
+/** What the liar sends one node: unlike in the search, also notes that contradict or repeat each other. */
+function drawNotes(random: Random, kinds: readonly Note["kind"][]): readonly Json[] {
+  return notesOf(kinds)
+    .flat()
+    .flatMap((note) => Array.from({ length: random.pick([0, 0, 1, 1, 1, 2]) }, () => note));
 }
 
 /** The data needed to replay a lie. */
@@ -75,6 +109,7 @@ function programOf(learner: Learner): Program {
     const { deliver, read } = new Delivery(learner, false);
     const all = bestEffort<Note>(node, (note, sender) => teller.receive(note, sender));
     const teller = functionOf<Teller>(learner, "default")(node, (note) => all.broadcast(note), deliver);
+    withFunctions(teller, ["broadcast", "receive"]);
     return {
       ...all.handlers,
       read,
@@ -86,9 +121,9 @@ function programOf(learner: Learner): Program {
   });
 }
 
-function judgeHonestSender(views: HonestViews): string | null {
-  const isWrong = Array.from(views.values(), deliveredIn).some((messages) => messages !== '"A"');
-  return isWrong ? 'n1 is honest and sends "A" to all nodes, but not every honest node delivers it once.' : null;
+function judgeHonestSender(sent: string, views: HonestViews): string | null {
+  const isWrong = Array.from(views.values(), deliveredIn).some((messages) => messages !== sent);
+  return isWrong ? `n1 is honest and sends ${sent} to all nodes, but not every honest node delivers it once.` : null;
 }
 
 function deliveredIn({ messages = [] }: { readonly [field: string]: Json[] }): string {
@@ -96,14 +131,15 @@ function deliveredIn({ messages = [] }: { readonly [field: string]: Json[] }): s
 }
 
 function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: string, found: string): Failure {
-  const { liar, request } = lying;
+  const { liar, request, latencySeed } = lying;
   const sent = [...lie].flatMap(([node, notes]) =>
     notes.map((note) => `${liar} sends ${node} ${textOf(note as Note)}.`),
   );
   const story = [
     `${liar} lies.`,
-    ...(request === undefined ? [] : [`${request.node} sends "A" to all nodes.`]),
+    ...(request === undefined ? [] : [`${request.node} sends "${request.body["message"]}" to all nodes.`]),
     ...(sent.length === 0 ? [`${liar} sends nothing.`] : sent),
+    ...(latencySeed === undefined ? [] : ["Some notes overtake others."]),
   ];
   const rows = [...views].map(([node, view]) => `${node}  delivers ${deliveredIn(view) || "nothing"}`);
   return {

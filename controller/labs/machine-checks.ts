@@ -5,7 +5,7 @@ import type { Machine, MachineResult } from "../../device/machine/machine.ts";
 import { createRandom } from "../../device/random.ts";
 import { count, ordinal } from "../words.ts";
 import type { Check, Failure, Sentence } from "./check.ts";
-import { copyFromLearner, functionOf, type Learner, LearnerMistake } from "./learner.ts";
+import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "./learner.ts";
 import { beat } from "./pulse.ts";
 import { Rows } from "./rows.ts";
 
@@ -16,6 +16,7 @@ const payments: readonly Payment[] = [
   { account: "Ada", amount: 10 },
   { account: "Ada", amount: -10 },
   { account: "Bob", amount: 5 },
+  { account: "Ada", amount: -1 },
 ];
 const paymentsMax = 4;
 const accounts = ["Ada", "Bob"];
@@ -98,7 +99,7 @@ function runBank(learner: Learner, start: Start, { places, before }: Again): Run
       }
       if (place === places.length) break;
       answers.push(apply(first, place));
-      const problem = bank.problemOf(payments[places[place] ?? 0], first);
+      const problem = bank.problemOf(payments[places[place] ?? 0], first) ?? bank.wrongBalanceOn(first);
       if (problem !== null) return problem;
       if (start === "empty" && apply(second, place) !== answers[place]) return differs;
     }
@@ -137,12 +138,12 @@ class Board {
     this.#learner = learner;
     this.#random = () => random.between(0, randomMax) / randomMax;
     this.#machine = this.#run(() => functionOf<() => Machine>(learner, "default")());
-    const missing = methods.find((method) => typeof Object(this.#machine)[method] !== "function");
-    if (missing !== undefined) throw new LearnerMistake(`The function "${missing}" is missing in the machine.`);
+    withFunctions(this.#machine, methods);
   }
 
   apply(command: Payment, index: number): MachineResult {
-    const context = { index, timeMs: index * 1_000, client: "bank" };
+    // A leader can write several entries in the same millisecond.
+    const context = { index, timeMs: Math.ceil(index / 2) * 1_000, client: "bank" };
     const result = this.#run(() => this.#machine.apply({ ...command }, context));
     this.latest = resultOf(result, "apply");
     return this.latest;
@@ -153,7 +154,7 @@ class Board {
       this.#run(() => this.#machine.query(account)),
       "query",
     );
-    return result.ok ? JSON.stringify(result.value) : result.error;
+    return result.ok ? JSON.stringify(result.value) : "refused";
   }
 
   /** Takes a snapshot now. Its items are read later. */
@@ -201,6 +202,15 @@ class Bank {
     if (number === "") return "The answer has no receipt.";
     if (this.#receipts.has(number)) return `Two payments have the same receipt, ${number}.`;
     this.#receipts.add(number);
+    return null;
+  }
+
+  /** What is wrong with a board's answers to `query`, or `null`. */
+  wrongBalanceOn(board: Board): string | null {
+    for (const account of accounts) {
+      const [shown, right] = [board.balanceOf(account), String(this.#balances.get(account) ?? 0)];
+      if (shown !== right) return `${account} has ${right}, but \`query\` on ${board.id} answers: ${shown}.`;
+    }
     return null;
   }
 }

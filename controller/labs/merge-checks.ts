@@ -6,7 +6,7 @@ import { type Node, startProgram } from "../../device/node/index.ts";
 import { createRandom } from "../../device/random.ts";
 import { count, ordinal } from "../words.ts";
 import type { Check, Failure, Sentence } from "./check.ts";
-import { copyFromLearner, functionOf, type Learner, LearnerMistake } from "./learner.ts";
+import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "./learner.ts";
 import { beat } from "./pulse.ts";
 import { Rows } from "./rows.ts";
 import type { Counter, List, Mergeable } from "./types.ts";
@@ -28,6 +28,8 @@ type DataType = {
   /** The actions possible at a node that shows `value`. `number` is the step's number. */
   readonly actionsAt: (value: Value, number: number) => readonly Action[];
   readonly describe: (step: Step) => string;
+  /** Cases that `actionsAt` cannot produce. */
+  readonly examples?: readonly (readonly Step[])[];
 };
 
 type TypeName = "counter" | "list" | "text";
@@ -48,25 +50,26 @@ const types: Record<TypeName, DataType> = {
       const set = observedRemoveSet(id);
       return { ...set, value: () => set.value().map(String) } satisfies List;
     },
-    actionsAt: (value) =>
-      contentOf(value) === ""
-        ? [["add", "milk"]]
-        : [
-            ["add", "milk"],
-            ["remove", "milk"],
-          ],
+    actionsAt(value) {
+      const removes = (Array.isArray(value) ? value : []).map((item): Action => ["remove", item]);
+      // A second item makes a difference only beside the first one.
+      return removes.length === 0 ? [["add", "milk"]] : [["add", "milk"], ["add", "tea"], ...removes];
+    },
     describe: ([node, method, item]) => `A person at ${node} ${method}s ${item}`,
   },
   text: {
     methods: ["insert", "remove"],
-    // The model is a set of letters: letters that two people type at the same position may end up in either order.
+    // The model is a bag of letters: letters that two people type at the same position may end up in either order.
     create(id) {
       const letters = observedRemoveSet(id);
+      const present = () => letters.value().map(String);
+      let typed = 0;
       return {
         ...letters,
-        value: () => letters.value().map(String),
-        insert: (_position: number, letter: string) => letters.add(letter),
-        remove: (position: number, shown: string) => letters.remove(shown.charAt(position)),
+        value: () => present().map((each) => each.charAt(0)),
+        insert: (_position: number, letter: string) => letters.add(`${letter} ${id} ${typed++}`),
+        remove: (position: number, shown: string) =>
+          letters.remove(present().find((each) => each[0] === shown[position]) ?? ""),
       };
     },
     actionsAt(value, number) {
@@ -79,11 +82,22 @@ const types: Record<TypeName, DataType> = {
       method === "insert"
         ? `A person at ${node} types "${letter}" at position ${position}`
         : `A person at ${node} deletes the letter at position ${position}`,
+    examples: [
+      [
+        ["n1", "insert", 0, "a"],
+        ["n1", "insert", 1, "a"],
+        ["n1", "remove", 0],
+      ],
+      [
+        ["n1", "insert", 0, "a"],
+        ["n2", "insert", 0, "a"],
+      ],
+    ],
   },
 };
 
 const stepsMax = 4;
-const larger = { nodes: 3, steps: 8 };
+const larger = { nodes: 3, steps: 12 };
 
 type Again = { readonly nodes: number; readonly steps: readonly Step[] };
 
@@ -114,6 +128,12 @@ export function mergeCheck(name: TypeName): Check {
           if (length < stepsMax) longer.push(...run.next.map((step) => [...steps, step]));
         }
         lists = longer;
+      }
+      for (const steps of type.examples ?? []) {
+        runs += 1;
+        const run = runSteps(learner, name, type, 2, (_, place) => steps[place]);
+        const failure = failureOf(run, { nodes: 2, steps }, `found in the ${ordinal(runs)} run`);
+        if (failure !== null) return { summary: failure.found, failure };
       }
       return { summary: `holds in all ${count(runs, "run")} with up to ${stepsMax} steps`, failure: null };
     },
@@ -149,7 +169,7 @@ type Pair = { readonly node: Node; readonly copy: Copy; readonly model: Copy; va
 
 /**
  * Takes the steps that `choose` returns, until it returns `undefined`. Then the cables are healed, and each node
- * receives every other node's copy twice. Stops at the first step after which a node shows a wrong value.
+ * receives every other node's copy twice, and then, late, each earlier state of it. Stops at the first step after which a node shows a wrong value.
  */
 function runSteps(
   learner: Learner,
@@ -171,23 +191,30 @@ function runSteps(
     return story.length === 0 ? actions : [...actions, ...exchanges(ids)];
   };
 
-  function take(step: Step): string | null {
+  const earlier: Sent[] = [];
+
+  function take(step: Step, late?: Sent): string | null {
     const [id, method, ...given] = step;
     const pair = pairs.get(id);
     if (pair === undefined) throw new RangeError(`There is no node ${id}.`);
     const before = pair.value;
-    const sender = method === "merge" ? pairs.get(String(given[0])) : undefined;
+    const other = method === "merge" ? pairs.get(String(given[0])) : undefined;
+    const sender = late ?? (other && sentBy(other));
     if (sender === undefined) {
       callMethod(pair.copy, method, given);
       callMethod(pair.model, method, [...given, before]);
     } else {
-      pair.copy.merge(copyFromLearner(sender.copy.state(), "state"));
-      pair.model.merge(structuredClone(sender.model.state()));
+      pair.copy.merge(copyFromLearner(sender.state, "state"));
+      pair.model.merge(sender.modelState);
     }
     pair.value = shownBy(pair.copy);
+    if (sender === undefined) earlier.push(sentBy(pair));
     const shown = textOf(pair.value);
     rows.add(id, `${sender === undefined ? "●" : "▶"} ${shown}`);
-    const event = sender === undefined ? type.describe(step) : `${id} receives the copy of ${sender.node.id}`;
+    const event =
+      sender === undefined
+        ? type.describe(step)
+        : `${id} receives ${late === undefined ? "the" : "an old"} copy of ${sender.from}`;
     story.push({ text: `${event}. It shows ${shown}.`, place: null });
     return problemOf(pair, before, sender, step);
   }
@@ -200,11 +227,25 @@ function runSteps(
     if (problem !== null) return end(problem, []);
   }
   const possible = next();
-  for (const step of story.length === 0 ? [] : [...exchanges(ids), ...exchanges(ids)]) {
-    const problem = take(step);
+  const current = story.length === 0 ? [] : exchanges(ids).map((step) => ({ step, late: undefined }));
+  const old = earlier.flatMap((late) =>
+    exchanges(ids)
+      .filter(([, , from]) => from === late.from)
+      .map((step) => ({ step, late })),
+  );
+  for (const { step, late } of [...current, ...current, ...old]) {
+    const problem = take(step, late);
     if (problem !== null) return end(problem, []);
   }
   return end(null, possible);
+}
+
+/** What a node sends to the others, and what it shows at that time. */
+type Sent = { readonly from: string; readonly state: Json; readonly modelState: Json; readonly value: Value };
+
+function sentBy({ node, copy, model, value }: Pair): Sent {
+  const state = copyFromLearner(copy.state(), "state");
+  return { from: node.id, state, modelState: copyFromLearner(model.state(), "state"), value };
 }
 
 /** Each node receives the copy of each other one. */
@@ -220,11 +261,8 @@ function createPair(
   ids: readonly string[],
 ): Pair {
   const node = startNode(id, ids);
-  const copy = functionOf<(node: Node) => Copy | undefined>(learner, name)(node);
-  const missing = [...methods, "value", "state", "merge"].find((each) => typeof Object(copy)[each] !== "function");
-  if (copy === undefined || missing !== undefined) {
-    throw new LearnerMistake(`The function "${missing}" is missing in what "${name}" returns.`);
-  }
+  const copy = functionOf<(node: Node) => Copy>(learner, name)(node);
+  withFunctions(copy, [...methods, "value", "state", "merge"], name);
   return { node, copy, model: create(id), value: shownBy(copy) };
 }
 
@@ -256,7 +294,7 @@ function shownBy(copy: Copy): Value {
 function problemOf(
   { node: { id }, model, value }: Pair,
   before: Value,
-  sender: Pair | undefined,
+  sender: Sent | undefined,
   step: Step,
 ): string | null {
   const right = model.value();
@@ -274,14 +312,13 @@ function problemOf(
   }
   if (!isSameOrder(before, value)) return `${id} showed ${textOf(before)}, and now it shows ${textOf(value)}.`;
   const other = String(sender.value);
-  return isSameOrder(other, value)
-    ? null
-    : `${sender.node.id} shows ${textOf(other)}, but ${id} shows ${textOf(value)}.`;
+  return isSameOrder(other, value) ? null : `${sender.from} shows ${textOf(other)}, but ${id} shows ${textOf(value)}.`;
 }
 
-/** Whether the letters that both texts have are in the same order. Each letter is typed only once. */
+/** Whether the letters that both texts have are in the same order. A repeated letter counts once. */
 function isSameOrder(one: string, other: string): boolean {
-  const common = (text: string, within: string) => [...text].filter((letter) => within.includes(letter)).join("");
+  const common = (text: string, within: string) =>
+    [...new Set(text)].filter((letter) => within.includes(letter)).join("");
   return common(one, other) === common(other, one);
 }
 

@@ -1,17 +1,18 @@
 /** Checks for logical clocks, and for causal delivery: a reply must not arrive before the message it answers. */
 
-import { reliable } from "../../device/algorithms/broadcast/index.ts";
+import { bestEffort } from "../../device/algorithms/broadcast/index.ts";
 import { isBefore, type Vector } from "../../device/algorithms/clock/index.ts";
 import type { Json } from "../../device/json.ts";
-import type { Handlers, Node } from "../../device/node/index.ts";
+import type { Body, Handlers, Node } from "../../device/node/index.ts";
 import type { CausalEvent } from "../../sim/causality.ts";
+import type { ClientRequest, SmallCase } from "../../sim/surprises.ts";
 import { broadcastCase, broadcastJudge } from "../check/broadcast-cases.ts";
 import { type ClockPromise, checkClocks, type StampedEvent } from "../check/clock-runs.ts";
 import { broadcastNarrator } from "../report/broadcast-narrator.ts";
 import { count, ordinal } from "../words.ts";
 import type { Check, Failure, Sentence } from "./check.ts";
 import { Delivery, placeOfDelivery } from "./delivery.ts";
-import { copyFromLearner, functionOf, type Learner, LearnerMistake } from "./learner.ts";
+import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "./learner.ts";
 import { learnersProgram } from "./learners-program.ts";
 import { beat } from "./pulse.ts";
 import { Rows } from "./rows.ts";
@@ -79,7 +80,10 @@ function runEvents(learner: Learner, name: string, list: readonly Sending[]) {
           return nowMs - slowMs[id as keyof typeof slowMs];
         },
       };
-      return [id, functionOf<(node: unknown) => Clock<Json>>(learner, name)(node)];
+      return [
+        id,
+        withFunctions(functionOf<(node: unknown) => Clock<Json>>(learner, name)(node), ["tick", "receive"], name),
+      ];
     }),
   );
   const latest = new Map<string, CausalEvent>();
@@ -91,7 +95,7 @@ function runEvents(learner: Learner, name: string, list: readonly Sending[]) {
     const causes = [latest.get(node) ?? null, cause].filter((event) => event !== null);
     const event = { node, message: null, past: new Set(causes.flatMap((each) => [each, ...each.past])) };
     latest.set(node, event);
-    if (stamp === undefined) throw new LearnerMistake(`The clock "${name}" returns no timestamp.`);
+    if (stamp === undefined || stamp === null) throw new LearnerMistake(`The clock "${name}" returns no timestamp.`);
     // Copy the stamp: the learner's code may return the same object each time and mutate it.
     stamped.push({ event, stamp: copyFromLearner(stamp, "timestamp") });
     rows.add(node, `${mark} ${textOf(stamp)}`);
@@ -118,28 +122,53 @@ function textOf(stamp: Json | undefined): string {
     .join(", ")}}`;
 }
 
-/** What the learner writes: `tellAll` is the reliable broadcast of lab 14. */
+/** What the learner writes: `tellAll` is a broadcast of lab 14. No node dies, so best effort is enough. */
 type Causal = (
   node: Node,
   tellAll: (letter: Letter) => void,
   deliver: (message: string) => void,
 ) => { broadcast(message: string): void; receive(letter: Letter, from: string): void };
 
+/** A person at a node writes the next message of `talk`, at once or after seeing the one with the index `answers`. */
+type Utterance = readonly [node: string, answers?: number];
+
+const talk = ["Lunch?", "Yes!", "Where?", "Here.", "When?", "Now."];
+
+function talkOf(utterances: readonly Utterance[]): SmallCase {
+  const clients = utterances.map(([node, answers], place): ClientRequest[] => {
+    const when = ({ messages = [] }: Body) => answers === undefined || messages.includes(talk[answers]);
+    return [{ node, body: { type: "broadcast", message: talk[place] }, when }];
+  });
+  return { ...broadcastCase("causal"), clients, surprises: ["late"] };
+}
+
 /** The check that no node delivers an answer before its question. */
 export const causalCheck: Check = surpriseCheck({
   program: (learner, isShown) => learnersProgram(learner, (node) => startCausal(learner, node, isShown), isShown),
-  small: { ...broadcastCase("causal"), surprises: ["late"] },
+  cases: [
+    { ...talkOf([["n1"], ["n2", 0]]), surprisesMax: 2 },
+    { ...talkOf([["n1"], ["n1", 0], ["n2", 1], ["n1", 2]]), surprisesMax: 3 },
+    { ...talkOf([["n1"], ["n2", 0], ["n1", 1]]), reversesLate: true, surprisesMax: 3 },
+    { ...talkOf([["n1"], ["n3"], ["n2", 1], ["n1", 2]]), surprisesMax: 2 },
+  ],
+  draw(random) {
+    const answers = Array.from(
+      { length: random.between(2, 6) },
+      (_, place): Utterance => [random.pick(ids), random.between(0, place + 1)],
+    );
+    return { ...talkOf([[random.pick(ids)], ...answers]), reversesLate: random.chance(1, 2) };
+  },
   // Nodes do not die here, so a message that is never delivered is a mistake.
   judge: (run) => broadcastJudge("causal")(run) ?? broadcastJudge("best-effort")(run),
-  surprisesMax: 2,
   narrator: broadcastNarrator,
   placeOfView: placeOfDelivery,
 });
 
 function startCausal(learner: Learner, node: Node, isShown: boolean): Handlers {
   const { deliver, read } = new Delivery(learner, isShown);
-  const all = reliable<Letter>(node, (letter, from) => order.receive(letter, from));
+  const all = bestEffort<Letter>(node, (letter, from) => order.receive(letter, from));
   const order = functionOf<Causal>(learner, "causal")(node, (letter) => all.broadcast(letter), deliver);
+  withFunctions(order, ["broadcast", "receive"], "causal");
   return {
     ...all.handlers,
     read,

@@ -13,11 +13,15 @@ import { surpriseCheck } from "./surprise-check.ts";
 export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = false): Check {
   return surpriseCheck({
     program: (learner, isShown) => learnersProgram(learner, (node) => startNode(learner, node), isShown),
-    small: caseOf(1, surprises),
+    cases: [
+      { ...caseOf(1, surprises), surprisesMax: 2 },
+      { ...caseOf(2, surprises), surprisesMax: 2 },
+      // Outlasts a phone that gives up. The rest of the time is for one that doubles its pauses.
+      { ...caseOf(1, ["cut"]), cutMs: 30_000, settleMs: 100_000, surprisesMax: 1 },
+    ],
     draw: (random: Random) => caseOf(random.between(1, 4), surprises),
     judge: (run) => judge(run, mayRepeat),
     narrator,
-    surprisesMax: 2,
   });
 }
 
@@ -27,7 +31,7 @@ function caseOf(orders: number, surprises: readonly SurpriseKind[]): SmallCase {
     node: "phone",
     body: { type: "tap", number: place + 1 },
   }));
-  return { ids: ["phone", "shop"], clients: [requests], surprises, view: { type: "read" }, settleMs: 2_000 };
+  return { ids: ["phone", "shop"], clients: [requests], surprises, view: { type: "read" }, settleMs: 10_000 };
 }
 
 function startNode(learner: Learner, node: Node): Handlers {

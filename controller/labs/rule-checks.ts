@@ -1,10 +1,11 @@
-/** Checks for the five Raft rules in the learner's file: small scenarios first, then random runs. */
+/** Checks for the five Raft rules in the learner's file: small scenarios and elections first, then random runs. */
 
 import { type Rules, rules } from "../../device/raft/index.ts";
 import { count, listed, ordinal } from "../words.ts";
 import type { Check } from "./check.ts";
 import { functionOf, type Learner, LearnerMistake } from "./learner.ts";
 import { failureOfScene, failureOfSeed, play, Scene } from "./scene.ts";
+import { completeLogElections, singleLeaderElections, voteCheck } from "./vote-checks.ts";
 
 /** The rules that the learner can change. */
 const names = ["isVoteFree", "isLogUpToDate", "majorityOf", "isConsistent", "mayCommitByCounting"] as const;
@@ -83,7 +84,10 @@ const scenarios: readonly Scenario[] = [
   },
 ];
 
-/** The check that no scenario and no random run breaks a promise of Raft. */
+const elections = [...singleLeaderElections, ...completeLogElections];
+const electionCheck = voteCheck(elections, true);
+
+/** The check that no scenario, no election and no random run breaks a promise of Raft. */
 export const campaignCheck: Check = {
   search(learner) {
     for (const place of scenarios.keys()) {
@@ -91,20 +95,27 @@ export const campaignCheck: Check = {
       const found = `in the ${ordinal(place + 1)} of ${count(scenarios.length, "scenario")}`;
       if (failure !== null) return { summary: found, failure: { ...failure, found } };
     }
-    return { summary: `holds in all ${count(scenarios.length, "scenario")}`, failure: null };
+    const { summary, failure } = electionCheck.search(learner);
+    if (failure !== null) return { summary, failure: { ...failure, again: { election: failure.again } } };
+    const tried = `${count(scenarios.length, "scenario")} and ${count(elections.length, "election")}`;
+    return { summary: `holds in all ${tried}`, failure: null };
   },
   repeat(learner, again) {
-    if (typeof again === "string") return failureOfSeed(learner, rulesOf(learner), again);
+    if (typeof again === "string") return failureOfSeed(learner, () => rulesOf(learner), again);
+    if (typeof again === "object") {
+      const failure = electionCheck.repeat(learner, Object(again).election);
+      return failure && { ...failure, again };
+    }
     const scenario = scenarios[Number(again)];
     if (scenario === undefined) return null;
-    const scene = new Scene(rulesOf(learner), scenario.logs);
+    const scene = new Scene(() => rulesOf(learner), scenario.logs);
     const problem = play(learner, scene, () => {
       const own = scenario.play(scene);
       return scene.problem ?? own;
     });
     return failureOfScene(scene, problem, "the same scenario as before", again);
   },
-  trySeed: (learner, seed) => failureOfSeed(learner, rulesOf(learner), `${seed}`),
+  trySeed: (learner, seed) => failureOfSeed(learner, () => rulesOf(learner), `${seed}`),
 };
 
 /** Raft's rules, overridden by the learner's. Boards may overwrite executed entries, so that the damage shows. */

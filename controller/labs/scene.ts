@@ -18,7 +18,7 @@ export class Scene {
   readonly #leaders = new Map<number, string>();
 
   /** @param logs the terms of the entries that each board has at the beginning */
-  constructor(rulesOfRun: Rules, logs: readonly (readonly number[])[], seed = "") {
+  constructor(rulesOfRun: () => Rules, logs: readonly (readonly number[])[], seed = "") {
     this.ids = boardsOf(logs.length);
     const lastTerm = Math.max(0, ...logs.flat());
     this.cluster = new Cluster({
@@ -145,7 +145,7 @@ export function failureOfScene(
 const stepsOfRun = 300;
 
 /** Runs five boards with random crashes, message loss and delays. */
-export function failureOfSeed(learner: Learner, testedRules: Rules, seed: string): Failure | null {
+export function failureOfSeed(learner: Learner, testedRules: () => Rules, seed: string): Failure | null {
   const random = createRandom(seed);
   const scene = new Scene(testedRules, [[], [], [], [], []], seed);
   const problem = play(learner, scene, () => {

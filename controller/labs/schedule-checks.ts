@@ -38,25 +38,34 @@ type Run = { readonly scene: Scene; readonly faults: number; readonly problem: s
 
 /** Runs the learner's schedule, then heals all cables and delivers all messages. */
 function runSchedule(learner: Learner, tested: Rules): Run {
-  const scene = new Scene(tested, [[], [], [], [], []]);
+  const scene = new Scene(() => tested, [[], [], [], [], []]);
   const { cluster } = scene;
   let faults = 0;
+  const needBoard = (id: string) => {
+    if (!scene.ids.includes(id)) throw new LearnerMistake(`There is no board "${id}". The boards are n1 to n5.`);
+  };
   const needLeader = (id: string) => {
+    needBoard(id);
     if (cluster.raft(id).role !== "leader") throw new LearnerMistake(`${id} does not lead. Did it get enough votes?`);
   };
   const bench: Bench = {
-    lead: (id) => scene.campaign(id),
+    lead(id) {
+      needBoard(id);
+      scene.campaign(id);
+    },
     write(id, value) {
       needLeader(id);
       scene.write(id, value);
     },
     copy(from, to) {
       needLeader(from);
+      needBoard(to);
       const length = cluster.raft(to).lastIndex;
       scene.exchange(from, to, () => cluster.raft(to).lastIndex > length);
       scene.note(`${from} sends an entry to ${to}.`);
     },
     cut(id) {
+      needBoard(id);
       faults += 1;
       scene.cut(id);
     },

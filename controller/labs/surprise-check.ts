@@ -15,6 +15,7 @@ import {
 } from "../../sim/surprises.ts";
 import { surpriseDrawing } from "../report/surprise-drawing.ts";
 import { type Narrator, searchText, surpriseStory } from "../report/surprise-story.ts";
+import { ordinal } from "../words.ts";
 import type { Check, Failure, Sentence } from "./check.ts";
 import type { Learner } from "./learner.ts";
 import { lineOfMessage } from "./learners-program.ts";
@@ -22,31 +23,37 @@ import { lineOfMessage } from "./learners-program.ts";
 /** A promise, and the cases that test it. */
 export type SurpriseSetting = {
   readonly program: (learner: Learner, isShown: boolean) => Program;
-  readonly small: SmallCase;
+  /** All are searched, in this order. */
+  readonly cases: readonly [SearchedCase, ...SearchedCase[]];
   /** Generates a larger random case. Default: none. */
   readonly draw?: (random: Random) => SmallCase;
   readonly judge: Judge;
   readonly narrator: Narrator;
   /** The learner's line that caused a change in what clients see. Default: unknown. */
   readonly placeOfView?: (moment: Extract<Moment, { kind: "view" }>) => string | null;
-  readonly surprisesMax?: number;
 };
 
-/** The data needed to replay a failure: the seed of a larger case, and where the surprises happen. */
-type Again = { readonly seed: number | null; readonly surprises: readonly number[] };
+/** A small case, and the most surprises with which it is searched. */
+export type SearchedCase = SmallCase & { readonly surprisesMax: number };
+
+/** The data needed to replay a failure: the seed of a larger case or the index of a small one, and the surprises. */
+type Again = { readonly seed: number | null; readonly small?: number; readonly surprises: readonly number[] };
 
 /** A run with more moments is too long to read, and gets no story. */
 const momentsMax = 40;
+const drawnSurprisesMax = 5;
 
 /** Creates the check of a promise. */
 export function surpriseCheck(setting: SurpriseSetting): Check {
-  const { program: programOf, small, draw, judge, narrator, surprisesMax = 3 } = setting;
-  const caseOf = (seed: number | null) => (seed === null ? small : (draw?.(createRandom(seed)) ?? small));
+  const { program: programOf, cases, draw, judge, narrator } = setting;
+  const [first] = cases;
+  const caseOf = ({ seed, small = 0 }: Omit<Again, "surprises">): SmallCase =>
+    (seed === null ? cases[small] : draw?.(createRandom(seed))) ?? first;
 
   function failureOf(learner: Learner, run: SmallRun, problem: string, found: string, again: Again): Failure {
     // An endless exchange of messages needs no story, which would take long to build.
     if (run.isEndless) return { problem, found, picture: [], story: [], again: again as Json };
-    const moments = momentsOf(programOf(learner, true), caseOf(again.seed), run.surprises);
+    const moments = momentsOf(programOf(learner, true), caseOf(again), run.surprises);
     const crash = run.log.find((event) => event.kind === "fails");
     const shown = moments.length > momentsMax ? [] : moments;
     const story = shown.flatMap((moment): Sentence[] =>
@@ -65,8 +72,8 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
   }
 
   function runAgain(learner: Learner, again: Json): SmallRun {
-    const { seed, surprises } = again as Again;
-    return runWith(programOf(learner, false), caseOf(seed), surprises);
+    const { surprises, ...which } = again as Again;
+    return runWith(programOf(learner, false), caseOf(which), surprises);
   }
 
   function repeat(learner: Learner, again: Json): Failure | null {
@@ -77,13 +84,23 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
 
   return {
     search(learner) {
-      const search = findSmallestFailure(programOf(learner, false), small, judge, surprisesMax);
-      const summary = searchText(search, surprisesMax);
-      if (search.failure === null) return { summary, failure: null };
-      const { run, problem } = search.failure;
-      const { surprises } = run;
-      const found = surprises.length === 0 ? "in the usual order, without a surprise" : summary;
-      return { summary, failure: failureOf(learner, run, problem, found, { seed: null, surprises }) };
+      let runs = 0;
+      for (const [small, each] of cases.entries()) {
+        const search = findSmallestFailure(programOf(learner, false), each, judge, each.surprisesMax);
+        runs += search.runs;
+        if (search.failure === null) continue;
+        const summary =
+          each.isAlwaysLate === undefined
+            ? searchText({ ...search, runs }, each.surprisesMax)
+            : `found in the ${ordinal(runs)} run`;
+        const { run, problem } = search.failure;
+        const { surprises } = run;
+        const isUsual = surprises.length === 0 && each.isAlwaysLate === undefined;
+        const found = isUsual ? "in the usual order, without a surprise" : summary;
+        return { summary, failure: failureOf(learner, run, problem, found, { seed: null, small, surprises }) };
+      }
+      const surprisesMax = Math.max(...cases.map((each) => each.surprisesMax));
+      return { summary: searchText({ runs, failure: null }, surprisesMax), failure: null };
     },
     repeat,
     runAgain,
@@ -92,10 +109,10 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
 
   function trySeed(learner: Learner, seed: number): Failure | null {
     const program = programOf(learner, false);
-    const drawn = caseOf(seed);
+    const drawn = caseOf({ seed });
     const { places } = runWith(program, drawn, []);
     const fails = (surprises: readonly number[]) => problemOf(runWith(program, drawn, surprises), judge) !== null;
-    let surprises = drawSurprises(createRandom(`surprises ${seed}`), places.length, surprisesMax);
+    let surprises = drawSurprises(createRandom(`surprises ${seed}`), places.length);
     if (!fails(surprises)) return null;
     // Leave out every surprise that the failure does not need.
     for (const place of surprises) {
@@ -124,9 +141,9 @@ function lineOfMoment(moment: Moment, { placeOfView }: SurpriseSetting): string 
 }
 
 /** Distinct places, ascending. */
-function drawSurprises(random: Random, places: number, surprisesMax: number): readonly number[] {
+function drawSurprises(random: Random, places: number): readonly number[] {
   if (places === 0) return [];
-  const count = random.between(0, surprisesMax + 1);
+  const count = random.between(0, drawnSurprisesMax + 1);
   const drawn = new Set(Array.from({ length: count }, () => random.between(0, places)));
   return [...drawn].sort((a, b) => a - b);
 }

@@ -1,6 +1,7 @@
 /** Checks of code that two threads run at the same time, in all orders of their steps. */
 
 import type { Json } from "../../device/json.ts";
+import { createRandom } from "../../device/random.ts";
 import { count, ordinal } from "../words.ts";
 import type { Check, Failure, Sentence } from "./check.ts";
 import { functionOf, type Learner, LearnerMistake } from "./learner.ts";
@@ -18,6 +19,7 @@ type TakenStep = { readonly thread: number; readonly text: string; readonly plac
 
 /** One order of the steps of two threads. */
 type Run = {
+  readonly times: number;
   /** The places, counted in steps, at which the processor could have switched to the other thread. */
   readonly places: readonly number[];
   readonly steps: readonly TakenStep[];
@@ -29,11 +31,16 @@ type Run = {
 type RunOptions = {
   /** The number of steps after which the first thread stops for good. Default: it does not stop. */
   readonly stop?: number | null;
+  /** How often each thread adds 1. Default: once. */
+  readonly times?: number;
   /** Whether to record the learner's lines. */
   readonly isShown?: boolean;
 };
 
-/** Two threads each add 1. In every order of their steps, the counter must be 2 in the end. */
+/** A larger case: how often each thread adds, and after which numbers of steps the processor switches. */
+type Order = { readonly switches: readonly number[]; readonly times: number };
+
+/** Two threads each add 1. In every order of their steps, the counter must be 2 in the end. In larger cases they add again. */
 export const allOrdersCheck: Check = {
   search(learner) {
     let runs = 0;
@@ -59,9 +66,18 @@ export const allOrdersCheck: Check = {
     return { summary: `right in ${areAll ? "all " : ""}${count(runs, "order")} of the steps`, failure: null };
   },
   repeat(learner, again) {
-    const run = runThreads(learner, again as number[], { isShown: true });
+    const { switches, times } = (Array.isArray(again) ? { switches: again, times: 1 } : again) as Order;
+    const run = runThreads(learner, switches, { times, isShown: true });
     const problem = problemOf(run);
     return problem === null ? null : failureOf(run, problem, "the same order as before", again);
+  },
+  trySeed(learner, seed) {
+    const random = createRandom(seed);
+    const times = random.between(2, 5);
+    const switches = Array.from({ length: stepsMax }, (_, place) => place).filter(() => random.chance(1, 2));
+    if (problemOf(runThreads(learner, switches, { times })) === null) return null;
+    const failure = allOrdersCheck.repeat(learner, { switches, times });
+    return failure && { ...failure, found: `a random run, seed ${seed}` };
   },
 };
 
@@ -202,7 +218,7 @@ class RunningThread {
     if (done !== true && typeof value?.run !== "function") {
       throw new LearnerMistake('`yield` needs a step, such as: yield load("counter")');
     }
-    this.#next = value ?? null;
+    this.#next = done === true ? null : value;
   }
 }
 
@@ -210,17 +226,23 @@ class RunningThread {
 function runThreads(
   learner: Learner,
   switches: readonly number[],
-  { stop = null, isShown = false }: RunOptions = {},
+  { stop = null, times = 1, isShown = false }: RunOptions = {},
 ): Run {
   beat();
   const add = functionOf<(memory: Memory) => Thread>(learner, "default");
   const processor = new Processor(() => (isShown ? learner.lineOf() : null));
-  const start = (number: number, takenMax: number) => {
-    const code = add(processor);
-    if (typeof code?.next === "function") return new RunningThread(number, code, takenMax);
-    throw new LearnerMistake("The function is not a thread. Begin it with `function*`, with a star.");
-  };
-  const threads = [start(0, stop ?? stepsMax), start(1, stepsMax)] as const;
+  function* addRepeatedly(): Thread {
+    for (let time = 0; time < times; time += 1) {
+      const code = add(processor);
+      if (typeof Object(code)[Symbol.iterator] === "function") yield* code;
+      else throw new LearnerMistake("The function is not a thread. Begin it with `function*`, with a star.");
+    }
+  }
+  const takenMax = stepsMax * times;
+  const threads = [
+    new RunningThread(0, addRepeatedly(), stop ?? takenMax),
+    new RunningThread(1, addRepeatedly(), takenMax),
+  ];
   const steps: TakenStep[] = [];
   const places: number[] = [];
   let [running, other]: readonly RunningThread[] = threads;
@@ -231,13 +253,20 @@ function runThreads(
     steps.push(running.run());
   }
   const stuck = threads.filter(({ isDone, number }) => !isDone && (stop === null || number === 1));
-  return { places, steps, counter: processor.values.get("counter") ?? 0, stuck: stuck.map(({ number }) => number + 1) };
+  return {
+    times,
+    places,
+    steps,
+    counter: processor.values.get("counter") ?? 0,
+    stuck: stuck.map(({ number }) => number + 1),
+  };
 }
 
-function problemOf({ counter, stuck }: Run): string | null {
+function problemOf({ times, counter, stuck }: Run): string | null {
   if (stuck.length === 2) return "Neither thread ever finishes.";
   if (stuck.length === 1) return `Thread ${stuck[0]} never finishes.`;
-  return counter === 2 ? null : `Both threads added 1, but the counter is ${counter}.`;
+  if (counter === 2 * times) return null;
+  return `Both threads added 1${times === 1 ? "" : `, ${times} times each`}, but the counter is ${counter}.`;
 }
 
 function failureOf({ steps }: Run, problem: string, found: string, again: Json): Failure {

@@ -27,7 +27,7 @@ export type Election = {
  * @param isComplete Whether to use the learner's `isLogUpToDate` as well. If so, random runs must pass too.
  */
 export function voteCheck(elections: readonly Election[], isComplete: boolean): Check {
-  const rulesFor = (learner: Learner) => rulesOf(learner, isComplete);
+  const rulesFor = (learner: Learner) => () => rulesOf(learner, isComplete);
   function repeat(learner: Learner, again: Json): Failure | null {
     if (typeof again === "string") return failureOfSeed(learner, rulesFor(learner), again);
     const election = elections[Number(again)];
@@ -48,7 +48,7 @@ export function voteCheck(elections: readonly Election[], isComplete: boolean): 
 }
 
 /** One candidate with as many dead boards as Raft tolerates; and two whose requests arrive in every order. */
-export const singleLeaderElections: readonly Election[] = [3, 4, 5].flatMap((size): Election[] => {
+export const singleLeaderElections: readonly Election[] = [3, 4, 5, 6].flatMap((size): Election[] => {
   const deadMax = Math.ceil(size / 2) - 1;
   const logs = Array.from({ length: size }, () => []);
   return [
@@ -115,7 +115,7 @@ function subsetsOf(ids: readonly string[]): readonly (readonly string[])[] {
   });
 }
 
-function failureOf(testedRules: Rules, election: Election, again: Json): Failure | null {
+function failureOf(testedRules: () => Rules, election: Election, again: Json): Failure | null {
   beat();
   const { logs, candidates, reversed = [], winner } = election;
   const ids = boardsOf(logs.length);

@@ -4,53 +4,95 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Message, Plugin } from "esbuild";
+import type { BuildOptions, Message, Plugin } from "esbuild";
 import { messageOf } from "../../device/errors.ts";
 import type { Program } from "../../device/node/index.ts";
 import * as nodeModule from "../../device/program/index.ts";
 import { UserError } from "../shell.ts";
 
-/** Gives a program this process's own instance of `adrift-raft/node`, so that its errors are recognized. */
-const ownModule: Plugin = {
-  name: "own-module",
-  setup({ onResolve, onLoad }) {
-    const name = "adrift-raft/node";
-    Reflect.set(globalThis, Symbol.for(name), nodeModule);
-    const contents = `export const { ${Object.keys(nodeModule).join(", ")} } = globalThis[Symbol.for("${name}")];`;
-    onResolve({ filter: /^adrift-raft\/node$/ }, () => ({ path: name, namespace: "package" }));
-    onLoad({ filter: /./, namespace: "package" }, () => ({ contents }));
-  },
-};
-
-/** Leaves packages out of the bundle, and imports them from where the program's source finds them. */
-const packagesOfSource: Plugin = {
-  name: "packages-of-source",
-  setup({ onResolve, resolve }) {
+/**
+ * Leaves packages out of the bundle, and imports them from where the program's source finds them. `adrift-raft/node` is
+ * this process's own, so that its errors are recognized.
+ */
+const importedPackages: Plugin = {
+  name: "imported-packages",
+  setup({ onResolve, onLoad, resolve }) {
+    const namespace = "package";
+    const ownName = "adrift-raft/node";
     onResolve({ filter: /^[\w@]/ }, async ({ path, kind, resolveDir, pluginData }) => {
-      if (kind === "entry-point" || pluginData === packagesOfSource) return null;
-      const found = await resolve(path, { kind, resolveDir, pluginData: packagesOfSource });
-      const isPackage = /[\\/]node_modules[\\/]/.test(found.path);
-      return isPackage ? { path: pathToFileURL(found.path).href, external: true } : null;
+      if (kind === "entry-point" || pluginData === importedPackages) return null;
+      if (path === ownName) return { path, namespace };
+      const found = await resolve(path, { kind, resolveDir, pluginData: importedPackages });
+      return /[\\/]node_modules[\\/]/.test(found.path) ? { path: pathToFileURL(found.path).href, namespace } : null;
+    });
+    onLoad({ filter: /./, namespace }, async ({ path }) => {
+      const exported: object = path === ownName ? nodeModule : await import(path);
+      Reflect.set(globalThis, Symbol.for(path), exported);
+      const lines = Object.keys(exported).map((key, place) => {
+        const [from, name] = [JSON.stringify(path), JSON.stringify(key)];
+        return `const _${place} = globalThis[Symbol.for(${from})][${name}]; export { _${place} as ${name} };`;
+      });
+      return { contents: lines.join("\n") };
     });
   },
 };
 
+/** Wraps the bundle in a function, which runs it again at each call and returns its exports. */
+const asFactory: BuildOptions = {
+  format: "cjs",
+  define: { "import.meta": "__importMeta" },
+  banner: {
+    js: `import { createRequire as __createRequire } from "node:module";
+const __importMeta = import.meta, require = __createRequire(import.meta.url);
+export default (module = { exports: {} }, exports = module.exports) => {`,
+  },
+  footer: { js: "return module.exports; };" },
+};
+
+type Exports = { readonly default?: unknown };
+
 /**
- * Loads the default export of a file, together with the files that it imports.
+ * Loads the default export of a file, together with the files that it imports. Each start of a node runs these files
+ * again, as a new process would, so that nodes share no variable.
  *
+ * @param warn Called if the file can run only once for all nodes.
  * @throws {UserError} if it has an error, with the error's location
  */
-export async function loadProgram(path: string, name: string): Promise<Program> {
+export async function loadProgram(path: string, name: string, warn: (text: string) => void): Promise<Program> {
+  try {
+    const instantiate = await factoryOf(path, name, warn);
+    if (typeof instantiate().default === "function") return (node) => (instantiate().default as Program)(node);
+  } catch (error) {
+    throw new UserError(`${name} cannot be loaded: ${problemIn(error)}`, { cause: error });
+  }
+  throw new UserError(`The default export of ${name} must be a function that takes a node and returns its handlers.`);
+}
+
+async function factoryOf(path: string, name: string, warn: (text: string) => void): Promise<() => Exports> {
+  try {
+    return (await importBundle(path, asFactory)).default as () => Exports;
+  } catch (error) {
+    if (!problemIn(error).includes("Top-level await")) throw error;
+  }
+  // A node starts within a turn, which cannot wait.
+  const shared = await importBundle(path, { format: "esm" });
+  warn(
+    `${name} uses await outside of a function, so it runs only once: all nodes share the variables outside of its default export. Keep a node's state inside that function.`,
+  );
+  return () => shared;
+}
+
+async function importBundle(path: string, options: BuildOptions): Promise<Exports> {
   const { build } = await import("esbuild");
   // The folder of the source may be read-only.
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-program-")));
   const file = join(folder, "program.mjs");
   try {
     await build({
+      ...options,
       entryPoints: [path],
       outfile: file,
       bundle: true,
-      format: "esm",
       platform: "node",
       target: "node20",
       // As Node.js resolves packages.
@@ -58,17 +100,13 @@ export async function loadProgram(path: string, name: string): Promise<Program> 
       mainFields: ["main"],
       sourcemap: "inline",
       logLevel: "silent",
-      plugins: [ownModule, packagesOfSource],
+      plugins: [importedPackages],
     });
     process.setSourceMapsEnabled(true);
-    const module: { readonly default?: unknown } = await import(pathToFileURL(file).href);
-    if (typeof module.default === "function") return module.default as Program;
-  } catch (error) {
-    throw new UserError(`${name} cannot be loaded: ${problemIn(error)}`, { cause: error });
+    return await import(pathToFileURL(file).href);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-  throw new UserError(`The default export of ${name} must be a function that takes a node and returns its handlers.`);
 }
 
 /** Describes esbuild's first error with its location, or any other error. */

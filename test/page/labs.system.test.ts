@@ -79,6 +79,14 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
     await headline(page, "n2 never delivered it.").waitFor();
   });
 
+  test("given an answer whose state is outside of its function, then each node has its own, and it passes", async () => {
+    const page = await open("labs.html#14");
+    await button(page, "neither").click();
+    await button(page, "Change the code").click();
+    await replaceCode(page, fileOfLab("right/sends-to-itself-too.ts"));
+    await headline(page, "All 3 promises hold.").waitFor();
+  });
+
   test("given a lab with a real bench, then the list has its command instead of a link, also at its address", async () => {
     const page = await open("labs.html#3");
     await page.getByText("adrift lab 3").waitFor();

@@ -93,14 +93,14 @@ function textOf(
 }
 
 /** Rebuilds the plan of a stored trial. */
-async function planOfStored({ folder }: Shell, { record, experiment, bench }: StoredTrial): Promise<TrialPlan> {
+async function planOfStored(shell: Shell, { record, experiment, bench }: StoredTrial): Promise<TrialPlan> {
   const { seed, words, programFolder = "" } = record;
   if (experiment !== null) {
-    const program = await findProgram(resolve(folder, programFolder), words, undefined);
+    const program = await findProgram({ ...shell, folder: resolve(shell.folder, programFolder) }, words, undefined);
     return planOfFile(parseProgramExperiment(experiment.text, experiment.name), experiment.name, bench, program, seed);
   }
   const options = { ...(record.options as TestOptions), seed, runs: 1 };
-  return planOf(await findProgram(folder, words, options.bin), options, bench);
+  return planOf(await findProgram(shell, words, options.bin), options, bench);
 }
 
 /** Repeats one node, and prints what it writes to standard error. */

@@ -27,7 +27,7 @@ export async function runProgramFile(shell: Shell, file: TextFile, options: RunO
   const experiment = parseProgramExperiment(file.text, file.name);
   const benchFile = findNodeBench(options.bench ?? experiment.bench, shell.folder);
   const folder = dirname(resolve(shell.folder, file.name));
-  const program = await findProgram(folder, experiment.program, undefined);
+  const program = await findProgram({ ...shell, folder }, experiment.program, undefined);
   const seed = options.seed ?? experiment.seed ?? randomInt(1, randomSeedMax);
   const plan = planOfFile(experiment, file.name, benchFile, program, seed);
   const { name, description, workload, program: words } = experiment;

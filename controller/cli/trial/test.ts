@@ -24,7 +24,7 @@ export async function test(
   const { testCount, ...others } = given;
   const options = { ...others, runs: testCount ?? given.runs, nodeNames: nodeNamesOf(given, shell.folder) };
   const bench = findNodeBench(options.bench, shell.folder);
-  const plan = planOf(await findProgram(shell.folder, words, options.bin), options, bench);
+  const plan = planOf(await findProgram(shell, words, options.bin), options, bench);
   const { workload, json = false, logStderr: showsErrors = false } = options;
   const showsMessages = { send: options.logNetSend === true, recv: options.logNetRecv === true };
   return runPlan(shell, plan, { name: workload, workload, words, options, bench, json, showsErrors, showsMessages });
@@ -45,7 +45,7 @@ export function planOf(program: NodeProgramGiven, options: TestOptions, bench: T
 
 /** The program in the arguments, or in `--bin`. */
 export async function findProgram(
-  folder: string,
+  { folder, err }: Pick<Shell, "folder" | "err">,
   words: readonly string[],
   bin: string | undefined,
 ): Promise<NodeProgramGiven> {
@@ -53,5 +53,5 @@ export async function findProgram(
     return { kind: "command", command: findCommand(bin, words, folder) };
   }
   const [file = ""] = words;
-  return { kind: "module", program: await loadProgram(resolve(folder, file), file) };
+  return { kind: "module", program: await loadProgram(resolve(folder, file), file, (text) => err.write(`${text}\n`)) };
 }

@@ -336,6 +336,7 @@ export class Cluster {
   }
 
   #createRaft(id: MemberId, disk: MemoryDisk, now: number): Raft {
+    const given = this.#settings.rules ?? rules;
     return new Raft({
       id,
       initial: this.#settings.initial,
@@ -344,7 +345,7 @@ export class Cluster {
       options: this.options,
       random: this.#randomOf(id),
       now,
-      rules: this.#settings.rules ?? rules,
+      rules: typeof given === "function" ? given() : given,
     });
   }
 

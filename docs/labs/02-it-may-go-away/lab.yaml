@@ -32,6 +32,11 @@ checks:
         when: counted 0
         hint: |
           Both copies were lost in the same cut. How long does a cut last? Wait before you try again, and do not give up.
+      gives-up:
+        code: 'after\('
+        when: counted 0
+        hint: |
+          The phone has stopped repeating the order before the cut ended. It cannot know how long a cut lasts. What is the only good reason to stop?
   - check: repeated
     name: at most once
     promise: an order counts only once, even if the answer is lost

@@ -27,12 +27,11 @@ checks:
       - "A board may use neither random numbers nor its own clock. What all boards share is the log, and each payment has its place in it."
       - "`apply` gets a second argument, the `context` of the log entry. Its `index` is the same on all boards, and different for each payment."
     mistakes:
-      shares-a-variable:
-        code: '(^|\n)(const|let) \w+ = '
-        when: answer|balance
+      uses-the-time:
+        code: timeMs
+        when: the same receipt
         hint: |
-          The balance depends on how many machines there are. A variable outside of the function belongs to all machines of a process. Where
-          must the state of one machine be?
+          A leader can write two payments in the same millisecond. What else does `context` have, which differs for each payment?
   - check: snapshot
     name: from a snapshot
     promise: a board that starts from a snapshot answers like all others

@@ -28,11 +28,16 @@ checks:
       - "`newest((copy) => …)` calls your function with the newest copy on two of the three nodes. One of them has every write that has finished. Answer with `copy.value`."
     mistakes:
       finishes-too-early:
-        code: then\(\)
-        when: the write had finished
+        code: store\([^]*then\(\)
+        when: had finished
         hint: |
           The client gets the answer that its write has finished, but the others do not have the copy yet. When does `store` call the function
           that you give it?
+      old-number:
+        when: 'has written "A"[^]*has written "B"[^]*had finished'
+        hint: |
+          A later write has not replaced an earlier one. A node keeps the copy with the greater number. How can a writer find a number that
+          is greater than those of all finished writes?
   - check: atomic
     name: atomic
     promise: the value never goes back in time

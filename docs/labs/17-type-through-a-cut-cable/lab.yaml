@@ -33,6 +33,10 @@ checks:
         hint: |
           The same click counts twice. A copy contains all clicks of a node, also those that arrived earlier. Do not add the counts, but keep
           the newer one. Which one is it?
+      trusts-old-copies:
+        when: 'an old copy.*\n.* is right'
+        hint: |
+          A copy has arrived late, and has replaced a newer count. A count only grows. Which of two counts for the same node is newer?
       takes-the-larger-total:
         when: shows 1, but 2 is right
         hint: |

@@ -1,11 +1,10 @@
-// fails: same-machines, hint: shares-a-variable
+// fails: same-machines, hint: 1
 import type { Machine } from "adrift-raft/labs";
 
 type Payment = { account: string; amount: number };
 
-const balances = new Map<string, number>();
-
 export default function bank(): Machine {
+  const balances = new Map<string, number>();
   return {
     name: "bank",
     apply(command, { index }) {
@@ -16,7 +15,7 @@ export default function bank(): Machine {
       const receipt = index;
       return { ok: true, value: { balance, receipt } };
     },
-    query: (account) => ({ ok: true, value: balances.get(String(account)) ?? 0 }),
+    query: (account) => ({ ok: true, value: 0 }),
     check: () => null,
     snapshot: () => [...balances],
     restore(item) {

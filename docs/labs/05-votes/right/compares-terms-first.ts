@@ -1,0 +1,8 @@
+export const isVoteFree = (votedFor: string | null, candidate: string) => (votedFor ?? candidate) === candidate;
+
+export function isLogUpToDate(term: number, length: number, ownTerm: number, ownLength: number) {
+  if (term !== ownTerm) return term > ownTerm;
+  return !(length < ownLength);
+}
+
+export const majorityOf = (boards: number) => Math.ceil((boards + 1) / 2);

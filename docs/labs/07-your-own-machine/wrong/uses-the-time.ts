@@ -1,0 +1,26 @@
+// fails: same-machines, hint: uses-the-time
+import type { Machine } from "adrift-raft/labs";
+
+type Payment = { account: string; amount: number };
+
+export default function bank(): Machine {
+  const balances = new Map<string, number>();
+  return {
+    name: "bank",
+    apply(command, { timeMs }) {
+      const { account, amount } = command as Payment;
+      const balance = (balances.get(account) ?? 0) + amount;
+      if (balance < 0) return { ok: false, error: "There is too little money in the account." };
+      balances.set(account, balance);
+      const receipt = timeMs;
+      return { ok: true, value: { balance, receipt } };
+    },
+    query: (account) => ({ ok: true, value: balances.get(String(account)) ?? 0 }),
+    check: () => null,
+    snapshot: () => [...balances],
+    restore(item) {
+      const [account, balance] = item as [string, number];
+      balances.set(account, balance);
+    },
+  };
+}

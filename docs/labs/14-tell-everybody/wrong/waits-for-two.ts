@@ -1,0 +1,26 @@
+// fails: uniform, hint: 1
+import type { Handlers, Node } from "adrift-raft/node";
+
+export default function tell({ id, ids, send }: Node, deliver: (message: string) => void): Handlers {
+  const owners = new Map<string, Set<string>>();
+  const delivered = new Set<string>();
+
+  function learn(message: string, from: string) {
+    let nodes = owners.get(message);
+    if (nodes === undefined) {
+      nodes = new Set([id]);
+      owners.set(message, nodes);
+      for (const other of ids) if (other !== id) send(other, { type: "tell", message });
+    }
+    nodes.add(from);
+    if (nodes.size >= 2 && !delivered.has(message)) {
+      delivered.add(message);
+      deliver(message);
+    }
+  }
+
+  return {
+    broadcast: ({ message }) => learn(message, id),
+    tell: ({ message }, { src }) => learn(message, src),
+  };
+}
