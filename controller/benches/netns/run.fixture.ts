@@ -146,7 +146,8 @@ export class WatchedRun {
       this.processesOf(node)
         .map(commandLineOf)
         .find(([program]) => program === "snmpd") ?? [];
-    const configuration = readFileSync(daemon[daemon.indexOf("-c") + 1] ?? "", "utf8");
+    const pidFile = daemon[daemon.indexOf("-p") + 1] ?? "";
+    const configuration = readFileSync(join(pidFile, "..", "snmpd.conf"), "utf8");
     const { address = "" } = /udp:(?<address>[\d.]+)/.exec(configuration)?.groups ?? {};
     const [, authentication = "", privacy = ""] = /SHA-256 "(\w+)" AES "(\w+)"/.exec(configuration) ?? [];
     const secrets = [
