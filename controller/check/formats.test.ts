@@ -42,7 +42,7 @@ const samples = [
   ["history.txt", "columns", rows.join("\n")],
   ["log", "an early layout", logged("INFO  jepsen.util - ")],
   ["log", "a file's layout", logged("2021-02-26 11:42:48,806{GMT}\tINFO\t[jepsen worker 1] jepsen.util: ")],
-  ["log", "a console's layout", logged("INFO [2026-03-01 00:02:11,247] jepsen worker 2 - jepsen.print ")],
+  ["log", "a console's layout", logged("INFO [00:02:11,247] jepsen worker 2 - \u001b[36mjepsen.print\u001b[0m ")],
 ] as const;
 
 const operations = [
@@ -123,6 +123,8 @@ describe("a damaged history is refused with its line", () => {
     ["{:type :invoke :f :read}", /line 1: "process" is missing/],
     ['{"process":0,"type":"ok","f":"read","result":1}', /line 1: .* belongs in "value"/],
     ["0 :invoke :read nil\n0 ok read 1", /line 2: "0 ok read 1" is not an event/],
+    ["0 :invoke :read nil\n:nemesis :info :start nil\n0 ok read 1", /line 3: "0 ok read 1" is not an event/],
+    ["0 :invoke :read nil\n0 :ok :read", /line 2: the value is missing/],
     ["0 :invoke :read nil\n0 :done :read 1", /line 2: "type" is "done"/],
     ["0 :invoke :read nil\n0 :ok :read [1 2 ...]", /line 2: "..." stands for values that were not printed/],
     [`${logged("jepsen.util - ")}\njepsen.core - Running test`, /line 7: another test begins here/],

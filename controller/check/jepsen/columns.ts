@@ -1,5 +1,6 @@
 /** Reads Jepsen's `history.txt` and its log. Both print an event as columns: process, type, function, value, error. */
 
+import { stripVTControlCharacters } from "node:util";
 import { eventLengthMax, forEachLine } from "../decode.ts";
 import { type Fields, HistoryError, show } from "../history.ts";
 import { NotationError, Parser } from "./notation.ts";
@@ -34,13 +35,15 @@ export async function forEachRow(
     if (format === "log" && beginningOfTest.test(text)) {
       throw new HistoryError(place, line, "another test begins here; check the jepsen.log in each test's folder.");
     }
-    if (format === "log" || mayContinue || /^\s*(?:$|[;#])/.test(text)) return;
+    const continues = mayContinue && !/^\s*\d+\s/.test(text);
+    if (format === "log" || continues || /^\s*(?:$|[;#])/.test(text)) return;
     stray ??= new HistoryError(place, line, `${show(text)} is not an event of ${formatsText}`);
     skippedLength += text.length;
     if (format === "history.txt" || skippedLength > eventLengthMax) throw stray;
   }
 
-  await forEachLine(texts, place, (text, line) => {
+  await forEachLine(texts, place, (coloured, line) => {
+    const text = stripVTControlCharacters(coloured);
     const plain = format === "log" ? null : plainEvent.exec(text);
     const match = plain ?? (format === "history.txt" ? null : loggedEvent.exec(text));
     if (match === null) return skip(text, line);
@@ -66,6 +69,8 @@ function fieldsOf(process: string, type: string, rest: string): { fields: Fields
   const f = parser.value();
   // The values of the nemesis and of failures are not needed, and may be anything that Clojure prints.
   const isNeeded = type === "invoke" || type === "ok";
+  if (isNeeded && parser.peek() === "")
+    throw new NotationError("the value is missing after the function; it may be nil.");
   const value = isNeeded ? parser.value() : null;
   return { fields: { process, type, f, value }, hasError: !isNeeded || parser.peek() !== "" };
 }
