@@ -23,6 +23,7 @@ import {
   type RunOptions,
   seedOption,
   servePort,
+  wholeNumber,
 } from "./options.ts";
 import { addPlanCommands } from "./plan/commands.ts";
 import { createProgram } from "./program.ts";
@@ -111,6 +112,12 @@ export function createCommandLine(shell: Shell): CommandLine {
     .option("--consistency-models <names>", "what transactions must obey, with commas between", (names: string) =>
       names.split(",").map(keywordOption),
     )
+    .option(
+      "--total-amount <number>",
+      "for a bank: the sum of all balances (default: that of the first read)",
+      (text) => wholeNumber(text, 0, 10 ** 15 - 1),
+    )
+    .option("--allow-negative-balances", "for a bank: accounts may be overdrawn")
     .addOption(
       new Option(
         "--equal-times <meaning>",

@@ -6,6 +6,9 @@ import type { Anomaly, Transaction } from "./transaction.ts";
 
 type NameOf = (transaction: Transaction) => string;
 
+/** How many dependencies of one path an explanation describes. */
+const describedMax = 16;
+
 /** The anomaly that a cycle shows. */
 export function anomalyOfCycle(whole: readonly Dependency[]): Anomaly {
   const cycle = shortened(whole);
@@ -22,8 +25,11 @@ export function anomalyOfCycle(whole: readonly Dependency[]): Anomaly {
   }
   const order = ["realtime", "process"].find((kind) => all.some((dependency) => dependency.kind === kind));
   const explain = (nameOf: NameOf) => {
-    const listed = (dependencies: readonly Dependency[]) =>
-      dependencies.map((each) => describe(each, nameOf)).join("; ");
+    const listed = (dependencies: readonly Dependency[]) => {
+      const sentences = dependencies.slice(0, describedMax).map((each) => describe(each, nameOf));
+      const left = dependencies.length - sentences.length;
+      return [...sentences, ...(left > 0 ? [`and so on for ${left} more`] : [])].join("; ");
+    };
     const reasons = Array.from(
       premises,
       ([{ earlier, later }, because]) =>

@@ -19,7 +19,7 @@ export const bank: Model = {
 function check(operations: readonly JepsenOperation[], options: ModelOptions): Finding {
   const reads = answeredReads(operations, "transfer");
   const [first] = reads;
-  if (first === undefined) return neverRead(name);
+  if (first === undefined) return neverRead(name, "valid");
   const { totalAmount, allowNegativeBalances = false } = options;
   const opening = balancesOf(first);
   const total = totalAmount ?? sumOf(opening);

@@ -36,7 +36,7 @@ function check(operations: readonly JepsenOperation[]): Finding {
     const lastAdd = adds.findLast((add) => certainAt(add) < read.invokePosition);
     return { name, verdict: "invalid", reason, operations: lastAdd === undefined ? [read] : [lastAdd, read] };
   }
-  if (reads.length === 0) return neverRead(name);
+  if (reads.length === 0) return neverRead(name, "valid");
   const reason = `No read is outside the bounds that the adds set (${count(reads.length, "read")}, ${count(adds.length, "add")}).`;
   return { name, verdict: "valid", reason, operations: [] };
 }

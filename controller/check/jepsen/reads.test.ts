@@ -49,7 +49,7 @@ test.each<[string, Row[], string]>([
   ["an add with an unknown outcome may count late", [add(1, 2, 2, "info"), read(3, 4, 0), read(5, 6, 2)], "valid"],
   ["a concurrent decrement may count", [add(1, 2, 5), add(3, 6, -2), read(4, 5, 3)], "valid"],
   ["an acknowledged decrement must count", [add(1, 2, 5), add(3, 4, -2), read(5, 6, 5)], "invalid read-too-high 3 5"],
-  ["there is no verdict without a read", [add(1, 2, 1)], "unknown"],
+  ["adds alone contradict nothing", [add(1, 2, 1)], "valid"],
 ])("counter: %s", (_title, rows, expected) => {
   expect(check(counter, rows)).toBe(expected);
 });
@@ -86,6 +86,10 @@ describe("bank", () => {
     const transfer: Row = [3, 4, "transfer", { from: "a", to: "c", amount: 1 }];
     expect(check(bank, [opening, transfer, read(5, 6, { a: 9, b: 0, c: 1 })])).toBe("valid");
   });
+});
+
+test("adds of one value without a read are those of a counter", () => {
+  expect([counter, set].filter(({ fits }) => fits(operationsOf([add(1, 2, 1), add(3, 4, 1)])))).toEqual([counter]);
 });
 
 test("transactions are strictly serializable unless another model is given", () => {

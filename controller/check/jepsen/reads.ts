@@ -20,8 +20,8 @@ export function certainAt({ outcome, completePosition }: JepsenOperation): numbe
   return (outcome === "ok" ? completePosition : null) ?? Number.POSITIVE_INFINITY;
 }
 
-/** The finding on a history without a successful read. */
-export function neverRead(name: string): Finding {
-  const reason = "No read succeeded, so there is nothing to check. End the test with a read.";
-  return { name, verdict: "unknown", reason, operations: [] };
+/** The finding on a history without a successful read. Jepsen calls it valid, except for a set. */
+export function neverRead(name: string, verdict: "valid" | "unknown"): Finding {
+  const reason = "No read succeeded, so the history cannot show an anomaly. End the test with a read.";
+  return { name, verdict, reason, operations: [] };
 }

@@ -14,13 +14,20 @@ export const set: Model = {
   name,
   fits: (operations) =>
     operations.some(({ f }) => f === "add") &&
+    (operations.some(({ f, outcome }) => f === "read" && outcome === "ok") || !repeatsAnAdd(operations)) &&
     operations.every(({ f, result }) => f === "add" || (f === "read" && (result === null || Array.isArray(result)))),
   check,
 };
 
+/** Without a read, only this distinguishes the history of a counter from that of a set. */
+function repeatsAnAdd(operations: readonly JepsenOperation[]): boolean {
+  const added = operations.filter(({ f }) => f === "add").map(({ value }) => keyOf(value));
+  return new Set(added).size < added.length;
+}
+
 function check(operations: readonly JepsenOperation[]): Finding {
   const read = answeredReads(operations, "add").at(-1);
-  if (read === undefined) return neverRead(name);
+  if (read === undefined) return neverRead(name, "unknown");
   const elements = read.result ?? [];
   if (!Array.isArray(elements)) throw new OperationError(read, "a read of a set must return a set or a list");
   const adds = operations.filter(({ f }) => f === "add");
