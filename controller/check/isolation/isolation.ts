@@ -6,6 +6,7 @@ import type { VerdictName } from "../check.ts";
 import { anomalyOfCycle } from "./cycles.ts";
 import { Dependencies } from "./dependencies.ts";
 import { type ConsistencyModel, isAtLeast, type Level, levelOf, weakerLevels } from "./levels.ts";
+import { shrunk } from "./shrink.ts";
 import type { Anomaly, Data, Transaction } from "./transaction.ts";
 import { readAnomalies, Versions } from "./versions.ts";
 import { cycleByInference } from "./write-order.ts";
@@ -37,8 +38,10 @@ export function checkIsolation<Each extends Transaction>(history: readonly Each[
   const undecided = obstacleOf(versions);
   if (undecided !== null) return { name, verdict: "unknown", reason: undecided, shown: [] };
   for (const model of demands.models) {
-    const anomaly = findAnomaly(versions, levelOf(model), demands.writesFollowReads);
-    if (anomaly === null) continue;
+    const find = (some: Versions) => findAnomaly(some, levelOf(model), demands.writesFollowReads);
+    const found = find(versions);
+    if (found === null) continue;
+    const anomaly = shrunk(found, transactions, demands.data, find);
     const involved = new Set(anomaly.transactions);
     const shown = transactions.filter((each) => involved.has(each));
     const numbers = new Map<Transaction, number>(shown.map((each, at) => [each, at + 1]));

@@ -13,7 +13,7 @@ import type { Footprint, Key, Version, Versions } from "./versions.ts";
 
 /** How many edges the searches may follow in total, and from one transaction. The first round always takes place. */
 const stepsMax = 500_000;
-const stepsEach = { min: 6, max: 200 };
+const stepsEach = { min: 6, max: 192 };
 
 /** How many concurrent versions real time puts directly before another. */
 const predecessorsMax = 16;
@@ -27,14 +27,17 @@ export function cycleByInference(
   const { footprints, keys } = versions;
   if (order !== "none") inferFromProcesses(footprints, dependencies);
   if (order === "realtime") for (const key of keys.values()) inferFromRealTime(key, footprints, dependencies);
-  const steps = Math.min(Math.max(Math.floor(stepsMax / 4 / footprints.size), stepsEach.min), stepsEach.max);
-  for (let spent = 0; ; spent += steps * footprints.size) {
+  // The searches deepen round by round, since short reasons make a better explanation.
+  for (let steps = stepsEach.min, spent = 0; ; steps = Math.min(steps * 2, stepsEach.max)) {
     const cycle = dependencies.cycle();
-    if (cycle !== null || spent >= stepsMax) return cycle;
+    const isFirst = spent === 0;
+    spent += steps * footprints.size;
+    if (cycle !== null || (spent > stepsMax && !isFirst)) return cycle;
     let added = 0;
-    for (const [writer, span] of dependencies.spans)
+    for (const [writer, span] of dependencies.spans) {
       added += inferFromPaths(writer, span, steps, footprints, dependencies);
-    if (added === 0) return null;
+    }
+    if (added === 0 && steps === stepsEach.max) return null;
   }
 }
 
