@@ -6,7 +6,7 @@ import type { Anomaly, Transaction } from "./transaction.ts";
 
 type NameOf = (transaction: Transaction) => string;
 
-/** How many dependencies of one path an explanation describes. */
+/** How many dependencies of one path, and how many inferred orders, an explanation describes. */
 const describedMax = 16;
 
 /** The anomaly that a cycle shows. */
@@ -35,7 +35,7 @@ export function anomalyOfCycle(whole: readonly Dependency[]): Anomaly {
       ([{ earlier, later }, because]) =>
         ` At key ${later.key.name}, ${keyOf(earlier.value)} is older than ${keyOf(later.value)}: ${listed(because)}.`,
     );
-    return `${listed(cycle)}. So each would have to come before itself.${reasons.join("")}`;
+    return `${listed(cycle)}. So each would have to come before itself.${reasons.slice(0, describedMax).join("")}`;
   };
   return {
     name: `${nameOfCycle(cycle, premises.size > 0)}${order === undefined ? "" : `-${order}`}`,

@@ -103,6 +103,20 @@ test("a stale read is explained with three transactions, however many lie betwee
   );
 });
 
+test("two stores that never exchange their writes are refuted by a few transactions", () => {
+  const run = (seed: number, store: number) => {
+    const shape = { count: 100, clientCount: 1, keyCount: 8, writesPerKeyMax: 1_000 };
+    return simulate({ ...shape, seed, data: "registers", level: levelOf("strict-serializable") }).map((each) => ({
+      ...each,
+      steps: each.steps.map(([kind, key, value]): Step => [kind, key, value === null ? null : `${store}.${value}`]),
+    }));
+  };
+  const demands = { data: "registers", models: ["serializable"], writesFollowReads: false } as const;
+  const found = [1, 2, 3, 4, 5].map((seed) => checkIsolation([...run(seed, 1), ...run(-seed, 2)], demands));
+  expect(found.map(({ verdict }) => verdict)).toContain("invalid");
+  expect(Math.max(...found.map(({ shown }) => shown.length))).toBeLessThan(10);
+});
+
 describe.each(["lists", "registers"] as const)("on simulated %s", (data) => {
   const numRuns = inject("isThorough") ? 2_000 : 80;
   const models = fc.constantFrom(...consistencyModels);
