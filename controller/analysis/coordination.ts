@@ -17,6 +17,8 @@ export type SessionNow = Pick<Extract<SessionChange, { readonly type: "opened" }
   /** The closest that the session has come to expiring: the least time ever left on the leader's timeout. */
   readonly leastLeftUs: number;
   readonly end: { readonly atUs: number; readonly type: "closed" | "expired" } | null;
+  /** How many of its client's nodes were deleted at the moment of its end. */
+  readonly deletedNodes: number;
 };
 
 /** A client that waits for a node to be deleted. */
@@ -82,7 +84,7 @@ export class CoordinationState {
 
   #onTree({ atUs, index, path, node }: TreeEvent): void {
     this.index = index;
-    if (node === null) this.nodes.delete(path);
+    if (node === null) this.#deleteNode(path, atUs);
     else this.nodes.set(path, node);
     // On a real bench, a client's watch on a node may be recorded before the node's creation.
     const firedUs = node === null ? atUs : null;
@@ -91,11 +93,19 @@ export class CoordinationState {
     }
   }
 
+  #deleteNode(path: string, atUs: number): void {
+    for (const [id, session] of this.sessions) {
+      if (session.end?.atUs !== atUs || session.client !== this.nodes.get(path)?.owner) continue;
+      this.sessions.set(id, { ...session, deletedNodes: session.deletedNodes + 1 });
+    }
+    this.nodes.delete(path);
+  }
+
   #onSession({ atUs, session: id, change }: SessionEvent): void {
     if (change.type === "opened") {
       const { client, board, timeoutUs, silentUs } = change;
       const fromUs = atUs - silentUs;
-      const unknown = { activeUs: null, leastLeftUs: timeoutUs, end: null };
+      const unknown = { activeUs: null, leastLeftUs: timeoutUs, end: null, deletedNodes: 0 };
       this.sessions.set(id, { client, board, timeoutUs, fromUs, confirmedUs: fromUs, ...unknown });
       this.dead.delete(client);
       return;

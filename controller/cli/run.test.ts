@@ -263,7 +263,7 @@ describe("adrift demo", () => {
       /becomes the leader, in term 2/,
       /Clients get answers again, after 0\.\d\d s without any/,
       /is whole again/,
-      /has caught up 0\.\d\d s after its return: it had missed \d+ entries/,
+      /has caught up with the commit index 0\.\d\d s after its return: it was \d+ entries\s+behind/,
       /VALID/,
       /Try next/,
     ];

@@ -1,11 +1,14 @@
-/** Describes the events of the boards as sentences. Omits what would be repetitive. */
+/**
+ * Describes the events of the boards as sentences. Omits what would be repetitive. A sentence states only what was recorded,
+ * never what the rules of Raft imply, since the boards may run a mutant.
+ */
 
 import { type Configuration, simpleConfiguration } from "../../device/raft/index.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import { boardOf } from "../../device/replica/identity.ts";
 import type { BoardEvent, Chronicle } from "../analysis/chronicle.ts";
 import { listed, seconds } from "../words.ts";
-import type { StoryLine } from "./story-line.ts";
+import { type StoryLine, votesText } from "./story-line.ts";
 
 type EventOf<Type extends ReplicaEvent["type"]> = Extract<ReplicaEvent, { readonly type: Type }>;
 
@@ -30,6 +33,8 @@ class BoardStory {
   readonly #lines: StoryLine[] = [];
   /** Boards whose unsuccessful requests for votes were already reported. */
   readonly #asking = new Set<string>();
+  /** Why a board would campaign. Missing if it has followed no leader since it started or led. */
+  readonly #motives = new Map<string, "gets no more heartbeats" | "is asked to take over">();
   #configurationIndex = 0;
   #members: string;
 
@@ -42,14 +47,28 @@ class BoardStory {
     const { boardEvents } = this.#chronicle;
     const electedBefore = boardEvents.findLast(({ atUs, event }) => atUs === 0 && isElection(event));
     boardEvents.forEach((event, at) => {
+      this.#noteMotive(event);
       // From before the start of a real run, mention only the election of the first leader.
       if (event.atUs === 0 && event !== electedBefore) return;
       const text = this.#sentence(event, at);
-      if (text !== null) {
-        this.#lines.push({ atUs: event.atUs, kind: isElection(event.event) ? "elected" : "board", text });
-      }
+      if (text === null) return;
+      const votes = event.event.type === "role" ? event.event.votes : undefined;
+      const kind = isElection(event.event) ? "elected" : "board";
+      this.#lines.push({ atUs: event.atUs, kind, text, ...(votes && { votes }) });
     });
     return this.#lines;
+  }
+
+  #noteMotive({ board, event }: BoardEvent): void {
+    const motives = this.#motives;
+    if (event.type === "opened") motives.delete(board);
+    else if (event.type === "leader" && event.leader !== null) {
+      if (boardOf(event.leader) === board) motives.delete(board);
+      else motives.set(board, "gets no more heartbeats");
+    } else if (event.type === "role") {
+      if (event.cause === "transfer") motives.set(board, "is asked to take over");
+      else if (event.role === "preCandidate" && motives.has(board)) motives.set(board, "gets no more heartbeats");
+    }
   }
 
   #sentence({ atUs, board, event }: BoardEvent, at: number): string | null {
@@ -68,9 +87,9 @@ class BoardStory {
       case "reborn":
         return `${board} starts over with an empty log, under a new identity.`;
       case "snapshotReceived":
-        return `${board} needs entries that the leader has compacted, and receives a snapshot up to entry ${event.index} instead.`;
+        return `${board} receives a snapshot up to entry ${event.index}, in place of single entries.`;
       case "configuration":
-        return this.#configuration(event);
+        return this.#configuration(board, event);
       case "stopped":
         return `${board} stops: ${event.reason.replace(/\.$/, "")}.`;
       case "transfer":
@@ -82,26 +101,25 @@ class BoardStory {
     }
   }
 
-  #role(atUs: number, board: string, { role, term, cause }: EventOf<"role">, at: number): string | null {
+  #role(atUs: number, board: string, { role, term, cause, votes }: EventOf<"role">, at: number): string | null {
     switch (role) {
       case "leader": {
         this.#asking.delete(board);
         if (atUs === 0) return `${board} is already the leader, in term ${term}.`;
-        const why = this.#wasAsked(atUs, board, at) ? "is asked to take over" : "gets no more heartbeats";
-        const votes = "gets the votes of a majority and becomes the leader";
-        return `${board} ${term === 1 ? "" : `${why}, `}${votes}, in term ${term}.`;
+        const deeds = [this.#motives.get(board), votes && `gets ${votesText(votes)}`, "becomes the leader"];
+        return `${board} ${listed(deeds.filter((deed) => deed !== undefined))}, in term ${term}.`;
       }
       case "preCandidate":
         if (this.#asking.has(board) || this.#isElectedSoon(atUs, board, at)) return null;
         this.#asking.add(board);
-        return `${board} gets no more heartbeats and asks whether the others would vote for it${this.#inVain(atUs, board)}.`;
+        return `${board} ${this.#motives.get(board) ?? "has no leader"} and asks whether the others would vote for it${this.#inVain(atUs, board)}.`;
       case "candidate":
         if (this.#isElectedSoon(atUs, board, at)) return null;
         this.#asking.add(board);
-        return `${board} asks for votes in term ${term}${this.#isRejected(board, at) ? ", but not enough boards vote for it" : ""}.`;
+        return `${board} asks for votes in term ${term}${this.#hasLost(board, term, at) ? ", but does not win" : ""}.`;
       case "follower":
         if (cause !== "noMajority") return null;
-        return `${board} gets no answers from a majority, and steps down.${this.#rival(atUs, board)}`;
+        return `${board} gets no answers from a majority, and steps down.${this.#rival(atUs, board, term)}`;
       default:
         return role satisfies never;
     }
@@ -117,45 +135,33 @@ class BoardStory {
     return false;
   }
 
-  /**
-   * Whether the board lost this election: it became a follower or started another. `false` if the election was still
-   * open when the run ended.
-   */
-  #isRejected(board: string, at: number): boolean {
-    const next = this.#chronicle.boardEvents
+  /** Whether the board changed its role again without winning this term. `false` if the election was open at the end. */
+  #hasLost(board: string, term: number, at: number): boolean {
+    const roles = this.#chronicle.boardEvents
       .slice(at + 1)
-      .find((later) => later.board === board && (later.event.type === "role" || later.event.type === "opened"));
-    return next?.event.type === "role" && next.event.role !== "leader";
-  }
-
-  /** Whether the board campaigned at its leader's request (§3.10), which skips the pre-vote. */
-  #wasAsked(atUs: number, board: string, at: number): boolean {
-    const { boardEvents } = this.#chronicle;
-    for (let before = at - 1; before >= 0; before -= 1) {
-      const earlier = boardEvents[before];
-      if (earlier === undefined || earlier.atUs < atUs - promptUs) return false;
-      if (earlier.board !== board || earlier.event.type !== "role") continue;
-      if (earlier.event.role === "preCandidate") return false;
-      if (earlier.event.role === "candidate" && earlier.event.cause === "transfer") return true;
-    }
-    return false;
+      .flatMap((later) => (later.board === board && later.event.type === "role" ? [later.event] : []));
+    return roles.length > 0 && !roles.some((later) => isElection(later) && later.term === term);
   }
 
   #inVain(atUs: number, board: string): string {
     const spans = this.#chronicle.lanes.get(board) ?? [];
     const span = spans.find(({ fromUs, toUs }) => fromUs <= atUs && atUs < toUs);
-    return span?.isCutOff === true ? ", but reaches no majority" : "";
+    return span?.isCutOff === true ? ", but reaches no majority of the boards" : "";
   }
 
-  /**
-   * A leader that was cut off may not know yet that there is another. This is harmless, as it cannot commit anything.
-   */
-  #rival(atUs: number, board: string): string {
-    const rival = this.#chronicle.leaderSpans.findLast((span) => span.fromUs < atUs);
-    if (rival === undefined || rival.board === board) return "";
-    const forUs = atUs - rival.fromUs;
+  /** Names another board that leads at the moment at which this one steps down. */
+  #rival(atUs: number, board: string, term: number): string {
+    const leaders = [...this.#chronicle.lanes].flatMap(([name, lane]) => {
+      const now = lane.findLast(({ fromUs }) => fromUs < atUs);
+      const first = lane.find((span) => span.state === "leader" && span.term === now?.term);
+      return now?.state === "leader" && first !== undefined ? [{ name, ...first }] : [];
+    });
+    const own = leaders.find(({ name }) => name === board);
+    const rival = leaders.find(({ name }) => name !== board);
+    if (own === undefined || rival === undefined) return "";
+    const forUs = atUs - Math.max(own.fromUs, rival.fromUs);
     const duration = forUs < shortUs ? "a moment" : seconds(forUs);
-    return ` For ${duration} two boards led, in different terms; only ${rival.board} could commit anything.`;
+    return ` For ${duration} two boards led: ${board} in term ${term}, ${rival.name} in term ${rival.term}.`;
   }
 
   /** Boards that lost power together share a sentence. */
@@ -173,13 +179,13 @@ class BoardStory {
   }
 
   /** Reports each change only once. Every board records it, and records it again after restoring a snapshot. */
-  #configuration({ index, configuration }: EventOf<"configuration">): string | null {
+  #configuration(board: string, { index, configuration }: EventOf<"configuration">): string | null {
     if (index <= this.#configurationIndex) return null;
     this.#configurationIndex = index;
     const members = membersText(configuration);
     if (members === this.#members) return null;
     this.#members = members;
-    return `the members change: ${members}.`;
+    return `the members change in the log of ${board}: ${members}.`;
   }
 }
 
@@ -187,6 +193,6 @@ class BoardStory {
 function membersText({ voters, votersOutgoing, learners }: Configuration): string {
   const are = (members: readonly string[], one: string): string =>
     `${listed(members.toSorted())} ${members.length === 1 ? `is a ${one}` : `are ${one}s`}`;
-  const joint = votersOutgoing.length === 0 ? "" : `; until that is committed, ${are(votersOutgoing, "voter")} too`;
+  const joint = votersOutgoing.length === 0 ? "" : `, jointly with the old voters ${listed(votersOutgoing.toSorted())}`;
   return `${are(voters, "voter")}${joint}${learners.length === 0 ? "" : `; ${are(learners, "learner")}`}`;
 }

@@ -108,7 +108,7 @@ export function faultSentence(fault: AnyFault, targets: readonly string[]): stri
     case "remove-member":
       return `${names} ${verb("is", "are")} to leave the cluster.`;
     case "demote-member":
-      return `${names} ${verb("becomes a learner", "become learners")}.`;
+      return `${names} ${verb("is to become a learner", "are to become learners")}.`;
     default:
       return fault satisfies never;
   }

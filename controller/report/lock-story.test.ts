@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import type { LockChange } from "../../sim/applications/lock-belief.ts";
+import { lawful } from "../../sim/laws.ts";
+import { mutantNamed } from "../../sim/mutants.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";
 import { holdersOf } from "../analysis/holders.ts";
@@ -11,11 +13,16 @@ import { coordinationSection } from "./coordination-section.ts";
 import { lockStoryOf } from "./lock-story.ts";
 import { storyOf } from "./story.ts";
 
-function run(text: string, seed: number): ConcludedRun {
+function run(text: string, seed: number, laws = lawful): ConcludedRun {
   const experiment = parseExperiment(text, "tried.yaml");
   const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
   const chronicler = new Chronicler(bench);
-  const simulated = simulate(experiment, bench, { seed, onEvent: (event) => chronicler.add(event) });
+  const simulated = simulate(experiment, bench, {
+    seed,
+    laws,
+    showsDamage: laws !== lawful,
+    onEvent: (event) => chronicler.add(event),
+  });
   return concludeRun(experiment, bench, simulated, chronicler);
 }
 
@@ -113,4 +120,21 @@ describe("clients that share a lock", () => {
     const taken = concluded.history.byKey.get("till.taken")?.filter(({ outcome }) => outcome === "ok") ?? [];
     expect(taken.length).toBeGreaterThan(20);
   });
+});
+
+it.each([
+  ["no mutant", "1 node"],
+  ["forgets-ephemerals-at-expiry", "0 nodes"],
+])("given %s, when a session expires, then the story says that this deletes %s", (mutant, nodes) => {
+  const concluded = run(readyExperiment("lock-holder-cut")?.text ?? "", 1, mutantNamed(mutant)?.laws);
+  const expiry = lockStoryOf(concluded.chronicle).find(({ text }) => text.includes("ends its session"));
+  expect(expiry?.text).toContain(`That deletes ${nodes} in the tree.`);
+});
+
+it("given a new holder whose token is not greater, then the story names both tokens", () => {
+  const holds = (atUs: number, client: string, token: number) =>
+    ({ atUs, kind: "lock", client, lock: "a", change: { type: "holds", token, path: "/locks/a/1" } }) as const;
+  const { chronicle } = run("duration: 1s", 1);
+  const [, second] = lockStoryOf({ ...chronicle, lockEvents: [holds(1, "c1", 7), holds(2, "c2", 3)] });
+  expect(second?.text).toContain("c2 gets the lock, with the token 3, after 7");
 });

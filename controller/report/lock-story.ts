@@ -29,6 +29,8 @@ class LockStory {
   readonly #waiting = new Set<string>();
   /** The clients that are cut off or paused, or were when they lost the lock. */
   readonly #away = new Map<string, "doubts" | "sleeps">();
+  /** The token of each client that has got the lock, and has not given it up. */
+  readonly #tokens = new Map<string, number>();
   #woken = 0;
   #latestToken = 0;
   #handover: Handover | null = null;
@@ -46,9 +48,9 @@ class LockStory {
         return;
       case "holds":
         this.#away.delete(client);
-        if (change.token > this.#latestToken) this.#acquired({ atUs, client, token: change.token }, lock, change.path);
-        else
-          this.#addLine(atUs, `${client} is sure again that it has the lock: the cluster still confirms its session.`);
+        if (this.#tokens.get(client) === change.token) {
+          this.#addLine(atUs, `${client} is sure again that it has the lock: its session was confirmed.`);
+        } else this.#acquired({ atUs, client, token: change.token }, lock, change.path);
         return;
       case "doubts":
         this.#away.set(client, change.type);
@@ -62,13 +64,16 @@ class LockStory {
         this.#addLine(atUs, `the boards refuse a write of ${client}, since it names a lock that no longer exists.`);
         return;
       case "releases":
+        this.#tokens.delete(client);
         // If the start of its turn was discarded, this is the first event that names this holder.
         this.#handover = { from: client, isReleased: true };
         return;
       case "loses":
+        this.#tokens.delete(client);
         this.#addLine(atUs, this.#lossOf(client));
         return;
       case "dies":
+        this.#tokens.delete(client);
         this.#waiting.delete(client);
         if (this.#holder === client) this.#addLine(atUs, `${client} had the lock, and has died with its machine.`);
         return;
@@ -90,12 +95,15 @@ class LockStory {
     const { atUs, client, token } = turn;
     const before = this.#handover;
     const woken = this.#woken;
+    const isGreater = token > this.#latestToken;
+    const named = isGreater ? `the greater token ${token}` : `the token ${token}, after ${this.#latestToken}`;
     this.#latestToken = token;
+    this.#tokens.set(client, token);
     this.#woken = 0;
     if (before === null) {
       const elected = path.startsWith("/elections/") ? "is elected: it " : "";
       this.#addLine(atUs, `${client} ${elected}is the first to get the lock "${lock}", with the token ${token}.`);
-    } else if (before.isReleased && this.#isExplained) {
+    } else if (before.isReleased && this.#isExplained && isGreater) {
       this.#turns.push(turn);
     } else {
       const how = before.isReleased
@@ -104,7 +112,7 @@ class LockStory {
       // A holder that has released the lock may already wait for its next turn.
       const waiting = [...this.#waiting].filter((name) => name !== before.from).length;
       const wakes = `${woken} of ${count(woken + waiting, "waiting client")} woke up`;
-      this.#addLine(atUs, `${how}, with the greater token ${token}: ${wakes}.`);
+      this.#addLine(atUs, `${how}, with ${named}: ${wakes}.`);
       this.#isExplained ||= before.isReleased;
     }
     // Until this holder releases the lock, assume that the next client takes over from an absent holder.

@@ -106,7 +106,7 @@ describe("the story", () => {
       ({ atUs: term, board, event: { type: "role", role, term, reason: "a reason" } }) as const;
     const boardEvents = [role("pi-1", "candidate", 5), role("pi-1", "follower", 6), role("pi-2", "candidate", 7)];
     expect(boardStoryOf({ ...cut.chronicle, boardEvents }).map(({ text }) => text)).toEqual([
-      "pi-1 asks for votes in term 5, but not enough boards vote for it.",
+      "pi-1 asks for votes in term 5, but does not win.",
       "pi-2 asks for votes in term 7.",
     ]);
   });

@@ -1,7 +1,7 @@
 /** The story of sessions: those that the leader expired, and clients that received a watch event late. */
 
 import type { CoordinationState } from "../analysis/coordination.ts";
-import { seconds } from "../words.ts";
+import { count, seconds } from "../words.ts";
 import type { StoryLine } from "./story-line.ts";
 
 /** The delay from which a watch event counts as late. Clients poll their watches every 0.1 s. */
@@ -9,10 +9,10 @@ const lateUs = 500_000;
 
 export function sessionStoryOf({ sessions, fired }: CoordinationState): readonly StoryLine[] {
   const lines: StoryLine[] = [];
-  for (const { client, fromUs, activeUs, confirmedUs, end } of sessions.values()) {
+  for (const { client, fromUs, activeUs, confirmedUs, end, deletedNodes } of sessions.values()) {
     // A client never uses a session if the reply to its open request came too late.
     if (end?.type !== "expired" || activeUs === null || confirmedUs === fromUs) continue;
-    const text = `the leader has had no report from ${client} for ${seconds(end.atUs - activeUs)}, and ends its session. Its nodes in the tree are deleted.`;
+    const text = `the leader has had no report from ${client} for ${seconds(end.atUs - activeUs)}, and ends its session. That deletes ${count(deletedNodes, "node")} in the tree.`;
     lines.push({ atUs: end.atUs, kind: "clients", text });
   }
   for (const { client, firedUs, noticedUs } of fired) {

@@ -18,7 +18,8 @@ import type { StoryLine } from "./story-line.ts";
 /** The whole story, in the order of time. */
 export function storyOf(concluded: ConcludedRun): readonly StoryLine[] {
   const { chronicle, stalls, run, contradiction, check } = concluded;
-  const firstLeaderUs = chronicle.leaderSpans[0]?.fromUs ?? chronicle.endUs;
+  const elections = [...chronicle.lanes.values()].flatMap((lane) => lane.find(({ state }) => state === "leader") ?? []);
+  const firstLeaderUs = Math.min(chronicle.endUs, ...elections.map(({ fromUs }) => fromUs));
   const lines = [
     ...chronicle.faults.flatMap((fault) => faultLines(fault, chronicle)),
     ...boardStoryOf(chronicle),
@@ -95,9 +96,9 @@ function catchUpLines({ catchUps }: Chronicle): readonly StoryLine[] {
     const names = [...new Set(together.map(({ board }) => board))].sort();
     const missed = `${fewest === most ? "" : "up to "}${count(most, "entry", "entries")}`;
     const tookUs = last.toUs - first.fromUs;
-    const [have, their, they] = names.length === 1 ? ["has", "its", "it"] : ["have", "their", "they"];
+    const [have, their, theyWere] = names.length === 1 ? ["has", "its", "it was"] : ["have", "their", "they were"];
     const soon = tookUs < 10_000 ? "immediately" : `${seconds(tookUs)} after ${their} return`;
-    const text = `${listed(names)} ${have} caught up ${soon}: ${they} had missed ${missed}.`;
+    const text = `${listed(names)} ${have} caught up with the commit index ${soon}: ${theyWere} ${missed} behind.`;
     lines.push({ atUs: last.toUs, kind: "board", text });
     at += together.length;
   }

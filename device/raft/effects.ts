@@ -43,6 +43,9 @@ export type ReadResult =
 /** A cause by which reports recognize a leader that steps down without a majority, or a requested transfer. */
 export type RoleCause = "noMajority" | "transfer";
 
+/** How many of a group of voters voted for a board. */
+export type Tally = { readonly granted: number; readonly voters: number };
+
 /** Events for logs, screens and checks. The core does not depend on them. */
 export type RaftEvent =
   | {
@@ -52,6 +55,8 @@ export type RaftEvent =
       /** For people; programs use `cause`. */
       readonly reason: string;
       readonly cause?: RoleCause;
+      /** A new leader's votes among the voters of its configuration; in a joint one, then among the outgoing voters. */
+      readonly votes?: readonly Tally[];
     }
   | { readonly type: "leader"; readonly leader: MemberId | null; readonly term: Term }
   | { readonly type: "committed"; readonly index: LogIndex }

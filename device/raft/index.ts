@@ -8,6 +8,7 @@ export type {
   ReadId,
   ReadResult,
   Save,
+  Tally,
 } from "./effects.ts";
 export { InvariantViolation, LostEntries } from "./invariant.ts";
 export { assertOptions, defaultRaftOptions, type RaftOptions } from "./options.ts";

@@ -37,3 +37,8 @@ export function messageAt({ messages }: Film, row: number): FilmMessage {
     number: value("number"),
   };
 }
+
+/** Whether the film contains every message, as films of simulated runs do. */
+export function hasAllMessages(film: Film): boolean {
+  return film.messages.length > 0 && messageAt(film, 0).fate !== "unobserved";
+}

@@ -8,6 +8,7 @@
 import type { Bench } from "../../../hardware/model.ts";
 import { type CoordinationEvent, withoutPast } from "../../analysis/coordination.ts";
 import type { Recovery } from "../../analysis/recovery.ts";
+import type { StoryLine } from "../../report/story-line.ts";
 import { Columns, type Rows } from "./columns.ts";
 import { type FilmOperation, OperationList } from "./operation-list.ts";
 
@@ -92,11 +93,7 @@ export type CableState = "whole" | "cut";
 export const silentAfterUs = 3_000_000;
 
 /** A sentence of the story. */
-export type FilmSentence = {
-  readonly atUs: number;
-  readonly kind: "fault" | "heal" | "elected" | "board" | "clients" | "wrong";
-  readonly text: string;
-};
+export type FilmSentence = StoryLine;
 
 /** A period in which a client relied on the lock that the clients share. */
 export type FilmHolder = { readonly client: string; readonly fromUs: number; readonly toUs: number };

@@ -115,7 +115,7 @@ export class Acts {
     const isCut = cut.has(cable);
     const effect = isCut
       ? `Cable ${cable} would be plugged in again.`
-      : previewCut(bench, cut, cable, this.stoppedBoards);
+      : previewCut(bench, cut, cable, this.stoppedBoards, branch.value?.run.mutant === null);
     ui.hint.value = live?.refusalOf(isCut ? "heal" : "cut", cable) ?? effect;
   }
 

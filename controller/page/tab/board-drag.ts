@@ -45,11 +45,11 @@ function withSidePlan(
   companion: NodeName | null,
   use: (plan: SidePlan) => void,
 ): void {
-  const bench = player.branch.value?.run.bench;
-  if (bench === undefined) return;
+  const run = player.branch.value?.run;
+  if (run === undefined) return;
   const { acts } = player;
   void withExtras(player, ({ planSide }) =>
-    use(planSide(bench, acts.cutCables.value, board, companion, acts.stoppedBoards)),
+    use(planSide(run.bench, acts.cutCables.value, board, companion, acts.stoppedBoards, run.mutant === null)),
   );
 }
 

@@ -20,12 +20,16 @@ export function spanAt(spans: readonly FilmSpan[], atUs: number): FilmSpan {
 
 /** @param board Its index in the bench. */
 export function boardAt({ bench, summary }: Film, board: number, atUs: number): BoardNow {
-  const span = spanAt(summary.boards[board] ?? [], atUs);
+  const own = summary.boards[board] ?? [];
+  const span = spanAt(own, atUs);
   const { state, term, isCutOff } = span;
-  const leader = summary.boards.findIndex((spans) =>
-    spans.some((each) => each.state === "leader" && each.term === term && each.fromUs <= atUs),
+  const leaders = bench.boards.filter((_, place) =>
+    summary.boards[place]?.some((each) => each.state === "leader" && each.term === term && each.fromUs <= atUs),
   );
-  const words = wordsOf(span, bench.boards[leader]?.name ?? null, atUs);
+  // Under a mutant, a term can have two leaders, and a board that is cut off can win.
+  const leader = leaders.length > 1 ? `one of ${leaders.length} leaders` : (leaders[0]?.name ?? null);
+  const willWin = own.find((each) => each.fromUs > atUs && each.state !== "candidate")?.state === "leader";
+  const words = wordsOf(state === "candidate" && willWin ? { ...span, isCutOff: false } : span, leader, atUs);
   return { state, term, isCutOff, words, isWrong: isCutOff && !["down", "paused", "unobserved"].includes(state) };
 }
 

@@ -1,4 +1,4 @@
-/** Marks the moments when a leader learned that a majority has an entry, if the strip is zoomed in far enough. */
+/** Marks the moments when a leader committed an entry, if the strip is zoomed in far enough. */
 
 import { type Drawing, font, type PlacedView } from "./drawing.ts";
 import { isClose } from "./messages.ts";

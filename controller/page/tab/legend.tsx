@@ -6,11 +6,11 @@ import type { Player } from "./player.ts";
 
 const marks = [
   ["follows", "A thin line: the board follows the leader of the term with this colour."],
-  ["leads", "A thick bar: it leads, and a majority follows it."],
+  ["leads", "A thick bar: it leads, and reaches a majority of the boards."],
   ["believes", "A hatched bar: it believes that it leads, but reaches no majority."],
   ["asks", "Dots after a question mark: it asks for votes."],
   ["cut", "A red slit: no message passes between the rows beside it."],
-  ["commit", "A number on a bar: a majority has saved this entry."],
+  ["commit", "A number on a bar: the leader has committed this entry."],
   ["entry", "A square: an entry of the log. A hollow one is not committed yet."],
 ] as const;
 

@@ -10,25 +10,29 @@ export function previewCut(
   cutCables: ReadonlySet<string>,
   cable: string,
   stopped: readonly NodeName[],
+  isLawful = true,
 ): string {
-  return previewCuts(bench, cutCables, new Set([...cutCables, cable]), stopped);
+  return previewCuts(bench, cutCables, new Set([...cutCables, cable]), stopped, isLawful);
 }
 
 /**
  * One sentence about the effect on the boards if the set of cut cables changed from `before` to `after`.
  *
  * @param stopped The boards that are off or paused. They do not count towards a majority.
+ * @param isLawful Whether the boards follow all rules. Otherwise only the cables can be predicted.
  */
 export function previewCuts(
   bench: Bench,
   before: ReadonlySet<string>,
   after: ReadonlySet<string>,
   stopped: readonly NodeName[],
+  isLawful = true,
 ): string {
   const majority = Math.floor(bench.boards.length / 2) + 1;
   const [large = [], ...parted] = groupsOf(bench, after);
   const runningCount = large.filter((board) => !stopped.includes(board)).length;
-  if (runningCount < majority) return "No majority could talk to each other: clients would get no answers.";
+  if (runningCount < majority)
+    return `No majority could talk to each other${isLawful ? ": clients would get no answers" : ""}.`;
   if (parted.length === 0)
     return `All boards could ${before.size > after.size ? "reach each other again" : "still reach each other"}.`;
   const [, ...partedBefore] = groupsOf(bench, before).map((group) => group.join(" "));
@@ -36,7 +40,7 @@ export function previewCuts(
   // If no new group splits off, the majority only regains boards, so name those that stay cut off.
   const names = (changed.length === 0 ? parted : changed).flat();
   const subject = `${listed(names)} would be ${names.length === 1 ? "alone" : "cut off"}`;
-  return `${subject}; the other ${count(runningCount, "board")} would carry on.`;
+  return isLawful ? `${subject}; the other ${count(runningCount, "board")} would carry on.` : `${subject}.`;
 }
 
 /** The boards that can exchange messages with each other, the largest group first. */

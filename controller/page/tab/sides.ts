@@ -19,6 +19,7 @@ export function planSide(
   board: NodeName,
   companion: NodeName | null,
   stopped: readonly NodeName[],
+  isLawful = true,
 ): SidePlan {
   const others = groupsOf(bench, cutCables).map((group) => group.filter((name) => name !== board));
   const isJoined = (group: readonly NodeName[]): boolean => companion !== null && group.includes(companion);
@@ -39,6 +40,6 @@ export function planSide(
     ...(cut.length === 0 ? [] : [`cut ${cut.length === 1 ? "cable" : "cables"} ${listed(cut)}`]),
     ...(plugIn.length === 0 ? [] : [`plug in ${listed(plugIn)}`]),
   ].join(", ");
-  const effect = previewCuts(bench, cutCables, new Set(solution.cables), stopped);
+  const effect = previewCuts(bench, cutCables, new Set(solution.cables), stopped, isLawful);
   return { cut, plugIn, text: `${capitalized(acts)}: ${effect.charAt(0).toLowerCase()}${effect.slice(1)}` };
 }

@@ -42,6 +42,15 @@ export function lastFromLeader(film: Film, board: number, atUs: number): FilmEve
   });
 }
 
+/** The other candidate that got the vote of this reply's sender in the same term before; `null` if none did. */
+export function earlierVoteOf(film: Film, { from, to, term, sentUs, endUs }: FilmMessage): number | null {
+  for (const each of messagesBefore(film, endUs, Number.POSITIVE_INFINITY)) {
+    const isVote = each.kind === "vote" && each.isGranted && each.from === from && each.sentUs <= sentUs;
+    if (isVote && each.term === term && each.to !== to) return each.to;
+  }
+  return null;
+}
+
 /** The operations that a leader's message serves: writes whose entries it carries, or reads that it confirms. */
 export function operationsIn(film: Film, { kind, from, number, entries, sentUs }: FilmMessage) {
   const leader = film.bench.boards[from]?.name;
@@ -129,8 +138,8 @@ function causesOfAnswer(film: Film, operation: FilmOperation): readonly Cause[] 
 }
 
 /**
- * The replies by which a majority confirmed that a leader still led before it answered a read (§6.4): those of its last
- * complete round of heartbeats.
+ * The replies that confirmed a leader before it answered a read (§6.4): those of its last round of heartbeats that a
+ * majority answered or, without one, of the round with the most replies.
  */
 function confirmationsOf(film: Film, operation: FilmOperation): readonly FilmMessage[] {
   const known = confirmations.get(operation);
@@ -150,10 +159,13 @@ function findConfirmations(film: Film, { board, fromUs, toUs, entry }: FilmOpera
   const rounds = new Map<number, FilmMessage[]>();
   for (const each of messagesBefore(film, toUs, linkedWithinUs)) {
     if (each.kind !== "heartbeat" || !each.isReply || each.to !== leader || each.sentUs < fromUs) continue;
+    if (each.fate === "lost" || electionOf(film, leader, each.term) === null) continue;
     rounds.set(each.number, [each, ...(rounds.get(each.number) ?? [])]);
   }
-  const complete = [...rounds.values()].find((replies) => replies.length >= needed);
-  return complete?.slice(0, needed) ?? [];
+  const [fullest = []] = [...rounds.values()]
+    .map((replies) => replies.slice(0, needed))
+    .toSorted((one, other) => other.length - one.length);
+  return fullest;
 }
 
 type Test = (message: FilmMessage) => boolean;

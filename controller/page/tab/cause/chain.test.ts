@@ -65,9 +65,7 @@ describe("what led to an event, and what followed from it", () => {
     const { before, after, text } = describeChain(electionOf(film, 3, 2));
     expect(before).toMatchObject({ heartbeat: 1, timeout: 1, vote: 2, "vote reply": 2 });
     expect(after).toEqual({ append: 4 });
-    expect(text).toMatch(
-      /^pi-\d and pi-\d vote for pi-4\. With its own vote, it has 3 of 5 votes, and leads in term 2\.$/,
-    );
+    expect(text).toMatch(/^pi-\d and pi-\d vote for pi-4\. In all, it has 3 of 5 votes, and leads in term 2\.$/);
   });
 
   test("given a board that is cut off, then its requests for votes have no effect", () => {
@@ -76,13 +74,13 @@ describe("what led to an event, and what followed from it", () => {
     expect(text).toBe("pi-3 has no leader, so it asks for votes. No board answers.");
   });
 
-  test("given a write, then it is the majority that saved its entry, but no other board", () => {
+  test("given a write, then it is the majority that acknowledged its entry, but no other board", () => {
     const write = findOperation(({ entry, fromUs }) => entry !== null && fromUs > 3_000_000);
     expect(describeChain(write)).toEqual({
       before: { request: 1, append: 2, "append reply": 2, commit: 1 },
       after: {},
       text: expect.stringMatching(
-        /^pi-3 answers c\d as soon as 3 of 5 boards have saved the entry: pi-3, pi-\d and pi-\d\.$/,
+        /^pi-3 answers c\d after pi-\d and pi-\d acknowledge the entry: with itself, 3 of 5 boards\.$/,
       ),
     });
   });
@@ -102,7 +100,9 @@ describe("what led to an event, and what followed from it", () => {
     const late = findOperation(({ entry, fromUs, toUs }) => entry !== null && (toUs ?? 0) - fromUs > 300_000);
     const { before, text } = describeChain(late);
     expect(before).toMatchObject({ elected: 1, commit: 1 });
-    expect(text).toMatch(/^c\d waited 0\.\d\d s: until pi-4 was elected, and 3 of 5 boards had saved the entry\.$/);
+    expect(text).toMatch(
+      /^c\d waited 0\.\d\d s: until pi-4 was elected, and 3 of 5 boards had acknowledged the entry\.$/,
+    );
   });
 
   test("given a vote, then it is led to by its request, and is followed by the election", () => {
@@ -135,6 +135,8 @@ test("given a recorded run without messages, then the sentences claim nothing ab
   recorded.summary = film.summary;
   const textOf = (event: FilmEvent | null) =>
     explain({ film: recorded, run: branch.run }, event ?? expect.unreachable()).text;
+  expect(textOf(electionOf(recorded, 3, 2))).toBe("pi-4 has 3 of 5 votes, and leads in term 2.");
+  recorded.summary = { ...film.summary, story: film.summary.story.map(({ votes: _, ...line }) => line) };
   expect(textOf(electionOf(recorded, 3, 2))).toBe("pi-4 leads in term 2. The votes for it were not recorded.");
   expect(textOf(campaignOf(recorded, 2, 6_900_000))).toBe("pi-3 has no leader, so it asks for votes.");
 });

@@ -1,7 +1,7 @@
 /** The events of a film whose causes and effects the page can show. */
 
 import type { Film } from "../../film/film.ts";
-import type { FilmMessage } from "../../film/film-message.ts";
+import { type FilmMessage, hasAllMessages } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 
 /** Boards are given by their index in the bench. `atUs` is the time of the event; for a message, when it was sent. */
@@ -10,7 +10,7 @@ export type FilmEvent = { readonly atUs: number } & (
   /** A board has received no message from a leader for too long, and asks for votes. */
   | { readonly kind: "timeout"; readonly board: number; readonly term: number }
   | { readonly kind: "elected"; readonly board: number; readonly term: number }
-  /** The leader learns that a majority has this entry. */
+  /** The leader commits this entry. */
   | { readonly kind: "commit"; readonly board: number; readonly entry: number }
   | { readonly kind: "request" | "answer"; readonly operation: FilmOperation }
 );
@@ -58,14 +58,14 @@ export function campaignOf({ summary }: Film, board: number, atUs: number): Film
   return { kind: "timeout", atUs: first.fromUs, board, term: first.term };
 }
 
-/** When the board that answered an operation committed its entry; `null` without an entry. */
+/** When the board that answered an operation committed its entry; `null` without an entry, or if it answered first. */
 export function commitOf(film: Film, { board, entry, toUs }: FilmOperation): FilmEvent | null {
   const place = film.bench.boards.findIndex(({ name }) => name === board);
   const log = film.logs[place];
   if (log === undefined || entry === null || toUs === null) return null;
   const [committed, times] = [log.column("committed"), log.column("atUs")];
   // A live bench may report the commit after the answer.
-  let atUs = toUs;
+  let atUs = hasAllMessages(film) ? null : toUs;
   for (let row = log.countBefore(toUs + 1) - 1; (committed[row] ?? 0) >= entry; row -= 1) atUs = times[row] ?? atUs;
-  return { kind: "commit", atUs, board: place, entry };
+  return atUs === null ? null : { kind: "commit", atUs, board: place, entry };
 }

@@ -1,12 +1,17 @@
-/** Explains an event in plain words: a sentence for the event, and notes beside the others. */
+/**
+ * Explains an event in plain words: a sentence for the event, and notes beside the others. They state what the film shows,
+ * never what the rules imply: under a mutant, an acknowledged entry need not be saved.
+ */
 
+import { votesText } from "../../../report/story-line.ts";
 import { count, listed, seconds } from "../../../words.ts";
-import type { Film } from "../../film/film.ts";
-import { type FilmMessage, messageAt } from "../../film/film-message.ts";
+import type { Film, FilmSentence } from "../../film/film.ts";
+import { type FilmMessage, hasAllMessages } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import { causesOf, isFirstOfLeader, lastFromLeader, operationsIn } from "./causes.ts";
+import { spanAt } from "../board-state.ts";
+import { causesOf, earlierVoteOf, isFirstOfLeader, lastFromLeader, linkedWithinUs, operationsIn } from "./causes.ts";
 import type { Chain } from "./chain.ts";
-import type { FilmEvent } from "./film-event.ts";
+import { commitOf, electionOf, type FilmEvent } from "./film-event.ts";
 import { contentOf, ownOperationSentence } from "./turns.ts";
 
 type EventOf<Kind extends FilmEvent["kind"]> = Extract<FilmEvent, { readonly kind: Kind }>;
@@ -25,7 +30,7 @@ export function sentenceOf(film: Film, chain: Chain): string {
     case "elected":
       return electionSentence(film, event);
     case "commit":
-      return `Entry ${event.entry} is committed: ${listed(decidersOf(film, event))} have saved it.`;
+      return `${nameOf(film, event.board)} commits entry ${event.entry}${acknowledgedBy(film, event, "it")}.`;
     case "request":
     case "answer":
       return operationSentence(film, event);
@@ -34,13 +39,15 @@ export function sentenceOf(film: Film, chain: Chain): string {
   }
 }
 
-/** A warning if too few boards took part in a decision, otherwise empty. Assumes that no board has left the cluster. */
+/** A warning if at most half of the voters or boards took part in a decision, otherwise empty. */
 export function warningOf(film: Film, event: FilmEvent): string {
-  const isDecision =
-    event.kind === "elected" ||
-    event.kind === "commit" ||
-    (event.kind === "answer" && event.operation.outcome === "ok");
-  return !isDecision || isMajority(film, decidersOf(film, event)) ? "" : " That is not a majority.";
+  if (!hasAllMessages(film)) return "";
+  if (event.kind === "elected") {
+    return votesOf(film, event).every(({ granted, voters }) => granted > voters / 2) ? "" : " That is not a majority.";
+  }
+  const isDecision = event.kind === "commit" || event.kind === "answer";
+  const replies = isDecision ? repliersOf(film, event).length : 0;
+  return replies === 0 || replies + 1 > film.bench.boards.length / 2 ? "" : " That is not a majority of the boards.";
 }
 
 /** What is written beside an event; `null` if the picture says enough. */
@@ -53,9 +60,9 @@ export function noteOf(film: Film, event: FilmEvent): string | null {
       return last === null ? "no leader" : `nothing from ${last.leader} for ${last.duration}`;
     }
     case "elected":
-      return film.messages.length === 0 ? "elected" : shareOf(film, decidersOf(film, event), "votes");
+      return film.messages.length === 0 ? "elected" : votesText(votesOf(film, event));
     case "commit":
-      return `saved by ${shareOf(film, decidersOf(film, event), "boards")}`;
+      return film.messages.length === 0 ? "committed" : `committed with ${shareOf(film, event)}`;
     case "request":
       return `${event.operation.client}: ${questionOf(event.operation)}`;
     case "answer":
@@ -68,11 +75,28 @@ export function noteOf(film: Film, event: FilmEvent): string | null {
 function electionSentence(film: Film, event: EventOf<"elected">): string {
   const { board, term } = event;
   const name = nameOf(film, board);
-  const deciders = decidersOf(film, event);
-  const voters = deciders.filter((each) => each !== name);
-  if (voters.length === 0) return `${name} leads in term ${term}. The votes for it were not recorded.`;
-  const votes = `${listed(voters)} ${voters.length === 1 ? "votes" : "vote"} for ${name}.`;
-  return `${votes} With its own vote, it has ${shareOf(film, deciders, "votes")}, and leads in term ${term}.`;
+  const voters = repliersOf(film, event);
+  const votes = votesText(votesOf(film, event));
+  if (voters.length === 0) {
+    return recordedVotesOf(film, event) === undefined
+      ? `${name} leads in term ${term}. The votes for it were not recorded.`
+      : `${name} has ${votes}, and leads in term ${term}.`;
+  }
+  const vote = voters.length === 1 ? "votes" : "vote";
+  return `${listed(voters)} ${vote} for ${name}. In all, it has ${votes}, and leads in term ${term}.`;
+}
+
+/** The votes as the new leader counted them, among the voters of its configuration. */
+function recordedVotesOf(film: Film, { atUs, board }: EventOf<"elected">) {
+  const start = `${nameOf(film, board)} `.toLowerCase();
+  const isOwn = (line: FilmSentence) => line.atUs === atUs && line.text.toLowerCase().startsWith(start);
+  return film.summary.story.find((line) => line.kind === "elected" && isOwn(line))?.votes;
+}
+
+/** Without a record, counts the votes in the film and the board's own. */
+function votesOf(film: Film, event: EventOf<"elected">) {
+  const seen = { granted: repliersOf(film, event).length + 1, voters: film.bench.boards.length };
+  return recordedVotesOf(film, event) ?? [seen];
 }
 
 function timeoutSentence(film: Film, event: EventOf<"timeout">, { after }: Chain): string {
@@ -81,7 +105,7 @@ function timeoutSentence(film: Film, event: EventOf<"timeout">, { after }: Chain
   const why =
     last === null ? `${name} has no leader` : `${name} has received nothing from ${last.leader} for ${last.duration}`;
   const isElected = after.some(({ kind }) => kind === "elected");
-  if (isElected) return `${why}, so it asks for votes, and gets them.`;
+  if (isElected) return `${why}, so it asks for votes, and is elected.`;
   const isAnswered = after.some((each) => each.kind === "message" && each.message.isReply);
   return `${why}, so it asks for votes.${isAnswered || !hasAllMessages(film) ? "" : " No board answers."}`;
 }
@@ -98,31 +122,44 @@ function operationSentence(film: Film, event: EventOf<"request" | "answer">): st
   const { client, fromUs, toUs, outcome, board, entry } = event.operation;
   if (toUs === null) return `${client} still waits for an answer.`;
   if (outcome === "unknown") return `${client} got no answer in time. Its operation may have taken effect, or not.`;
-  if (outcome === "failed") return `${client} was refused. Its operation had no effect.`;
+  if (outcome === "failed") return `${client} was refused: the answer says that its operation had no effect.`;
   const leader = board ?? "The cluster";
-  const deciders = decidersOf(film, event);
-  if (deciders.length === 1) {
-    const how = hasAllMessages(film) ? "without asking other boards" : `after ${milliseconds(toUs - fromUs)}`;
-    return `${leader} answered ${client} ${how}.`;
+  const repliers = repliersOf(film, event);
+  if (repliers.length === 0) {
+    const answered = `${leader} answered ${client} after ${milliseconds(toUs - fromUs)}`;
+    return `${answered}${hasAllMessages(film) ? missingStepOf(film, event.operation) : ""}.`;
   }
-  const majority = shareOf(film, deciders, "boards");
+  const share = shareOf(film, event);
   const hasNewLeader = causesOf(film, event).some((cause) => cause.event.kind === "elected");
   if (hasNewLeader && toUs - fromUs > longUs) {
-    const then = entry === null ? "confirmed that it led" : "had saved the entry";
-    return `${client} waited ${seconds(toUs - fromUs)}: until ${leader} was elected, and ${majority} ${then}.`;
+    const then = entry === null ? "confirmed that it led" : "had acknowledged the entry";
+    return `${client} waited ${seconds(toUs - fromUs)}: until ${leader} was elected, and ${share} ${then}.`;
   }
+  const confirm = repliers.length === 1 ? "confirms" : "confirm";
   return entry === null
-    ? `Before ${leader} answers ${client}, ${listed(deciders.filter((each) => each !== leader))} confirm that it still leads: ${majority}.`
-    : `${leader} answers ${client} as soon as ${majority} have saved the entry: ${listed(deciders)}.`;
+    ? `Before ${leader} answers ${client}, ${listed(repliers)} ${confirm} that it still leads: ${share}.`
+    : `${leader} answers ${client}${acknowledgedBy(film, event, "the entry")}.`;
+}
+
+/** What had not happened when a board answered on its own. Empty for a follower, which confirms nothing itself. */
+function missingStepOf(film: Film, operation: FilmOperation): string {
+  const { board, entry, toUs, fromUs } = operation;
+  if (entry !== null) return commitOf(film, operation) === null ? `, before it had committed entry ${entry}` : "";
+  const spans = film.summary.boards[film.bench.boards.findIndex(({ name }) => name === board)] ?? [];
+  const hasLed = [fromUs, toUs ?? fromUs].every((atUs) => spanAt(spans, atUs).state === "leader");
+  return hasLed && (toUs ?? 0) - fromUs < linkedWithinUs ? ", before any heartbeat was confirmed" : "";
+}
+
+/** ` after pi-1 and pi-2 acknowledge it: with itself, 3 of 5 boards`; empty if the film shows no acknowledgement. */
+function acknowledgedBy(film: Film, event: FilmEvent, entry: string): string {
+  const repliers = repliersOf(film, event);
+  if (repliers.length === 0) return "";
+  const acknowledge = repliers.length === 1 ? "acknowledges" : "acknowledge";
+  return ` after ${listed(repliers)} ${acknowledge} ${entry}: with itself, ${shareOf(film, event)}`;
 }
 
 function milliseconds(us: number): string {
   return `${(us / 1_000).toFixed(1)} ms`;
-}
-
-/** Whether the film contains every message, as films of simulated runs do. */
-function hasAllMessages(film: Film): boolean {
-  return film.messages.length > 0 && messageAt(film, 0).fate !== "unobserved";
 }
 
 function messageSentence(film: Film, message: FilmMessage): string {
@@ -145,7 +182,7 @@ function requestSentence(film: Film, message: FilmMessage): string {
         return `With its first entry, ${from} tells ${to} that it leads in term ${term}.`;
       const [operation, ...others] = operationsIn(film, message);
       if (entries === 0) return `${from} checks up to where the log of ${to} agrees with its own.`;
-      if (operation === undefined) return `${from} sends ${to} ${count(entries, "entry", "entries")} that it lacks.`;
+      if (operation === undefined) return `${from} sends ${to} ${count(entries, "entry", "entries")}.`;
       if (others.length > 0) return `${from} sends ${to} ${entries} entries of clients to save.`;
       return `${from} sends ${to} the entry of ${operation.client} to save: ${questionOf(operation)}.`;
     }
@@ -156,7 +193,7 @@ function requestSentence(film: Film, message: FilmMessage): string {
       return `${from} tells ${to} that it still leads. After ${electionMinMs} ms of silence, ${to} would ask for votes.`;
     }
     case "snapshot":
-      return `${from} sends ${to} a snapshot, because it no longer has the entries that ${to} lacks.`;
+      return `${from} sends ${to} a part of a snapshot, in place of entries that it has compacted.`;
     case "other":
       return film.summary.messageTexts === undefined
         ? `${from} sends ${to} a message about leadership, members or clients.`
@@ -166,25 +203,28 @@ function requestSentence(film: Film, message: FilmMessage): string {
   }
 }
 
-function replySentence(film: Film, { kind, term, isGranted, number, ...message }: FilmMessage): string {
+function replySentence(film: Film, message: FilmMessage): string {
+  const { kind, term, isGranted, number } = message;
   const [from, to] = [nameOf(film, message.from), nameOf(film, message.to)];
   switch (kind) {
     case "preVote":
-      return isGranted
-        ? `${from} has no leader either, and would vote for ${to}.`
-        : `${from} would not vote for ${to}.`;
-    case "vote":
-      return isGranted
-        ? `${from} votes for ${to}. In term ${term}, it votes for no other board.`
-        : `${from} does not vote for ${to}.`;
+      return isGranted ? `${from} would vote for ${to}.` : `${from} would not vote for ${to}.`;
+    case "vote": {
+      if (!isGranted) return `${from} does not vote for ${to}.`;
+      const earlier = earlierVoteOf(film, message);
+      const again = earlier === null ? "" : `, in which it has already voted for ${nameOf(film, earlier)}`;
+      return `${from} votes for ${to} in term ${term}${again}.`;
+    }
     case "append":
       return number === 0
-        ? `${from} lacks earlier entries, and asks ${to} for them.`
-        : `${from} has saved all entries up to ${number}.`;
+        ? `${from} does not accept the entries of ${to}.`
+        : `${from} acknowledges all entries up to ${number}.`;
     case "heartbeat":
-      return `${from} confirms that it follows ${to}.`;
+      return electionOf(film, message.to, term) === null
+        ? `${from} answers ${to} with its own term, ${term}.`
+        : `${from} confirms that ${to} leads term ${term}.`;
     case "snapshot":
-      return `${from} has saved this part of the snapshot.`;
+      return `${from} answers ${to} about its snapshot.`;
     case "other":
       return `${from} answers ${to}.`;
     default:
@@ -204,29 +244,19 @@ function lossSentence({ summary }: Film, { sentUs, endUs }: FilmMessage): string
   return `It never arrives: ${only.kind === "cable" ? `cable ${only.name} is cut` : `${only.name} is down`}.`;
 }
 
-/**
- * The boards that decided an event: the leader or candidate, and those that replied to it. A majority of others may have saved
- * an entry before the leader itself.
- */
-function decidersOf(film: Film, event: FilmEvent): readonly string[] {
+/** The boards whose replies a leader or candidate had received for a decision. */
+function repliersOf(film: Film, event: FilmEvent): readonly string[] {
   const causes = causesOf(film, event).map((cause) => cause.event);
   const commit = causes.find(({ kind }) => kind === "commit");
-  if (commit !== undefined) return decidersOf(film, commit);
-  const others = causes.flatMap((each) =>
+  if (commit !== undefined) return repliersOf(film, commit);
+  return causes.flatMap((each) =>
     each.kind === "message" && each.message.isReply ? [nameOf(film, each.message.from)] : [],
   );
-  if (isMajority(film, others)) return others;
-  const leader = "operation" in event ? event.operation.board : "board" in event ? nameOf(film, event.board) : null;
-  return leader === null ? others : [leader, ...others];
 }
 
-function isMajority({ bench }: Film, boards: readonly string[]): boolean {
-  return boards.length > bench.boards.length / 2;
-}
-
-/** `3 of 5 boards`. */
-function shareOf({ bench }: Film, boards: readonly string[], what: string): string {
-  return `${boards.length} of ${bench.boards.length} ${what}`;
+/** The deciding board and those that replied: `3 of 5 boards`. */
+function shareOf(film: Film, event: FilmEvent): string {
+  return `${repliersOf(film, event).length + 1} of ${film.bench.boards.length} boards`;
 }
 
 function nameOf({ bench }: Film, board: number): string {
