@@ -76,7 +76,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     const page = await open(`${address}#five-boards/cut-leader?seed=6&at=5.6`);
     const { x = 0, y = 0, height = 0 } = (await button(page, /^pi-4 leads/).boundingBox()) ?? {};
     await page.mouse.click(x - 30, y + height / 2);
-    await headline(page, "vote for pi-4. With its own vote, it has 3 of 5 votes").waitFor();
+    await headline(page, "vote for pi-4. In all, it has 3 of 5 votes").waitFor();
     await page.keyboard.press("Escape");
     await headline(page, "Clients get answers again").waitFor();
     await page.keyboard.press("e");
@@ -314,8 +314,26 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await page.getByRole("dialog").getByText("target: pi-1").first().waitFor();
   });
 
-  test("given a search for a wrong answer, when its dialog is closed, then the search ends", async () => {
+  test("given any run, when the user breaks a rule, then a run that fails is opened, also from its address", async () => {
     const page = await open(address);
+    await button(page, "break a rule").click();
+    await button(page, /^takes-half-for-a-majority wrong answer/).click();
+    await headline(page, "wrong answer").waitFor();
+    await button(page, "break a rule").click();
+    await button(page, /^keeps-half-a-multi broken invariant/).click();
+    await headline(page, "a multi takes effect completely or not at all").waitFor();
+    await expect.poll(() => page.url()).toContain("mutant=keeps-half-a-multi");
+    const other = await open(page.url());
+    await headline(other, "a multi takes effect completely or not at all").waitFor();
+    await button(other, "break a rule").click();
+    await button(other, "Follow all rules again").click();
+    await other.getByRole("heading", { name: "Valid so far" }).waitFor();
+  });
+
+  test("given a search for a failing run, when its dialog is closed, then the search ends", async () => {
+    const page = await open(address);
+    // The search cannot end without its worker.
+    await page.route("**/whole-worker.js", () => undefined);
     await button(page, "break a rule").click();
     const dialog = page.getByRole("dialog");
     await dialog.getByRole("listitem").getByRole("button").first().click();

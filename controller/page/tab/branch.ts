@@ -29,9 +29,11 @@ export function withSummaryOnly({ run, film }: Branch): Branch {
 const consequencesUs = 1_500_000;
 const markUs = 200_000;
 
-/** The best moment to open a finished run at: just after the wrong answer or failure, or else the first fault. */
+/** The best moment to open a finished run at: just after the wrong answer, at the failure, or after the first fault. */
 export function openingUs({ summary: { contradiction, failure, story, endUs } }: Film): number {
-  const wrong = contradiction ?? failure;
   const faultUs = story.find(({ kind }) => kind === "fault")?.atUs ?? 0;
-  return Math.min(wrong === null ? faultUs + consequencesUs : wrong.atUs + markUs, endUs);
+  return Math.min(
+    contradiction === null ? (failure?.atUs ?? faultUs + consequencesUs) : contradiction.atUs + markUs,
+    endUs,
+  );
 }

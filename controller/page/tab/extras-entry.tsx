@@ -10,6 +10,7 @@ import { Comparison } from "./compare/comparison.tsx";
 import { Service } from "./coordination/panel.tsx";
 import { Editor } from "./editor.tsx";
 import type { DialogsProps, Extras } from "./extras.ts";
+import { withExposingExperiments } from "./failing-runs.ts";
 import { followBench } from "./follow-bench.ts";
 import { Legend } from "./legend.tsx";
 import { drawMessageTexts } from "./message-texts.ts";
@@ -34,7 +35,7 @@ function Dialogs(props: DialogsProps) {
 }
 
 const program: Extras = {
-  ...{ Dialogs, BoardMenu, Comparison, Service },
+  ...{ Dialogs, BoardMenu, Comparison, Service, withExposingExperiments },
   ...{ pickEvent, explain, explainLast, drawExplanation, drawMessageTexts, planSide, followBench },
 };
 Object.assign(globalThis, { adriftExtras: program });

@@ -10,6 +10,7 @@ import type { drawExplanation } from "./cause/draw.ts";
 import type { explain } from "./cause/explanation.ts";
 import type { explainLast } from "./cause/last.ts";
 import type { pickEvent } from "./cause/pick.ts";
+import type { withExposingExperiments } from "./failing-runs.ts";
 import type { followBench } from "./follow-bench.ts";
 import type { Row } from "./layout.ts";
 import { loadScript, loadStyle } from "./load-script.ts";
@@ -25,6 +26,7 @@ export type Extras = {
   readonly pickEvent: typeof pickEvent;
   readonly explain: typeof explain;
   readonly explainLast: typeof explainLast;
+  readonly withExposingExperiments: typeof withExposingExperiments;
   readonly planSide: typeof planSide;
   readonly followBench: typeof followBench;
   readonly drawExplanation: typeof drawExplanation;

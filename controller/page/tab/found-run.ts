@@ -10,8 +10,14 @@ export function hasRunOf({ stored }: RunAddress, { contained }: Ready): boolean 
   return stored === null || contained.some(({ run }) => run.name === stored);
 }
 
+/** Whether an address names an experiment that is not offered. It may be one that exposes a mutant. */
+export function lacksExperiment({ stored, experiment }: RunAddress, { experiments }: Ready): boolean {
+  return stored === null && experiments.every(({ name }) => name !== experiment);
+}
+
 /** Finds the run for an address. Unknown names fall back to the first bench, the first experiment and no mutant. */
-export function findRun(address: RunAddress, { benches, experiments, mutants, contained }: Ready): FoundRun {
+export function findRun(address: RunAddress, ready: Ready): FoundRun {
+  const { benches, experiments, mutants, contained } = ready;
   const { seed, electionMs, acts } = address;
   const mutant = mutants.find(({ name }) => name === address.mutant)?.name ?? null;
   const stored = contained.find(({ run }) => run.name !== undefined && run.name === address.stored);
@@ -20,7 +26,8 @@ export function findRun(address: RunAddress, { benches, experiments, mutants, co
   const experiment = experiments.find(({ name }) => name === address.experiment) ?? experiments[0];
   if (bench === undefined || experiment === undefined) throw new Error("The page contains no bench or no experiment.");
   const timed = electionMs === null ? bench : withElectionTimeout(bench, electionMs);
-  return { run: { bench: timed, experiment, seed, mutant, acts }, film: null };
+  const conditions = ready.conditions?.[experiment.name];
+  return { run: { bench: timed, experiment, seed, mutant, acts, ...(conditions && { conditions }) }, film: null };
 }
 
 export function addressOf({ bench, experiment, name, seed, mutant, acts }: RunDescription, ready: Ready): RunAddress {

@@ -115,7 +115,7 @@ function Choices({ player, branch: { run }, ready, onOpen }: HeadProps) {
       <button type="button" class="quiet" onClick={() => player.ui.dialog("compare")}>
         compare
       </button>
-      {isServed && (
+      {isServed && run.conditions === undefined && (
         <button type="button" class="quiet" onClick={() => player.ui.dialog("editor")}>
           edit
         </button>

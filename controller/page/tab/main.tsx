@@ -7,10 +7,10 @@ import { App } from "./app.tsx";
 import { font } from "./drawing.ts";
 import { Engine, type WorkerScript } from "./engine.ts";
 import { withExtras } from "./extras.ts";
-import { addressOf, findRun, hasRunOf } from "./found-run.ts";
+import { addressOf, findRun, hasRunOf, lacksExperiment } from "./found-run.ts";
 import { pressKey } from "./keys.ts";
 import { Player } from "./player.ts";
-import { type FoundRun, readOpened, readReady } from "./ready.ts";
+import { type FoundRun, type Ready, readOpened, readReady } from "./ready.ts";
 
 const ready = readReady();
 const root = document.getElementById("page") ?? document.body;
@@ -52,7 +52,11 @@ function startWorker(script: WorkerScript): Worker {
 /** Opens the view of an address. */
 function open(address: Address, offered = ready): void {
   if (address.spanUs !== null) player.showSpan(address.spanUs);
-  show(findRun(address, offered), address.atUs, address.beside === null ? null : findRun(address.beside, offered));
+  const { atUs, beside } = address;
+  const showAmong = (all: Ready): void => show(findRun(address, all), atUs, beside && findRun(beside, all));
+  if ([address, beside].some((each) => each !== null && lacksExperiment(each, offered))) {
+    void withExtras(player, ({ withExposingExperiments }) => showAmong(withExposingExperiments(offered)));
+  } else showAmong(offered);
 }
 
 /** Shows a run, at the moment that explains it best if `atUs` is `null`, and another one beside it. */
@@ -148,7 +152,8 @@ requestAnimationFrame(onFrame);
 const onOpen: ComponentProps<typeof App>["onOpen"] = (choice) => {
   // The user may have edited the current experiment.
   const edited = player.run === null ? [] : [player.run.experiment];
-  const offered = { ...ready, experiments: [...edited, ...ready.experiments] };
+  const conditions = player.run === null ? {} : { [player.run.experiment.name]: player.run.conditions };
+  const offered = { ...ready, experiments: [...edited, ...ready.experiments], conditions };
   open({ ...currentAddress(), stored: null, acts: [], atUs: usual.atUs, beside: null, ...choice }, offered);
   player.isPlaying.value = true;
 };

@@ -2,6 +2,7 @@
 
 import type { Bench } from "../../../hardware/model.ts";
 import type { Experiment } from "../../experiment/model.ts";
+import type { Conditions } from "../../experiment/session.ts";
 import type { FilmPart } from "../film/film.ts";
 import type { OpenedRun } from "../film/opened.ts";
 import type { RunDescription } from "../worker/protocol.ts";
@@ -12,6 +13,8 @@ export type FoundRun = { readonly run: RunDescription; readonly film: FilmPart |
 export type Ready = {
   readonly benches: readonly Bench[];
   readonly experiments: readonly Experiment[];
+  /** By the name of an experiment from a campaign: the conditions under which it runs. */
+  readonly conditions?: { readonly [Name in string]?: Conditions | undefined };
   /** The rules that can be broken, and what follows from that. */
   readonly mutants: readonly { readonly name: string; readonly consequence: string }[];
   /** The stored runs that the page contains: none, one, or two to compare. */
@@ -29,7 +32,7 @@ export type OpenRun = (choice: {
 
 /** Reads what the page offers. Benches and experiments of contained runs come first, since an address may name them. */
 export function readReady(): Ready {
-  const ready = readJson("ready") as Omit<Ready, "contained">;
+  const ready = readOffered();
   const opened = [readOpened(), readJson("beside") as OpenedRun | null];
   const contained = opened.flatMap((each) => (each === null || each.kind === "live" ? [] : [{ film: null, ...each }]));
   const runs = contained.map(({ run }) => run);
@@ -39,6 +42,11 @@ export function readReady(): Ready {
     experiments: unique([...runs.map(({ experiment }) => experiment), ...ready.experiments]),
     contained,
   };
+}
+
+/** Reads what every page offers. */
+export function readOffered(): Omit<Ready, "contained"> {
+  return readJson("ready") as Omit<Ready, "contained">;
 }
 
 /** Removes duplicates by name, keeping the first. */

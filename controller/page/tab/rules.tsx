@@ -1,54 +1,44 @@
-/** The rules of Raft that the user can break. The page then looks for a run in which a client gets a wrong answer. */
+/** The rules that the user can break. The page then opens a run that fails because of that. */
 
 import { useEffect, useState } from "preact/hooks";
-import type { Branch } from "./branch.ts";
+import { count } from "../../words.ts";
 import { Dialog } from "./dialog.tsx";
-import type { Player } from "./player.ts";
-import type { OpenRun, Ready } from "./ready.ts";
+import type { DialogsProps } from "./extras.ts";
+import { failingStarts, findFailingRun, type Progress } from "./failing-runs.ts";
+import type { FailingStart } from "./failing-start.ts";
+import { readOffered } from "./ready.ts";
 
-type RulesProps = {
-  readonly player: Player;
-  readonly branch: Branch;
-  readonly ready: Ready;
-  readonly onOpen: OpenRun;
-};
+const noProgress: Progress = { tried: 0, isOver: false, run: null };
+/** How much time the strip shows before a failure. */
+const spanUs = 3_200_000;
 
-/** How many seeds are tried before the search is given up. */
-const seedsMax = 500;
-
-export function Rules({ player, branch, ready, onOpen }: RulesProps) {
-  const [wanted, setWanted] = useState<string | null>(null);
-  const [tried, setTried] = useState(0);
+export function Rules({ player, branch, ready, onOpen }: DialogsProps) {
+  const [wanted, setWanted] = useState<FailingStart | null>(null);
+  const [progress, setProgress] = useState(noProgress);
   const isOpen = player.ui.shownDialog.value === "rules";
   useEffect(() => {
     if (!isOpen) setWanted(null);
   }, [isOpen]);
   useEffect(() => {
     if (wanted === null) return;
-    setTried(0);
-    const run = { ...branch.run, mutant: wanted, seed: 1, acts: [] };
-    return player.engine.trySeeds({ type: "search", run, count: seedsMax, wanted: "wrong answer" }, (message) => {
-      if (message.type !== "searched") return;
-      setTried(message.seed);
-      if (message.failure !== "wrong answer") return;
-      setWanted(null);
+    setProgress(noProgress);
+    // Not `ready`, in which a stored run's experiment replaces the ready one of the same name.
+    return findFailingRun(player.engine, wanted, readOffered(), (now) => {
+      setProgress(now);
+      if (now.run === null) return;
       player.ui.dialog(null);
-      onOpen({ seed: message.seed, mutant: wanted });
+      player.isPlaying.value = false;
+      player.showSpan(spanUs);
+      player.compare(null);
+      player.open(now.run, null);
     });
   }, [wanted]);
   return (
     <Dialog player={player} name="rules" title="Break a rule">
       <p>
-        Choose a rule that the boards will not follow. The page tries one seed after the other with{" "}
-        {branch.run.experiment.name}, until a client gets a wrong answer.
+        Choose a rule that the boards will not follow. The page simulates a run that exposes it, and stops at a client's
+        wrong answer or, if no experiment shows one, at the broken invariant.
       </p>
-      {wanted !== null && (
-        <p role="status">
-          {tried < seedsMax
-            ? `${wanted}: ${tried} seeds tried, all answers correct so far.`
-            : `${wanted}: no wrong answer in ${seedsMax} seeds. Try it with another experiment.`}
-        </p>
-      )}
       <ul class="rules">
         {branch.run.mutant !== null && (
           <li>
@@ -63,14 +53,22 @@ export function Rules({ player, branch, ready, onOpen }: RulesProps) {
             </button>
           </li>
         )}
-        {ready.mutants.map(({ name, consequence }) => (
-          <li key={name}>
-            <button type="button" aria-pressed={wanted === name} onClick={() => setWanted(name)}>
-              <strong>{name}</strong> {consequence}
+        {failingStarts.map((start) => (
+          <li key={start.mutant}>
+            <button type="button" aria-pressed={wanted === start} onClick={() => setWanted(start)}>
+              <strong>{start.mutant}</strong> <small>{start.shows}</small>
+              <br />
+              {ready.mutants.find(({ name }) => name === start.mutant)?.consequence}
             </button>
+            {wanted === start && <p role="status">{statusOf(progress)}</p>}
           </li>
         ))}
       </ul>
     </Dialog>
   );
+}
+
+function statusOf({ tried, isOver, run }: Progress): string {
+  if (isOver && run === null) return `None of ${count(tried, "seed")} fails. "adrift fuzz --mutant" searches further.`;
+  return tried === 0 || isOver ? "Simulating…" : `Searching: ${count(tried, "seed")} tried.`;
 }
