@@ -133,7 +133,7 @@ it.each([
 
 it("given a new holder whose token is not greater, then the story names both tokens", () => {
   const holds = (atUs: number, client: string, token: number) =>
-    ({ atUs, kind: "lock", client, lock: "a", change: { type: "holds", token, path: "/locks/a/1" } }) as const;
+    ({ atUs, kind: "lock", client, board: "pi-1", lock: "a", change: { type: "holds", token, path: "/a" } }) as const;
   const { chronicle } = run("duration: 1s", 1);
   const [, second] = lockStoryOf({ ...chronicle, lockEvents: [holds(1, "c1", 7), holds(2, "c2", 3)] });
   expect(second?.text).toContain("c2 gets the lock, with the token 3, after 7");

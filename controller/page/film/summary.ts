@@ -7,7 +7,6 @@ import type { Finding } from "../../analysis/judge.ts";
 import { describeTogether } from "../../check/explain.ts";
 import type { Operation } from "../../check/operations.ts";
 import { storyOf } from "../../report/story.ts";
-import { capitalized } from "../../words.ts";
 import type { ClientEntries } from "./client-entries.ts";
 import type { FilmContradiction, FilmFailure, FilmOutage, FilmSpan, FilmSummary } from "./film.ts";
 import type { FilmOperation } from "./operation-list.ts";
@@ -36,7 +35,7 @@ export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[
 /** The first failure that is independent of the clients. One without a time was found at the end. */
 export function failureOf([finding]: readonly Finding[], endUs: number): FilmFailure | null {
   if (finding === undefined) return null;
-  return { atUs: finding.atUs ?? endUs, text: `${capitalized(finding.by)}: ${finding.detail}` };
+  return { atUs: finding.atUs ?? endUs, text: `Broken: “${finding.by}”. ${finding.detail}` };
 }
 
 /** Converts operations. Open ones have the outcome `open`. */

@@ -2,7 +2,7 @@
 
 import type { FailureKind, RunDescription } from "../worker/protocol.ts";
 import type { Engine } from "./engine.ts";
-import { type FailingStart, runOf } from "./failing-start.ts";
+import { type FailingStart, type Offered, runOf } from "./failing-start.ts";
 import starts from "./failing-starts.json" with { type: "json" };
 import type { Ready } from "./ready.ts";
 
@@ -19,7 +19,7 @@ export type Progress = { readonly tried: number; readonly isOver: boolean; reado
 export function findFailingRun(
   engine: Pick<Engine, "trySeeds">,
   start: FailingStart,
-  ready: Pick<Ready, "benches" | "experiments">,
+  ready: Offered,
   onProgress: (progress: Progress) => void,
 ): () => void {
   const run = runOf(start, ready);

@@ -1,9 +1,9 @@
 /** Where the search for a failing run of a mutant starts. */
 
+import type { Bench } from "../../../hardware/model.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { Conditions } from "../../experiment/session.ts";
 import type { FailureKind, RunDescription } from "../worker/protocol.ts";
-import type { Ready } from "./ready.ts";
 
 /** A run that failed when `npm run page:failing-starts` last ran. After a change of the core, a later seed fails. */
 export type FailingStart = {
@@ -16,8 +16,11 @@ export type FailingStart = {
   readonly conditions?: Conditions;
 };
 
+/** The ready benches and experiments. */
+export type Offered = { readonly benches: readonly Bench[]; readonly experiments: readonly Experiment[] };
+
 /** @throws {Error} if its bench or experiment is not among the ready ones. */
-export function runOf(start: FailingStart, ready: Pick<Ready, "benches" | "experiments">): RunDescription {
+export function runOf(start: FailingStart, ready: Offered): RunDescription {
   const { mutant, seed, conditions } = start;
   const bench = ready.benches.find(({ name }) => name === start.bench);
   const experiment =
