@@ -32,8 +32,8 @@ const markUs = 200_000;
 /** The best moment to open a finished run at: just after the wrong answer, at the failure, or after the first fault. */
 export function openingUs({ summary: { contradiction, failure, story, endUs } }: Film): number {
   const faultUs = story.find(({ kind }) => kind === "fault")?.atUs ?? 0;
-  return Math.min(
-    contradiction === null ? (failure?.atUs ?? faultUs + consequencesUs) : contradiction.atUs + markUs,
-    endUs,
-  );
+  if (contradiction === null) return Math.min(failure?.atUs ?? faultUs + consequencesUs, endUs);
+  // The next sentence would replace the one about the wrong answer.
+  const nextUs = story.find(({ atUs }) => atUs > contradiction.atUs)?.atUs ?? Number.POSITIVE_INFINITY;
+  return Math.min(contradiction.atUs + markUs, nextUs - 1, endUs);
 }
