@@ -153,6 +153,7 @@ function checkExample({ language, text }: Block, fileName: string): void {
     case "jsonl":
       checkHistory(eventsIn(text, fileName));
       return;
+    case "edn":
     case "py":
     case "go":
       // The commands after it run it, or the system test of adrift test.
