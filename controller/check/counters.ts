@@ -27,12 +27,14 @@ export function checkCounter(calls: readonly Call[], { adds, reads }: CounterHis
   const unknown = adds.filter(({ call }) => call.outcome === "info");
   const sum = acknowledged.reduce((total, { delta }) => total + delta, 0);
   const isPossible = possibleSums(sum, unknown);
-  for (const { value, call } of reads) {
-    if (finals.get(call.node) !== call || isPossible(value)) continue;
+  const last = reads.filter(({ call }) => finals.get(call.node) === call);
+  const right = last.find(({ value }) => isPossible(value));
+  for (const { value, call } of last) {
+    if (isPossible(value)) continue;
     const reason =
       `${call.node} reports ${value} in the end, but the ${acknowledged.length} acknowledged operations add up to ${sum}` +
       `${unknown.length === 0 ? "" : `, and no subset of the ${unknown.length} with an unknown outcome explains the difference`}. ` +
-      `${adviceFor(value, sum, adds)}`;
+      (right === undefined ? adviceFor(value, sum, adds) : adviceIfStale(right.call.node));
     return broken(name, reason, [call]);
   }
   return (
@@ -57,6 +59,13 @@ function checkBounds({ adds, reads }: CounterHistory): Judged | null {
     return broken(name, reason, [call]);
   }
   return null;
+}
+
+function adviceIfStale(rightNode: string): string {
+  return (
+    `${rightNode} has the sum. Is a change lost, or counted twice when a message is repeated? If the node reads from seq-kv: that may ` +
+    "answer from an old state until the node writes a new value there."
+  );
 }
 
 function adviceFor(value: number, sum: number, adds: CounterHistory["adds"]): string {
