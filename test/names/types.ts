@@ -47,11 +47,15 @@ export class Types {
     return ownerOf(members);
   }
 
-  /** The values that a module prints with `JSON.stringify` in a template. */
+  /** The values that a module prints with `JSON.stringify` or `stringifyExact` in a template. */
   documentsOf(file: string): readonly Owner[] {
     const documents: Owner[] = [];
     const visit = (node: Node, isInTemplate: boolean): void => {
-      if (isInTemplate && isCallExpression(node) && node.expression.getText() === "JSON.stringify") {
+      if (
+        isInTemplate &&
+        isCallExpression(node) &&
+        /^(JSON\.stringify|stringifyExact)$/.test(node.expression.getText())
+      ) {
         const [value] = node.arguments;
         if (value !== undefined) documents.push(...this.#ownersOf(this.#project.checker.getTypeAtLocation(value)));
       }
