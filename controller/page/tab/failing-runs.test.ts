@@ -81,10 +81,10 @@ describe("given a start that no longer fails as it did", () => {
   };
 
   test("then later seeds are tried", () => {
-    const start = { ...endingAt(170_000), shows: "broken invariant" } as const;
-    const seeds = Array.from({ length: 20 }, (_, seed) => seed);
-    const passing = seeds.find((seed) => search({ ...start, seed }, 1).run === null) ?? expect.unreachable();
-    const { tried, run } = search({ ...start, seed: passing });
+    const { run: known, film } = open("takes-half-for-a-majority");
+    const failureUs = film.summary.failure?.atUs ?? expect.unreachable();
+    // The known seed ends just before its failure, and others elect their leader sooner.
+    const { tried, run } = search({ ...endingAt(failureUs - 1), seed: known.seed, shows: "broken invariant" });
     expect(tried).toBeGreaterThan(1);
     expect(filmed(run ?? expect.unreachable()).film.summary.failure).not.toBeNull();
   });
