@@ -19,7 +19,7 @@ const key = "x";
 export function registerCheck(promise: RegisterPromise): Check {
   return surpriseCheck({
     program: (learner, isShown) => learnersProgram(learner, (node) => startNode(learner, node, isShown)),
-    cases,
+    cases: cases[promise],
     draw: drawCase,
     judge: (run) => judge(run, promise),
     narrator: registerNarrator,
@@ -35,27 +35,34 @@ function caseOf(...clients: SmallCase["clients"]): SmallCase {
   return { ...registerCase, clients, holdsOwnMessages: true, isRoutine: ({ body }) => body.type === "answer" };
 }
 
-const cases: readonly [SearchedCase, ...SearchedCase[]] = [
-  // One write and two reads. What the reads return does not depend on the writer's own question.
-  {
-    ...registerCase,
-    isRoutine: (message) => message.body.type === "answer" || (message.src === "n1" && !isCopy(message)),
-    surprisesMax: 3,
-  },
-  // Later writes replace earlier ones: at the same node, and at one whose name loses a tie.
-  { ...caseOf([write("n3", "A"), write("n3", "B"), read("n1"), write("n1", "C"), read("n3")]), surprisesMax: 1 },
-  // Two writes at the same time get the same number.
-  { ...caseOf([write("n1", "A")], [write("n3", "B"), read("n1"), read("n3"), read("n2")]), surprisesMax: 2 },
-  // The writer has only its own copy, and the last reader cannot reach it.
-  {
-    ...caseOf([write("n1", "new")], [read("n2", 3), read("n3")]),
-    isAlwaysLate: (message) =>
-      message.src === "n1" ? isCopy(message) && message.dest !== "n1" : message.src === "n3" && message.dest === "n1",
-    surprisesMax: 2,
-  },
-  // A write must not end before a majority has it.
-  { ...caseOf([write("n1", "new"), read("n3")]), surprisesMax: 2 },
-];
+/** One write and two reads. What the reads return does not depend on the writer's own question. */
+const oneWrite: SearchedCase = {
+  ...registerCase,
+  isRoutine: (message) => message.body.type === "answer" || (message.src === "n1" && !isCopy(message)),
+  surprisesMax: 3,
+};
+
+const cases: Record<RegisterPromise, readonly [SearchedCase, ...SearchedCase[]]> = {
+  majority: [
+    { ...oneWrite, surprisesMax: 2 },
+    // Later writes replace earlier ones: at the same node, and at one whose name loses a tie.
+    { ...caseOf([write("n3", "A"), write("n3", "B"), read("n1"), write("n1", "C"), read("n3")]), surprisesMax: 1 },
+    // A write must not end before a majority has it.
+    { ...caseOf([write("n1", "new"), read("n3")]), surprisesMax: 2 },
+  ],
+  atomic: [
+    oneWrite,
+    // Only the writer has the new copy, and the last reader cannot reach it.
+    {
+      ...caseOf([write("n1", "new")], [read("n2", 3), read("n3")]),
+      isAlwaysLate: (message) =>
+        message.src === "n1" ? isCopy(message) && message.dest !== "n1" : message.src === "n3" && message.dest === "n1",
+      surprisesMax: 2,
+    },
+    // Two writes at the same time get the same number.
+    { ...caseOf([write("n1", "A")], [write("n3", "B"), read("n1"), read("n3"), read("n2")]), surprisesMax: 2 },
+  ],
+};
 
 /** Each node has one client, so that it runs one write at a time. */
 function drawCase(random: Random): SmallCase {

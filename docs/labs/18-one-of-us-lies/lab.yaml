@@ -27,6 +27,14 @@ checks:
       - "They can compare: when n1's message arrives, send an echo of it to all nodes, `tellAll({ kind: \"echo\", message })`. Echo only the first one."
       - "Deliver when enough different nodes have sent the same echo. With two groups of three among four nodes, at least one honest node is in both, and it has echoed only one message."
     mistakes:
+      counts-notes:
+        when: '(n4 sends .*)\n\1'
+        hint: |
+          The liar has sent the same note again, and it has counted again. What must you count instead of notes?
+      trusts-any-sender:
+        when: n4 sends n\d the message
+        hint: |
+          n4 has sent a message of its own, and a node took it for that of n1. What does `receive` get besides the note?
       two-echoes:
         code: size >= 2|size > 1|size === 2
         when: different messages|n1 is honest

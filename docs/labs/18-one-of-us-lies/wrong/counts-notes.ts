@@ -1,4 +1,4 @@
-// fails: consistent, hint: 1
+// fails: consistent, hint: counts-notes
 import type { Node, Note } from "adrift-raft/labs";
 
 export default function tell(_node: Node, tellAll: (note: Note) => void, deliver: (message: string) => void) {

@@ -1,4 +1,4 @@
-// fails: consistent, hint: 1
+// fails: consistent, hint: trusts-any-sender
 import type { Node, Note } from "adrift-raft/labs";
 
 export default function tell(_node: Node, tellAll: (note: Note) => void, deliver: (message: string) => void) {
