@@ -58,11 +58,12 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
 
   test.each(isThorough ? mistakesIn(lab) : [])(
     "given the mistake $name, then its hint is shown",
-    async ({ name, source, check, hint }) => {
+    async ({ name, source, check, hint, needsLargerCase }) => {
       const code = await bundled(lab, `wrong/${name}`);
       const began = process.cpuUsage();
       const failure: LabFailure | null =
-        gradeOf(checks, code).failure ?? withoutMistake(trySeeds(code, checks, 1, (seeds) => seeds < 1_000)).failure;
+        (needsLargerCase ? null : gradeOf(checks, code).failure) ??
+        withoutMistake(trySeeds(code, checks, 1, (seeds) => seeds < 1_000)).failure;
       const { user, system } = process.cpuUsage(began);
       expect(failure?.check).toBe(check);
       expect(failure && hintsFor(lab, failure, source)[0]?.name, failure?.problem).toBe(hint);
@@ -92,8 +93,9 @@ function otherAnswersIn({ path, file }: Lab): readonly string[] {
 function mistakesIn({ path }: Lab) {
   return readdirSync(join(path, "wrong")).map((name) => {
     const source = readFileSync(join(path, "wrong", name), "utf8");
-    const [, check, hint] = /^(?:\/\/|#) fails: ([\w-]+), hint: ([\w-]+)$/m.exec(source) ?? [];
-    return { name, source, check, hint };
+    const [, check, hint, larger] =
+      /^(?:\/\/|#) fails: ([\w-]+), hint: ([\w-]+)(, in a larger case)?$/m.exec(source) ?? [];
+    return { name, source, check, hint, needsLargerCase: larger !== undefined };
   });
 }
 

@@ -25,21 +25,11 @@ function honestSender(message: string, messages: LyingCase["messages"]): LyingCa
   return { ids, liar: "n4", messages, request: { node: "n1", body: { type: "broadcast", message } } };
 }
 
-const honestSenders: readonly LyingCase[] = [
-  honestSender("A", notesOf(["echo", "ready"])),
-  // The liar claims to be the sender.
-  honestSender(
-    "B",
-    allKinds.map((kind) => [{ kind, message: "A" }]),
-  ),
-  // The liar repeats a note.
-  ...(["echo", "ready"] as const).map((kind) =>
-    honestSender(
-      "A",
-      Array.from({ length: 3 }, () => [{ kind, message: "B" }]),
-    ),
-  ),
-];
+/** What the liar sends all nodes while n1 sends "B": it claims to be the sender, or repeats a note. */
+const boldLies = [["message"], ["echo", "echo", "echo"], ["ready", "ready", "ready"]].map((kinds): Lie => {
+  const notes = kinds.map((kind) => ({ kind, message: "A" }));
+  return new Map(["n1", "n2", "n3"].map((id) => [id, notes]));
+});
 
 /** One run is short, and few lies matter. */
 const liesPerSeed = 10;
@@ -66,13 +56,18 @@ export function lieCheck(all: boolean): Check {
   }
   return {
     search(learner) {
-      let lies = 0;
-      for (const lying of [...honestSenders, lyingSender]) {
+      let lies = boldLies.length;
+      // The second promise adds nothing for an honest sender.
+      for (const lying of all ? [lyingSender] : [honestSender("A", notesOf(["echo", "ready"])), lyingSender]) {
         const search = findLie(programOf(learner), lying, (views) => judge(lying, views));
         lies += search.lies;
         if (search.failure === null) continue;
         const found = "the smallest lie that does this";
         return { summary: found, failure: failureOfLie(learner, lying, search.failure.lie, found) };
+      }
+      for (const lie of boldLies) {
+        const failure = failureOfLie(learner, honestSender("B", []), lie, "the same lie to all nodes");
+        if (failure !== null) return { summary: failure.found, failure };
       }
       return { summary: `holds against all ${count(lies, "lie")}`, failure: null };
     },

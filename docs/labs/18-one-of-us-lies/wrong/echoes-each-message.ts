@@ -1,4 +1,4 @@
-// fails: agreement, hint: 1
+// fails: agreement, hint: 1, in a larger case
 import type { Node, Note } from "adrift-raft/labs";
 
 export default function tell(_node: Node, tellAll: (note: Note) => void, deliver: (message: string) => void) {
