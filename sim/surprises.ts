@@ -317,7 +317,7 @@ class SurprisingRun {
   #surpriseNode(id: string, flights: readonly Flight[], notable: readonly Flight[]): void {
     // A majority survives.
     const mayDie = this.#dead.size < Math.floor((this.#small.ids.length - 1) / 2);
-    // A later turn might be saved and never show in the log, so a judge could not tell what the node has done.
+    // A later turn might be saved and never show in the log, so a judge would miss what the node has done.
     const mayRestart = !this.#world.hasUnsentTurns(id) && (this.#small.restarting?.includes(id) ?? true);
     const isPossible = { dies: mayDie, restarts: mayRestart };
     const kinds = (["dies", "restarts"] as const).filter((kind) => this.#has(kind) && isPossible[kind]);
