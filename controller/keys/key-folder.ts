@@ -7,9 +7,10 @@
  */
 
 import { X509Certificate } from "node:crypto";
-import { mkdirSync, readFileSync, statSync } from "node:fs";
+import { mkdirSync, statSync } from "node:fs";
 import { isIP } from "node:net";
 import { platform } from "../../device/board/platform.ts";
+import { readTextFile } from "../../device/board/text-file.ts";
 import { errorCode } from "../../device/errors.ts";
 import { commonNameOf, keyFiles } from "../../device/mqtt/read-keys.ts";
 import { shellWord } from "../../device/printable.ts";
@@ -151,7 +152,7 @@ function read(folder: string, name: string): StoredKeys {
 
 function textOrNull(path: string): string | null {
   try {
-    return readFileSync(path, "utf8");
+    return readTextFile(path);
   } catch (error) {
     if (errorCode(error) === "ENOENT") return null;
     throw error;

@@ -1,6 +1,6 @@
 /** Stores a trial of a learner's nodes in a folder under `runs/`, beside the runs of experiments. */
 
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../device/errors.ts";
 import { stringifyExact } from "../../device/node/exact-json.ts";
@@ -95,11 +95,11 @@ export type StoredTrial = {
 
 /** Reads a stored trial. Returns `null` if the folder contains another kind of run. @throws {UserError} if a file is missing */
 export function readTrial(path: string): StoredTrial | null {
-  const file = join(path, runFiles.record);
-  // `readRunFolder` reports all other problems.
-  if (!existsSync(file) || !readFileSync(file, "utf8").includes('"kind": "program"')) return null;
-  const record: TrialRecord = JSON.parse(readFileSync(file, "utf8"));
   const read = (name: keyof typeof runFiles) => readFrom(path, runFiles[name]);
+  // `readRunFolder` reports all other problems.
+  const text = existsSync(join(path, runFiles.record)) ? read("record") : "";
+  if (!text.includes('"kind": "program"')) return null;
+  const record: TrialRecord = JSON.parse(text);
   const readIfAny = (name: "experiment" | "bench"): TextFile | null =>
     existsSync(join(path, runFiles[name])) ? { name: join(path, runFiles[name]), text: read(name) } : null;
   return {

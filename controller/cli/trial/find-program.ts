@@ -1,11 +1,13 @@
 /** Finds the program that runs on the nodes: a command, or a file with a program for this process. */
 
-import { accessSync, closeSync, constants, existsSync, openSync, readFileSync, readSync, statSync } from "node:fs";
+import { accessSync, closeSync, constants, existsSync, openSync, readSync, statSync } from "node:fs";
 import { extname, resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
+import { readTextFile } from "../../../device/board/text-file.ts";
 import type { ProgramCommand } from "../../benches/programs/program-process.ts";
 import { commandText } from "../../command-text.ts";
 import { adrift } from "../../invocation.ts";
+import { codeBytesMax } from "../../labs/bundle.ts";
 import { UserError } from "../../shell.ts";
 
 /** The interpreter command for each file extension. */
@@ -46,7 +48,8 @@ export function isModule(words: readonly string[], folder: string): boolean {
   const [name = ""] = words;
   if (words.length !== 1 || !/\.[cm]?[jt]s$/.test(name)) return false;
   const stats = statSync(resolve(folder, name), { throwIfNoEntry: false });
-  return stats?.isFile() === true && /^export default\b/m.test(readFileSync(resolve(folder, name), "utf8"));
+  if (stats?.isFile() !== true || stats.size > codeBytesMax) return false;
+  return /^export default\b/m.test(readTextFile(resolve(folder, name), codeBytesMax));
 }
 
 function checkedFile(path: string, name: string, args: readonly string[]): string {

@@ -1,6 +1,6 @@
 /** The archive with Node for the boards, as nodejs.org packs it. Checked before it is put on cards. */
 
-import { readFile } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { messageOf } from "../../../device/errors.ts";
 import { UserError } from "../../shell.ts";
 import { runTool, ToolError } from "./tools.ts";
@@ -10,11 +10,12 @@ export type NodeArchive = { readonly packing: "xz" | "gz"; readonly content: Uin
 
 /** The oldest Node that a board's program runs on. */
 const oldest = { major: 20, minor: 19 };
+const archiveMebibytesMax = 128;
 const whatToTake = "Take node-v….-linux-arm64.tar.xz, 20.19 or later, from https://nodejs.org/dist/.";
 
 /** Reads the archive. @throws {UserError} if it is missing, cut off, or something else. `name` is for messages. */
 export async function readNodeArchive(path: string, name: string): Promise<NodeArchive> {
-  const content = await readFile(path).catch((error: unknown) => {
+  const content = await readWithinLimit(path).catch((error: unknown) => {
     throw new UserError(`${name} cannot be read: ${messageOf(error)}. ${whatToTake}`);
   });
   const packing = content[0] === 0xfd ? "xz" : content[0] === 0x1f ? "gz" : null;
@@ -33,4 +34,10 @@ export async function readNodeArchive(path: string, name: string): Promise<NodeA
     throw new UserError(`${name} is Node ${version}: too old for a board. ${whatToTake}`);
   }
   return { packing, content };
+}
+
+async function readWithinLimit(path: string): Promise<Uint8Array> {
+  const stats = await stat(path);
+  if (stats.isFile() && stats.size <= archiveMebibytesMax << 20) return readFile(path);
+  throw new Error(`it is not a regular file of at most ${archiveMebibytesMax} MiB`);
 }
