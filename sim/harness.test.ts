@@ -120,7 +120,7 @@ describe("expectations that are not met", () => {
     expect(() => bench.cut("pi-9")).toThrow(/no cable or board pi-9; there are pi-1, pi-2, pi-3, broker/);
     expect(() => bench.crash("pi-9")).toThrow(/no board pi-9/);
     expect(() => bench.oneWay({ from: "pi-1", to: "pi-2" })).toThrow(/No cable joins pi-1 and pi-2/);
-    expect(() => bench.advance("5 seconds")).toThrow(/Write 300ms, 5s or 2m/);
+    expect(() => bench.advance("5 moments")).toThrow(/Write 300ms, 5s or 2m/);
     expect(() => bench.begin({ op: "read", key: "x" }, { client: "c9" })).toThrow(/clients: c1, c2, c3, c4, c5/);
   });
 });

@@ -9,6 +9,7 @@ import { adrift, asCalled } from "../invocation.ts";
 import { painter } from "../report/paint.ts";
 import { Comparison, type Difference } from "../runs/comparison.ts";
 import { isDrawnDifferently } from "../runs/drawn-run.ts";
+import { inFormerWording } from "../runs/former-wording.ts";
 import { readSchedule } from "../runs/keep-schedule.ts";
 import { readTrial } from "../runs/keep-trial.ts";
 import { prepare } from "../runs/prepare.ts";
@@ -39,7 +40,9 @@ export async function replay(
   if (schedule !== null) return replaySchedule(shell, schedule, options);
   const kept = repeatable(readRunFolder(given, shell.folder));
   const events = new Comparison(runFiles.events, kept.events);
-  const run = await repeat(kept, shell, (event) => events.add(JSON.stringify(event)));
+  const run = await repeat(kept, shell, (event) =>
+    events.add(JSON.stringify(event), JSON.stringify(inFormerWording(event))),
+  );
   const history = new Comparison(runFiles.history, kept.history);
   for (const event of run.history) history.add(JSON.stringify(event));
   // The stored run may have been stopped, too: then its repetition ends at the same time.

@@ -21,13 +21,13 @@ export class Comparison {
     this.#kept = kept;
   }
 
-  /** Compares the next line of the repeated run. */
-  add(now: string): void {
+  /** Compares the next line of the repeated run. `formerly` is another form in which it may have been stored. */
+  add(now: string, formerly = now): void {
     if (this.#difference !== null) return;
     this.#line += 1;
-    const line = `${now}\n`;
-    if (this.#kept.startsWith(line, this.#offset)) this.#offset += line.length;
-    else this.#differ(now);
+    const line = [now, formerly].find((each) => this.#kept.startsWith(`${each}\n`, this.#offset));
+    if (line === undefined) this.#differ(now);
+    else this.#offset += line.length + 1;
   }
 
   /** Ends the comparison. Returns the difference, if there is one. */
