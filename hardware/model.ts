@@ -17,6 +17,8 @@ export type Bench = {
   /** The cluster's name in MQTT topics (`adrift/<cluster>/...`). */
   readonly cluster: string;
   readonly timing: Timing;
+  /** Missing: emulated hardware acts at once. */
+  readonly delays?: Delays | undefined;
   /** The size beyond which the state may not grow. Missing: what the smallest board's memory allows. */
   readonly quotaMegabytes?: number | undefined;
   readonly boards: readonly Board[];
@@ -37,6 +39,18 @@ export type Timing = {
   readonly electionMaxMs: number;
   /** The interval between small appends to a follower that commits do not need; 0: no batches. Missing: 10 ms. */
   readonly batchMs?: number | undefined;
+};
+
+/** The delays of real hardware, for benches that emulate it. A rack has its own, and ignores these. */
+export type Delays = {
+  /** From the return of a board's power to the start of its process. */
+  readonly bootMs: number;
+  /** From the heal of a cable to its link: a random time from 60% of this to all of it. */
+  readonly linkMs: number;
+  /** A cutter or a power source carries out a command after a random time up to this. */
+  readonly switchingMs: number;
+  /** The share of their commands that have no effect, and time out. */
+  readonly timeoutPercent: number;
 };
 
 /** A machine that runs one Raft node. */

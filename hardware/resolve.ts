@@ -5,7 +5,7 @@ import { type CableSurroundings, resolveCables } from "./cables.ts";
 import { resolveCutters } from "./cutters.ts";
 import { type Host, type Named, type Placed, placed, repeated } from "./entries.ts";
 import { reachability } from "./graph.ts";
-import type { Bench, Board, Broker, Timing } from "./model.ts";
+import type { Bench, Board, Broker, Delays, Timing } from "./model.ts";
 import { controllerNode } from "./model.ts";
 import { outletOf, resolvePowerSources } from "./power.ts";
 import type { BenchFile } from "./schema.ts";
@@ -30,6 +30,8 @@ const timings = {
   lan: { heartbeatMs: 50, electionMinMs: 300, electionMaxMs: 600 },
   "sd-card": { heartbeatMs: 150, electionMinMs: 1000, electionMaxMs: 2000, batchMs: 0 },
 } satisfies Record<string, Timing>;
+
+const realistic: Delays = { bootMs: 25_000, linkMs: 5_000, switchingMs: 300, timeoutPercent: 0 };
 
 /** Words with another meaning in places where the name of a machine may occur. */
 const reservedNames: readonly string[] = [controllerNode, "leader", "follower", "minority", "majority", "all"];
@@ -61,7 +63,7 @@ export function resolveBench(file: BenchFile, fileName: string, problems: Proble
   const plainCables = cables.map(({ entry }) => entry);
   const parts = { boards, brokers, switches, cables: plainCables, cutters, powerSources };
   const quota = file.quotaMegabytes === undefined ? {} : { quotaMegabytes: file.quotaMegabytes };
-  const bench = { name, cluster, timing, ...quota, ...parts, controller };
+  const bench = { name, cluster, timing, ...resolveDelays(file), ...quota, ...parts, controller };
   checkConnections(bench, boardEntries, problems);
   problems.throwIfAny();
   return bench;
@@ -105,6 +107,13 @@ function resolveTiming(file: BenchFile, problems: Problems): Timing {
     problems.add(["timing", "electionMaxMs"], message);
   }
   return written;
+}
+
+function resolveDelays({ delays = "none" }: BenchFile): Pick<Bench, "delays"> {
+  if (delays === "none") return {};
+  if (delays === "realistic") return { delays: realistic };
+  const { bootMs = realistic.bootMs, linkMs = realistic.linkMs, switchingMs = realistic.switchingMs } = delays;
+  return { delays: { bootMs, linkMs, switchingMs, timeoutPercent: delays.timeoutPercent ?? realistic.timeoutPercent } };
 }
 
 function resolveBrokers(

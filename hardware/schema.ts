@@ -70,6 +70,29 @@ const timing = z
   )
   .describe("Raft's timers: lan (heartbeat 50 ms, election 300-600 ms), sd-card (150 ms, 1000-2000 ms) or numbers");
 
+const delayMs = count(0, 60_000, "of milliseconds");
+const delays = z
+  .union(
+    [
+      z.enum(["none", "realistic"]),
+      z.strictObject({
+        bootMs: delayMs.optional().describe("From the return of a board's power to the start of its process"),
+        linkMs: delayMs
+          .optional()
+          .describe("The longest negotiation of a link after a heal; the shortest is 60% of it"),
+        switchingMs: delayMs
+          .optional()
+          .describe("The longest time that a cutter or a power source takes for a command"),
+        timeoutPercent: count(0, 100, "of percent").optional().describe("The share of their commands that time out"),
+      }),
+    ],
+    { error: "none, realistic, or a mapping with bootMs, linkMs, switchingMs or timeoutPercent" },
+  )
+  .describe(
+    "Hardware's delays in the simulator and on netns: none (the default), realistic (boot 25 s, link 5 s, switching 300 ms, " +
+      "no timeouts), or numbers that replace some of the realistic ones",
+  );
+
 const aMachine = "a name, or a mapping with a name";
 const board = z.union(
   [
@@ -192,6 +215,7 @@ export const benchFile = z
     name: name.optional().describe("The bench's name; by default the name of the file"),
     cluster: name.optional().describe("The cluster's name in MQTT topics; by default the name of the bench"),
     timing: timing.optional(),
+    delays: delays.optional(),
     quotaMegabytes: count(1, 1_000_000, "of megabytes")
       .optional()
       .describe("The size beyond which the state may not grow; by default what the smallest board's memory allows"),
