@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../device/json.ts";
-import type { BoardRecord } from "../bench.ts";
+import type { BoardRecord, PlaceMoment } from "../bench.ts";
 import { flightEvents, mergeEvents } from "./flight-events.ts";
 
 const zeroWallUs = 1_000_000;
@@ -11,6 +11,7 @@ function record(board: string, number: number, atUs: number, happening: Json, bo
 }
 
 const committed = (index: number): Json => ({ kind: "replica", event: { type: "committed", index } });
+const stopped: Json = { kind: "replica", event: { type: "stopped", invariant: "the log has no gap", reason: "a gap" } };
 const started: Json = { kind: "process", state: "started", version: "1" };
 
 function summaryOf(records: readonly BoardRecord[]): readonly string[] {
@@ -39,9 +40,9 @@ describe("the flight recorders of all boards", () => {
     expect(summaryOf(records)).toEqual(["10 pi-1 1", "50 pi-1 2"]);
   });
 
-  it("given records from before the run, then their events are at its start, in order", () => {
-    const records = [record("pi-1", 1, -5, committed(2)), record("pi-2", 1, -9, committed(1))];
-    expect(summaryOf(records)).toEqual(["0 pi-2 1", "0 pi-1 2"]);
+  it("given records from before the run, then only the latest of each kind is kept, at its start", () => {
+    const records = [record("pi-1", 1, -7, committed(1)), record("pi-1", 2, -5, committed(2))];
+    expect(summaryOf([...records, record("pi-2", 1, -9, committed(1))])).toEqual(["0 pi-1 2", "0 pi-2 1"]);
   });
 
   it("given a wall clock that was set back, then a board's events keep their order", () => {
@@ -61,13 +62,41 @@ describe("the flight recorders of all boards", () => {
       board === "pi-1" ? { atUs: boot === 1 ? 540 : 530, uncertaintyUs: boot === 1 ? 4 : 30 } : null;
     const events = flightEvents(records, { ...time, place });
     expect(events.map((event) => ("uncertaintyUs" in event ? [event.atUs, event.uncertaintyUs] : []))).toEqual([
-      // The time of a board without clock samples is unknown.
-      [9, 1_000],
+      // A board without clock samples has not been seen in this run.
+      [0, 0],
       [40, 54],
       // It cannot precede the board's earlier record.
       [40, 30],
     ]);
   });
+
+  it.each([3_600_000_000, 300, -3_600_000_000])(
+    "given an earlier boot whose wall clock was off by %d µs, then it is before the run, and moves no later event",
+    (offUs) => {
+      const records = [record("pi-1", 1, offUs, stopped, 1), record("pi-1", 2, offUs, committed(5), 2)];
+      const place: PlaceMoment = (_, { boot }) => (boot === 2 ? { atUs: 540, uncertaintyUs: 4 } : null);
+      expect(flightEvents(records, { ...time, place })).toMatchObject([{ atUs: 40, event: { index: 5 } }]);
+    },
+  );
+
+  it.each([
+    [25, 35],
+    [-9_000_000, 10],
+    [9_000_000, 90],
+  ])(
+    "given a boot without samples %d µs after one with a wrong clock, then it lies between its neighbours",
+    (afterUs, atUs) => {
+      const offUs = -3_600_000_000;
+      const records = [
+        record("pi-1", 1, offUs, started, 1),
+        record("pi-1", 2, offUs + afterUs, stopped, 2),
+        record("pi-1", 3, 0, started, 3),
+      ];
+      const place: PlaceMoment = (_, { boot }) =>
+        boot === 2 ? null : { atUs: boot === 1 ? 510 : 590, uncertaintyUs: 4 };
+      expect(flightEvents(records, { ...time, place }).map((event) => event.atUs)).toEqual([10, atUs, 90]);
+    },
+  );
 
   it("given boards with the controller's own clock, then the uncertainty is a millisecond", () => {
     expect(flightEvents([record("pi-1", 1, 3, committed(1))], time)).toMatchObject([{ uncertaintyUs: 1_000 }]);

@@ -2,9 +2,10 @@
 
 import type { Happening } from "../../device/board/telemetry/happening.ts";
 import type { Json } from "../../device/json.ts";
-import type { FlightRecord } from "../../device/transport/envelope.ts";
+import type { BoardStatus, FlightRecord } from "../../device/transport/envelope.ts";
 import type { BoardRecord, PlacedMoment, PlaceMoment } from "../bench.ts";
 import type { RunEvent } from "../experiment/run-result.ts";
+import { type FlightEvent, startState } from "./start-state.ts";
 
 /** The period of a run. */
 export type RunTime = {
@@ -17,12 +18,23 @@ export type RunTime = {
   readonly place: PlaceMoment | null;
 };
 
-/** Converts flight records to events. Events from before the run get the time 0. */
-export function flightEvents(records: readonly BoardRecord[], time: RunTime): readonly RunEvent[] {
-  return [...byBoard(records)]
-    .flatMap(([board, each]) => eventsOf(board, each, time))
-    .toSorted(byTime)
-    .map((event) => ({ ...event, atUs: Math.min(Math.max(0, event.atUs), time.durationUs) }));
+/**
+ * Converts flight records to events. Records from before the run only give the boards' state at its start, at the time 0.
+ *
+ * @param statuses the boards' statuses shortly before the start
+ */
+export function flightEvents(
+  records: readonly BoardRecord[],
+  time: RunTime,
+  statuses: ReadonlyMap<string, BoardStatus> = new Map(),
+): readonly RunEvent[] {
+  const events = [...byBoard(records)].flatMap(([board, each]) => eventsOf(board, each, time));
+  const past = events.filter(({ atUs }) => atUs <= 0);
+  const own = events.filter(({ atUs }) => atUs > 0).toSorted(byTime);
+  return [
+    ...startState(past, statuses),
+    ...own.map((event) => ({ ...event, atUs: Math.min(event.atUs, time.durationUs) })),
+  ];
 }
 
 /**
@@ -52,10 +64,11 @@ function byBoard(records: readonly BoardRecord[]): ReadonlyMap<string, readonly 
 }
 
 /** Events from before the run have negative times. */
-function eventsOf(board: string, records: readonly FlightRecord[], time: RunTime): readonly RunEvent[] {
-  let last: PlacedMoment = { atUs: Number.NEGATIVE_INFINITY, uncertaintyUs: 0 };
-  return records.flatMap((record): readonly RunEvent[] => {
-    last = notBefore(last, placeIn(time, board, record));
+function eventsOf(board: string, records: readonly FlightRecord[], time: RunTime): readonly FlightEvent[] {
+  const moments = placeAll(board, records, time);
+  let last = longAgo;
+  return records.flatMap((record, at): readonly FlightEvent[] => {
+    last = notBefore(last, moments[at] ?? last);
     const read = readHappening(record.happening);
     if (read === null) return [];
     if (read.kind === "replica") return [{ ...last, kind: "board", board, event: read.event }];
@@ -66,15 +79,32 @@ function eventsOf(board: string, records: readonly FlightRecord[], time: RunTime
 
 /** A board's wall clock shows whole milliseconds. */
 const wallClockUs = 1_000;
+const longAgo: PlacedMoment = { atUs: Number.NEGATIVE_INFINITY, uncertaintyUs: 0 };
 
-/** Without a clock sample, the time comes from the board's wall clock, and may be off by the length of the run. */
-function placeIn(time: RunTime, board: string, record: FlightRecord): PlacedMoment {
-  const placed = time.place?.(board, record) ?? null;
-  if (placed !== null) return { ...placed, atUs: placed.atUs - time.zeroUs };
-  return {
-    atUs: record.wallUs - time.zeroWallUs,
-    uncertaintyUs: time.place === null ? wallClockUs : time.durationUs,
-  };
+/**
+ * The time of each record in the run. The wall clock of a board without a battery may be off by days, and by another amount
+ * after each boot, so only clock samples count. Boots before the first one with a sample are from before the run. A later boot
+ * without a sample lies between its neighbours.
+ */
+function placeAll(board: string, records: readonly FlightRecord[], time: RunTime): readonly PlacedMoment[] {
+  const { place, zeroUs, zeroWallUs, durationUs } = time;
+  if (place === null) return records.map(({ wallUs }) => ({ atUs: wallUs - zeroWallUs, uncertaintyUs: wallClockUs }));
+  const sampled = records.map((record) => {
+    const placed = place(board, record);
+    return placed === null ? null : { ...placed, atUs: placed.atUs - zeroUs };
+  });
+  const latestUs: number[] = [];
+  for (let at = records.length - 1; at >= 0; at -= 1) {
+    latestUs[at] = sampled[at]?.atUs ?? latestUs[at + 1] ?? Number.POSITIVE_INFINITY;
+  }
+  /** What the board's wall clock showed at the start, by its latest record with a sample. */
+  let boardZeroUs: number | null = null;
+  return records.map(({ wallUs }, at) => {
+    const placed = sampled[at] ?? null;
+    if (placed !== null) boardZeroUs = wallUs - placed.atUs;
+    if (placed !== null || boardZeroUs === null) return placed ?? longAgo;
+    return { atUs: Math.min(wallUs - boardZeroUs, latestUs[at] ?? durationUs), uncertaintyUs: durationUs };
+  });
 }
 
 /** Keeps a board's records in order, even if its clock went backwards. */

@@ -105,6 +105,7 @@ class RealTimeRun {
   #clients: RunClients = noClients;
   #failure: BenchFailure | null = null;
   #journal: Journal | null = null;
+  #statusesAtStart: BoardStatuses = new Map();
   #lateUsMax = 0;
   /** When the bench last completed an action. */
   #doneUs = 0;
@@ -162,17 +163,16 @@ class RealTimeRun {
 
   async #awaitLeader(): Promise<boolean> {
     const { time, isInterrupted, progress } = this.#settings;
-    let statuses: BoardStatuses = new Map();
     const isLed = async (): Promise<boolean> => {
       progress?.({ kind: "starting" });
       if (isInterrupted()) return true;
-      statuses = await this.#bench.statuses();
-      return isAgreed(statuses);
+      this.#statusesAtStart = await this.#bench.statuses();
+      return isAgreed(this.#statusesAtStart);
     };
     if (await waitUntil(isLed, leaderWithinUs, time)) return !isInterrupted();
     throw new BenchFailure(
       `The boards of the ${this.#bench.kind} bench did not elect a leader that all of them follow within ` +
-        `${leaderWithinUs / 1_000_000} s: ${describe(statuses)}. ${hints[this.#bench.kind]}`,
+        `${leaderWithinUs / 1_000_000} s: ${describe(this.#statusesAtStart)}. ${hints[this.#bench.kind]}`,
     );
   }
 
@@ -308,12 +308,16 @@ class RealTimeRun {
     const { seed } = this.#settings;
     const durationUs = this.#nowUs;
     const records = await this.#bench.flightRecords();
-    const flight = flightEvents(records, {
-      zeroUs: this.#zeroUs,
-      zeroWallUs: this.#zeroWallUs,
-      durationUs,
-      place: this.#bench.place ?? null,
-    });
+    const flight = flightEvents(
+      records,
+      {
+        zeroUs: this.#zeroUs,
+        zeroWallUs: this.#zeroWallUs,
+        durationUs,
+        place: this.#bench.place ?? null,
+      },
+      this.#statusesAtStart,
+    );
     const deaths = this.#bench.deaths.map((death) => ({ ...death, atUs: Math.max(0, death.atUs - this.#zeroUs) }));
     const run: RealRun = {
       kind: this.#bench.kind,
