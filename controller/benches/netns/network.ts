@@ -15,7 +15,7 @@ import {
 } from "./plan-network.ts";
 
 /** Why an interface is down. It comes up again when all reasons are gone. */
-export type DownReason = "cut" | "no power";
+export type DownReason = "cut" | "no power" | "negotiation";
 
 /** Creates and changes the network. */
 export class Network {
@@ -57,7 +57,7 @@ export class Network {
     ]);
   }
 
-  /** Takes an interface of a machine down. Its peer loses carrier. */
+  /** Takes an interface down. Its peer loses carrier. */
   async takeDown(end: PlannedEnd, reason: DownReason): Promise<void> {
     this.#reasonsOf(end).add(reason);
     await this.#commands.ipIn(this.namespaceOf(end.node), [`link set ${end.interface} down`]);
@@ -67,9 +67,12 @@ export class Network {
   async bringUp(end: PlannedEnd, reason: DownReason): Promise<void> {
     const reasons = this.#reasonsOf(end);
     const machine = this.#plan.machines.find(({ node }) => node === end.node);
-    if (!reasons.delete(reason) || reasons.size > 0 || machine === undefined) return;
+    if (!reasons.delete(reason) || reasons.size > 0) return;
     // The kernel forgets an interface's routes when it goes down.
-    const lines = [`link set ${end.interface} up`, ...routeLines(machine, end.interface)];
+    const lines = [
+      `link set ${end.interface} up`,
+      ...(machine === undefined ? [] : routeLines(machine, end.interface)),
+    ];
     await this.#commands.ipIn(this.namespaceOf(end.node), lines);
   }
 
@@ -85,12 +88,13 @@ export class Network {
     await Promise.all(this.#endsOf(node).map(change));
   }
 
-  /** Takes all ports of a switch down. Returns those that were up. */
+  /** Takes all ports of a switch down. Returns those that were up, or only waited for their link. */
   async takeSwitchDown(node: NodeName): Promise<readonly string[]> {
     const planned = this.#plan.switches.find((each) => each.node === node);
     const names = planned === undefined ? [] : interfacesOf(planned);
     const states = await Promise.all(names.map((name) => this.isUp({ node, interface: name })));
-    const up = names.filter((_, index) => states[index]);
+    const up = names.filter((name, index) => states[index] || this.#reasonsOf({ node, interface: name }).size > 0);
+    for (const name of up) this.#reasonsOf({ node, interface: name }).add("no power");
     await this.#commands.ipIn(
       this.namespaceOf(node),
       names.map((name) => `link set ${name} down`),
@@ -99,10 +103,7 @@ export class Network {
   }
 
   async bringPortsUp(node: NodeName, names: readonly string[]): Promise<void> {
-    await this.#commands.ipIn(
-      this.namespaceOf(node),
-      names.map((name) => `link set ${name} up`),
-    );
+    await Promise.all(names.map((name) => this.bringUp({ node, interface: name }, "no power")));
   }
 
   #reasonsOf({ node, interface: name }: PlannedEnd): Set<DownReason> {

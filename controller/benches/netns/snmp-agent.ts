@@ -20,6 +20,8 @@ export type SnmpAgentSettings = {
   readonly address: string;
   /** The agent's private folder. */
   readonly folder: string;
+  /** Further lines of its configuration. */
+  readonly extensions: readonly string[];
   readonly warden: Warden;
   readonly onChange: (change: ProcessChange) => void;
 };
@@ -36,14 +38,13 @@ export class SnmpAgent {
   readonly #process: SupervisedProcess;
   readonly #log: LogFile;
 
-  constructor({ name, namespace, address, folder, warden, onChange }: SnmpAgentSettings) {
+  constructor({ name, namespace, address, folder, extensions, warden, onChange }: SnmpAgentSettings) {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const passwordFile = join(folder, "password");
     const [authentication, privacy] = [randomBytes(16).toString("hex"), randomBytes(16).toString("hex")];
     writeFileSync(passwordFile, `${authentication}\n${privacy}\n`, { mode: 0o600 });
-    writeFileSync(join(folder, "snmpd.conf"), configurationText({ name, address, authentication, privacy }), {
-      mode: 0o600,
-    });
+    const configuration = configurationText({ name, address, authentication, privacy }, extensions);
+    writeFileSync(join(folder, "snmpd.conf"), configuration, { mode: 0o600 });
     this.management = { protocol: "snmp-v3", address, user: userName, passwordFile };
     this.name = name;
     this.#log = new LogFile(join(folder, "snmpd.log"));
@@ -101,13 +102,17 @@ type Management = {
 };
 
 /** Allows access to the standard MIB-2 objects, of which the state of a port can be written. */
-function configurationText({ name, address, authentication, privacy }: Management): string {
+function configurationText(
+  { name, address, authentication, privacy }: Management,
+  extensions: readonly string[],
+): string {
   return [
     `agentAddress udp:${address}:${port}`,
     `sysName ${name}`,
     `sysDescr Adrift's switch ${name}: a Linux bridge`,
     `createUser ${userName} SHA-256 "${authentication}" AES "${privacy}"`,
     `rwuser ${userName} priv .1.3.6.1.2.1`,
+    ...extensions,
     "",
   ].join("\n");
 }

@@ -1,0 +1,131 @@
+/** The hardware of a netns bench: namespaces, cables and switches, with running boards and brokers. */
+
+import { join } from "node:path";
+import type { Bench, NodeName } from "../../../hardware/bench.ts";
+import { BenchFailure, type Death } from "../../bench.ts";
+import type { RackAccess } from "../../cluster/access.ts";
+import { fillKeyFolder } from "../../keys/key-folder.ts";
+import { rosterOf } from "../../keys/roster.ts";
+import { noteDeath, type ProcessMachines, startMachines } from "../local/machines.ts";
+import type { Endpoint, HostLayout, MachineEvent } from "../local/processes.ts";
+import { createRunFolder } from "../local/stale-benches.ts";
+import type { ProcessChange } from "../local/supervised-process.ts";
+import type { Warden } from "../local/warden.ts";
+import type { BenchSettings, Machines } from "../real-bench.ts";
+import type { AtEnd } from "../start-cleanly.ts";
+import { SlowMachines } from "./delays.ts";
+import type { RunId } from "./names.ts";
+import { delayLinks } from "./negotiation.ts";
+import { Network } from "./network.ts";
+import { type NetworkPlan, planNetwork } from "./plan-network.ts";
+import { Power } from "./power.ts";
+import { SnmpAgent } from "./snmp-agent.ts";
+
+/** The settings of the hardware. */
+export type HardwareSettings = Pick<BenchSettings, "bench" | "raft"> & {
+  /** The controller's namespace of this run must exist. */
+  readonly run: RunId;
+  readonly warden: Warden;
+  /** Further lines for the `snmpd.conf` of each switch. */
+  readonly snmpExtensions?: readonly string[];
+};
+
+/** Running hardware. */
+export type Hardware = {
+  /** A temporary folder with the boards' data, the logs, and all keys in `keys`. */
+  readonly folder: string;
+  readonly plan: NetworkPlan;
+  readonly network: Network;
+  readonly warden: Warden;
+  /** The management of each switch. */
+  readonly agents: ReadonlyMap<NodeName, SnmpAgent>;
+  readonly power: Power;
+  readonly processes: ProcessMachines;
+  /** The same processes, with the bench's delays for their power and their boot. */
+  readonly machines: Machines;
+  readonly brokers: RackAccess["brokers"];
+  readonly deaths: readonly Death[];
+};
+
+/** The port of every broker. Each has its own address. */
+const brokerPort = 8883;
+/** The port of every board for ZooKeeper's clients, at each of its addresses, and so behind each of its cables. */
+const zookeeperPort = 2_181;
+const keyDays = 2;
+
+/** Resolves when all processes run. The bench's delays apply from then on. @throws {BenchFailure} if they do not start */
+export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): Promise<Hardware> {
+  const { bench, raft, run, warden, snmpExtensions = [] } = settings;
+  const folder = await createRunFolder(warden);
+  const plan = planNetwork(bench);
+  const network = new Network(run, plan, warden);
+  for (const name of network.namespaces) warden.removeNamespace(name);
+  await network.build();
+  const parts = { folder, plan, network, warden };
+  const deaths: Death[] = [];
+  const onEvent = (event: MachineEvent) => event.kind === "process" && noteDeath(deaths, event.name, event.change);
+  const { delays } = bench;
+  if (delays !== undefined && delays.linkMs > 0) atEnd(delayLinks({ ...parts, linkMs: delays.linkMs }));
+  const agents = await startAgents(parts, snmpExtensions, onEvent, atEnd);
+  const power = new Power(plan, network, agents);
+
+  const keys = join(folder, "keys");
+  await createKeys(keys, bench, plan);
+  const brokers = bench.brokers.map(({ name, node }) => ({ name, url: urlOf(endpointAt(node, plan)) }));
+  const layout: HostLayout = {
+    folder,
+    runFolder: folder,
+    warden,
+    endpointOf: ({ node }) => endpointAt(node, plan),
+    brokersFor: () => brokers,
+    zookeeperOf: () => ({ host: "0.0.0.0", port: zookeeperPort, linearizableReads: false }),
+    interfacesOf: (board) => interfacesOf(board, plan),
+    commandOn: (machine) => ["ip", "netns", "exec", network.namespaceOf(machine)],
+    setPower: (node, on) => power.set(node, on),
+  };
+  const processes = await startMachines({ bench, raft, rejoinAfterDamage: true, keys, onEvent }, layout, atEnd);
+  const slow = delays === undefined ? null : new SlowMachines(processes, delays);
+  if (slow !== null) atEnd(() => slow.close());
+  return { ...parts, agents, power, processes, machines: slow ?? processes, brokers, deaths };
+}
+
+/** Starts the management of each switch. */
+async function startAgents(
+  { folder, plan, network, warden }: Pick<Hardware, "folder" | "plan" | "network" | "warden">,
+  extensions: readonly string[],
+  onEvent: (event: MachineEvent) => void,
+  atEnd: AtEnd,
+): Promise<Hardware["agents"]> {
+  const agents = plan.switches.map(({ node: name, management: { address } }) => {
+    const place = { namespace: network.namespaceOf(name), address, folder: join(folder, "switches", name) };
+    const onChange = (change: ProcessChange) => onEvent({ kind: "process", name, change });
+    return new SnmpAgent({ name, ...place, extensions, warden, onChange });
+  });
+  atEnd(() => Promise.all(agents.map((agent) => agent.kill())));
+  await Promise.all(agents.map((agent) => agent.start()));
+  return new Map(agents.map((agent) => [agent.name, agent]));
+}
+
+/** Brokers and boards require keys from clients on other machines, which the namespaces are. */
+async function createKeys(folder: string, bench: Bench, { machines }: NetworkPlan): Promise<void> {
+  const hosts = machines.flatMap(({ brokerAddress, interfaces }) => [
+    ...(brokerAddress === null ? [] : [brokerAddress]),
+    ...interfaces.map(({ address }) => address),
+  ]);
+  const subjects = rosterOf(bench, { clients: [], hosts });
+  await fillKeyFolder(folder, { authorityName: `${bench.name} authority`, subjects, days: keyDays, now: new Date() });
+}
+
+function urlOf({ host, port }: Endpoint): string {
+  return `mqtts://${host}:${port}`;
+}
+
+function endpointAt(node: NodeName, { machines }: NetworkPlan): Endpoint {
+  const address = machines.find((machine) => machine.node === node)?.brokerAddress;
+  if (address === undefined || address === null) throw new BenchFailure(`No broker runs on ${node}.`);
+  return { host: address, port: brokerPort, webSocketPort: null };
+}
+
+function interfacesOf(board: NodeName, { machines }: NetworkPlan): readonly string[] {
+  return machines.find(({ node }) => node === board)?.interfaces.map(({ name }) => name) ?? [];
+}
