@@ -35,7 +35,7 @@ main() {
   install_board
   set_up_network
   create_log
-  run systemctl enable adrift.service
+  run systemctl enable adrift.service adrift-link.service
   sync
 
   install -m 644 "$card/card" "$root/etc/adrift/card.new"
@@ -63,15 +63,20 @@ go_on_with_newest() {
   exec sh "$0"
 }
 
-# Without a battery the clock may be earlier than the start of the certificates' validity.
+# Without a battery the clock may be earlier than the start of the certificates' validity. At each start, systemd advances it to
+# the time of the file clock-epoch.
 set_clock() {
   flashed=$(cat "$card/flashed-at")
   if [ "$(date +%s)" -lt "$flashed" ]; then run date -s "@$flashed" >/dev/null; fi
+  install -d "$root/usr/lib"
+  touch -d "@$flashed" "$root/usr/lib/clock-epoch"
 }
 
 install_system_files() {
   place adrift.service /etc/systemd/system/adrift.service
   place adrift-back-off.conf /etc/systemd/system/adrift.service.d/back-off.conf
+  place adrift-link.sh /usr/local/lib/adrift/adrift-link.sh
+  place adrift-link.service /etc/systemd/system/adrift-link.service
   place sysusers.conf /usr/lib/sysusers.d/adrift.conf
   place 90-adrift.rules /etc/udev/rules.d/90-adrift.rules
   place journald.conf /etc/systemd/journald.conf.d/90-adrift.conf
@@ -138,10 +143,16 @@ install_board() {
   run chown -R root:adrift "$root/etc/adrift"
 }
 
-# On systems with cloud-init, cloud-init sets up the network, and the card has none of these files.
+# On systems with cloud-init, cloud-init sets the name and the address, and the card has no files for them.
 set_up_network() {
+  if [ -d "$root/etc/NetworkManager" ]; then
+    place network-manager.conf /etc/NetworkManager/conf.d/90-adrift.conf
+    run nmcli general reload conf || true
+  fi
   if [ -f "$card/adrift.nmconnection" ] && [ -d "$root/etc/NetworkManager/system-connections" ]; then
     install -m 600 "$card/adrift.nmconnection" "$root/etc/NetworkManager/system-connections/adrift.nmconnection"
+    # NetworkManager does not watch its files. If it has not started yet, it reads this one when it does.
+    { run nmcli connection reload && run nmcli --wait 0 connection up adrift; } || true
   elif [ -f "$card/50-adrift.network" ]; then
     place 50-adrift.network /etc/systemd/network/50-adrift.network
   fi
@@ -152,6 +163,10 @@ set_up_network() {
   if [ -f "$card/hostname" ]; then
     sed -i '/^127\.0\.1\.1[[:space:]]/d' "$root/etc/hosts"
     echo "127.0.1.1 $(cat "$card/hostname")" >>"$root/etc/hosts"
+    place hostname /etc/hostname
+    run hostname -F "$root/etc/hostname"
+    # It announces the name as NAME.local.
+    run systemctl --no-block try-restart avahi-daemon.service 2>/dev/null || true
   fi
 }
 
@@ -180,6 +195,7 @@ bring_up() {
   run udevadm trigger --action=add --subsystem-match=leds --subsystem-match=net || true
   run systemctl restart systemd-journald systemd-timesyncd 2>/dev/null || true
   run mount /var/lib/adrift 2>/dev/null || true
+  run systemctl restart --no-block adrift-link.service || true
   run systemctl start --no-block adrift.service
 }
 

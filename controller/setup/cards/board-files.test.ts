@@ -33,6 +33,15 @@ function textsOf(system: StockSystem, changes: Partial<CardSettings> = {}): Map<
   return new Map(files.map(({ path, content }) => [path, Buffer.from(content).toString()]));
 }
 
+/** The lines of a config.txt that apply to a model: a filter such as `[pi5]` holds until the next one. */
+function readBy(model: string, text: string): readonly string[] {
+  return `[all]\n${text}`
+    .split(/^(?=\[)/m)
+    .map((section) => section.split("\n"))
+    .flatMap(([filter, ...lines]) => (filter === "[all]" || filter === `[${model}]` ? lines : []))
+    .filter((line) => /^\w/.test(line));
+}
+
 describe("the files of a board", () => {
   it("given Raspberry Pi OS with cloud-init, then cloud-init sets name, address and login", () => {
     const texts = textsOf(cloudInit);
@@ -47,7 +56,35 @@ describe("the files of a board", () => {
     const instance = `adrift-pi-1-${settings.id}`;
     expect(parse(texts.get("meta-data") ?? "")).toEqual({ "instance-id": instance, dsmode: "local" });
     expect(texts.get("cmdline.txt")).toBe(`console=tty1 rootwait ds=nocloud;i=${instance}\n`);
-    expect(texts.get("config.txt")).toBe("arm_64bit=1\n\n[all]\nenable_uart=1\n");
+  });
+
+  it.each([settings.sshKey, null])("given the key %j, then no dialog keeps cloud-init from its commands", (sshKey) => {
+    expect(parse(textsOf(cloudInit, { sshKey }).get("user-data") ?? "")).toMatchObject({
+      bootcmd: [expect.stringContaining("stop --no-block userconfig.service")],
+    });
+  });
+
+  it("given a config.txt that ends in the section of one model, then each model reads its own settings", () => {
+    const stock = { ...cloudInit, configuration: "[pi3]\nenable_uart=1" };
+    const text = textsOf(stock).get("config.txt") ?? "";
+    expect(readBy("pi4", text)).toEqual(["dtparam=eee=off", "enable_uart=1"]);
+    expect(readBy("pi5", text)).toEqual([
+      "dtparam=eee=off",
+      "enable_uart=1",
+      "dtparam=act_led_activelow=off",
+      "dtparam=uart0_console",
+    ]);
+  });
+
+  it("given a card that is written again without a console, then only the settings of the first writing are replaced", () => {
+    const configuration = `${textsOf(cloudInit).get("config.txt")}dtoverlay=gpio-led\n`;
+    const text = textsOf({ ...cloudInit, configuration }, { card: { ...card, hasConsole: false } }).get("config.txt");
+    expect(readBy("pi4", text ?? "")).toEqual(["arm_64bit=1", "dtoverlay=gpio-led", "dtparam=eee=off"]);
+  });
+
+  it("given an image of Adrift and a serial console, then the kernel does not write to that line", () => {
+    const image: StockSystem = { ...cloudInit, kind: "adrift image", commandLine: "rw console=ttyS1,115200 quiet\n" };
+    expect(textsOf(image).get("cmdline.txt")).toBe("rw quiet\n");
   });
 
   it("given a board named no, then cloud-init's YAML 1.1 reads a name", () => {

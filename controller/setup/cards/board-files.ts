@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { UserError } from "../../shell.ts";
 import type { BoardCard } from "./board-card.ts";
 import type { CardFile } from "./boot-partition.ts";
+import { withBoardSettings } from "./boot-settings.ts";
 import { firstBootFiles, type StockSystem, titles } from "./first-boot.ts";
 import type { NodeArchive } from "./node-archive.ts";
 
@@ -33,6 +34,9 @@ const systemFiles = [
   "adrift-first-boot.service",
   "adrift.service",
   "adrift-back-off.conf",
+  "adrift-link.sh",
+  "adrift-link.service",
+  "network-manager.conf",
   "sysusers.conf",
   "90-adrift.rules",
   "journald.conf",
@@ -50,14 +54,14 @@ const consoleFile = "adrift-console.conf";
 export function boardFiles(stock: StockSystem, settings: CardSettings): readonly CardFile[] {
   const { card, id, sshKey, node } = settings;
   refuseWithoutNode(stock, card, node !== null);
-  const system = card.hasConsole ? withFreeSerialLine(stock) : stock;
+  const system = withBoardSettings(stock, card);
   const firstBoot = firstBootFiles(system, { hostname: card.board, address: card.address, sshKey, card: id });
   const isOwn = ({ path }: CardFile): boolean => path.startsWith(`${folder}/`);
   const own = [...ownFiles(settings), ...firstBoot.filter(isOwn)];
   return [
     ...own,
     { path: `${folder}/SHA256SUMS`, content: Buffer.from(sumsOf(own)) },
-    ...(card.hasConsole ? [{ path: "config.txt", content: Buffer.from(system.configuration) }] : []),
+    { path: "config.txt", content: Buffer.from(system.configuration) },
     ...firstBoot.filter((file) => !isOwn(file)),
   ];
 }
@@ -106,15 +110,4 @@ function sumsOf(files: readonly CardFile[]): string {
       return `${sum}  ${path.slice(folder.length + 1)}\n`;
     })
     .join("");
-}
-
-/** Keeps the kernel's messages and a login off the serial line, on which the board writes. */
-function withFreeSerialLine({ commandLine, configuration, ...system }: StockSystem): StockSystem {
-  const isEnabled = /^enable_uart=1$/m.test(configuration);
-  const joint = configuration === "" || configuration.endsWith("\n") ? "" : "\n";
-  return {
-    ...system,
-    commandLine: commandLine.replace(/console=(serial0|ttyAMA0|ttyS0)(,\S+)? ?/, ""),
-    configuration: isEnabled ? configuration : `${configuration}${joint}\n[all]\nenable_uart=1\n`,
-  };
 }

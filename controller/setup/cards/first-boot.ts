@@ -89,7 +89,9 @@ function cloudInitYaml(content: unknown): string {
 
 function userData(hostname: string, sshKey: string | null): unknown {
   const begin = ["sh", "/boot/firmware/adrift/install-first-boot.sh", "now"];
-  const common = { hostname, manage_etc_hosts: true, ssh_pwauth: false };
+  // The system's dialog for a first user waits for a keyboard, and cloud-init runs `runcmd` only after that dialog.
+  const bootcmd = ["systemctl stop --no-block userconfig.service || true"];
+  const common = { hostname, manage_etc_hosts: true, ssh_pwauth: false, bootcmd };
   if (sshKey === null) return { ...common, runcmd: [begin] };
   const user = {
     name: "pi",
@@ -173,6 +175,7 @@ Type=ether
 [Network]
 Address=${address}/${prefixLength}
 LinkLocalAddressing=yes
+ConfigureWithoutCarrier=yes
 `;
 }
 

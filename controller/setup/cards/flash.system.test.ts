@@ -122,7 +122,7 @@ describe.skipIf(isMissing)("adrift flash --out, from an image packed by xz", () 
     sh(`cmp -n ${bootAt} card.img stock.img`);
 
     const stock = allFiles(join(folder, "boot"));
-    const changed = ["meta-data", "network-config", "user-data"];
+    const changed = ["config.txt", "meta-data", "network-config", "user-data"];
     for (const name of stock) {
       const isSame = readFileSync(join(card, name)).equals(readFileSync(join(folder, "boot", name)));
       expect({ name, isSame }).toEqual({ name, isSame: !changed.includes(name) });
@@ -228,6 +228,22 @@ describe.skipIf(isMissing)("the first boot", () => {
     const acts = readFileSync(join(root, "acts"), "utf8");
     expect(acts.indexOf("--provision")).toBeGreaterThan(acts.indexOf("systemctl disable adrift.service"));
     expect(acts.indexOf("systemctl enable adrift.service")).toBeGreaterThan(acts.indexOf("--provision"));
+  });
+
+  it("given a system without cloud-init, then its name and fixed address apply at once, and its clock has a floor", () => {
+    const { root, boot } = makeSystem();
+    const files = join(root, "boot", "firmware", "adrift");
+    mkdirSync(join(root, "etc", "NetworkManager", "system-connections"), { recursive: true });
+    writeFileSync(join(files, "hostname"), "pi-1\n");
+    writeFileSync(join(files, "adrift.nmconnection"), "[connection]\nid=adrift\n");
+    const flashedAtMs = 1_000 * Number(readFileSync(join(files, "flashed-at"), "utf8"));
+    expect(boot()).toMatchObject({ status: 0 });
+    expect(readFileSync(join(root, "etc", "hostname"), "utf8")).toBe("pi-1\n");
+    expect(readFileSync(join(root, "acts"), "utf8")).toMatch(
+      /nmcli connection reload\nnmcli --wait 0 connection up adrift\nhostname -F /,
+    );
+    expect(existsSync(join(root, "etc", "NetworkManager", "conf.d", "90-adrift.conf"))).toBe(true);
+    expect(statSync(join(root, "usr", "lib", "clock-epoch")).mtimeMs).toBe(flashedAtMs);
   });
 
   it("given an interruption during its cleanup, then the next run only cleans up, and keeps the log", () => {

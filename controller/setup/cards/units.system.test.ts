@@ -1,19 +1,20 @@
-/** Checks the systemd units of a board with systemd-analyze, which needs no running systemd. */
+/** Checks the systemd units of a board with systemd-analyze, which needs no running systemd, and the script of one. */
 
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 
 const images = fileURLToPath(new URL("../../../hardware/image/", import.meta.url));
+const units = ["adrift.service", "adrift-first-boot.service", "adrift-link.service"];
 
 let folder: string;
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "adrift-units-"));
-  for (const unit of ["adrift.service", "adrift-first-boot.service"]) {
+  for (const unit of units) {
     // The path of Node differs on this machine, and a missing program is an error.
     const text = readFileSync(join(images, unit), "utf8").replaceAll("/opt/adrift/bin/node", process.execPath);
     writeFileSync(join(folder, unit), text);
@@ -27,7 +28,7 @@ function analyze(args: readonly string[]): { readonly status: number | null; rea
 }
 
 describe.skipIf(lacks("systemd-analyze"))("the units of a board", () => {
-  it.each(["adrift.service", "adrift-first-boot.service"])("%s is valid", (unit) => {
+  it.each(units)("%s is valid", (unit) => {
     expect(analyze(["verify", "--man=no", join(folder, unit)])).toEqual({ status: 0, text: "" });
   });
 
@@ -36,5 +37,32 @@ describe.skipIf(lacks("systemd-analyze"))("the units of a board", () => {
     const score = Number(/exposure level for adrift\.service: ([\d.]+)/.exec(text)?.[1] ?? Number.NaN);
     console.log(`adrift.service: exposure ${score} of 10`);
     expect(score).toBeLessThanOrEqual(2);
+  });
+});
+
+describe("the script of the link, with a driver that rejects settings while its interface is down", () => {
+  /** Runs the script, and returns the settings that the driver accepted. The interface comes up when the script waits. */
+  function accepted(files: Readonly<Record<string, string>>): string {
+    const root = mkdtempSync(join(folder, "system-"));
+    const flags = "sys/class/net/eth0/flags";
+    const tools = {
+      "bin/sleep": `#!/bin/sh\necho 0x1003 >${flags}\n`,
+      "bin/ethtool": `#!/bin/sh\ngrep -q 0x1003 ${flags} && ! { [ "$1" = --set-eee ] && [ -e no-eee ]; } && echo "$*"\n`,
+    };
+    for (const [path, text] of Object.entries({ [flags]: "0x1002\n", ...tools, ...files })) {
+      mkdirSync(dirname(join(root, path)), { recursive: true });
+      writeFileSync(join(root, path), text, { mode: 0o755 });
+    }
+    const env = { ADRIFT_ROOT: root, PATH: `${root}/bin:${process.env["PATH"]}` };
+    return execFileSync("sh", [join(images, "adrift-link.sh")], { cwd: root, env, encoding: "utf8" });
+  }
+
+  it("switches energy-efficient Ethernet off", () => {
+    expect(accepted({})).toBe("--set-eee eth0 eee off\n");
+  });
+
+  it("given a cable with relays, then it offers only 100 Mb/s, also if the driver has no energy-efficient Ethernet", () => {
+    const files = { "etc/systemd/network/10-adrift-100mbps.link": "", "no-eee": "" };
+    expect(accepted(files)).toBe("-s eth0 autoneg on advertise 0x008\n");
   });
 });

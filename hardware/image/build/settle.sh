@@ -27,6 +27,8 @@ put adrift.service usr/lib/systemd/system/adrift.service
 put adrift-back-off.conf etc/systemd/system/adrift.service.d/back-off.conf
 put adrift-first-boot.service usr/lib/systemd/system/adrift-first-boot.service
 put first-boot.sh usr/local/lib/adrift/first-boot.sh
+put adrift-link.service usr/lib/systemd/system/adrift-link.service
+put adrift-link.sh usr/local/lib/adrift/adrift-link.sh
 put sysusers.conf usr/lib/sysusers.d/adrift.conf
 put 90-adrift.rules etc/udev/rules.d/90-adrift.rules
 put journald.conf etc/systemd/journald.conf.d/90-adrift.conf

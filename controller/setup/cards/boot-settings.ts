@@ -1,0 +1,33 @@
+/** A board's changes to `config.txt` and `cmdline.txt`, which the firmware of a Raspberry Pi reads. */
+
+import type { BoardCard } from "./board-card.ts";
+import type { StockSystem } from "./first-boot.ts";
+
+const begin = "# Begin of the settings of adrift flash";
+const end = "# End of the settings of adrift flash";
+const earlierSettings = new RegExp(`\\n?${begin}[^]*?${end}\\r?\\n?`);
+
+/** The names of the serial port on pins 8 and 10, on the various models and kernels. */
+const serialConsole = /console=(serial0|ttyAMA0|ttyS[01])(,\S+)? ?/g;
+
+/** Adds the settings of a board. Replaces those of an earlier writing of the card. */
+export function withBoardSettings(system: StockSystem, { hasConsole }: BoardCard): StockSystem {
+  const onAllModels = [
+    // Energy-efficient Ethernet makes the link flap with some switches.
+    "dtparam=eee=off",
+    ...(hasConsole ? ["enable_uart=1"] : []),
+  ];
+  const onPi5 = [
+    // Its device tree inverts the green LED, so that a leader would be dark.
+    "dtparam=act_led_activelow=off",
+    // Its /dev/serial0 is otherwise the debug connector.
+    ...(hasConsole ? ["dtparam=uart0_console"] : []),
+  ];
+  const settings = [begin, "[all]", ...onAllModels, "[pi5]", ...onPi5, "[all]", end];
+  return {
+    ...system,
+    // The kernel's messages and a login stay off the line on which the board writes.
+    commandLine: hasConsole ? system.commandLine.replaceAll(serialConsole, "") : system.commandLine,
+    configuration: `${system.configuration.replace(earlierSettings, "")}\n${settings.join("\n")}\n`,
+  };
+}
