@@ -65,6 +65,8 @@ export type ExperimentBench = {
   observeCable(cable: string): "whole" | "cut" | null;
   /** Reports what happens on the boards, as it happens. */
   watch(watcher: Partial<BenchWatcher>): void;
+  /** The brokers that stopped answering by themselves so far. Missing where the bench runs the brokers. */
+  readonly brokerOutages?: () => readonly BrokerOutage[];
   /** The processes that ended unexpectedly so far. */
   readonly deaths: readonly Death[];
   /** Heals all cuts, stops all processes and removes all traces. */
@@ -88,6 +90,9 @@ export type BenchClosing = { readonly leftovers: readonly string[] };
  * output.
  */
 export type Death = { readonly name: string; readonly atUs: number; readonly reason: string };
+
+/** A broker may have been silent from `fromUs` on the controller's clock; `toUs` is `null` until it is back. */
+export type BrokerOutage = { readonly broker: string; readonly fromUs: number; readonly toUs: number | null };
 
 /** Converts a moment of a board's clock to the controller's time line; `null` if that is not possible. */
 export type PlaceMoment = (board: string, moment: BoardMoment) => PlacedMoment | null;

@@ -37,6 +37,8 @@ type Entry = {
   /** The boot and sequence number of the payload with `status`. */
   boot: number;
   seq: number;
+  /** Whether a broker had retained that payload. */
+  isRetained: boolean;
   seenAtMs: number | null;
   readonly knownSinceMs: number;
 };
@@ -140,8 +142,10 @@ export class BoardTable {
   #onStatus({ from, boot, seq, online, status }: StatusEnvelope, brokerUrl: string, isRetained: boolean): void {
     const entry = this.#entry(from);
     this.#reached.get(brokerUrl)?.connected.set(from, online);
-    if (status === null || boot < entry.boot || (boot === entry.boot && seq < entry.seq)) return;
-    Object.assign(entry, { boot, seq });
+    if (status === null || (boot === entry.boot && seq < entry.seq)) return;
+    // A broker may retain a status from before the board got a new card, with which its boot numbers can be lower.
+    if (boot < entry.boot && (isRetained || !entry.isRetained)) return;
+    Object.assign(entry, { boot, seq, isRetained });
     // A retained status does not show when the board was last alive.
     if (!isRetained) entry.seenAtMs = this.#nowMs();
     this.#take(entry, status);
@@ -150,14 +154,24 @@ export class BoardTable {
   #take(entry: Entry, status: BoardStatus): void {
     entry.status = status;
     for (const voter of status.voters) this.#entry(boardOf(voter));
+    // Terms begin anew when all boards get new cards.
+    const leaderTerm = this.#leader?.term ?? 0;
+    const isOutdated = [...this.#entries.values()].every((each) => (each.status?.term ?? 0) < leaderTerm);
     const { leader, term } = status;
-    if (leader !== null && term > (this.#leader?.term ?? 0)) this.#leader = { board: boardOf(leader), term };
+    if (leader !== null && (term > leaderTerm || isOutdated)) this.#leader = { board: boardOf(leader), term };
   }
 
   #entry(board: string): Entry {
     const known = this.#entries.get(board);
     if (known !== undefined) return known;
-    const entry: Entry = { status: null, boot: 0, seq: 0, seenAtMs: null, knownSinceMs: this.#nowMs() };
+    const entry: Entry = {
+      status: null,
+      boot: 0,
+      seq: 0,
+      isRetained: false,
+      seenAtMs: null,
+      knownSinceMs: this.#nowMs(),
+    };
     this.#entries.set(board, entry);
     return entry;
   }

@@ -58,6 +58,11 @@ export class BoardClocks {
     }
   }
 
+  /** Whether there is a sample of this boot. */
+  knows(board: string, boot: number): boolean {
+    return this.#segments.has(keyOf(board, boot));
+  }
+
   /** Converts a moment of a board's clock; `null` if there is no sample of that boot. */
   place(board: string, { boot, monotonicUs }: BoardMoment): PlacedMoment | null {
     const segments = this.#segments.get(keyOf(board, boot)) ?? [];

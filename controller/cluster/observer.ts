@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { keyValueCall } from "../../device/client/key-value-call.ts";
-import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
+import { ConnectError, type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import type { Keys } from "../../device/mqtt/keys.ts";
 import { boardOf } from "../../device/replica/identity.ts";
 import type { BoardTime } from "../../device/transport/envelope.ts";
@@ -21,6 +21,8 @@ import type {
   ExperimentWorkload,
   PlacedMoment,
 } from "../bench.ts";
+import { BenchFailure } from "../bench.ts";
+import { adrift } from "../invocation.ts";
 import type { BoardStatuses } from "./agreement.ts";
 import { BoardTable } from "./board-table.ts";
 import { BoardClocks } from "./clocks.ts";
@@ -77,6 +79,8 @@ export class ClusterObserver {
     client.onEvent((board, record) => {
       this.#received.push({ board, record });
       if (this.#received.length > receivedMax) this.#received.splice(0, receivedMax / 2);
+      // The boot may end before the next regular sample.
+      if (this.#clocks?.knows(board, record.boot) === false) void this.#compareClocks();
     });
     this.#clocks = nowUs === undefined ? null : new BoardClocks({ ask: (board) => askTime(client, board), nowUs });
     this.#comparing = nowUs === undefined ? null : setInterval(() => void this.#compareClocks(), compareClocksEveryMs);
@@ -145,7 +149,14 @@ export class ClusterObserver {
     if (message !== undefined) this.#client.onPeerMessage(message);
   }
 
-  /** Connects a new client. */
+  /** Calls `onChange` when the connection to a broker is made or lost. */
+  watchBrokers(onChange: (broker: string, isUp: boolean) => void): void {
+    this.#client.onBroker((url, isUp) => {
+      for (const broker of this.#settings.brokers) if (broker.url === url) onChange(broker.name, isUp);
+    });
+  }
+
+  /** Connects a new client. @throws {BenchFailure} if no broker answers */
   async connectClient(name: string, workload: ExperimentWorkload): Promise<BenchClient> {
     const client = await this.connectCalling(name, workload, this.#settings.brokers);
     return {
@@ -154,7 +165,7 @@ export class ClusterObserver {
     };
   }
 
-  /** Connects a new client to these addresses of the brokers. */
+  /** Connects a new client to these addresses of the brokers. @throws {BenchFailure} if none answers */
   connectCalling(
     name: string,
     { timeoutUs, retryAfterUs }: ExperimentWorkload,
@@ -169,6 +180,10 @@ export class ClusterObserver {
       connectWithinMs,
       // With keys, the name comes from the certificate.
       ...(keys === null ? { name } : { keys }),
+    }).catch((error: unknown) => {
+      if (!(error instanceof ConnectError)) throw error;
+      const advice = `"${adrift} doctor" looks for the reason.`;
+      throw new BenchFailure(`The client ${name} could not connect. ${error.message} ${advice}`, { cause: error });
     });
   }
 

@@ -80,6 +80,20 @@ export class RackMachines implements Machines {
     return (await Promise.all(starts)).flat();
   }
 
+  /** Starts a board's service if it is stopped, as a run that was killed can leave it. Returns whether it did. */
+  async startIfStopped(board: string): Promise<boolean> {
+    try {
+      const command = ["systemctl", "is-active", unit];
+      const { out } = await this.#hostOf(board).run(command, "", AbortSignal.timeout(commandMsMax));
+      if (!["inactive", "failed"].includes(out.trim())) return false;
+      await this.#systemctl(board, "start", unit);
+      return true;
+    } catch {
+      // It may still boot, or have no address. The run waits for it, and reports it if it stays away.
+      return false;
+    }
+  }
+
   async #systemctl(board: string, ...args: readonly string[]): Promise<void> {
     const host = this.#hostOf(board);
     const command = ["systemctl", ...args];

@@ -6,6 +6,8 @@ import { connect } from "../../../device/mqtt/client.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
 import { concludeRun } from "../../analysis/conclude.ts";
+import { leaderOf } from "../../cluster/agreement.ts";
+import { askStatus } from "../../cluster/questions.ts";
 import type { Person } from "../../cutters/cutter-context.ts";
 import { absentPerson } from "../../cutters/person.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
@@ -143,6 +145,21 @@ describe("a rack", () => {
       expect.stringMatching(/^Pull the cable pi-\d /),
       expect.stringMatching(/^Plug the cable pi-\d /),
     ]);
+  });
+
+  test("given a run that removes one voter and demotes another, then both vote again afterwards", async () => {
+    const { url, text } = await startBoards();
+    const faults =
+      "[{ fault: remove-member, target: pi-2, at: 100ms }, { fault: demote-member, target: pi-3, at: 2s }]";
+    const experiment = parseExperiment(`duration: 3s\nfaults: ${faults}`, "members.yaml");
+    const settings = { folder, person: absentPerson, run: "members", log: () => undefined };
+    const rack = await openBench({ ...settings, bench: parseBench(text, "table.yaml") });
+    await runInRealTime(experiment, rack, { seed: 7, time: realTime, isInterrupted: () => false });
+    expect(leaderOf(await rack.statuses())?.voters).toEqual(["pi-1"]);
+    expect(await rack.close()).toEqual({ leftovers: [] });
+    const user = await connect({ cluster: "table", brokers: [url] });
+    await expect.poll(async () => (await askStatus(user, "pi-1"))?.voters).toEqual(["pi-1", "pi-2", "pi-3"]);
+    await user.close();
   });
 
   test("given brokers that do not answer, then the error says so", async () => {

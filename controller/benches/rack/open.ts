@@ -1,19 +1,24 @@
 /** Opens a rack for an experiment: it connects to the running boards, and opens the cutters. */
 
 import { messageOf } from "../../../device/errors.ts";
+import type { Bench } from "../../../hardware/bench.ts";
 import type { ExperimentBench } from "../../bench.ts";
 import { BenchFailure } from "../../bench.ts";
 import { rackAccess } from "../../cluster/access.ts";
+import type { ClusterObserver } from "../../cluster/observer.ts";
 import { openBrokerCutter } from "../../cutters/broker.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
 import { adrift } from "../../invocation.ts";
+import { listed } from "../../words.ts";
 import { Circuits } from "../circuits.ts";
 import { type BenchSettings, connectCluster, createRealBench } from "../real-bench.ts";
 import { startCleanly } from "../start-cleanly.ts";
 import { realTime } from "../time.ts";
+import { BrokerWatch } from "./broker-watch.ts";
 import { RackMachines } from "./machines.ts";
 import { RunKeys } from "./run-keys.ts";
+import { addVoterAdvice, RunMembers } from "./run-members.ts";
 import { uncutCables } from "./uncut.ts";
 
 /** Connects to the boards, and opens the cutters, which heals all cables. @throws {BenchFailure} with what to do */
@@ -26,6 +31,8 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
       throw new BenchFailure(`The rack ${bench.name} does not answer: ${why} "${adrift} doctor" looks for the reason.`);
     });
     await cluster.awaitBoards();
+    const brokers = new BrokerWatch(bench, realTime.nowUs);
+    cluster.watchBrokers((broker, isUp) => brokers.changed(broker, isUp));
     const circuits = new Circuits(bench);
     circuits.observe(cluster.boards);
 
@@ -33,6 +40,8 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
     atEnd(closeHosts);
     const keys = new RunKeys(run, cluster);
     atEnd(() => keys.clear());
+    const members = new RunMembers(cluster);
+    atEnd(async () => leftovers.push(...(await members.restore())));
     const context = { bench, folder, hostOf, person, circuitSeen: circuits.stateOf, virtual: uncutCables() };
     const openBrokers = () => Promise.resolve(openBrokerCutter({ bench, ...access }));
     const cutters = await openCutters({ bench, log, context: { ...context, openBrokers } });
@@ -40,20 +49,52 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
     const machines = new RackMachines(bench, hostOf, cutters);
     const observed = { cluster, circuits, stateOf: circuits.stateOf };
     atEnd(async () => leftovers.push(...(await machines.startAll())));
+    await undoEarlierRuns(bench, cluster, machines, log);
+    // systemd restarts a board that dies, and its flight recorder has the event.
+    const real = createRealBench({
+      kind: "rack",
+      bench,
+      machines,
+      cables: cutters,
+      ...observed,
+      brokersBeside: null,
+      deaths: [],
+    });
     return {
-      // systemd restarts a board that dies, and its flight recorder has the event.
-      ...createRealBench({
-        kind: "rack",
-        bench,
-        machines,
-        cables: cutters,
-        ...observed,
-        brokersBeside: null,
-        deaths: [],
-      }),
+      ...real,
+      async carryOut(action) {
+        const isEnd = action.kind === "heal" || action.kind === "start" || action.kind === "resume";
+        members.note(action);
+        if (!isEnd) brokers.note(action);
+        const refusal = await real.carryOut(action);
+        if (isEnd) brokers.note(action);
+        return refusal;
+      },
+      brokerOutages: () => brokers.outages,
       connectClient: (name, workload) => keys.connectClient(name, workload),
       place: (board, moment) => cluster.place(board, moment),
       watchLinks: (onLink) => cutters.watchLinks(onLink),
     };
   });
+}
+
+/** Starts boards that were left stopped, and reports those that do not vote. Only the user can tell whether that is intended. */
+async function undoEarlierRuns(
+  { boards }: Bench,
+  cluster: ClusterObserver,
+  machines: RackMachines,
+  log: BenchSettings["log"],
+): Promise<void> {
+  const away = cluster.boards.rows().filter(({ presence }) => presence === "offline");
+  await Promise.all(
+    away.map(async ({ board }) => {
+      if (await machines.startIfStopped(board)) log(`${board} was stopped at the start: started.`);
+    }),
+  );
+  const { voters } = cluster.view([]);
+  const others = boards.map(({ name }) => name).filter((name) => !voters.includes(name));
+  if (others.length === 0) return;
+  log(
+    `The cluster has no vote for ${listed(others)}, so it tolerates fewer faults than the experiment may expect. ${addVoterAdvice}`,
+  );
 }
