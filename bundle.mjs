@@ -41,6 +41,8 @@ async function bundle(entry, outFile) {
     format: "esm",
     target: "node20.19",
     minify: true,
+    // MQTT.js loads it only in `connect()`, and boards open their sockets themselves.
+    external: ["socks"],
     define: { adriftVersion: JSON.stringify(packageVersion()) },
     // CommonJS packages call `require` for Node's modules, but an ES module has no `require`.
     banner: {
