@@ -38,7 +38,7 @@ const packagesOfPage = {
 
 /**
  * Leaves out the parts that few runs need: the mutants, the cut planner for real cutters, the coordination service's
- * clients, the lock, election and queue clients, their observers, and the limits that campaigns count.
+ * clients, the lock, election and queue clients, their observers, the limits that campaigns count, and slow hardware.
  * `whole-worker.js` includes them.
  *
  * @type {import("esbuild").Plugin}
@@ -71,6 +71,15 @@ const withoutRareParts = {
     onLoad({ filter: fileFilter("sim/limit-watch.ts") }, () => {
       return { contents: "export class LimitWatch { replied() {} sent() {} applied() {} }" };
     });
+    onLoad({ filter: fileFilter("controller/experiment/slow-hardware.ts") }, () => ({
+      contents: "export class SlowHardware {}",
+    }));
+    onLoad({ filter: fileFilter("controller/analysis/hardware-times.ts") }, () => ({
+      contents: "export const hardwareTimes = () => []; export const excusedUs = () => 0;",
+    }));
+    onLoad({ filter: fileFilter("controller/report/hardware-story.ts") }, () => ({
+      contents: "export const hardwareStoryOf = () => [];",
+    }));
     onLoad({ filter: fileFilter("controller/report/lock-story.ts") }, () => ({
       contents: "export const lockStoryOf = () => [];",
     }));

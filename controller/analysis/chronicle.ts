@@ -8,6 +8,7 @@ import type { LockEvent } from "../../sim/applications/application.ts";
 import type { Pair } from "../experiment/fault-injector.ts";
 import type { Moment } from "../experiment/file/expectations.ts";
 import type { Fault } from "../experiment/model.ts";
+import type { FailedEvent, WaitedEvent } from "../experiment/run-result.ts";
 import type { CoordinationState } from "./coordination.ts";
 
 /** A run as time spans. Times are microseconds since its start. */
@@ -29,7 +30,14 @@ export type Chronicle = {
   readonly seenCuts: readonly SeenCut[];
   /** Link changes of the boards' network interfaces, as reported by the boards. */
   readonly carriers: readonly CarrierChange[];
+  /** The waits of the schedule for the hardware. */
+  readonly waits: readonly HardwareWait[];
+  /** The device that ended the run, if any. */
+  readonly failure: FailedEvent | null;
 };
+
+/** A wait of the schedule, from `commandedUs` to `atUs`. */
+export type HardwareWait = WaitedEvent;
 
 /** An interface gained or lost its link. The time comes from the board's own clock, accurate to `uncertaintyUs`. */
 export type CarrierChange = {
@@ -85,6 +93,8 @@ export type FaultSpan = {
   readonly targets: readonly string[];
   /** The pairs that brokers separated meanwhile, if any. */
   readonly withholds?: readonly Pair[];
+  /** When it was commanded, if the schedule waited for the hardware. */
+  readonly commandedUs?: number;
   readonly fromUs: number;
   /** Equals `fromUs` for a momentary fault. */
   readonly toUs: number;

@@ -16,6 +16,7 @@ import type {
   CatchUp,
   Chronicle,
   FaultSpan,
+  HardwareWait,
   LeaderSpan,
   NotedMoment,
   SeenCut,
@@ -39,6 +40,8 @@ export class Chronicler {
   readonly #coordination = new CoordinationState();
   readonly #seenCuts: SeenCut[] = [];
   readonly #carriers: CarrierChange[] = [];
+  readonly #waits: HardwareWait[] = [];
+  #failure: Chronicle["failure"] = null;
   readonly #manualCuts: ManualCutDetector;
   /** Whether no fault of the experiment is active. */
   #isWhole = true;
@@ -88,6 +91,16 @@ export class Chronicler {
       case "asked":
         if (event.to === "pull") this.#manualCuts.asked(event.cable);
         return;
+      case "commanded":
+        // Links go down before the step has taken effect.
+        if (event.step === "begin") this.#manualCuts.faultChanged(event.fault.kind, event.targets, true, event.atUs);
+        return;
+      case "waited":
+        this.#waits.push(event);
+        return;
+      case "failed":
+        this.#failure ??= event;
+        return;
       case "lock":
         this.#lockEvents.push(event);
         this.#coordination.add(event);
@@ -121,6 +134,8 @@ export class Chronicler {
       coordination: this.#coordination,
       seenCuts: this.#seenCuts,
       carriers: this.#carriers,
+      waits: this.#waits,
+      failure: this.#failure,
     };
   }
 
@@ -133,7 +148,7 @@ export class Chronicler {
     for (const spans of [this.#faults, this.#leaderSpans, this.#catchUps]) {
       removeWhere<{ readonly toUs: number }>(spans, ({ toUs }) => toUs < atUs);
     }
-    for (const moments of [this.#moments, this.#boardEvents, this.#seenCuts, this.#carriers]) {
+    for (const moments of [this.#moments, this.#boardEvents, this.#seenCuts, this.#carriers, this.#waits]) {
       removeWhere<{ readonly atUs: number }>(moments, (moment) => moment.atUs < atUs);
     }
     this.#lockEvents = withoutPast(this.#lockEvents, atUs);
@@ -185,16 +200,18 @@ export class Chronicler {
     this.#updateLeaderSpan(atUs);
   }
 
-  #onStep({ atUs, step, fault, targets, isWhole, withholds, byHand }: StepEvent): void {
+  #onStep({ atUs, step, fault, targets, isWhole, withholds, byHand, commandedUs }: StepEvent): void {
     const observed = byHand === undefined ? {} : { observedUs: byHand.observedUs };
     this.#isWhole = isWhole;
-    if (step !== "turn") this.#manualCuts.faultChanged(fault.kind, targets, step === "begin", atUs);
+    const isNoted = step === "begin" && commandedUs !== undefined;
+    if (step !== "turn" && !isNoted) this.#manualCuts.faultChanged(fault.kind, targets, step === "begin", atUs);
     switch (step) {
       case "begin": {
         // A target that resolves to nothing affects nothing.
         if (targets.length === 0 && fault.kind !== "noise") return;
         this.#moments.push({ kind: "fault", atUs, ...observed });
-        const span = { fault, targets, fromUs: atUs, toUs: atUs, ...(withholds === undefined ? {} : { withholds }) };
+        const commanded = commandedUs === undefined ? {} : { commandedUs };
+        const span = { fault, targets, fromUs: atUs, toUs: atUs, ...(withholds && { withholds }), ...commanded };
         this.#faults.push(span);
         this.#inForce.add({ span, isOpen: true });
         this.#hitBoards(span);

@@ -9,6 +9,7 @@ import type { RunResult } from "../experiment/run-result.ts";
 import type { Chronicle } from "./chronicle.ts";
 import type { Chronicler } from "./chronicler.ts";
 import { type CutTimes, cutTimes } from "./cut-times.ts";
+import { type HardwareTimes, hardwareTimes } from "./hardware-times.ts";
 import { type Judgement, judgeRun } from "./judge.ts";
 import { type Recovery, recoveriesOf } from "./recovery.ts";
 import { Service, type Stall } from "./service.ts";
@@ -28,6 +29,7 @@ export type ConcludedRun<Run extends RunResult = RunResult> = {
   readonly stalls: readonly Stall[];
   readonly longestStall: Stall | null;
   readonly cuts: readonly CutTimes[];
+  readonly waits: readonly HardwareTimes[];
   readonly recoveries: readonly Recovery[];
 };
 
@@ -71,6 +73,7 @@ export function concludeRun<Run extends RunResult>(
     stalls: service.stalls(stallUs),
     longestStall: service.longestStall(),
     cuts: cutTimes(chronicle, run.kind === "simulated"),
+    waits: hardwareTimes(chronicle, service),
     recoveries: recoveriesOf(chronicle, service),
   };
 }

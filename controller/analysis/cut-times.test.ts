@@ -21,6 +21,8 @@ function chronicle(parts: Partial<Chronicle>): Chronicle {
     coordination: new CoordinationState(),
     seenCuts: [],
     carriers: [],
+    waits: [],
+    failure: null,
     ...parts,
   };
 }

@@ -35,15 +35,23 @@ export type CutTimes = {
 export function cutTimes(chronicle: Chronicle, isSimulated: boolean): readonly CutTimes[] {
   return chronicle.faults
     .filter(({ fault }) => cutsCables.has(fault.kind))
-    .map((span) => ({
-      fault: span.fault.kind,
-      cables: openedCables(span),
-      commandedUs: span.fromUs,
-      seenUs: isSimulated || span.fault.kind === "hand" ? span.fromUs : seenOpenUs(span, chronicle),
-      carrierLost: carrierLost(span, chronicle),
-      noticedUs: noticedUs(span, chronicle),
-      ledAgainUs: ledAgainUs(span.fromUs, chronicle),
-    }));
+    .map((span) => {
+      const { fault, fromUs, commandedUs = fromUs } = span;
+      const sinceCommand = { ...span, fromUs: commandedUs };
+      const ledUs = ledAgainUs(fromUs, chronicle);
+      // The hardware may confirm a cut after the next leader was elected.
+      const isKept =
+        ledUs === fromUs && chronicle.leaderSpans.some((led) => led.fromUs <= commandedUs && led.toUs > fromUs);
+      return {
+        fault: fault.kind,
+        cables: openedCables(span),
+        commandedUs,
+        seenUs: isSimulated || fault.kind === "hand" ? fromUs : seenOpenUs(sinceCommand, chronicle),
+        carrierLost: carrierLost(sinceCommand, chronicle),
+        noticedUs: noticedUs(sinceCommand, chronicle),
+        ledAgainUs: isKept ? commandedUs : ledUs,
+      };
+    });
 }
 
 function seenOpenUs(span: FaultSpan, { seenCuts }: Chronicle): number | null {

@@ -49,6 +49,8 @@ function judged({
   const chronicle: Chronicle = {
     bench,
     endUs,
+    waits: [],
+    failure: null,
     lanes: new Map(
       pulledUs === undefined
         ? []

@@ -8,6 +8,8 @@
  * the history decides the promises of safety, since an invariant may break without any client observing a wrong answer. A
  * broken invariant, or a cluster that does not recover, makes the run invalid by itself, unless the experiment expects such
  * a failure: then the broken invariant explains the wrong answer, and the missing recovery breaks the promises of service.
+ *
+ * Deadlines count from the moment at which a step took effect. If a device failed, only what happened before can break them.
  */
 
 import { formatDurationUs } from "../../sim/duration.ts";
@@ -16,8 +18,10 @@ import type { Violation } from "../../sim/violation.ts";
 import type { Death } from "../bench.ts";
 import type { CheckResult, Verdict, VerdictName } from "../check/check.ts";
 import { type Expectation, expectsWrongAnswer, formatPromise, type Promised } from "../experiment/file/expectations.ts";
+import type { HardwareFailure } from "../experiment/run-result.ts";
 import { count, seconds } from "../words.ts";
 import type { Chronicle, NotedMoment } from "./chronicle.ts";
+import { excusedUs } from "./hardware-times.ts";
 import { findTwoHolders, holdersOf } from "./holders.ts";
 import type { Service } from "./service.ts";
 
@@ -59,6 +63,8 @@ export type Judgement = {
   readonly verdict: VerdictName;
   readonly expectations: readonly JudgedExpectation[];
   readonly findings: readonly Finding[];
+  /** Only if a device ended the run: the verdict is then `unknown` at best. */
+  readonly hardwareFailure?: HardwareFailure;
 };
 
 /** Judges a run. */
@@ -66,8 +72,12 @@ export function judgeRun(evidence: Evidence): Judgement {
   const expectations = evidence.expect.map((expectation) => judgeExpectation(expectation, evidence));
   const findings = findingsOf(evidence);
   const isWrong = expectations.some(({ met }) => met === false) || findings.length > 0;
-  const isOpen = expectations.some(({ met }) => met === null) || evidence.interrupted;
-  return { verdict: isWrong ? "invalid" : isOpen ? "unknown" : "valid", expectations, findings };
+  const { failure } = evidence.chronicle;
+  const isOpen = expectations.some(({ met }) => met === null) || evidence.interrupted || failure !== null;
+  const judgement = { verdict: isWrong ? "invalid" : isOpen ? "unknown" : "valid", expectations, findings } as const;
+  if (failure === null) return judgement;
+  const { device, commandedUs, detail } = failure;
+  return { ...judgement, hardwareFailure: { device, commandedUs, detail } };
 }
 
 function judgeExpectation({ promise, outcome: expected }: Expectation, evidence: Evidence): JudgedExpectation {
@@ -151,7 +161,6 @@ function judgeMoments(
       detail: `After the last heal, this demand was not met: ${evidence.liveness.demand}.`,
     };
   }
-  if (moments.length === 0) return { outcome: "kept", detail: `There was no ${what}.` };
   let longestUs = 0;
   let undecided = 0;
   for (const moment of moments) {
@@ -167,6 +176,10 @@ function judgeMoments(
     if (followed === "undecided") undecided += 1;
     else longestUs = Math.max(longestUs, followed.afterUs);
   }
+  const { failure } = evidence.chronicle;
+  if (failure !== null)
+    return { outcome: "undecided", detail: `Not decided: the run ended because of ${failure.device}.` };
+  if (moments.length === 0) return { outcome: "kept", detail: `There was no ${what}.` };
   if (undecided > 0) {
     return {
       outcome: "undecided",
@@ -184,7 +197,7 @@ function judgeMoments(
  */
 function availabilityAfter(moment: NotedMoment, withinUs: number, { service, chronicle }: Evidence): Followed {
   const firstUs = service.firstAnswerUs(moment.atUs, moment.kind === "fault");
-  return followedAt(firstUs, moment, withinUs, chronicle.endUs);
+  return followedAt(firstUs, moment, withinUs, chronicle);
 }
 
 /**
@@ -198,7 +211,7 @@ function leadershipAfter(moment: NotedMoment, withinUs: number, { chronicle }: E
   const untilUs = Math.min(atUs + withinUs, endUs, ...laterFaultsUs);
   if (leaderSpans.some(({ fromUs, toUs }) => fromUs <= atUs && toUs >= untilUs)) return { afterUs: 0 };
   const next = leaderSpans.find(({ fromUs }) => fromUs >= atUs);
-  return followedAt(next?.fromUs ?? null, moment, withinUs, endUs);
+  return followedAt(next?.fromUs ?? null, moment, withinUs, chronicle);
 }
 
 /**
@@ -222,10 +235,12 @@ function isMajorityLostByHand({ atUs }: NotedMoment, withinUs: number, { faults,
     });
 }
 
-function followedAt(firstUs: number | null, moment: NotedMoment, withinUs: number, endUs: number): Followed {
+function followedAt(firstUs: number | null, moment: NotedMoment, withinUs: number, chronicle: Chronicle): Followed {
   const { atUs, observedUs = atUs } = moment;
-  if (firstUs !== null && firstUs <= observedUs + withinUs) return { afterUs: firstUs - atUs };
-  return endUs < observedUs + withinUs ? "undecided" : "late";
+  const hardwareUs = excusedUs(observedUs, withinUs, chronicle);
+  const deadlineUs = observedUs + withinUs + hardwareUs;
+  if (firstUs !== null && firstUs <= deadlineUs) return { afterUs: Math.max(0, firstUs - atUs - hardwareUs) };
+  return (chronicle.failure?.commandedUs ?? chronicle.endUs) < deadlineUs ? "undecided" : "late";
 }
 
 function findingsOf({ expect, violation, liveness, deaths }: Evidence): readonly Finding[] {

@@ -9,19 +9,21 @@ import { messageOf } from "../../device/errors.ts";
 import { createRandom } from "../../device/random.ts";
 import type { HistoryEvent } from "../../sim/history.ts";
 import type { LivenessFailure } from "../../sim/liveness.ts";
-import type { Violation } from "../../sim/violation.ts";
+import { dateWaits, type ObservedWait, type Return, recordedBackUs } from "../analysis/date-waits.ts";
 import { flightEvents, mergeEvents } from "../analysis/flight-events.ts";
+import { countElections, isAnnounced, violationIn } from "../analysis/flight-findings.ts";
 import { dateManualStep } from "../analysis/manual-cuts.ts";
-import { BenchFailure, type Death, type ExperimentBench, type RealKind } from "../bench.ts";
+import { BenchFailure, type ExperimentBench, type RealKind } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import { type BoardStatuses, describe, isAgreed } from "../cluster/agreement.ts";
 import { SeenTree } from "../cluster/seen-tree.ts";
 import { createFaultInjector, type FaultInjector } from "../experiment/fault-injector.ts";
 import type { Experiment, FaultKind } from "../experiment/model.ts";
-import type { LinkEvent, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
+import type { HardwareFailure, LinkEvent, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
 import { planExperiment, type Step } from "../experiment/schedule.ts";
 import { adrift } from "../invocation.ts";
 import { ActionQueue, subjectOf } from "./action-queue.ts";
+import { HardwareWatch, returnWithinUs } from "./hardware-watch.ts";
 import { checkRecovery } from "./recovery.ts";
 import { connectClients, noClients, type RunClients } from "./run-clients.ts";
 import { type Time, waitUntil } from "./time.ts";
@@ -48,11 +50,19 @@ export type Journal = {
   close(): void;
 };
 
-/** The progress of a run. While a person pulls cables, the schedule is paused, for `forUs` so far. */
+/** The progress of a run. */
 export type Progress =
   | { readonly kind: "starting" }
   | { readonly kind: "running"; readonly scheduleUs: number }
-  | { readonly kind: "waiting"; readonly scheduleUs: number; readonly forUs: number };
+  | Waiting;
+
+/** The schedule is paused, for `forUs` so far: for the hardware's work on a step or, if that is `null`, for a person. */
+type Waiting = {
+  readonly kind: "waiting";
+  readonly scheduleUs: number;
+  readonly forUs: number;
+  readonly hardware: Pick<StepEvent, "step" | "fault" | "targets"> | null;
+};
 
 /** The run, with its events in order of time. */
 export type RealOutcome = {
@@ -102,6 +112,8 @@ class RealTimeRun {
   readonly #events: RunEvent[] = [];
   readonly #faults: Partial<Record<FaultKind, number>> = {};
   readonly #actions: ActionQueue;
+  readonly #hardware: HardwareWatch;
+  readonly #waits: ObservedWait[] = [];
   #clients: RunClients = noClients;
   #failure: BenchFailure | null = null;
   #journal: Journal | null = null;
@@ -109,7 +121,7 @@ class RealTimeRun {
   #lateUsMax = 0;
   /** When the bench last completed an action. */
   #doneUs = 0;
-  /** For how long the schedule was paused while a person pulled cables. */
+  /** For how long the schedule was paused for a person or the hardware. */
   #pausedUs = 0;
   #zeroUs = 0;
   #zeroWallUs = 0;
@@ -120,6 +132,7 @@ class RealTimeRun {
     this.#settings = settings;
     this.#actions = new ActionQueue((action) => this.#carryOut(action));
     this.#faultInjector = createFaultInjector(bench.bench, createRandom(settings.seed).fork("faults").fork("targets"));
+    this.#hardware = new HardwareWatch(bench, this.#faultInjector, () => this.#nowUs);
   }
 
   async carryOut(): Promise<RealOutcome> {
@@ -212,50 +225,115 @@ class RealTimeRun {
     }
   }
 
-  /** Begins or ends a fault. If a person pulls its cables, the step takes effect when all of them are observed to be out, or in. */
+  /**
+   * Begins or ends a fault. If a person pulls its cables, the step takes effect when all of them are observed to be out, or in.
+   * On slow hardware, it takes effect when the devices have confirmed it, and links and boards are back.
+   */
   async #perform(step: Step): Promise<void> {
     const { fault } = step.occurrence;
     const { actions, ...hit } = this.#faultInjector.perform(step, this.#clients.addHolder(this.#bench.view()));
-    const { targets } = hit;
     const askedUs = this.#nowUs;
     const byHand = actions.filter((action) => this.#isByHand(action));
     for (const { kind, cable } of byHand) {
       this.#record({ atUs: askedUs, kind: "asked", cable, to: kind === "cut" ? "pull" : "plugIn" });
     }
     if (!(await this.#awaitPerson(byHand))) return;
-    if (step.kind === "begin" && targets.length > 0) this.#faults[fault.kind] = (this.#faults[fault.kind] ?? 0) + 1;
-    const isWhole = this.#faultInjector.isWhole();
-    const atUs = byHand.length === 0 ? this.#nowUs : this.#doneUs;
-    const person = byHand.length === 0 ? {} : { byHand: { askedUs, observedUs: atUs } };
-    const event = { atUs, kind: "step", step: step.kind, fault, ...hit, isWhole, ...person } as const;
-    this.#record(event);
-    this.#settings.onEvent?.(event);
-    for (const action of actions) if (!this.#isByHand(action)) void this.#queue(action);
+    const announce = (times: Pick<StepEvent, "atUs" | "byHand" | "commandedUs">): StepEvent => {
+      if (step.kind === "begin" && hit.targets.length > 0)
+        this.#faults[fault.kind] = (this.#faults[fault.kind] ?? 0) + 1;
+      const isWhole = this.#faultInjector.isWhole();
+      const event = { ...times, kind: "step", step: step.kind, fault, ...hit, isWhole } as const;
+      this.#record(event);
+      this.#settings.onEvent?.(event);
+      return event;
+    };
+    const others = actions.filter((action) => !this.#isByHand(action));
+    // The schedule does not wait for the turns of a flapping cable, whose point is their pace.
+    if (step.kind !== "turn" && this.#hardware.isNeeded(others)) {
+      await this.#awaitHardware({ step: step.kind, fault, targets: hit.targets }, others, announce);
+      return;
+    }
+    const observedUs = this.#doneUs;
+    announce(byHand.length === 0 ? { atUs: this.#nowUs } : { atUs: observedUs, byHand: { askedUs, observedUs } });
+    for (const action of others) void this.#queue(action);
+  }
+
+  /** Commands a step, and pauses the schedule until the hardware is done. @param announce records the step */
+  async #awaitHardware(
+    what: Pick<StepEvent, "step" | "fault" | "targets">,
+    actions: readonly BenchAction[],
+    announce: (times: Pick<StepEvent, "atUs" | "commandedUs">) => StepEvent,
+  ): Promise<void> {
+    const hardware = this.#hardware;
+    const missed = await this.#pauseFor(hardware.findMissed(actions), what);
+    if (missed !== null) this.#fail(missed);
+    const commandedUs = this.#nowUs;
+    this.#record({ atUs: commandedUs, kind: "commanded", ...what });
+    // A wiped board starts again within the step that stops it.
+    const isRestart = what.step === "begin" && actions.some(({ kind }) => kind === "start");
+    const early = isRestart ? announce({ atUs: commandedUs, commandedUs }) : null;
+    // The last turns of a flapping cable may still be queued.
+    const turns = what.fault.kind === "flap" ? this.#actions.settled() : null;
+    await this.#pauseFor(Promise.all([...actions.map((action) => this.#queue(action)), turns]), what);
+    const confirmedUs = Math.max(commandedUs, this.#doneUs);
+    const returns = hardware.awaited();
+    if (returns.length > 0) await this.#pauseFor(this.#awaitReturns(returns), what);
+    if (this.#failure !== null || this.#settings.isInterrupted()) return;
+    const atUs = returns.length === 0 ? confirmedUs : this.#nowUs;
+    const step = early ?? announce({ atUs, commandedUs });
+    const waited = { atUs, kind: "waited", ...what, commandedUs, confirmedUs } as const;
+    this.#record(waited);
+    this.#waits.push({ step, waited, returns });
+  }
+
+  /**
+   * Waits until these parts are observed to be back. A part that is not is the hardware's failure, unless a record shows its
+   * return, or only a process was started: then the run continues, and the cluster fails to recover.
+   */
+  async #awaitReturns(returns: readonly Return[]): Promise<void> {
+    const { time, isInterrupted } = this.#settings;
+    const missing = () => returns.filter(({ seenUs }) => seenUs === null);
+    const isOver = async (): Promise<boolean> => {
+      if (this.#failure !== null || isInterrupted()) return true;
+      await this.#hardware.look();
+      return missing().length === 0;
+    };
+    if (await waitUntil(isOver, returnWithinUs, time)) return;
+    const records = mergeEvents(this.#events, await this.#flight(this.#nowUs));
+    const lost = missing().find(
+      (each) => each.kind !== "process" && recordedBackUs(each, records, this.#bench.bench) === null,
+    );
+    this.#hardware.forget(returns);
+    if (lost !== undefined) this.#fail(this.#hardware.notBack(lost));
+  }
+
+  #fail(failure: HardwareFailure, error = new BenchFailure(failure.detail)): void {
+    if (this.#failure !== null) return;
+    this.#failure = error;
+    this.#record({ atUs: this.#nowUs, kind: "failed", ...failure });
   }
 
   #isByHand(action: BenchAction): action is CableAction {
     return (action.kind === "cut" || action.kind === "heal") && this.#bench.pulledByHand.includes(action.cable);
   }
 
-  /**
-   * Waits for a person to pull cables or plug them in. Meanwhile the schedule is paused, active faults continue, and clients keep
-   * working. Returns false if the run must end.
-   */
+  /** Waits for a person to pull cables or plug them in. Returns false if the run must end. */
   async #awaitPerson(actions: readonly CableAction[]): Promise<boolean> {
     if (actions.length === 0) return true;
-    const { time, progress, isInterrupted } = this.#settings;
+    await this.#pauseFor(Promise.all(actions.map((action) => this.#queue(action))), null);
+    return this.#failure === null && !this.#settings.isInterrupted();
+  }
+
+  /** Pauses the schedule until the promise settles. Meanwhile active faults continue, and clients keep working. */
+  async #pauseFor<Value>(promise: Promise<Value>, hardware: Waiting["hardware"]): Promise<Value> {
+    const { time, progress } = this.#settings;
     const fromUs = this.#nowUs;
     const scheduleUs = this.#scheduleUs;
-    let isDone = false;
-    void Promise.all(actions.map((action) => this.#queue(action))).then(() => {
-      isDone = true;
-    });
-    while (!isDone) {
-      progress?.({ kind: "waiting", scheduleUs, forUs: this.#nowUs - fromUs });
-      await time.sleep(pollEveryUs);
-    }
+    const settled = Promise.allSettled([promise]).then(() => true);
+    do progress?.({ kind: "waiting", scheduleUs, forUs: this.#nowUs - fromUs, hardware });
+    while (!(await Promise.race([settled, time.sleep(pollEveryUs)])));
     this.#pausedUs += this.#nowUs - fromUs;
-    return this.#failure === null && !isInterrupted();
+    return promise;
   }
 
   #recordLink(cable: string, up: boolean): void {
@@ -276,19 +354,24 @@ class RealTimeRun {
   }
 
   async #carryOut(action: BenchAction): Promise<void> {
+    const commandedUs = this.#nowUs;
     try {
       const refusal = await this.#bench.carryOut(action);
       this.#doneUs = this.#nowUs;
       this.#record({ atUs: this.#doneUs, kind: "done", action, refusal });
+      this.#hardware.note({ action, commandedUs, confirmedUs: this.#doneUs });
     } catch (error) {
       const why = messageOf(error);
-      const isByHand = this.#isByHand(action);
-      // Ctrl-C ends the wait for a person, which is not a failure.
-      if (isByHand && this.#settings.isInterrupted()) return;
-      const what = isByHand
-        ? "The run ended early, and is stored up to there"
-        : `The ${this.#bench.kind} bench failed to carry out a step of the experiment (${action.kind} ${subjectOf(action)})`;
-      this.#failure ??= new BenchFailure(`${what}: ${why}`, { cause: error });
+      if (this.#isByHand(action)) {
+        // Ctrl-C ends the wait for a person, which is not a failure.
+        if (this.#settings.isInterrupted()) return;
+        this.#failure ??= new BenchFailure(`The run ended early, and is stored up to there: ${why}`, { cause: error });
+        return;
+      }
+      const { kind } = this.#bench;
+      const detail = `The ${kind} bench failed to carry out a step of the experiment (${action.kind} ${subjectOf(action)}): ${why}`;
+      const blamed = this.#hardware.blame(action, why) ?? { device: `the ${kind} bench`, detail };
+      this.#fail({ ...blamed, commandedUs }, new BenchFailure(detail, { cause: error }));
     }
   }
 
@@ -304,20 +387,15 @@ class RealTimeRun {
     return checkRecovery({ bench: this.#bench, clients: this.#clients.all, time, isInterrupted });
   }
 
+  async #flight(durationUs: number): Promise<readonly RunEvent[]> {
+    const time = { zeroUs: this.#zeroUs, zeroWallUs: this.#zeroWallUs, durationUs, place: this.#bench.place ?? null };
+    return flightEvents(await this.#bench.flightRecords(), time, this.#statusesAtStart);
+  }
+
   async #conclude(liveness: LivenessFailure | null, interrupted: boolean): Promise<RealOutcome> {
     const { seed } = this.#settings;
     const durationUs = this.#nowUs;
-    const records = await this.#bench.flightRecords();
-    const flight = flightEvents(
-      records,
-      {
-        zeroUs: this.#zeroUs,
-        zeroWallUs: this.#zeroWallUs,
-        durationUs,
-        place: this.#bench.place ?? null,
-      },
-      this.#statusesAtStart,
-    );
+    const flight = await this.#flight(durationUs);
     const deaths = this.#bench.deaths.map((death) => ({ ...death, atUs: Math.max(0, death.atUs - this.#zeroUs) }));
     const run: RealRun = {
       kind: this.#bench.kind,
@@ -335,45 +413,10 @@ class RealTimeRun {
     };
     const died = deaths.map((death): RunEvent => ({ kind: "died", ...death }));
     const events = this.#events.filter(({ atUs }) => atUs <= durationUs);
-    const placed = events.map((event) => dateManualStep(event, flight, this.#bench.bench));
+    const dated = dateWaits(this.#waits, mergeEvents(events, flight), this.#bench.bench);
+    const placed = events.map((event) => dated.get(event) ?? dateManualStep(event, flight, this.#bench.bench));
     return { run, events: mergeEvents([...placed, ...died], flight), failure: this.#failure };
   }
 }
 
 type CableAction = Extract<BenchAction, { readonly kind: "cut" | "heal" }>;
-
-/** The first board that stopped because an invariant was broken. */
-function violationIn(events: readonly RunEvent[]): Violation | null {
-  for (const event of events) {
-    if (event.kind !== "board" || event.event.type !== "stopped" || event.event.invariant === null) continue;
-    const { invariant, reason } = event.event;
-    return { invariant, board: event.board, atUs: event.atUs, detail: reason };
-  }
-  return null;
-}
-
-/** Whether a board reported before it died that it had to stop, for example because its disk is full. */
-function isAnnounced({ name, atUs }: Death, events: readonly RunEvent[]): boolean {
-  return events.some(
-    (event) =>
-      event.kind === "board" &&
-      event.board === name &&
-      event.event.type === "stopped" &&
-      Math.abs(event.atUs - atUs) < announcedWithinUs,
-  );
-}
-
-const announcedWithinUs = 5_000_000;
-
-/** The number of terms with a leader. Of the terms before the run, whose events all have time 0, only the last counts. */
-function countElections(events: readonly RunEvent[]): number {
-  const terms = new Set<number>();
-  let before = 0;
-  for (const event of events) {
-    if (event.kind !== "board" || event.event.type !== "role" || event.event.role !== "leader") continue;
-    if (event.atUs > 0) terms.add(event.event.term);
-    else before = Math.max(before, event.event.term);
-  }
-  if (before > 0) terms.add(before);
-  return terms.size;
-}

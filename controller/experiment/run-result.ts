@@ -26,6 +26,7 @@ export type RunEvent =
   /** A cutter detected that a cable lost or regained its link. */
   | LinkEvent
   | AskedEvent
+  | HardwareEvent
   | TreeLostEvent
   /** A process of a real board or broker ended unexpectedly. */
   | ({ readonly kind: "died" } & Death)
@@ -56,6 +57,34 @@ export type AskedEvent = {
   readonly to: "pull" | "plugIn";
 };
 
+/** An event of hardware that takes time: that of a rack, or of a bench with `delays`. */
+export type HardwareEvent = CommandedEvent | WaitedEvent | FailedEvent;
+
+type HardwareStep = Pick<StepEvent, "atUs" | "step" | "fault" | "targets">;
+
+/** The hardware is commanded to begin or end a fault, and the schedule waits. The `step` event follows with the effect. */
+export type CommandedEvent = HardwareStep & { readonly kind: "commanded" };
+
+/** The hardware is done: the cables are open, the links are back, or the boards have started. */
+export type WaitedEvent = HardwareStep & {
+  readonly kind: "waited";
+  readonly commandedUs: number;
+  /** When the devices had confirmed all commands. */
+  readonly confirmedUs: number;
+};
+
+/** The run ends because of a device. */
+export type FailedEvent = HardwareFailure & { readonly atUs: number; readonly kind: "failed" };
+
+/** A device did not carry out the command of `commandedUs`, so a fault did not begin or did not end. */
+export type HardwareFailure = {
+  /** The name of the cutter, the power source or the board. */
+  readonly device: string;
+  readonly commandedUs: number;
+  /** Whole sentences, for people. */
+  readonly detail: string;
+};
+
 /**
  * The controller of a real bench derives the tree from the entries in the boards' messages. It has missed the entry `index`, or
  * has recorded as much as it may, so what this entry and later ones changed is unknown.
@@ -78,6 +107,8 @@ export type StepEvent = {
    * itself.
    */
   readonly byHand?: { readonly askedUs: number; readonly observedUs: number };
+  /** Only if the schedule waited for the hardware: when the step was commanded. `atUs` is when it took effect. */
+  readonly commandedUs?: number;
 };
 
 /** A finished run. */
@@ -95,7 +126,7 @@ type AnyRun = {
   readonly elections: number;
   /** How often each kind of fault affected a target. */
   readonly faults: Partial<Record<FaultKind, number>>;
-  /** Whether a person stopped it early. */
+  /** Whether a person, or a device that failed, stopped it early. */
   readonly interrupted: boolean;
 };
 

@@ -25,9 +25,10 @@ import { type Act, effectOf } from "./acts.ts";
 import { createFaultInjector, type FaultInjector } from "./fault-injector.ts";
 import { expectsWrongAnswer } from "./file/expectations.ts";
 import type { Experiment, FaultKind } from "./model.ts";
-import type { RunEvent, SimulatedRun } from "./run-result.ts";
+import type { RunEvent, SimulatedRun, StepEvent } from "./run-result.ts";
 import { planExperiment, type Step } from "./schedule.ts";
 import { carryOut, type SimulatedBenchOptions, viewOf } from "./simulated-bench.ts";
+import { SlowHardware } from "./slow-hardware.ts";
 import { Triggers } from "./triggers.ts";
 
 /** The conditions of a simulation that experiments cannot express. Plain data. */
@@ -88,6 +89,8 @@ export class Session {
   readonly #faults: Partial<Record<FaultKind, number>> = {};
   /** The steps of the experiment that are still to come. */
   readonly #steps: Step[];
+  /** `null` if the bench has no delays. */
+  readonly #hardware: SlowHardware | null = null;
   #checkpointUs = 0;
   #isDamageShown = false;
   #acts = 0;
@@ -127,6 +130,12 @@ export class Session {
       pendingPerClientMax: settings.pendingPerClientMax ?? 1,
       ...this.#observers(experiment),
     });
+    if (bench.delays !== undefined) {
+      this.#hardware = new SlowHardware(this.world, bench.delays, this.#random.fork("hardware"), {
+        apply: (action) => this.#apply(action),
+        emit: (event) => settings.onEvent?.(event),
+      });
+    }
     this.world.powerOn();
     for (const client of this.world.clients) client.startWork();
     this.#reachCheckpoint();
@@ -136,6 +145,11 @@ export class Session {
     return this.world.nowUs;
   }
 
+  /** The position in the experiment's schedule: the time, without the waits for the hardware. */
+  get scheduleUs(): number {
+    return this.#hardware?.scheduleUs ?? this.nowUs;
+  }
+
   /** A hash over all events so far: equal for the same run on every machine. */
   get fingerprint(): string {
     return this.world.fingerprint;
@@ -143,7 +157,7 @@ export class Session {
 
   /** Whether the experiment has not ended, and neither a broken invariant nor a wrong answer has ended the run. */
   get isRunning(): boolean {
-    return !this.isOver && this.nowUs < this.#durationUs;
+    return !this.isOver && this.nowUs < this.#dueUs(this.#durationUs);
   }
 
   /**
@@ -190,7 +204,7 @@ export class Session {
   /** Completes the experiment, heals the bench and demands liveness. */
   finish(): SimulatedRun {
     while (this.isRunning) this.advance();
-    return this.#result(this.isOver ? null : this.#demandLiveness(), false);
+    return this.#result(this.isOver ? null : this.#demandLiveness(), this.nowUs >= this.#failsUs);
   }
 
   /** The run so far, as one that a person stopped. */
@@ -198,17 +212,26 @@ export class Session {
     return this.#result(null, true);
   }
 
-  /** Whether a broken invariant or a wrong answer has ended the run. */
+  /** Whether a broken invariant, a wrong answer or a device's timeout has ended the run. */
   get isOver(): boolean {
-    return this.world.isStopped || this.#isDamageShown;
+    return this.world.isStopped || this.#isDamageShown || this.nowUs >= this.#failsUs;
+  }
+
+  get #failsUs(): number {
+    return this.#hardware?.failsUs ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** When the schedule reaches a position, unless it has to wait for the hardware again. */
+  #dueUs(scheduleUs: number): number {
+    return scheduleUs + (this.#hardware?.waitsUs ?? 0);
   }
 
   /** The caller's observers of the world, and those that trigger faults. */
   #observers(experiment: Experiment): Pick<WorldSettings, "onEvent" | "watch"> {
     const { onEvent, watch } = this.#settings;
     const triggers = new Triggers(experiment, this.#steps.length, {
-      nowUs: () => this.nowUs,
-      schedule: (step) => this.world.queue.at(step.atUs, () => this.#perform(step)),
+      nowUs: () => this.scheduleUs,
+      schedule: (step) => this.#performWhenDue(step),
     });
     if (!triggers.areNeeded) return { ...(onEvent && { onEvent }), ...(watch && { watch }) };
     return {
@@ -226,15 +249,24 @@ export class Session {
     };
   }
 
+  #performWhenDue(step: Step): void {
+    this.world.queue.at(this.#dueUs(step.atUs), () => {
+      if (this.#dueUs(step.atUs) > this.nowUs) this.#performWhenDue(step);
+      else this.#perform(step);
+    });
+  }
+
   #reachCheckpoint(): void {
     const { nowUs } = this;
-    for (let next = this.#steps[0]; next?.atUs === nowUs && !this.isOver; next = this.#steps[0]) {
+    for (let next = this.#steps[0]; next && this.#dueUs(next.atUs) === nowUs && !this.isOver; next = this.#steps[0]) {
       this.#steps.shift();
       this.#perform(next);
     }
-    if (nowUs !== this.#durationUs) this.#isDamageShown = this.#findDamage();
-    const endUs = nowUs < this.#durationUs ? this.#durationUs : Number.POSITIVE_INFINITY;
-    this.#checkpointUs = Math.min(this.#steps[0]?.atUs ?? endUs, endUs, nowUs + checkpointEveryUs);
+    const durationUs = this.#dueUs(this.#durationUs);
+    if (nowUs !== durationUs) this.#isDamageShown = this.#findDamage();
+    const endUs = nowUs < durationUs ? durationUs : Number.POSITIVE_INFINITY;
+    const stepUs = this.#dueUs(this.#steps[0]?.atUs ?? endUs);
+    this.#checkpointUs = Math.min(stepUs, endUs, this.#failsUs, nowUs + checkpointEveryUs);
   }
 
   /** Whether a client has observed the damage that the run is to show. */
@@ -248,13 +280,22 @@ export class Session {
     const { fault } = step.occurrence;
     const { actions, ...hit } = this.#injector.perform(step, viewOf(world));
     const hits = hit.targets.length > 0 || fault.kind === "noise";
-    if (step.kind === "begin" && hits) this.#faults[fault.kind] = (this.#faults[fault.kind] ?? 0) + 1;
-    const event = { atUs: world.nowUs, kind: "step", step: step.kind, fault, ...hit } as const;
-    this.#settings.onEvent?.({ ...event, isWhole: this.#injector.isWhole() });
-    for (const action of actions) {
-      this.#settings.onAction?.(action);
-      carryOut(world, action, this.#options);
+    const onEffect = (commanded: Pick<StepEvent, "commandedUs">): void => {
+      if (step.kind === "begin" && hits) this.#faults[fault.kind] = (this.#faults[fault.kind] ?? 0) + 1;
+      const event = { atUs: world.nowUs, kind: "step", step: step.kind, fault, ...hit } as const;
+      this.#settings.onEvent?.({ ...event, isWhole: this.#injector.isWhole(), ...commanded });
+    };
+    if (this.#hardware !== null) {
+      this.#hardware.command({ step: step.kind, fault, targets: hit.targets, actions, onEffect });
+      return;
     }
+    onEffect({});
+    for (const action of actions) this.#apply(action);
+  }
+
+  #apply(action: BenchAction): void {
+    this.#settings.onAction?.(action);
+    carryOut(this.world, action, this.#options);
   }
 
   #demandLiveness(): LivenessFailure | null {

@@ -7,8 +7,8 @@ import { Session, type SimulationSettings } from "./session.ts";
 
 /** Settings of a run from its beginning to its end. */
 export type RunSettings = SimulationSettings & {
-  /** Called regularly with the virtual time; returning `false` stops the run. */
-  readonly shouldContinue?: (atUs: number) => boolean;
+  /** Called regularly with the virtual time and the position in the schedule; returning `false` stops the run. */
+  readonly shouldContinue?: (atUs: number, scheduleUs: number) => boolean;
 };
 
 /**
@@ -33,7 +33,7 @@ export function* simulateBySeconds(
   const session = new Session(experiment, bench, settings);
   while (session.isRunning) {
     yield;
-    if (!shouldContinue(session.nowUs)) return session.interrupt();
+    if (!shouldContinue(session.nowUs, session.scheduleUs)) return session.interrupt();
     session.advance();
   }
   return session.finish();

@@ -1,21 +1,23 @@
-/** Caveats about a run: faults that the bench supports only in part, a busy machine, and cuts without any effect. */
+/** Caveats about a run: a device that failed, faults that the bench supports only in part, a busy machine, and cuts without any effect. */
 
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { limitations } from "../experiment/feasibility/problems.ts";
 
 /** Whole sentences; none for most runs. */
 export function caveats({ experiment, bench, run, cuts, chronicle }: ConcludedRun): readonly string[] {
-  return [...limitations(experiment, run.kind), ...busyMachine(), ...ineffectiveCuts()];
+  const failure = chronicle.failure === null ? [] : [chronicle.failure.detail];
+  return [...failure, ...limitations(experiment, run.kind), ...busyMachine(), ...ineffectiveCuts()];
 
   /**
    * Detects cuts without an effect. A relay may switch while the cable bypasses it, which is the most likely wiring
    * mistake.
    */
   function ineffectiveCuts(): readonly string[] {
-    if (run.kind === "simulated") return [];
+    if (run.kind === "simulated" || chronicle.failure !== null) return [];
     const names = cuts.flatMap(({ cables, carrierLost, noticedUs, commandedUs }) => {
       const span = chronicle.faults.find(
-        ({ fromUs, targets }) => fromUs === commandedUs && cables.every((name) => targets.includes(name)),
+        (each) =>
+          (each.commandedUs ?? each.fromUs) === commandedUs && cables.every((name) => each.targets.includes(name)),
       );
       const lastedUs = (span?.toUs ?? commandedUs) - commandedUs;
       const isLong = lastedUs > 3_000 * bench.timing.electionMaxMs;

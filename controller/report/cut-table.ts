@@ -4,10 +4,10 @@ import type { CutTimes } from "../analysis/cut-times.ts";
 import { listed, seconds } from "../words.ts";
 
 /** A table of texts: the cut, the time of its command, and the delays of the following events. */
-export type CutTable = { readonly headings: readonly string[]; readonly rows: readonly (readonly string[])[] };
+export type Table = { readonly headings: readonly string[]; readonly rows: readonly (readonly string[])[] };
 
 /** The table for all cuts of a run. */
-export function cutTable(cuts: readonly CutTimes[]): CutTable {
+export function cutTable(cuts: readonly CutTimes[]): Table {
   const shown = columns.filter(({ isKnown }) => cuts.some(isKnown));
   return {
     headings: ["cut", ...shown.map(({ heading }) => heading)],

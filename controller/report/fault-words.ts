@@ -9,7 +9,7 @@ import { listed } from "../words.ts";
 type AnyFault = FaultSpan["fault"];
 
 /** A short label for a fault: `cut pi-3`. */
-export function faultLabel(fault: AnyFault, targets: readonly string[]): string {
+export function faultLabel(fault: Pick<AnyFault, "kind">, targets: readonly string[]): string {
   const what = faultWords[fault.kind];
   return targets.length === 0
     ? what

@@ -10,7 +10,8 @@ import { count, grouped, seconds } from "../words.ts";
 import { caveats } from "./caveats.ts";
 import { contradictionSection } from "./contradiction.ts";
 import { coordinationSection } from "./coordination-section.ts";
-import { cutTable } from "./cut-table.ts";
+import { cutTable, type Table } from "./cut-table.ts";
+import { hardwareSentence, hardwareTable } from "./hardware-table.ts";
 import { holdersSection } from "./holders-table.ts";
 import { type Markup, markup, trusted } from "./markup.ts";
 import { framePlace } from "./page-frame.ts";
@@ -44,7 +45,7 @@ ${expectations(run)}
 ${contradictionSection(run)}
 ${trusted(framePlace)}
 <section class="still"><h2>Timeline</h2><div class="scrolled">${timelineSvg(run)}</div>${timelineLegend()}</section>
-${cuts(run)}
+${cuts(run)}${hardware(run)}
 ${holdersSection(run.chronicle)}
 ${coordinationSection(run.chronicle)}
 <div class="columns">
@@ -153,8 +154,15 @@ function networkFigures({ network }: SimulatedRun): readonly Row[] {
 }
 
 function cuts({ cuts }: ConcludedRun): Markup | null {
-  if (cuts.length === 0) return null;
-  const { headings, rows } = cutTable(cuts);
+  return cuts.length === 0 ? null : markup`<section><h2>Cuts</h2>${table(cutTable(cuts))}</section>`;
+}
+
+function hardware({ waits }: ConcludedRun): Markup | null {
+  if (waits.length === 0) return null;
+  return markup`<section><h2>The hardware's time and Raft's</h2><p>${hardwareSentence(waits)}</p>${table(hardwareTable(waits))}</section>`;
+}
+
+function table({ headings, rows }: Table): Markup {
   const head = headings.map((heading, at) =>
     at === 0 ? markup`<th>what</th>` : markup`<th class="number">${heading}</th>`,
   );
@@ -164,7 +172,7 @@ function cuts({ cuts }: ConcludedRun): Markup | null {
     );
     return markup`<tr>${cells}</tr>`;
   });
-  return markup`<section><h2>Cuts</h2><div class="scrolled"><table><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table></div></section>`;
+  return markup`<div class="scrolled"><table><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table></div>`;
 }
 
 function again(record: RunRecord, folder: string): Markup {

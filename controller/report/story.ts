@@ -12,6 +12,7 @@ import type { Contradiction } from "../check/contradiction.ts";
 import { capitalized, count, listed, seconds } from "../words.ts";
 import { boardStoryOf } from "./board-story.ts";
 import { faultSentence, healSentence } from "./fault-words.ts";
+import { hardwareStoryOf } from "./hardware-story.ts";
 import { lockStoryOf } from "./lock-story.ts";
 import type { StoryLine } from "./story-line.ts";
 
@@ -22,6 +23,7 @@ export function storyOf(concluded: ConcludedRun): readonly StoryLine[] {
   const firstLeaderUs = Math.min(chronicle.endUs, ...elections.map(({ fromUs }) => fromUs));
   const lines = [
     ...chronicle.faults.flatMap((fault) => faultLines(fault, chronicle)),
+    ...hardwareStoryOf(chronicle),
     ...boardStoryOf(chronicle),
     ...lockStoryOf(chronicle),
     ...lastTurnsLine(concluded),
@@ -36,8 +38,12 @@ export function storyOf(concluded: ConcludedRun): readonly StoryLine[] {
 }
 
 /** After the experiment, applications continue until every client has had its turn. */
-function lastTurnsLine({ experiment: { workload, durationUs }, chronicle }: ConcludedRun): readonly StoryLine[] {
-  const { application } = workload;
+function lastTurnsLine({ experiment, chronicle }: ConcludedRun): readonly StoryLine[] {
+  const { application } = experiment.workload;
+  const durationUs = chronicle.waits.reduce(
+    (us, { atUs, commandedUs }) => us + atUs - commandedUs,
+    experiment.durationUs,
+  );
   if (application === undefined || application.kind === "queue" || chronicle.endUs <= durationUs) return [];
   const text =
     "the experiment is over. Each client must now get the lock once more, which shows that no client waits forever.";

@@ -2,11 +2,11 @@
 
 import { printable } from "../../device/printable.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
-import type { CutTimes } from "../analysis/cut-times.ts";
 import type { JudgedExpectation } from "../analysis/judge.ts";
 import { count, grouped, seconds } from "../words.ts";
 import { caveats } from "./caveats.ts";
-import { cutTable } from "./cut-table.ts";
+import { cutTable, type Table } from "./cut-table.ts";
+import { hardwareSentence, hardwareTable } from "./hardware-table.ts";
 import { drawLanes } from "./lanes.ts";
 import type { Colour, Paint } from "./paint.ts";
 import { storyOf } from "./story.ts";
@@ -56,7 +56,7 @@ function storyLine({ atUs, kind, text }: StoryLine, width: number, columns: numb
 }
 
 function verdictLines(concluded: ConcludedRun, { columns, paint }: Layout): readonly string[] {
-  const { judgement, check, run, history, cuts } = concluded;
+  const { judgement, check, run, history, cuts, waits } = concluded;
   const { statistics } = check;
   const word = verdictWord(judgement.verdict, paint);
   const summary =
@@ -73,7 +73,9 @@ function verdictLines(concluded: ConcludedRun, { columns, paint }: Layout): read
       ...wrapped(detail, columns - 5).map((line) => `    ${line}`),
     ]),
   ];
-  if (run.kind !== "simulated") lines.push(...cutLines(cuts, paint));
+  if (run.kind !== "simulated") lines.push(...tableLines(cutTable(cuts), "more cut", paint));
+  lines.push(...tableLines(hardwareTable(waits), "more step", paint));
+  if (waits.length > 0) lines.push("", ...wrapped(hardwareSentence(waits), columns - 1));
   for (const caveat of caveats(concluded)) lines.push("", ...wrapped(caveat, columns - 1));
   if (run.interrupted) lines.push(`The run was stopped after ${seconds(run.durationUs)}: this report is incomplete.`);
   if (check.verdict === "invalid") lines.push("", ...check.diagram.split("\n").map((line) => `  ${line}`));
@@ -96,19 +98,19 @@ function expectationLines(
   });
 }
 
-/** The maximum number of cuts shown; the HTML report has all of them. */
-const cutsMax = 12;
+/** The maximum number of rows shown; the HTML report has all of them. */
+const rowsMax = 12;
 
-function cutLines(cuts: readonly CutTimes[], paint: Paint): readonly string[] {
-  if (cuts.length === 0) return [];
-  const { headings, rows } = cutTable(cuts.slice(0, cutsMax));
+function tableLines({ headings, rows: all }: Table, moreRow: string, paint: Paint): readonly string[] {
+  if (all.length === 0) return [];
+  const rows = all.slice(0, rowsMax);
   const widths = headings.map((_, column) => Math.max(...[headings, ...rows].map((row) => row[column]?.length ?? 0)));
   const lines = [headings, ...rows].map((row) => {
     const cells = row.map((cell, at) => (at === 0 ? cell.padEnd(widths[at] ?? 0) : cell.padStart(widths[at] ?? 0)));
     return `  ${cells.join("  ")}`;
   });
-  const rest = cuts.length - cutsMax;
-  const more = rest > 0 ? [`  ... and ${count(rest, "more cut")} in report.html.`] : [];
+  const rest = all.length - rowsMax;
+  const more = rest > 0 ? [`  ... and ${count(rest, moreRow)} in report.html.`] : [];
   return ["", ...lines.map((line, at) => (at === 0 ? paint("dim", line) : line)), ...more];
 }
 

@@ -3,14 +3,17 @@
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { caveats } from "./caveats.ts";
 import { withFormerLosses } from "./former-fields.ts";
+import { hardwareUs } from "./hardware-table.ts";
 
 /**
  * The verdict with its reasons and figures. If the history is invalid, `contradiction` contains the first wrong
  * answer, with its time, board and client, and the operations that contradict each other.
  */
 export function verdictDocument(concluded: ConcludedRun) {
-  const { judgement, check, contradiction, run, stalls, longestStall, cuts } = concluded;
+  const { judgement, check, contradiction, run, stalls, longestStall, cuts, waits } = concluded;
   const isInvalid = check.verdict === "invalid";
+  const failure = judgement.hardwareFailure ?? null;
+  const hasHardware = waits.length > 0 || failure !== null;
   return {
     verdict: judgement.verdict,
     kind: run.kind,
@@ -24,6 +27,7 @@ export function verdictDocument(concluded: ConcludedRun) {
     elections: run.elections,
     faults: run.faults,
     cuts,
+    ...(hasHardware ? { hardware: { tookUs: hardwareUs(waits), waits, failure } } : {}),
     network: run.kind === "simulated" ? { ...run.network, lost: withFormerLosses(run.network.lost) } : null,
     interrupted: run.interrupted,
   };

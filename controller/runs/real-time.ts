@@ -20,6 +20,7 @@ import { PagePerson } from "../page/live/page-person.ts";
 import type { WatchedRun } from "../page/live/watched-run.ts";
 import { createProgressBar, type ProgressBar } from "../progress.ts";
 import { faultSentence, healSentence } from "../report/fault-words.ts";
+import { awaitedWords } from "../report/hardware-story.ts";
 import { type Shell, UserError } from "../shell.ts";
 import { capitalized, count, listed, seconds } from "../words.ts";
 import { type KeptRun, keepRun, openJournal, openRunFolder } from "./keep.ts";
@@ -115,7 +116,9 @@ async function runWithProgress(
       progress: (progress) => showProgress(bar, progress, experiment),
       openJournal: () => joined([openJournal(), page?.journal ?? null]),
     });
-    if (outcome.failure !== null) leftovers.push(outcome.failure.message);
+    // The report names a device that failed.
+    const isReported = outcome.events.some(({ kind }) => kind === "failed");
+    if (outcome.failure !== null && !isReported) leftovers.push(outcome.failure.message);
     return { ...outcome, leftovers };
   } finally {
     bar.clear();
@@ -150,9 +153,13 @@ function showProgress(bar: ProgressBar, progress: Progress, { durationUs }: Expe
     return;
   }
   const { scheduleUs } = progress;
-  const minutesLeft = progress.kind === "waiting" ? Math.ceil((personMsMax - progress.forUs / 1_000) / 60_000) : 0;
-  const waits = progress.kind === "waiting" ? `, waiting for you (${count(minutesLeft, "minute")} left)` : "";
+  const waits = progress.kind === "waiting" ? `, waiting for ${waitingWords(progress)}` : "";
   bar.show(scheduleUs / durationUs, `${seconds(scheduleUs)} of ${seconds(durationUs)}${waits}`);
+}
+
+function waitingWords({ hardware, forUs }: Extract<Progress, { readonly kind: "waiting" }>): string {
+  if (hardware !== null) return `${awaitedWords(hardware)} (${Math.floor(forUs / 1_000_000)} s)`;
+  return `you (${count(Math.ceil((personMsMax - forUs / 1_000) / 60_000), "minute")} left)`;
 }
 
 /** A step as one line of text; `null` for the single cuts of a flapping cable. */

@@ -30,8 +30,8 @@ export async function simulateWithProgress(
   const interruption = shell.noteInterruption();
   const bar = createProgressBar(shell.err, experiment.name);
   let virtualUs = 0;
-  const shouldContinue = (atUs: number): boolean => {
-    virtualUs = atUs;
+  const shouldContinue = (atUs: number, scheduleUs: number): boolean => {
+    virtualUs = scheduleUs;
     return !interruption.isRequested && (stopUs === null || atUs < stopUs);
   };
   const damage = mutant === undefined ? {} : { laws: mutant.laws, showsDamage: true };

@@ -109,6 +109,6 @@ export class Engine {
 function scriptOf({ bench, experiment, mutant, conditions }: RunDescription): WorkerScript {
   const hasRealCutters = bench.cutters.some(({ driver }) => driver !== "virtual");
   const hasApplications = experiment.workload.application !== undefined || conditions?.coordination !== undefined;
-  const isUsual = mutant === null && !hasRealCutters && !hasApplications;
+  const isUsual = mutant === null && !hasRealCutters && !hasApplications && bench.delays === undefined;
   return isUsual ? "worker.js" : "whole-worker.js";
 }
