@@ -11,10 +11,11 @@ import { UserError } from "./shell.ts";
 
 /**
  * The kinds of real-time benches. `local`: boards and brokers are processes of this machine. `netns`: each runs in
- * its own network namespace, with the kernel's virtual cables and switches. `rack`: real hardware.
+ * its own network namespace, with the kernel's virtual cables and switches. `qemu`: emulated machines boot the card image.
+ * `rack`: real hardware.
  */
 export type RealKind = (typeof realKinds)[number];
-export const realKinds = ["local", "netns", "rack"] as const;
+export const realKinds = ["local", "netns", "qemu", "rack"] as const;
 
 /** Every kind of bench. */
 export type BenchKind = "simulated" | RealKind;

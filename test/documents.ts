@@ -106,6 +106,8 @@ export const realTimeCommands: ReadonlySet<string> = new Set([
   "npx adrift run cut-leader --bench local",
   "npx adrift run cut-leader --bench local:two-switches",
   "npx adrift run cut-leader --bench netns",
+  // The release test runs this bench.
+  "npx adrift run cut-leader --bench qemu",
   "npx adrift run my-labs/03-cut-the-leaders-cable/cut.yaml --bench local",
 ]);
 

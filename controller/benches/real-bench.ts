@@ -56,8 +56,10 @@ export type BenchSettings = {
   readonly person: Person;
   /** A name that is unique among the cluster's runs. */
   readonly run: string;
-  /** Called with a sentence for each leftover cut that was healed. */
+  /** Called with a sentence for each leftover cut that was healed, and for each step that takes long. */
   readonly log: (sentence: string) => void;
+  /** Whether the user wants to end now. For benches that take minutes to start. */
+  readonly isInterrupted?: () => boolean;
 };
 
 /** The parts of a bench. */

@@ -168,12 +168,12 @@ function keywordOption(text: string): string {
 }
 
 /** The benches that the page can show as they run. */
-const liveBenches = "local, netns or rack:FILE, which runs now; each also as KIND:BENCH";
+const liveBenches = "local, netns, qemu or rack:FILE, which runs now; each also as KIND:BENCH";
 
 /** The values of `--bench` for a run in real time. */
 const realBenches =
-  "in real time: local (processes of this machine), netns (network namespaces of Linux), rack (real boards); " +
-  "each also as KIND:BENCH, such as rack:bench.yaml";
+  "in real time: local (processes of this machine), netns (network namespaces of Linux), qemu (emulated boards), " +
+  "rack (real boards); each also as KIND:BENCH, such as rack:bench.yaml";
 
 const commandGroups = [
   addTestCommand,

@@ -10,6 +10,7 @@ describe("what --bench names", () => {
     ["local", { kind: "local", bench: null }],
     ["netns", { kind: "netns", bench: null }],
     ["netns:two-switches", { kind: "netns", bench: "two-switches" }],
+    ["qemu:./mine.yaml", { kind: "qemu", bench: "./mine.yaml" }],
     ["local:./mine.yaml", { kind: "local", bench: "./mine.yaml" }],
     ["rack:bench.yaml", { kind: "rack", bench: "bench.yaml" }],
     ["C:\\benches\\mine.yaml", { kind: "simulated", bench: "C:\\benches\\mine.yaml" }],
@@ -19,7 +20,7 @@ describe("what --bench names", () => {
 
   test("given an unknown kind, then the error lists the kinds", () => {
     expect(() => chooseBench("netms:two-switches")).toThrow(UserError);
-    expect(() => chooseBench("netms:two-switches")).toThrow(/local:BENCH, netns:BENCH, rack:BENCH/);
+    expect(() => chooseBench("netms:two-switches")).toThrow(/local:BENCH, netns:BENCH, qemu:BENCH, rack:BENCH/);
   });
 
   test("given a rack without its file, then the error asks for it", () => {

@@ -22,6 +22,11 @@ import { capitalized } from "../words.ts";
 /** The value of `--bench`: the kind of bench, and the bench if one is named. */
 export type BenchChoice = { readonly kind: BenchKind; readonly bench: string | null };
 
+/** The ready bench for users who name none. Emulated boards need much processor time, so there are fewer. */
+export function defaultBenchOf(kind: BenchKind): string {
+  return kind === "qemu" ? "three-boards" : defaultBench;
+}
+
 /**
  * Parses `--bench`: a kind of bench, or `KIND:BENCH`, runs in real time; anything else names the bench to simulate.
  *

@@ -11,7 +11,6 @@ import { serveBenchPage } from "../page/live/live-page.ts";
 import { PagePerson } from "../page/live/page-person.ts";
 import { servePage } from "../page/server.ts";
 import { readFreeExperiment, readSite, type Site } from "../page/site.ts";
-import { defaultBench } from "../ready.ts";
 import { isDrawnDifferently } from "../runs/drawn-run.ts";
 import { readSchedule } from "../runs/keep-schedule.ts";
 import { readTrial } from "../runs/keep-trial.ts";
@@ -21,7 +20,7 @@ import { startBench } from "../runs/real-time.ts";
 import { findRunFolder, readFrom, readRunFolder, runFiles } from "../runs/run-folder.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
 import { openBrowser } from "./browser.ts";
-import { type BenchChoice, chooseBench, findBench, unwritable } from "./files.ts";
+import { type BenchChoice, chooseBench, defaultBenchOf, findBench, unwritable } from "./files.ts";
 import { untilInterrupted } from "./interruption.ts";
 import { enterNamespace, placeOfPage } from "./namespace.ts";
 import { repeat } from "./replay.ts";
@@ -105,7 +104,7 @@ async function openLive(
   { port, browser, export: exported }: OpenOptions,
 ): Promise<ExitStatus> {
   if (exported !== undefined) throw new UserError("A bench that runs now cannot be exported: leave out --export.");
-  const benchFile = findBench(given ?? defaultBench, shell.folder);
+  const benchFile = findBench(given ?? defaultBenchOf(kind), shell.folder);
   const settings = { kind, benchFile, bench: parseBench(benchFile.text, benchFile.name) };
   if (kind === "netns") {
     const ended = await enterNamespace(port);

@@ -21,6 +21,12 @@ function write(name: string, text: string): string {
 }
 
 describe("adrift run", () => {
+  it("given emulated boards and no bench, then it plans for three boards", async () => {
+    const { status, out } = await adrift(["run", "cut-leader", "--bench", "qemu", "--dry-run"]);
+    expect(status).toBe(0);
+    expect(out).toContain("three-boards");
+  });
+
   it("given an experiment, then it prints what happened and the outcome of each expectation, and stores the run", async () => {
     const { status, out, err } = await adrift(["run", write("short.yaml", short), "--seed", "7"]);
     expect({ status, err }).toEqual({ status: 0, err: "" });

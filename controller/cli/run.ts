@@ -20,7 +20,7 @@ import { addPageToReport } from "../runs/report-page.ts";
 import { simulateAndKeep } from "../runs/simulated.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
 import { asOneLine } from "../terminal.ts";
-import { chooseBench, findBench, findExperiment } from "./files.ts";
+import { chooseBench, defaultBenchOf, findBench, findExperiment } from "./files.ts";
 import { findDamage, findMutant } from "./mutant.ts";
 import { enterNamespace, placeOfPage } from "./namespace.ts";
 import { pagePort, type RunOptions } from "./options.ts";
@@ -47,7 +47,8 @@ export async function run(shell: Shell, given: string | undefined, options: RunO
     throw new UserError(`A simulated run ends at once: "${adrift} open latest" shows it then.`);
   }
   const experimentFile = findExperiment(given ?? experimentFor(mutant), shell.folder);
-  const benchFileOf = ({ bench }: Experiment) => findBench(choice.bench ?? bench ?? defaultBench, shell.folder);
+  const benchFileOf = ({ bench }: Experiment) =>
+    findBench(choice.bench ?? bench ?? defaultBenchOf(choice.kind), shell.folder);
   const prepared = prepare(experimentFile, choice.kind, benchFileOf, options.dryRun);
   if (options.dryRun === true) {
     const { dryRun } = await import("./plan/dry-run.ts");

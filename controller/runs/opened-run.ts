@@ -1,6 +1,5 @@
 /** Prepares stored runs for the page: it repeats simulated ones, and shows a film of those on real benches. */
 
-import { preferNames } from "../experiment/file/target.ts";
 import { realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
@@ -9,8 +8,10 @@ import { lawful } from "../../sim/laws.ts";
 import { mutantNamed } from "../../sim/mutants.ts";
 import { createNetworkCounters } from "../../sim/network-types.ts";
 import type { Judgement } from "../analysis/judge.ts";
+import { forEmulatedBoards } from "../benches/qemu/emulation.ts";
 import { commandText } from "../command-text.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
+import { preferNames } from "../experiment/file/target.ts";
 import type { RunEvent, RunResult, RunSource, SimulatedRecord } from "../experiment/run-result.ts";
 import { simulate } from "../experiment/simulate.ts";
 import { keptScenario } from "../fuzz/kept-run.ts";
@@ -113,5 +114,6 @@ function nameOf({ path }: KeptRun): string {
 
 function inputsOf(kept: KeptRun) {
   const bench = parseBench(kept.bench.text, kept.bench.name);
-  return { experiment: preferNames(parseExperiment(kept.experiment.text, kept.experiment.name), bench), bench };
+  const inputs = { experiment: preferNames(parseExperiment(kept.experiment.text, kept.experiment.name), bench), bench };
+  return kept.record.kind === "qemu" ? forEmulatedBoards(inputs) : inputs;
 }

@@ -2,6 +2,7 @@
 
 import { type Bench, parseBench, YamlFileError } from "../../hardware/bench.ts";
 import type { BenchKind } from "../bench.ts";
+import { forEmulatedBoards } from "../benches/qemu/emulation.ts";
 import { systemProblems } from "../benches/system-limits.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { problems, workloadProblem } from "../experiment/feasibility/problems.ts";
@@ -40,5 +41,6 @@ export function prepare(
     ),
   ].map(({ line, message }) => ({ file: experimentFile.name, line, column: 1, message }));
   if (found.length > 0) throw new YamlFileError(found);
-  return { experiment, bench, experimentFile, benchFile };
+  const inputs = { experiment, bench };
+  return { ...(kind === "qemu" ? forEmulatedBoards(inputs) : inputs), experimentFile, benchFile };
 }

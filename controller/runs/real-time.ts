@@ -6,6 +6,7 @@ import type { ListeningPlace } from "../../device/broker/loopback-server.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
 import type { ExperimentBench, RealKind } from "../bench.ts";
+import type { BenchSettings } from "../benches/real-bench.ts";
 import { type Journal, type Progress, runInRealTime } from "../benches/run.ts";
 import { realTime } from "../benches/time.ts";
 import type { Person } from "../cutters/cutter-context.ts";
@@ -178,6 +179,11 @@ function linkLine({ atUs, cable, up }: LinkEvent): string {
 const kinds = {
   local: () => import("../benches/local/open.ts"),
   netns: () => import("../benches/netns/open.ts"),
+  async qemu() {
+    const { openQemuBench } = await import("../benches/qemu/open.ts");
+    const { writeEmulatedCard: writeCard } = await import("../setup/cards/emulated-card.ts");
+    return { openBench: (settings: BenchSettings) => openQemuBench({ ...settings, writeCard }) };
+  },
   rack: () => import("../benches/rack/open.ts"),
 } satisfies { readonly [Kind in RealKind]: unknown };
 
@@ -195,5 +201,6 @@ export async function startBench(
     person,
     run: randomBytes(6).toString("hex"),
     log: (sentence) => shell.err.write(`${sentence}\n`),
+    isInterrupted: () => shell.noteInterruption().isRequested,
   });
 }

@@ -317,6 +317,7 @@ function parseRecord(text: string, path: string): RunRecord {
   switch (record["kind"]) {
     case "local":
     case "netns":
+    case "qemu":
     case "rack":
       return { ...noOutcome, ...(record as RealRecord) };
     case "simulated":

@@ -1,6 +1,6 @@
 /** The runs, benches, experiments and configurations that the releases wrote. */
 
-import { readdirSync, readFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { prepare } from "../../controller/runs/prepare.ts";
@@ -40,6 +40,13 @@ describe.each(releases)("given the files of %s", (release) => {
       expect(film.summary.failure?.atUs).toBe(verdict.findings[0]?.atUs);
     },
   );
+
+  test("then a run on emulated boards opens, with the timers that its boards had", async () => {
+    cpSync(join(folder, "local"), join(folder, "emulated"), { recursive: true });
+    const record = { ...JSON.parse(read("local", "run.json")), kind: "qemu" };
+    writeFileSync(join(folder, "emulated", "run.json"), JSON.stringify(record));
+    expect((await open("emulated")).run).toMatchObject({ recordedOn: "qemu", bench: { timing: { heartbeatMs: 200 } } });
+  });
 
   test("then the story of a run shows that the leader stepped down, and that another handed over", async () => {
     const story = JSON.stringify((await open("local")).film.summary.story);

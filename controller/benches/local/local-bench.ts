@@ -119,7 +119,7 @@ async function placeZooKeeperPorts(
 }
 
 /** Chooses the brokers' ports, and opens the forwarders through which the controller and the boards reach them. */
-async function placeBrokers(settings: LocalBenchSettings, cabling: Cabling) {
+export async function placeBrokers(settings: Omit<LocalBenchSettings, "folder">, cabling: Cabling) {
   const { bench, forwarders, keys = null, firstPort = null } = settings;
   const ports = new Map<string, number>();
   const nextPort = portsFrom(forwarders ? null : firstPort);

@@ -3,23 +3,25 @@
 import { messageOf } from "../../../device/errors.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
-import type { CutterContext } from "../../cutters/cutter-context.ts";
+import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import type { Cutters } from "../../cutters/leases/cutters.ts";
-import type { Machines } from "../real-bench.ts";
+import type { MachineOrder, Machines } from "../real-bench.ts";
 
 const unit = "adrift.service";
 const commandMsMax = 10_000;
 
+type HostOf = (board: string) => Pick<CommandHost, "name" | "run">;
+
 /** Stops and starts the boards. */
 export class RackMachines implements Machines {
   readonly #bench: Bench;
-  readonly #hostOf: CutterContext["hostOf"];
+  readonly #hostOf: HostOf;
   readonly #power: Pick<Cutters, "switchOff" | "switchOn">;
   /** The boards that this run has stopped, and how. */
   readonly #stopped = new Map<string, "killed" | "paused" | "without power">();
 
-  constructor(bench: Bench, hostOf: CutterContext["hostOf"], power: Pick<Cutters, "switchOff" | "switchOn">) {
+  constructor(bench: Bench, hostOf: HostOf, power: Pick<Cutters, "switchOff" | "switchOn">) {
     this.#bench = bench;
     this.#hostOf = hostOf;
     this.#power = power;
@@ -60,7 +62,7 @@ export class RackMachines implements Machines {
     this.#stopped.delete(board);
   }
 
-  order(): Promise<void> {
+  order(_action: MachineOrder): Promise<void> {
     return Promise.reject(new BenchFailure("A rack does not support this action."));
   }
 

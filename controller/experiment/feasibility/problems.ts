@@ -33,9 +33,9 @@ export function problems(
 
 /** Why this kind of bench does not support the workload; `null` if it does. */
 export function workloadProblem({ workload }: Experiment, kind: BenchKind): string | null {
-  if (workload.application === undefined || kind !== "rack") return null;
+  if (workload.application === undefined || (kind !== "rack" && kind !== "qemu")) return null;
   return (
-    `A rack does not support the workload "${workload.application.kind}", whose clients run beside the boards: use a simulated, ` +
+    `A ${kind === "rack" ? kind : "qemu bench"} does not support the workload "${workload.application.kind}", whose clients run beside the boards: use a simulated, ` +
     "local or netns bench."
   );
 }
@@ -91,20 +91,26 @@ const processes: Limits = {
   },
 };
 
+/** What no board supports that is a machine of its own. */
+const ownMachines: Limits["cannot"] = {
+  noise: throughTcp,
+  "disk-stall": noDiskOrders,
+  "disk-slow": noDiskOrders,
+  "disk-full": noDiskOrders,
+  "bit-rot": noDiskOrders,
+  "lost-flush": noDiskOrders,
+  "clock-drift": noClockOrders,
+  "clock-jump": noClockOrders,
+};
+
 const limits: { readonly [Kind in BenchKind]: Limits } = {
   simulated: { cannot: {}, inPart: {} },
   local: processes,
   netns: processes,
+  qemu: { cannot: ownMachines, inPart: {} },
   rack: {
     cannot: {
-      noise: throughTcp,
-      "disk-stall": noDiskOrders,
-      "disk-slow": noDiskOrders,
-      "disk-full": noDiskOrders,
-      "bit-rot": noDiskOrders,
-      "lost-flush": noDiskOrders,
-      "clock-drift": noClockOrders,
-      "clock-jump": noClockOrders,
+      ...ownMachines,
       wipe: noNewCard,
       replace: noNewCard,
       "switch-off": "no program can switch off a rack's switch: pull its plug, or cut its cables",
@@ -162,6 +168,7 @@ function namesOf(things: readonly { readonly name: string }[]): readonly string[
 /** What the bench's cutters, power sources and wiring do not allow. */
 function wiringProblems(fault: Fault, bench: Bench, kind: BenchKind): readonly string[] {
   if (kind === "netns") return fault.kind === "one-way" ? twoWayCutter(bench) : tooFastByHand(fault, bench);
+  if (kind === "qemu") return fault.kind === "broker-down" ? brokersOnBoards(fault.target, bench) : [];
   if (kind !== "rack") return [];
   switch (fault.kind) {
     case "cut":
@@ -190,6 +197,13 @@ function wiringProblems(fault: Fault, bench: Bench, kind: BenchKind): readonly s
     default:
       return [];
   }
+}
+
+/** A board that boots from its card takes no orders for its broker. */
+function brokersOnBoards(target: Target, { brokers }: Bench): readonly string[] {
+  return brokers
+    .filter(({ name, node }) => name !== node && (target.kind !== "named" || target.names.includes(name)))
+    .map(({ name, node }) => `A qemu bench cannot stop the broker ${name} without its board: use "crash" on ${node}.`);
 }
 
 /** A netns bench emulates most cutters by switch ports, which block both directions. */

@@ -60,7 +60,7 @@ export function cablesToPull({ faults }: Experiment, bench: Bench, kind: BenchKi
 
 /** Previews one fault: a case for each possible target. Empty for a fault that cuts nothing. */
 export function casesOf(fault: Fault, described: Bench, kind: BenchKind): readonly RehearsedCase[] {
-  const shown = kind === "simulated" || kind === "local" ? allVirtual(described) : described;
+  const shown = kind === "netns" || kind === "rack" ? described : allVirtual(described);
   const benches = { described, shown, isRack: kind === "rack" };
   if (!isCutting(fault)) return withoutPower(fault, benches);
   return meaningsOf(fault, described).map((boards) => rehearseCase(fault, boards, benches));
@@ -70,7 +70,7 @@ function isCutting(fault: Fault): fault is CuttingFault {
   return ["cut", "flap", "split", "isolate", "one-way"].includes(fault.kind);
 }
 
-/** Simulated and local benches treat every cutter as virtual. */
+/** Simulated, local and qemu benches treat every cutter as virtual. */
 function allVirtual(bench: Bench): Bench {
   return {
     ...bench,

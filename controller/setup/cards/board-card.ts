@@ -34,9 +34,16 @@ const keysOnBoard = "/etc/adrift/keys";
  *
  * @param founders the boards that found the cluster
  * @param folder the folder of the bench's file, in which `adrift init` has made `keys/`
+ * @param changes settings that differ from those of a rack's boards
  * @throws {UserError} if something is missing, or would fail on the booted board
  */
-export function boardCard(bench: Bench, folder: string, name: string, founders: readonly NodeName[]): BoardCard {
+export function boardCard(
+  bench: Bench,
+  folder: string,
+  name: string,
+  founders: readonly NodeName[],
+  changes: Partial<BoardConfiguration> = {},
+): BoardCard {
   const board = bench.boards.find((each) => each.name === name);
   if (board === undefined) throw new UserError(`${bench.name} has no board ${name}.`);
   const brokers = rackAccess(bench, folder).brokers;
@@ -51,7 +58,7 @@ export function boardCard(bench: Bench, folder: string, name: string, founders: 
         cable.ends.some(({ node }) => node === name) &&
         isOpenedByRelays(bench, cable),
     ),
-    configuration: formatBoardConfiguration(configurationOf(bench, board, brokers, founders)),
+    configuration: formatBoardConfiguration({ ...configurationOf(bench, board, brokers, founders), ...changes }),
     keys: keysOf(join(folder, "keys"), name),
   };
 }

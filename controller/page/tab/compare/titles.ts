@@ -21,6 +21,7 @@ const benches = {
   simulated: "simulated",
   local: "on local processes",
   netns: "on network namespaces",
+  qemu: "on emulated boards",
   rack: "on the rack",
   program: "own nodes",
 } as const;

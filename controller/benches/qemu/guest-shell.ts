@@ -1,12 +1,12 @@
 /**
  * A root shell in an emulated machine, over a separate console that does not depend on the network: systemd's debug shell, which
- * the release test enables on the kernel's command line.
+ * the bench enables on the kernel's command line.
  */
 
 import { randomBytes } from "node:crypto";
 import { connect, type Socket } from "node:net";
-import { BenchFailure } from "../../controller/bench.ts";
-import { messageOf } from "../../device/errors.ts";
+import { messageOf } from "../../../device/errors.ts";
+import { BenchFailure } from "../../bench.ts";
 
 /** A command's exit status, and its standard output and error. */
 export type ShellResult = { readonly status: number; readonly out: string };

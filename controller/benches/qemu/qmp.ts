@@ -2,7 +2,7 @@
 
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
-import { BenchFailure } from "../../controller/bench.ts";
+import { BenchFailure } from "../../bench.ts";
 
 /** QEMU normally answers immediately. */
 const answerMsMax = 10_000;
