@@ -149,3 +149,21 @@ async function startCable(to: number): Promise<{ readonly port: number; silenceO
     },
   };
 }
+
+test("given a broker that never acknowledges a subscription, then closing the connection ends all the same", async () => {
+  const connack = Uint8Array.of(0x20, 2, 0, 0);
+  const stalled = createServer((socket) =>
+    socket.on("error", () => undefined).once("data", () => socket.write(connack)),
+  );
+  await once(stalled.listen(0, "127.0.0.1"), "listening");
+  atEnd.push(() => stalled.close());
+  const connection = new Connection({
+    url: `mqtt://127.0.0.1:${(stalled.address() as AddressInfo).port}`,
+    name: "test",
+    keys: null,
+    handlers: { up: () => undefined, down: () => undefined, message: () => undefined },
+  });
+  connection.subscribe("adrift/c/reply/test");
+  await eventually(() => expect(connection.isUp).toBe(true));
+  await expect(connection.close(10)).resolves.toBeUndefined();
+});

@@ -143,8 +143,15 @@ export class Connection implements BrokerConnection {
   async close(withinMs = 500): Promise<void> {
     const wasUp = this.#isUp;
     this.#stopReconnecting();
-    const timer = setTimeout(() => this.#reset(), withinMs);
-    await new Promise<void>((resolve) => this.#client.end(!wasUp, () => resolve()));
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      timer = setTimeout(() => {
+        this.#reset();
+        // MQTT.js would wait forever for the acknowledgement of a subscription.
+        resolve();
+      }, withinMs);
+      this.#client.end(!wasUp, () => resolve());
+    });
     clearTimeout(timer);
   }
 
