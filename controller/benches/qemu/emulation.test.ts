@@ -10,7 +10,8 @@ function prepared(text: string, kind: "qemu" | "local" = "qemu", bench = "three-
 
 describe("an experiment for emulated boards", () => {
   it("has the same faults, and four times as long timers, timeouts and promises of time", () => {
-    const text = "faults: [{ fault: cut, target: leader, at: 1s, for: 2s }]\nexpect: [linearizable, leader within 2s of fault]";
+    const text =
+      "faults: [{ fault: cut, target: leader, at: 1s, for: 2s }]\nexpect: [linearizable, leader within 2s of fault]";
     const written = prepared(text, "local").experiment;
     const { experiment, bench } = prepared(text);
     expect(experiment.faults).toEqual(written.faults);
