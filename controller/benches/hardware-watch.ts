@@ -189,6 +189,8 @@ export class HardwareWatch {
     if (seen === "whole" && returning.wasSeenCut) return true;
     if (seen === "cut") returning.wasSeenCut = true;
     if (seen === "cut" && cable !== undefined && this.#isObservable(cable)) return false;
+    // An emulated network card does not negotiate.
+    if (this.#bench.kind === "qemu") return true;
     const assumedUs = Math.max(negotiationUs, (this.#bench.bench.delays?.linkMs ?? 0) * 1_000);
     return this.#nowUs() - returning.confirmedUs >= assumedUs;
   }
