@@ -68,12 +68,16 @@ function checkCutter(cutter: Cutter, path: Path, switches: readonly Switch[], pr
   problems.add([...path, "switch"], `The cutter ${cutter.name}: ${unknownName("switch", cutter.switch, names)}`);
 }
 
-/** Checks that `user` is set exactly if the protocol has users. `owner` is a cutter or a power source. */
+/** Checks that the settings fit the protocol. `owner` is a cutter or a power source. */
 export function checkManagement(
   owner: { readonly name: string } & SwitchManagement,
   path: Path,
   problems: Problems,
 ): void {
+  for (const key of ["authentication", "privacy"] as const) {
+    if (owner.protocol === "snmp-v3" || owner[key] === undefined) continue;
+    problems.add([...path, key], `${owner.name}: only snmp-v3 has "${key}". Remove it.`);
+  }
   const hasUsers = owner.protocol !== "snmp-v2c";
   if (hasUsers === (owner.user !== null)) return;
   problems.add(

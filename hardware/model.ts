@@ -145,6 +145,9 @@ export type SwitchManagement = {
    * pass-phrase for privacy. A relative path starts at the folder of the bench's file.
    */
   readonly passwordFile: string;
+  /** The algorithms of an SNMP v3 user. One that is left out is found by trying. */
+  readonly authentication?: "md5" | "sha1" | "sha224" | "sha256" | "sha384" | "sha512" | undefined;
+  readonly privacy?: "des" | "aes" | "aes256" | "aes256-cisco" | "none" | undefined;
 };
 
 /** An outlet of a power source. */
@@ -155,7 +158,7 @@ export type PowerSource = { readonly name: string } & PowerSettings;
 
 /** The driver of a power source and its settings. */
 export type PowerSettings =
-  /** Power over Ethernet from a switch (RFC 3621); an outlet is a port's number, or `group.port`. */
+  /** Power over Ethernet from a switch; an outlet is a port's number, `group.port`, or on a MikroTik a port's name. */
   | ({ readonly driver: "poe" } & SwitchManagement)
   /** A USB hub with switchable ports, controlled by uhubctl; an outlet is the port's number. */
   | { readonly driver: "usb-hub"; readonly location: string };

@@ -28,7 +28,7 @@ export function resolvePowerSources(
   for (const { entry, path } of repeated(places)) {
     problems.add([...path, "name"], `Two power sources are called "${entry.name}"; each needs its own name.`);
   }
-  for (const { entry, path } of places) if (entry.driver === "poe") checkPoe(entry, path, problems);
+  for (const { entry, path } of places) if (entry.driver === "poe") checkManagement(entry, path, problems);
 
   const users = new Map<string, string>();
   for (const { entry, path } of boards) {
@@ -46,15 +46,4 @@ export function resolvePowerSources(
     users.set(entry.power, entry.name);
   }
   return declared;
-}
-
-function checkPoe(
-  source: Extract<PowerSource, { driver: "poe" }>,
-  path: readonly (string | number)[],
-  problems: Problems,
-): void {
-  checkManagement(source, path, problems);
-  if (source.protocol === "mikrotik") {
-    problems.add([...path, "protocol"], `${source.name}: power over Ethernet needs SNMP. Write snmp-v3 or snmp-v2c.`);
-  }
 }

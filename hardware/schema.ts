@@ -163,6 +163,14 @@ const management = {
   address: service.describe("The management address of the switch"),
   user: shortText.nullable().default(null).describe("The user that manages it; SNMP v2c has no users"),
   passwordFile: shortText.describe("A file with the password or the community, so that stored runs do not contain it"),
+  authentication: z
+    .enum(["md5", "sha1", "sha224", "sha256", "sha384", "sha512"])
+    .optional()
+    .describe("The hash of the SNMP v3 user; by default it is found by trying"),
+  privacy: z
+    .enum(["des", "aes", "aes256", "aes256-cisco", "none"])
+    .optional()
+    .describe("The cipher of the SNMP v3 user; by default it is found by trying"),
 };
 
 const cutter = z.discriminatedUnion("driver", [

@@ -38,7 +38,12 @@ export type OpenCutter = {
    * @throws {CutterFailure} if the device does not answer
    */
   readonly hasLink?: (cable: Cable, signal: AbortSignal) => Promise<boolean>;
-  /** Reads the identity of the device, for people who set up the bench. */
+  /**
+   * Whether the cut of a cable has also taken the power of the machine at its end: a sentence if so, otherwise `null`. Undefined
+   * if the device supplies no power.
+   */
+  readonly lostPower?: (cable: Cable, signal: AbortSignal) => Promise<string | null>;
+  /** Reads the identity of the device, for people who set up the bench. May write a state that the device already has. */
   identify(signal: AbortSignal): Promise<CutterIdentity>;
   /** Closes the connection to the device. No calls may follow. Does not heal cables. */
   close(): Promise<void>;

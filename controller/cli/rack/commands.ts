@@ -42,6 +42,7 @@ export function addRackCommands(program: Command, shell: Shell, exitWith: ExitWi
       "--bench <file>",
       "the rack's file (default: ./bench.yaml if it exists; otherwise only this machine is checked)",
     )
+    .option("--try-cut", "cut one cable for 5 s on each switch with PoE, to see whether the board loses its power")
     .option("--json", "print one JSON document and nothing else")
     .action((options: DoctorOptions) => exitWith(import("./doctor.ts").then(({ doctor }) => doctor(shell, options))));
 }

@@ -8,6 +8,7 @@ import { painter } from "../../report/paint.ts";
 import { machineChecks, type RackChecks, rackChecks } from "../../setup/doctor/checkup.ts";
 import { type Check, examine } from "../../setup/doctor/examine.ts";
 import { ok, wrong } from "../../setup/doctor/finding.ts";
+import { trialCuts } from "../../setup/doctor/switch-power.ts";
 import { doctorText, tallyOf } from "../../setup/doctor/text.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
 import { version } from "../../version.ts";
@@ -15,22 +16,31 @@ import { count, listed } from "../../words.ts";
 import { chooseBench, findBench } from "../files.ts";
 
 /** The options of `adrift doctor`. */
-export type DoctorOptions = { readonly bench?: string; readonly json?: true };
+export type DoctorOptions = { readonly bench?: string; readonly tryCut?: true; readonly json?: true };
 
 const defaultFile = "bench.yaml";
+const trialMsMax = 60_000;
 
 /** Runs all checks and prints the findings. Exits with `failed` if something is wrong, but not for warnings. */
 export async function doctor(shell: Shell, options: DoctorOptions): Promise<ExitStatus> {
   const ledgerFolder = defaultLedgerFolder();
   const read = readBench(shell.folder, options.bench);
+  const triesCut = options.tryCut === true;
   const rack: RackChecks | null =
-    read.bench === null ? null : rackChecks({ bench: read.bench, folder: read.folder, ledgerFolder, version });
+    read.bench === null
+      ? null
+      : rackChecks({ bench: read.bench, folder: read.folder, ledgerFolder, version, triesCut });
   const relays = read.bench === null ? [] : relayBoards(read.bench);
   if (relays.length > 0) {
     shell.err.write(`Opening ${listed(relays)} heals all cables there, except those that a run uses.\n`);
   }
-  const groups = await examine([...machineChecks(ledgerFolder), ...read.checks, ...(rack?.checks ?? [])]);
+  let groups = await examine([...machineChecks(ledgerFolder), ...read.checks, ...(rack?.checks ?? [])]);
   await rack?.release();
+  if (triesCut && read.bench !== null) {
+    const done = groups.map(({ name, findings }): Check => ({ group: name, where: name, run: () => findings }));
+    const trials = trialCuts({ bench: read.bench, folder: read.folder, ledgerFolder });
+    groups = await examine([...done, ...trials], trialMsMax);
+  }
   const tally = tallyOf(groups);
   if (options.json === true) {
     shell.out.write(`${JSON.stringify({ bench: read.bench?.name ?? null, ...tally, groups }, null, 2)}\n`);

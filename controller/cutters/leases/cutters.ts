@@ -96,6 +96,8 @@ type Parts = Required<Omit<CuttersSettings, "ledgerFolder">> & {
 export class Cutters {
   readonly #parts: Parts;
   readonly #leases: LeaseKeeper;
+  /** The cables that are cut, except those of boards whose power has been switched off since. */
+  readonly #shouldHavePower = new Set<Cable>();
   #endLinkWatch: () => void = () => undefined;
   #closing: Promise<BenchClosing> | null = null;
 
@@ -120,11 +122,25 @@ export class Cutters {
       );
     }
     await this.#leases.cut(this.#cableCircuit(cable, combined));
+    this.#shouldHavePower.add(cable);
   }
 
-  /** Heals a cable; resolves when its device confirms it. @throws {CutterFailure} */
-  async heal(cable: string): Promise<void> {
-    await this.#leases.heal(this.#cableCircuit(this.#cable(cable)));
+  /**
+   * Heals a cable; resolves when its device confirms it.
+   *
+   * @throws {CutterFailure} if it does not. Also, after the heal, if the cut had taken a board's power, which a switch may report
+   * only seconds after the cut.
+   */
+  async heal(name: string): Promise<void> {
+    const cable = this.#cable(name);
+    const circuit = this.#cableCircuit(cable);
+    const { lostPower } = this.#cutterOf(cable);
+    const isAsked = this.#shouldHavePower.delete(cable) && lostPower !== undefined;
+    // Not awaited before the heal is queued, so that calls to the device keep their order.
+    const loss = isAsked ? this.#leases.call(circuit, (signal) => lostPower(cable, signal)).catch(() => null) : null;
+    await this.#leases.heal(circuit);
+    const sentence = await loss;
+    if (sentence !== null) throw new CutterFailure(sentence);
   }
 
   /** Withholds the messages from one board to another. @throws {CutterFailure} */
@@ -139,6 +155,9 @@ export class Cutters {
   /** Switches a board off, which crashes it. @throws {CutterFailure} if it has no power source, or is still on */
   async switchOff(board: string): Promise<void> {
     await this.#leases.cut(this.#powerCircuit(this.#board(board)));
+    for (const cable of this.#shouldHavePower) {
+      if (cable.ends.some(({ node }) => node === board)) this.#shouldHavePower.delete(cable);
+    }
   }
 
   async switchOn(board: string): Promise<void> {

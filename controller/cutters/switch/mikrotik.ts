@@ -1,145 +1,121 @@
-/**
- * Manages the ports of a MikroTik switch with the REST API of RouterOS (7.1 and later), always over HTTPS.
- *
- * Most of these switches have a self-signed certificate. Then the second line of the password file must contain its SHA-256
- * fingerprint, and only this certificate is accepted. Without that line the certificate must be signed by an authority that
- * Node.js trusts (see NODE_EXTRA_CA_CERTS). The password is sent only after this check.
- */
+/** Manages the ports of a MikroTik switch and their power with the REST API. By SNMP, RouterOS can only report its power. */
 
-import { once } from "node:events";
-import type { IncomingMessage } from "node:http";
-import { Agent, type RequestOptions, request } from "node:https";
 import { isIP } from "node:net";
-import { json } from "node:stream/consumers";
-import { type ConnectionOptions, connect } from "node:tls";
-import { errorCode, messageOf } from "../../../device/errors.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
 import { CutterFailure } from "../cutter.ts";
-import type { ManagedSwitch, SwitchPort, SwitchSession } from "./managed-switch.ts";
-import { hostAndPort, ipAddressOf } from "./snmp.ts";
-import { readSecrets } from "./switch-password.ts";
+import type { ManagedSwitch, PoeSession, PoeSwitch, SwitchSession } from "./managed-switch.ts";
+import { type Item, prepareRouterOs, RequestRefused, type Rest, type RouterOs } from "./routeros.ts";
 
-/** An item of the REST API. RouterOS encodes all values as strings, including numbers and booleans. */
-type Item = Readonly<Partial<Record<string, string>>>;
-/** Sends a request, and resolves with the items in its response. */
-type Rest = (method: "GET" | "PATCH", path: string, body?: Item) => Promise<readonly Item[]>;
+const ethernet = "interface/ethernet";
+const poe = "interface/ethernet/poe";
 
 /** Sends nothing to the switch yet. @throws {CutterFailure} if the host name or the secrets are invalid */
 export async function openMikrotik(management: SwitchManagement, folder: string): Promise<ManagedSwitch> {
-  const { file, first: password, second } = await readSecrets(management, folder);
-  const fingerprint = second?.replaceAll(/[:\s]/g, "").toUpperCase() ?? null;
-  if (fingerprint !== null && !/^[0-9A-F]{64}$/.test(fingerprint)) {
-    throw new CutterFailure(
-      `The second line of ${file} is not a SHA-256 fingerprint: 64 hexadecimal digits, with or without colons.`,
-    );
-  }
-  const name = `The switch at ${management.address}`;
-  const { host, port } = hostAndPort(management.address, 443);
-  const ipAddress = await ipAddressOf(host);
-  const common = {
-    host: ipAddress,
-    port,
-    ...(isIP(host) === 0 ? { servername: host } : {}),
-    auth: `${management.user ?? ""}:${password}`,
-    headers: { "content-type": "application/json" },
-  };
+  const { name, ipAddress, requests, close } = await prepareRouterOs(management, folder);
+  /** The ports that can deliver power, as of the latest `identify`. */
+  let outlets: readonly string[] = [];
 
-  async function send(options: RequestOptions, body?: Item): Promise<readonly Item[]> {
-    const call = request({ ...common, ...options });
-    call.end(body === undefined ? undefined : JSON.stringify(body));
-    const [response] = (await once(call, "response")) as [IncomingMessage];
-    const { statusCode: status = 0 } = response;
-    if (status === 401)
-      throw new CutterFailure(`${name} rejects the user or the password in the first line of ${file}.`);
-    const answer = [await json(response)].flat() as readonly Item[];
-    if (status < 400) return answer;
-    throw new CutterFailure(
-      `${name} rejected a request (${status}): ${answer[0]?.["detail"] ?? "no reason given"}. ` +
-        "Does its user have the rights read, write and rest-api, and is it RouterOS 7.1 or later?",
-    );
-  }
-
-  /** Connects to the switch, and passes the connection on once it has shown the expected certificate. */
-  const connectPinned: Agent["createConnection"] = (options, done) => {
-    const socket = connect({ ...(options as ConnectionOptions), rejectUnauthorized: false });
-    const fail = (error: Error): void => done?.(error, socket);
-    socket.once("error", fail);
-    socket.once("secureConnect", () => {
-      const shown = socket.getPeerCertificate().fingerprint256;
-      if (shown.replaceAll(":", "") === fingerprint) return done?.(null, socket.off("error", fail));
-      socket.destroy();
-      fail(
-        new CutterFailure(
-          `${name} has another certificate than the one in the second line of ${file}: ${shown}. If its certificate was ` +
-            "renewed, write the new fingerprint there. Otherwise another machine may be answering in its place.",
-        ),
-      );
-    });
-    return null;
-  };
-
-  function explain(error: unknown): CutterFailure {
-    if (error instanceof CutterFailure) return error;
-    const reason = messageOf(error);
-    if (error instanceof SyntaxError) {
-      return new CutterFailure(`${name} sent a response that is not JSON (${reason}). Is it RouterOS 7.1 or later?`);
-    }
-    const isUntrusted = /CERT|SIGNATURE|ISSUER|ALTNAME/.test(errorCode(error));
-    return new CutterFailure(
-      isUntrusted
-        ? `${name} has a certificate that is not trusted (${reason}). If it is self-signed, write its SHA-256 fingerprint, as ` +
-            `displayed by the switch, in the second line of ${file}.`
-        : `${name} does not answer over HTTPS (${reason}). Is it on and reachable, and is its service www-ssl enabled?`,
-    );
-  }
-
-  return {
-    name,
-    async connect(signal, use) {
-      const agent = new Agent({ keepAlive: true });
-      if (fingerprint !== null) agent.createConnection = connectPinned;
-      const rest: Rest = (method, path, body) => send({ agent, signal, method, path: `/rest/${path}` }, body);
-      try {
-        return await use(sessionOver(rest, name, ipAddress));
-      } catch (error) {
-        throw signal.aborted ? signal.reason : explain(error);
-      } finally {
-        agent.destroy();
-      }
-    },
-  };
-}
-
-function sessionOver(rest: Rest, name: string, ipAddress: string): SwitchSession {
-  async function managementLabel(): Promise<string | null> {
+  async function managementLabel(rest: Rest): Promise<string | null> {
     const addresses = await rest("GET", isIP(ipAddress) === 6 ? "ipv6/address" : "ip/address");
     const own = addresses.find(({ address }) => address?.split("/")[0] === ipAddress);
     return own?.["actual-interface"] ?? own?.["interface"] ?? null;
   }
 
-  return {
-    async find(label): Promise<SwitchPort> {
-      const items = await rest("GET", "interface/ethernet");
-      const item = items.find((each) => each["name"] === label);
-      if (item?.[".id"] !== undefined) {
-        return { label, id: item[".id"], isOpen: item["disabled"] === "false", hasLink: item["running"] === "true" };
+  const sessionOver = (rest: Rest): SwitchSession => ({
+    async find(label) {
+      const ports = await listPorts(rest);
+      const port = ports.find((each) => each["name"] === label);
+      if (port?.[".id"] === undefined) {
+        throw new CutterFailure(`${name} has no port ${label}. Its ports: ${namesOf(ports).join(", ")}.`);
       }
-      throw new CutterFailure(
-        `${name} has no port ${label}. Its ports: ${items.map((each) => each["name"]).join(", ")}.`,
-      );
+      return { label, id: port[".id"], isOpen: port["disabled"] === "false", hasLink: port["running"] === "true" };
+    },
+    links: async () => new Map((await listPorts(rest)).map(({ name = "", running }) => [name, running === "true"])),
+    async feeds({ label }) {
+      const delivers = outlets.includes(label) ? await deliversAt(rest, label) : null;
+      return new Map(delivers === null ? [] : [[label, delivers]]);
     },
     async setOpen({ id }, open) {
-      await rest("PATCH", `interface/ethernet/${encodeURIComponent(id)}`, { disabled: String(!open) });
+      await rest("PATCH", `${ethernet}/${encodeURIComponent(id)}`, { disabled: String(!open) });
     },
-    isManagedOver: async ({ label }) => (await managementLabel()) === label,
+    isManagedOver: async ({ label }) => (await managementLabel(rest)) === label,
     async identify() {
-      const [resource] = await rest("GET", "system/resource");
-      const ports = await rest("GET", "interface/ethernet");
-      return {
-        device: `${resource?.["board-name"] ?? "a switch"} at ${ipAddress}: RouterOS ${resource?.["version"] ?? "of unknown version"}`,
-        labels: ports.map((each) => each["name"] ?? ""),
-        managementLabel: await managementLabel(),
-      };
+      const device = await describe(rest, ipAddress);
+      outlets = namesOf(await listOutlets(rest));
+      const labels = namesOf(await listPorts(rest));
+      return { device, labels, managementLabel: await managementLabel(rest), remarks: [] };
+    },
+  });
+  return { name, connect: (signal, use) => use(sessionOver(requests(signal))), close };
+}
+
+/** Sends nothing to the switch yet. @throws {CutterFailure} if the host name or the secrets are invalid */
+export async function openMikrotikPoe(management: SwitchManagement, folder: string): Promise<PoeSwitch> {
+  const router = await prepareRouterOs(management, folder);
+  return { name: router.name, connect: (signal, use) => use(poeSessionOver(router.requests(signal), router)) };
+}
+
+function poeSessionOver(rest: Rest, { name, ipAddress }: RouterOs): PoeSession {
+  /** An outlet is the name of a port, or `3` for `ether3`. */
+  async function find(
+    channel: string,
+  ): Promise<{ readonly id: string; readonly label: string; readonly mode: string }> {
+    const outlets = await listOutlets(rest);
+    const label = [channel, `ether${channel}`].find((each) => namesOf(outlets).includes(each));
+    const { ".id": id, "poe-out": mode = "" } = outlets.find((each) => each["name"] === label) ?? {};
+    if (id !== undefined && label !== undefined) return { id, label, mode };
+    throw new CutterFailure(`${name} has no outlet ${channel}. It has: ${namesOf(outlets).join(", ") || "none"}.`);
+  }
+
+  return {
+    isOn: async (channel) => (await find(channel)).mode !== "off",
+    delivers: async (channel) => deliversAt(rest, (await find(channel)).label),
+    async turn(channel, to) {
+      const { id, label, mode } = await find(channel);
+      // The process that switches it on again may be another one, which cannot know the earlier mode.
+      if (mode !== "off" && mode !== "auto-on") {
+        throw new CutterFailure(
+          `${name} has poe-out=${mode} at ${label}, which would be lost by switching it. Set poe-out=auto-on there.`,
+        );
+      }
+      await rest("PATCH", `${poe}/${encodeURIComponent(id)}`, { "poe-out": to === "on" ? "auto-on" : "off" });
+    },
+    async identify() {
+      const device = await describe(rest, ipAddress);
+      const outlets = namesOf(await listOutlets(rest));
+      if (outlets.length > 0) return { device, outlets };
+      throw new CutterFailure(`${name} lists no powered ports: it has no power over Ethernet.`);
     },
   };
+}
+
+/** Without `.proplist`, RouterOS would also collect and send all counters of each port. */
+export function listPorts(rest: Rest): Promise<readonly Item[]> {
+  return rest("GET", `${ethernet}?.proplist=.id,name,disabled,running`);
+}
+
+/** A model without PoE has no such menu. */
+function listOutlets(rest: Rest): Promise<readonly Item[]> {
+  return rest("GET", poe).catch((error: unknown) => {
+    if (error instanceof RequestRefused) return [];
+    throw error;
+  });
+}
+
+/** `null` if the outlet is switched off, or does not report it. */
+async function deliversAt(rest: Rest, label: string): Promise<boolean | null> {
+  const [{ "poe-out": mode, "poe-out-status": status } = {}] = await rest("POST", `${poe}/monitor`, {
+    numbers: label,
+    once: "",
+  });
+  return mode === "off" || status === undefined ? null : status === "powered-on";
+}
+
+async function describe(rest: Rest, ipAddress: string): Promise<string> {
+  const [resource] = await rest("GET", "system/resource");
+  return `${resource?.["board-name"] ?? "a switch"} at ${ipAddress}: RouterOS ${resource?.["version"] ?? "of unknown version"}`;
+}
+
+function namesOf(items: readonly Item[]): readonly string[] {
+  return items.map((item) => item["name"] ?? "");
 }

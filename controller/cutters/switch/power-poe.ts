@@ -1,58 +1,58 @@
-/**
- * The power source `poe`: a switch that powers boards over Ethernet, controlled over SNMP (RFC 3621,
- * pethPsePortAdminEnable). Switching a board off crashes it, but does not cut its cable.
- */
+/** The power source `poe`: a switch that powers boards over Ethernet. Switching a board off crashes it, but does not cut its cable. */
 
 import type { PowerSource } from "../../../hardware/bench.ts";
 import { CutterFailure, type OpenPowerSource } from "../cutter.ts";
 import type { CutterContext } from "../cutter-context.ts";
-import { prepareSnmpAgent, productOf, type SnmpSession } from "./snmp.ts";
+import type { PoeSession, PoeSwitch } from "./managed-switch.ts";
 
 type PoeSettings = Extract<PowerSource, { readonly driver: "poe" }>;
-
-/** Indexed by group and port. The group is usually 1, or the number of a unit in a stack. */
-const pethPsePortAdminEnable = "1.3.6.1.2.1.105.1.1.1.3";
-/** SNMP's `TruthValue`. */
-const statusOf = { on: 1, off: 2 } as const;
 
 /** Opens the power source. @throws {CutterFailure} if the switch does not answer, or has no power over Ethernet */
 export async function openPoe(
   source: PoeSettings,
-  { folder }: Pick<CutterContext, "folder">,
+  { bench, folder }: Pick<CutterContext, "bench" | "folder">,
   signal: AbortSignal,
 ): Promise<OpenPowerSource> {
-  const { name, ipAddress, withSession } = await prepareSnmpAgent(source, folder);
+  const { name, connect } = await openManagement(source, folder);
+  await connect(signal, (session) => session.identify());
+  const channels = bench.boards.flatMap(({ power }) => (power?.name === source.name ? [power.channel] : []));
+  /** The outlets that this process has switched on. A switch needs seconds to detect the board and deliver power. */
+  const starting = new Set<string>();
 
-  async function isOn(session: SnmpSession, channel: string): Promise<boolean> {
-    const outlet = outletOf(channel);
-    const [status] = await session.get(`${pethPsePortAdminEnable}.${outlet}`);
-    if (status === statusOf.on || status === statusOf.off) return status === statusOf.on;
-    const outlets = [...(await session.column(pethPsePortAdminEnable)).keys()];
-    throw new CutterFailure(`${name} has no outlet ${outlet} (group.port). It has: ${outlets.join(", ") || "none"}.`);
+  /** Switching off an outlet from which no board draws power would be a fault that does not happen. */
+  async function checkLoad(session: PoeSession, channel: string): Promise<void> {
+    if (starting.has(channel) || (await session.delivers(channel)) !== false) return;
+    throw new CutterFailure(
+      `${name} delivers no power at its outlet ${channel}, although it is on. The board has a power supply of its own, ` +
+        'or is plugged in elsewhere: correct its "power" in the bench\'s file.',
+    );
   }
 
-  const poe: OpenPowerSource = {
+  return {
     name: source.name,
     turn: (channel, to, signal) =>
-      withSession(signal, async (session) => {
-        await isOn(session, channel);
-        const what = `switch the power of ${channel} ${to}`;
-        await session.setInteger(`${pethPsePortAdminEnable}.${outletOf(channel)}`, statusOf[to], what);
-        if ((await isOn(session, channel)) === (to === "on")) return;
-        throw new CutterFailure(`${name} accepted the request to ${what}, but did not do it.`);
+      connect(signal, async (session) => {
+        const isOn = await session.isOn(channel);
+        if (isOn === (to === "on")) return;
+        if (isOn) await checkLoad(session, channel);
+        else starting.add(channel);
+        await session.turn(channel, to);
+        if ((await session.isOn(channel)) !== isOn) return;
+        throw new CutterFailure(`${name} accepted the request to switch ${channel} ${to}, but did not do it.`);
       }),
-    isOn: (channel, signal) => withSession(signal, (session) => isOn(session, channel)),
+    isOn: (channel, signal) => connect(signal, (session) => session.isOn(channel)),
     identify: (signal) =>
-      withSession(signal, async (session) => {
-        const outlets = [...(await session.column(pethPsePortAdminEnable)).keys()];
-        if (outlets.length === 0) {
-          throw new CutterFailure(
-            `${name} lists no powered ports (RFC 3621): it has no power over Ethernet, or this user or community may not ` +
-              "read them.",
-          );
+      connect(signal, async (session) => {
+        const { device, outlets } = await session.identify();
+        for (const channel of channels) {
+          // The caller reports outlets that are off or missing.
+          if (!(await session.isOn(channel).catch(() => false))) continue;
+          await checkLoad(session, channel);
+          // Changes nothing, but fails without write access.
+          await session.turn(channel, "on");
         }
         return {
-          device: `${ipAddress}: ${await productOf(session)}`,
+          device,
           remarks: [
             `Its outlets: ${outlets.join(", ")}.`,
             "An outlet stays off until it is switched on again. Switching a board off crashes it, but does not cut its cable.",
@@ -60,15 +60,9 @@ export async function openPoe(
         };
       }),
   };
-  await poe.identify(signal);
-  return poe;
 }
 
-/** The index of an outlet. A port without a group belongs to group 1. */
-function outletOf(channel: string): string {
-  if (/^[0-9]+$/.test(channel)) return `1.${channel}`;
-  if (/^[0-9]+\.[0-9]+$/.test(channel)) return channel;
-  throw new CutterFailure(
-    `"${channel}" is not an outlet of a switch. Write the port's number, or group.port, as in "poe:1.3".`,
-  );
+async function openManagement(source: PoeSettings, folder: string): Promise<PoeSwitch> {
+  if (source.protocol === "mikrotik") return (await import("./mikrotik.ts")).openMikrotikPoe(source, folder);
+  return (await import("./poe-snmp.ts")).openSnmpPoe(source, folder);
 }

@@ -45,6 +45,10 @@ export class TestAgent {
     return this.#agent.getMib().getTableSingleCell(table, column, index);
   }
 
+  write(table: string, column: number, index: readonly number[], value: number): void {
+    this.#agent.getMib().setTableSingleCell(table, column, index, value);
+  }
+
   close(): void {
     this.#agent.close();
   }

@@ -3,12 +3,15 @@
  * reads the engine's boots and time again (RFC 3414, section 4), which costs one round trip.
  */
 
+import { createSocket, type Socket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
-import snmp, { type Session, type User, type Varbind } from "net-snmp";
+import snmp, { type Session, type Varbind } from "net-snmp";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
 import { CutterFailure } from "../cutter.ts";
 import { untilAborted } from "../deadline.ts";
+import { type Algorithms, findAlgorithms, settingsText, type Trial, userWith } from "./snmp-algorithms.ts";
+import { type Login, SnmpFailure } from "./snmp-failure.ts";
 import { readSecrets, type Secrets } from "./switch-password.ts";
 
 /** The value of an object; `null` if the agent does not have the object. */
@@ -29,6 +32,8 @@ export type SnmpAgent = {
   /** Begins a message: `The switch at 192.168.7.2`. */
   readonly name: string;
   readonly ipAddress: string;
+  /** What a user should know about the login, once a session has been opened. */
+  remarks(): readonly string[];
   /** Opens a session for `use`, and closes it afterwards, or when the signal is aborted. @throws {CutterFailure} */
   withSession<Result>(signal: AbortSignal, use: (agent: SnmpSession) => Promise<Result>): Promise<Result>;
 };
@@ -52,16 +57,36 @@ export async function prepareSnmpAgent(management: SwitchManagement, folder: str
   checkSecrets(management, secrets);
   const { host, port } = hostAndPort(management.address, 161);
   const ipAddress = await ipAddressOf(host);
+  const login = { management, secrets };
+  let algorithms: Algorithms | null = null;
+
+  function start<Result>(
+    pair: Algorithms | null,
+    signal: AbortSignal,
+    use: (session: SnmpSession) => Promise<Result>,
+  ): Trial<Result> {
+    const socket = createSocket(isIP(ipAddress) === 6 ? "udp6" : "udp4");
+    const session = openSession(socket, { ipAddress, port }, login, pair);
+    let hasAnswered = false;
+    const answered = new Promise<void>((resolve) => {
+      socket.once("message", () => {
+        hasAnswered = true;
+        resolve();
+      });
+    });
+    const requests = requestsOver(session, (error, change) => new SnmpFailure(error, { change, hasAnswered }, login));
+    return { answered, ended: untilAborted(use(requests), signal).finally(() => session.close()) };
+  }
+
   return {
     name: `The switch at ${management.address}`,
     ipAddress,
+    remarks: () => (algorithms === null ? [] : [`Its user ${management.user} has ${settingsText(algorithms)}.`]),
     async withSession(signal, use) {
-      const session = openSession(ipAddress, port, management, secrets);
-      try {
-        return await untilAborted(use(requestsOver(session, management, secrets)), signal);
-      } finally {
-        session.close();
+      if (management.protocol === "snmp-v3") {
+        algorithms ??= await findAlgorithms(management, (pair, signal) => start(pair, signal, productOf), signal);
       }
+      return await start(algorithms, signal, use).ended;
     },
   };
 }
@@ -93,34 +118,38 @@ export async function ipAddressOf(host: string): Promise<string> {
   }
 }
 
-function openSession(ipAddress: string, port: number, { protocol, user }: SwitchManagement, secrets: Secrets): Session {
-  const { first, second } = secrets;
-  const transport = isIP(ipAddress) === 6 ? "udp6" : "udp4";
-  const options = { transport, port, timeout: responseMsMax, retries: repeatsMax } as const;
+/** @param algorithms `null` for SNMP v2c */
+function openSession(
+  socket: Socket,
+  { ipAddress, port }: { readonly ipAddress: string; readonly port: number },
+  { management, secrets }: Login,
+  algorithms: Algorithms | null,
+): Session {
+  const options = { dgramModule: { createSocket: () => socket }, port, timeout: responseMsMax, retries: repeatsMax };
   const session =
-    protocol === "snmp-v3"
-      ? snmp.createV3Session(ipAddress, authPriv(user ?? "", first, second ?? first), options)
-      : snmp.createSession(ipAddress, first, { ...options, version: snmp.Version2c });
+    algorithms === null
+      ? snmp.createSession(ipAddress, secrets.first, { ...options, version: snmp.Version2c })
+      : snmp.createV3Session(ipAddress, userWith(management.user ?? "", secrets, algorithms), options);
   // Emitted for invalid datagrams from any sender. The request keeps waiting for its response.
   session.on("error", () => {});
   return session;
 }
 
-function requestsOver(session: Session, management: SwitchManagement, secrets: Secrets): SnmpSession {
+function requestsOver(session: Session, explain: (error: Error, change: string | null) => Error): SnmpSession {
   const request = <Result>(
-    what: string,
+    change: string | null,
     send: (done: (error: Error | null, result?: Result) => void) => void,
   ): Promise<Result> =>
     new Promise((resolve, reject) => {
       send((error, result) => {
         if (error === null && result !== undefined) resolve(result);
-        else reject(explain(what, error ?? new Error("it sent an empty response"), management, secrets));
+        else reject(explain(error ?? new Error("it sent an empty response"), change));
       });
     });
 
   return {
     get: async (...oids) => {
-      const rows = await request<Varbind[]>("read", (done) => session.get([...oids], done));
+      const rows = await request<Varbind[]>(null, (done) => session.get([...oids], done));
       return oids.map((oid) => readValue(rows.find((row) => row.oid === oid)));
     },
     setInteger: async (oid, value, what) => {
@@ -130,7 +159,7 @@ function requestsOver(session: Session, management: SwitchManagement, secrets: S
     column: async (oid) => {
       const column = new Map<string, SnmpValue>();
       for (let last = oid; ; ) {
-        const answer = await request<(Varbind | Varbind[])[]>("read", (done) =>
+        const answer = await request<(Varbind | Varbind[])[]>(null, (done) =>
           session.getBulk([last], 0, rowsAtOnce, done),
         );
         const rows = answer.flat();
@@ -142,38 +171,6 @@ function requestsOver(session: Session, management: SwitchManagement, secrets: S
       }
     },
   };
-}
-
-/** Translates an error of net-snmp into a cause and what to do. */
-function explain(what: string, error: Error, management: SwitchManagement, { file }: Secrets): CutterFailure {
-  const { address, protocol, user } = management;
-  const login = protocol === "snmp-v3" ? `the user ${user ?? ""}` : "its community";
-  const secret = protocol === "snmp-v2c" ? "the community" : "the pass-phrase for privacy (the last line)";
-  const known: readonly (readonly [RegExp, string])[] = [
-    [
-      /^RequestTimedOutError/,
-      `does not answer. It is off or unreachable, SNMP (${protocol}) is disabled there, or ${secret} in ${file} is wrong, ` +
-        "since switches do not answer then.",
-    ],
-    [/^RequestFailedError/, `rejected a request (${error.message}): ${what}. Does ${login} have the right to write?`],
-    [/Unknown User Name/, `has no SNMP v3 user "${user ?? ""}".`],
-    [/Wrong Digest/, `does not accept the pass-phrase in the first line of ${file} for ${login} (SHA-256).`],
-    [/Decryption/i, `does not accept the pass-phrase for privacy, the last line of ${file}, for ${login} (AES).`],
-    [
-      /Unsupported Security Level/,
-      `does not accept authentication and privacy (SHA-256, AES) for ${login}. Configure both for that user.`,
-    ],
-  ];
-  const reason = known.find(([pattern]) => pattern.test(`${error.name} ${error.message}`))?.[1];
-  return new CutterFailure(`The switch at ${address} ${reason ?? `sent an invalid response: ${error.message}.`}`, {
-    cause: error,
-  });
-}
-
-function authPriv(name: string, authKey: string, privKey: string): User {
-  const { SecurityLevel, AuthProtocols, PrivProtocols } = snmp;
-  const level = SecurityLevel.authPriv;
-  return { name, level, authProtocol: AuthProtocols.sha256, authKey, privProtocol: PrivProtocols.aes, privKey };
 }
 
 /** RFC 3414 requires pass-phrases of at least eight characters. Agents reject shorter ones without a reason. */

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import type { Cable } from "../../../hardware/bench.ts";
 import { CutterFailure, type CutterIdentity, type OpenCutter } from "../cutter.ts";
-import { callDevice } from "../deadline.ts";
+import { callDevice, openMsMax } from "../deadline.ts";
 import { openSwitchCutter, type SwitchCutterSettings } from "./switch.ts";
 import { contextFor } from "./switch-bench.fixture.ts";
 
@@ -78,7 +78,7 @@ function serve(): void {
     if (method === "open") {
       await cutter?.close();
       const [settings, folder, cables] = parameters as [SwitchCutterSettings, string, readonly Cable[]];
-      cutter = await callDevice(settings.name, callMsMax, (signal) => {
+      cutter = await callDevice(settings.name, openMsMax, (signal) => {
         return openSwitchCutter(settings, contextFor(folder, cables), signal);
       });
       return null;

@@ -84,8 +84,8 @@ export class KernelSwitch {
     });
   }
 
-  /** Starts snmpd; with `readOnly` it rejects all changes. */
-  startDaemon(readOnly = false): void {
+  /** Starts snmpd; with `readOnly` it rejects all changes. @param more lines of its configuration */
+  startDaemon(readOnly = false, more: readonly string[] = []): void {
     const right = readOnly ? "ro" : "rw";
     const file = join(this.folder, "snmpd.conf");
     const persistent = join(this.folder, "persistent");
@@ -99,6 +99,7 @@ export class KernelSwitch {
       // Without these snmpd keeps listing removed interfaces.
       "interface_fadeout 0",
       "interface_replace_old yes",
+      ...more,
     ];
     writeFileSync(file, `${lines.join("\n")}\n`, { mode: 0o600 });
     const command = ["snmpd", "-f", "-Lf", join(this.folder, "log"), "-C", "-c", file, "-p", join(this.folder, "pid")];

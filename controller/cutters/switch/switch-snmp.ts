@@ -4,6 +4,7 @@ import { isIPv6 } from "node:net";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { ManagedSwitch, SwitchPort, SwitchSession } from "./managed-switch.ts";
+import { feedsOf, listOutlets, outletsOfPort } from "./poe-snmp.ts";
 import { prepareSnmpAgent, productOf, type SnmpSession, type SnmpValue } from "./snmp.ts";
 
 const sysName = "1.3.6.1.2.1.1.5.0";
@@ -30,6 +31,8 @@ export async function openSnmpSwitch(management: SwitchManagement, folder: strin
   const { name, ipAddress } = agent;
   /** Where each label was last found. It is checked at every access: a switch may renumber its ports when it restarts. */
   const known = new Map<string, { readonly column: string; readonly id: string }>();
+  /** The PoE outlets, as of the latest `identify`. */
+  let outlets: readonly string[] = [];
 
   async function search(session: SnmpSession, label: string) {
     const { column, rows } = await readLabels(session, name);
@@ -71,6 +74,15 @@ export async function openSnmpSwitch(management: SwitchManagement, folder: strin
 
   const sessionOver = (session: SnmpSession): SwitchSession => ({
     find: (label) => findIn(session, label),
+    async links(labels) {
+      const links = new Map<string, boolean>();
+      for (const label of labels) {
+        const port = await findIn(session, label).catch(() => null);
+        if (port !== null) links.set(label, port.hasLink);
+      }
+      return links;
+    },
+    feeds: (port, outlet) => feedsOf(session, outletsOfPort(outlets, port, outlet)),
     async setOpen({ id, label }, open) {
       const what = `${open ? "open" : "close"} the port ${label}`;
       await session.setInteger(`${ifAdminStatus}.${id}`, open ? statusUp : statusDown, what);
@@ -80,14 +92,20 @@ export async function openSnmpSwitch(management: SwitchManagement, folder: strin
       const [own] = await session.get(sysName);
       const { rows } = await readLabels(session, name);
       const management = await managementInterface(session);
+      outlets = await listOutlets(session);
       return {
         device: `${own ?? "a switch"} at ${ipAddress}: ${await productOf(session)}`,
         labels: [...rows.values()].map(String),
         managementLabel: management === null ? null : String(rows.get(management) ?? management),
+        remarks: agent.remarks(),
       };
     },
   });
-  return { name, connect: (signal, use) => agent.withSession(signal, (session) => use(sessionOver(session))) };
+  return {
+    name,
+    connect: (signal, use) => agent.withSession(signal, (session) => use(sessionOver(session))),
+    close: () => undefined,
+  };
 }
 
 /** @param name the switch in messages. @throws {CutterFailure} if it lists no ports */

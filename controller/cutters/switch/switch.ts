@@ -3,10 +3,11 @@
  * by their labels in the bench's file, because a switch may renumber its ports.
  */
 
-import type { Cable, Cutter } from "../../../hardware/bench.ts";
+import type { Bench, Cable, Cutter } from "../../../hardware/bench.ts";
 import { CutterFailure, type OpenCutter } from "../cutter.ts";
 import type { CutterContext } from "../cutter-context.ts";
-import type { ManagedSwitch, SwitchSession } from "./managed-switch.ts";
+import { untilAborted } from "../deadline.ts";
+import type { ManagedSwitch, SwitchPort, SwitchSession } from "./managed-switch.ts";
 
 /** The bench's settings of a cutter with this driver. */
 export type SwitchCutterSettings = Extract<Cutter, { readonly driver: "switch" }>;
@@ -23,6 +24,11 @@ export async function openSwitchCutter(
   const find = (cable: Cable, signal: AbortSignal) =>
     managed.connect(signal, (session) => session.find(labelOf(cable)));
   await identifySwitch(signal);
+  const own = bench.cables.filter(({ cutter }) => cutter.name === name);
+  /** For each cable that is cut, the outlets that delivered power before. */
+  const fedBefore = new Map<string, ReadonlyMap<string, boolean>>();
+  /** The running request for the links of all cables. The watchers of all cables share it, to spare the switch's processor. */
+  let links: Promise<ReadonlyMap<string, boolean>> | null = null;
 
   function labelOf(cable: Cable): string {
     const end = cable.ends.find(({ node }) => node === settings.switch);
@@ -30,8 +36,8 @@ export async function openSwitchCutter(
     throw new CutterFailure(`The cable ${cable.name} is not plugged into ${settings.switch}, which ${name} manages.`);
   }
 
-  async function setOpen(session: SwitchSession, label: string, open: boolean): Promise<void> {
-    const port = await session.find(label);
+  async function setOpen(session: SwitchSession, port: SwitchPort, open: boolean): Promise<void> {
+    const { label } = port;
     if (port.isOpen === open) return;
     if (!open && (await session.isManagedOver(port))) {
       throw new CutterFailure(
@@ -47,6 +53,17 @@ export async function openSwitchCutter(
     );
   }
 
+  async function lostPower(session: SwitchSession, cable: Cable): Promise<string | null> {
+    const fed = [...(fedBefore.get(cable.name) ?? [])].flatMap(([outlet, delivers]) => (delivers ? [outlet] : []));
+    if (fed.length === 0) return null;
+    const now = await session.feeds(await session.find(labelOf(cable)), outletAt(cable, settings, bench));
+    if (!fed.some((outlet) => now.get(outlet) === false)) return null;
+    return (
+      `${managed.name} switched off the power (PoE) of its port ${labelOf(cable)} when the port was closed, so the cut of ` +
+      `${cable.name} was a crash. Give the boards power supplies of their own, or their cables the cutter firewall.`
+    );
+  }
+
   return {
     name,
     healsByItself: false,
@@ -56,14 +73,32 @@ export async function openSwitchCutter(
       if (protectedPorts.includes(label)) {
         throw new CutterFailure(`${name} never closes the port ${label}: it is one of its protectedPorts.`);
       }
-      await managed.connect(signal, (session) => setOpen(session, label, false));
+      await managed.connect(signal, async (session) => {
+        const port = await session.find(label);
+        if (port.isOpen) fedBefore.set(cable.name, await session.feeds(port, outletAt(cable, settings, bench)));
+        await setOpen(session, port, false);
+        const loss = await lostPower(session, cable);
+        if (loss !== null) throw new CutterFailure(loss);
+      });
     },
-    heal: (cable, signal) => managed.connect(signal, (session) => setOpen(session, labelOf(cable), true)),
+    async heal(cable, signal) {
+      await managed.connect(signal, async (session) => setOpen(session, await session.find(labelOf(cable)), true));
+      fedBefore.delete(cable.name);
+    },
+    lostPower: (cable, signal) => managed.connect(signal, (session) => lostPower(session, cable)),
     read: async (cable, signal) => ((await find(cable, signal)).isOpen ? "whole" : "both"),
-    hasLink: async (cable, signal) => (await find(cable, signal)).hasLink,
+    async hasLink(cable, signal) {
+      links ??= managed
+        .connect(signal, (session) => session.links(own.map(labelOf)))
+        .finally(() => {
+          links = null;
+        });
+      return (await untilAborted(links, signal)).get(labelOf(cable)) ?? (await find(cable, signal)).hasLink;
+    },
     async identify(signal) {
-      const { device, labels, managementLabel } = await identifySwitch(signal);
-      const own = bench.cables.filter(({ cutter }) => cutter.name === name);
+      const { device, labels, managementLabel, remarks } = await identifySwitch(signal);
+      const present = own.map(labelOf).filter((label) => labels.includes(label));
+      await managed.connect(signal, (session) => checkWriteAccess(session, present));
       const missing = own.filter((cable) => !labels.includes(labelOf(cable)));
       return {
         device,
@@ -74,15 +109,32 @@ export async function openSwitchCutter(
           managementLabel !== null && labels.includes(managementLabel)
             ? `It has its address on ${managementLabel}, which is never closed. Add the uplink to protectedPorts.`
             : `It has its address on ${managementLabel ?? "an unknown interface"}. Add the port used for management to protectedPorts.`,
+          ...remarks,
           "It does not heal by itself: if the controller dies, cut cables stay cut until the next heal.",
         ],
       };
     },
-    close: () => Promise.resolve(),
+    close: () => Promise.resolve(managed.close()),
   };
 }
 
-async function openManagement(settings: SwitchCutterSettings, folder: string): Promise<ManagedSwitch> {
+/** Opens a port that is open, which changes nothing. @throws {CutterFailure} if the login may not write */
+async function checkWriteAccess(session: SwitchSession, labels: readonly string[]): Promise<void> {
+  for (const label of labels) {
+    const port = await session.find(label);
+    if (port.isOpen) return await session.setOpen(port, true);
+  }
+}
+
+/** The outlet of this switch that the bench's file gives to the board at a cable's end; `null` if it gives none. */
+export function outletAt({ ends }: Cable, { address }: SwitchCutterSettings, bench: Bench): string | null {
+  const power = bench.boards.find(({ name }) => ends.some(({ node }) => node === name))?.power;
+  const source = bench.powerSources.find(({ name }) => name === power?.name);
+  return source?.driver === "poe" && source.address === address ? (power?.channel ?? null) : null;
+}
+
+/** Sends nothing to the switch yet. @throws {CutterFailure} if the host name or the secrets are invalid */
+export async function openManagement(settings: SwitchCutterSettings, folder: string): Promise<ManagedSwitch> {
   if (settings.protocol === "mikrotik") return (await import("./mikrotik.ts")).openMikrotik(settings, folder);
   return (await import("./switch-snmp.ts")).openSnmpSwitch(settings, folder);
 }

@@ -32,6 +32,7 @@ import type { Check } from "./examine.ts";
 import { type Finding, unchecked, wrong } from "./finding.ts";
 import { checkKeys } from "./keys.ts";
 import { checkLeftoverCuts, checkLeftoverNamespaces, checkNode, checkStaleBenches } from "./machine.ts";
+import { checkPowerAtPorts } from "./switch-power.ts";
 import { probeSwitch } from "./switch-probe.ts";
 import { judgeSwitch } from "./switches.ts";
 
@@ -54,6 +55,8 @@ export type RackCheckup = {
   readonly ledgerFolder: string;
   /** The version of Adrift on this machine. */
   readonly version: string;
+  /** Whether `trialCuts` follow these checks. */
+  readonly triesCut?: boolean;
 };
 
 /** The checks of a rack. `release` must be called after the last of them, to unlock the devices. */
@@ -79,7 +82,7 @@ export function rackChecks(checkup: RackCheckup): RackChecks {
       ...(hasAddresses ? mqttChecks(checkup, found, brokers) : [withoutAddresses(bench)]),
       ...cutterChecks(bench, devices.access, hasAddresses),
       ...powerChecks(bench, devices.access),
-      ...switchChecks(bench, folder),
+      ...switchChecks(checkup),
       { group: "cables", where: "cables", run: () => checkCables(bench) },
     ],
     release: devices.release,
@@ -173,25 +176,18 @@ function powerChecks(bench: Bench, access: DeviceAccess): readonly Check[] {
 }
 
 /** The checks of switches that a cutter manages. */
-function switchChecks(bench: Bench, folder: string): readonly Check[] {
+function switchChecks({ bench, folder, triesCut }: RackCheckup): readonly Check[] {
   return bench.switches.flatMap(({ name }): readonly Check[] => {
     const management = bench.cutters.find((cutter) => cutter.driver === "switch" && cutter.switch === name);
     if (management?.driver !== "switch") return [];
     const run = async (): Promise<readonly Finding[]> => {
-      if (management.protocol === "mikrotik") return [mikrotikUnchecked(name)];
       const ports = await probeSwitch(management, folder).catch(() => null);
       if (ports === null) return [unchecked(name, "its ports cannot be read", "See the cutters.")];
-      return judgeSwitch(name, ports, bench);
+      const power = triesCut === true ? [] : await checkPowerAtPorts(management, { bench, folder });
+      return [...judgeSwitch(name, ports, bench), ...power];
     };
     return [{ group: "switches", where: name, run }];
   });
-}
-
-function mikrotikUnchecked(name: string): Finding {
-  const cure =
-    'Check under "Bridge > Ports" that boards\' ports have "edge: yes", and that ports of cables with relays ' +
-    "offer only 100 Mb/s.";
-  return unchecked(name, "spanning tree and speed are not read from RouterOS", cure);
 }
 
 type MqttAccess = { readonly keys: Keys | null; readonly brokers: readonly BrokerPlace[] };

@@ -1,9 +1,11 @@
-/** Reads the speed and the spanning tree of a managed switch's ports by SNMP. */
+/** Reads the speed and the spanning tree of a managed switch's ports. */
 
 import type { SwitchManagement } from "../../../hardware/bench.ts";
 import { callDevice } from "../../cutters/deadline.ts";
+import { prepareRouterOs } from "../../cutters/switch/routeros.ts";
 import { prepareSnmpAgent, type SnmpSession, type SnmpValue } from "../../cutters/switch/snmp.ts";
 import { readLabels } from "../../cutters/switch/switch-snmp.ts";
+import { readMikrotikPorts } from "./mikrotik-probe.ts";
 import type { PortState, SpanningTree } from "./switches.ts";
 
 /** IF-MIB (RFC 2863). */
@@ -26,6 +28,10 @@ export async function probeSwitch(
   management: SwitchManagement,
   folder: string,
 ): Promise<ReadonlyMap<string, PortState>> {
+  if (management.protocol === "mikrotik") {
+    const { name, requests, close } = await prepareRouterOs(management, folder);
+    return await callDevice(name, probeMsMax, (signal) => readMikrotikPorts(requests(signal))).finally(close);
+  }
   const agent = await prepareSnmpAgent(management, folder);
   return await callDevice(agent.name, probeMsMax, (signal) => {
     return agent.withSession(signal, (session) => readPorts(session, agent.name));
