@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
+import { retry } from "../deadline.ts";
 import { ciphers, hashes, settingsText } from "./snmp-algorithms.ts";
 import type { SwitchCutterSettings } from "./switch.ts";
 import { cableTo, switchNode } from "./switch-bench.fixture.ts";
@@ -40,7 +41,7 @@ describe.skipIf(lacks(...kernelSwitchParts))("the SNMP v3 users of snmpd", () =>
       `createUser plain SHA ${authPhrase}`,
       "rwuser plain auth",
     ]);
-    await expect.poll(() => open("adrift").catch(() => null)).not.toBeNull();
+    await retry(() => open("adrift"), 120_000);
     kernel.disableCache();
   });
   afterAll(async () => {
