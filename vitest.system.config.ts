@@ -32,6 +32,7 @@ const unhurried = [
 ];
 const light = [
   "controller/benches/rack/*.system.test.ts",
+  "controller/benches/netns/rack.system.test.ts",
   "controller/setup/deploy/*.system.test.ts",
   "test/page/live.system.test.ts",
   "test/upgrades/rolling.system.test.ts",

@@ -1,0 +1,85 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { lacks } from "../../../test/parts.fixture.ts";
+import { parseExperiment } from "../../experiment/experiment.ts";
+import { problems, workloadProblem } from "../../experiment/feasibility/problems.ts";
+import { readyExperiment, readyExperimentNames } from "../../ready.ts";
+import { type NetnsRack, netnsRackParts, startNetnsRack } from "./rack.fixture.ts";
+import type { Document } from "./run.fixture.ts";
+
+/**
+ * A day with a rack: ready experiments one after the other on the same running boards, with the delays of real hardware.
+ * `ADRIFT_RACK=all` runs every one that a rack accepts, which takes about eight minutes.
+ */
+const isAll = process.env["ADRIFT_RACK"] === "all";
+const accepted = [
+  "cut-follower",
+  "power-cut-all",
+  "rolling-restart",
+  "cut-leader",
+  "double-fault-election",
+  "flapping-cable",
+  "long-partition-snapshot",
+  "trunk-split",
+];
+/** The short boot still lasts longer than any deadline of these experiments. */
+const delays = isAll ? "realistic" : { bootMs: 6_000 };
+const hourUs = 3_600_000_000;
+
+describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", () => {
+  let rack: NetnsRack;
+  let runs = 0;
+  beforeAll(async () => {
+    rack = await startNetnsRack(delays);
+  });
+  afterAll(() => rack?.close());
+
+  /** Restarts a board whose clock was wrong, and leaves two others with clocks that are an hour ahead and a day behind. */
+  async function disturb(): Promise<void> {
+    const { machines } = rack.hardware;
+    const [restarted = "", ahead = "", behind = ""] = [0, 1, 2].map((step) => `pi-${((runs + step) % 5) + 1}`);
+    await machines.order({ kind: "jumpClock", board: restarted, byUs: hourUs });
+    // A lost connection gives it records with the wrong time.
+    await machines.order({ kind: "stopBroker", broker: "broker-a", loses: [] });
+    await machines.order({ kind: "startBroker", broker: "broker-a" });
+    await machines.kill(restarted);
+    // Every second time it stays stopped, as after a run that was killed.
+    if (runs % 2 === 0) await machines.start(restarted);
+    await machines.order({ kind: "jumpClock", board: ahead, byUs: hourUs });
+    await machines.order({ kind: "jumpClock", board: behind, byUs: -24 * hourUs });
+  }
+
+  it("accepts these ready experiments", () => {
+    const isAccepted = (name: string): boolean => {
+      const experiment = parseExperiment(readyExperiment(name)?.text ?? "", name);
+      return workloadProblem(experiment, "rack") === null && problems(experiment, rack.bench, "rack").length === 0;
+    };
+    expect(readyExperimentNames().filter(isAccepted).toSorted()).toEqual(accepted.toSorted());
+  });
+
+  it.each(isAll ? accepted : accepted.slice(0, 3))(
+    "given a restart and wrong clocks since the last run, then %s is valid, and has only its own faults",
+    { retry: isAll ? 0 : 1 },
+    async (name) => {
+      await disturb();
+      runs += 1;
+      const { status, out, err } = await rack.adrift("run", name, "--bench", "rack:./bench.yaml", "--json");
+      expect(status, `${out}${err}`).toBe(0);
+      const { verdict, cuts, run }: Document = JSON.parse(out);
+      expect(verdict).toBe("valid");
+      expect(cuts.filter(({ fault }) => fault === "hand")).toEqual([]);
+      // Records of an earlier boot, or with a wrong time, would pile up at the start or at the end.
+      const events = readFileSync(join(rack.hardware.folder, run, "events.jsonl"), "utf8")
+        .trim()
+        .split("\n");
+      const starts = events.map((line) => JSON.parse(line)).filter(({ event }) => event?.type === "opened");
+      expect(starts.filter(({ atUs }) => atUs === 0)).toHaveLength(5);
+      expect(starts.filter(({ atUs }) => atUs > 0)).toHaveLength(restarts[name] ?? 0);
+      expect(rack.hardware.deaths).toEqual([]);
+    },
+  );
+});
+
+/** How often the experiments start a board. */
+const restarts: Record<string, number> = { "power-cut-all": 10, "rolling-restart": 5, "double-fault-election": 2 };
