@@ -8,7 +8,7 @@ import type { LockEvent } from "../../sim/applications/application.ts";
 import type { Pair } from "../experiment/fault-injector.ts";
 import type { Moment } from "../experiment/file/expectations.ts";
 import type { Fault } from "../experiment/model.ts";
-import type { FailedEvent, WaitedEvent } from "../experiment/run-result.ts";
+import type { FailedEvent, OutageEvent, WaitedEvent } from "../experiment/run-result.ts";
 import type { CoordinationState } from "./coordination.ts";
 
 /** A run as time spans. Times are microseconds since its start. */
@@ -32,6 +32,7 @@ export type Chronicle = {
   readonly carriers: readonly CarrierChange[];
   /** The waits of the schedule for the hardware. */
   readonly waits: readonly HardwareWait[];
+  readonly outages: readonly OutageEvent[];
   /** The device that ended the run, if any. */
   readonly failure: FailedEvent | null;
 };

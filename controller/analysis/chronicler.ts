@@ -8,7 +8,7 @@ import { type Bench, reachability } from "../../hardware/bench.ts";
 import type { LockEvent } from "../../sim/applications/application.ts";
 import { isQuorum } from "../../sim/quorum.ts";
 import type { FaultKind } from "../experiment/model.ts";
-import type { RunEvent, StepEvent } from "../experiment/run-result.ts";
+import type { OutageEvent, RunEvent, StepEvent } from "../experiment/run-result.ts";
 import { BoardTracker } from "./board-tracker.ts";
 import type {
   BoardEvent,
@@ -41,6 +41,7 @@ export class Chronicler {
   readonly #seenCuts: SeenCut[] = [];
   readonly #carriers: CarrierChange[] = [];
   readonly #waits: HardwareWait[] = [];
+  readonly #outages: OutageEvent[] = [];
   #failure: Chronicle["failure"] = null;
   readonly #manualCuts: ManualCutDetector;
   /** Whether no fault of the experiment is active. */
@@ -98,6 +99,9 @@ export class Chronicler {
       case "waited":
         this.#waits.push(event);
         return;
+      case "outage":
+        this.#outages.push(event);
+        return;
       case "failed":
         this.#failure ??= event;
         return;
@@ -135,6 +139,7 @@ export class Chronicler {
       seenCuts: this.#seenCuts,
       carriers: this.#carriers,
       waits: this.#waits,
+      outages: this.#outages,
       failure: this.#failure,
     };
   }

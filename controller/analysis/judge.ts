@@ -169,6 +169,11 @@ function judgeMoments(
       const detail = `Not decided after the ${what} at ${seconds(moment.atUs)}: a person had pulled a cable without being asked, and no majority was connected.`;
       return { outcome: "undecided", detail };
     }
+    const outage = followed === "late" ? outageNear(moment, promise, evidence.chronicle) : undefined;
+    if (outage !== undefined) {
+      const detail = `Not decided after the ${what} at ${seconds(moment.atUs)}: the broker ${outage.broker} did not answer.`;
+      return { outcome: "undecided", detail };
+    }
     if (followed === "late") {
       const detail = `Not kept after the ${what} at ${seconds(moment.atUs)} within ${formatDurationUs(promise.withinUs)}.`;
       return { outcome: "broken", detail };
@@ -233,6 +238,21 @@ function isMajorityLostByHand({ atUs }: NotedMoment, withinUs: number, { faults,
       );
       return away.length * 2 >= lanes.size;
     });
+}
+
+/**
+ * An outage of a broker that explains a missed deadline. After its return, boards need an election. Without it, the records of
+ * a leader may be missing.
+ */
+function outageNear(
+  { atUs, observedUs = atUs }: NotedMoment,
+  { kind, withinUs }: Timed,
+  { outages, bench }: Chronicle,
+) {
+  const electionUs = 2_000 * bench.timing.electionMaxMs;
+  return outages.find(({ atUs: fromUs, toUs }) =>
+    toUs === null && kind === "leader" ? true : fromUs < observedUs + withinUs && (toUs ?? atUs) + electionUs > atUs,
+  );
 }
 
 function followedAt(firstUs: number | null, moment: NotedMoment, withinUs: number, chronicle: Chronicle): Followed {

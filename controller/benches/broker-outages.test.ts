@@ -55,7 +55,9 @@ describe("a rack whose broker stops answering", () => {
   it("given a short outage in which a deadline passes, then that promise is not decided", async () => {
     const { judgement } = await runWithOutage(2_900_000, 1_000_000);
     expect(judgement.verdict).toBe("unknown");
-    expect(judgement.expectations[1]?.detail).toMatch(/^Not decided after the fault .* the broker broker did not answer/);
+    expect(judgement.expectations[1]?.detail).toMatch(
+      /^Not decided after the fault .* the broker broker did not answer/,
+    );
   });
 
   it("given a short outage that affects no promise, then the run is valid, and mentions it", async () => {

@@ -11,7 +11,9 @@ const returnWithinUs = 10_000_000;
 
 /** The failure that ends a run because all brokers have been silent for too long; otherwise `null`. */
 export function allBrokersLost(rack: Outages, zeroUs: number, nowUs: number): HardwareFailure | null {
-  const lost = (rack.brokerOutages?.() ?? []).filter(({ fromUs, toUs }) => toUs === null && nowUs - fromUs >= returnWithinUs);
+  const lost = (rack.brokerOutages?.() ?? []).filter(
+    ({ fromUs, toUs }) => toUs === null && nowUs - fromUs >= returnWithinUs,
+  );
   const [first] = lost;
   return first !== undefined && lost.length === rack.bench.brokers.length ? failureOf(first, rack, zeroUs) : null;
 }
@@ -27,7 +29,12 @@ export function outageEvents(rack: Outages, zeroUs: number, durationUs: number):
   const inRun = (us: number): number => Math.min(Math.max(0, us - zeroUs), durationUs);
   return (rack.brokerOutages?.() ?? [])
     .filter(({ toUs }) => toUs === null || toUs > zeroUs)
-    .map(({ broker, fromUs, toUs }) => ({ atUs: inRun(fromUs), kind: "outage", broker, toUs: toUs === null ? null : inRun(toUs) }));
+    .map(({ broker, fromUs, toUs }) => ({
+      atUs: inRun(fromUs),
+      kind: "outage",
+      broker,
+      toUs: toUs === null ? null : inRun(toUs),
+    }));
 }
 
 function failureOf({ broker, fromUs }: BrokerOutage, { bench }: Outages, zeroUs: number): HardwareFailure {

@@ -23,6 +23,7 @@ import type { HardwareFailure, LinkEvent, RealRun, RunEvent, StepEvent } from ".
 import { planExperiment, type Step } from "../experiment/schedule.ts";
 import { adrift } from "../invocation.ts";
 import { ActionQueue, subjectOf } from "./action-queue.ts";
+import { allBrokersLost, brokerLostSince, outageEvents } from "./broker-outages.ts";
 import { HardwareWatch, returnWithinUs } from "./hardware-watch.ts";
 import { checkRecovery } from "./recovery.ts";
 import { connectClients, noClients, type RunClients } from "./run-clients.ts";
@@ -180,6 +181,8 @@ class RealTimeRun {
     const isLed = async (): Promise<boolean> => {
       progress?.({ kind: "starting" });
       if (isInterrupted()) return true;
+      const lost = allBrokersLost(this.#bench, 0, time.nowUs());
+      if (lost !== null) throw new BenchFailure(lost.detail);
       this.#statusesAtStart = await this.#bench.statuses();
       return isAgreed(this.#statusesAtStart);
     };
@@ -214,9 +217,9 @@ class RealTimeRun {
 
   /** Waits until the schedule reaches `untilUs`. Returns false if the run must end. */
   async #waitUntil(untilUs: number): Promise<boolean> {
-    const { time, isInterrupted, progress } = this.#settings;
+    const { time, progress } = this.#settings;
     for (;;) {
-      if (this.#failure !== null || isInterrupted()) return false;
+      if (this.#mustEnd()) return false;
       const leftUs = untilUs - this.#scheduleUs;
       if (leftUs <= 0) return true;
       progress?.({ kind: "running", scheduleUs: this.#scheduleUs });
@@ -292,10 +295,10 @@ class RealTimeRun {
    * return, or only a process was started: then the run continues, and the cluster fails to recover.
    */
   async #awaitReturns(returns: readonly Return[]): Promise<void> {
-    const { time, isInterrupted } = this.#settings;
+    const { time } = this.#settings;
     const missing = () => returns.filter(({ seenUs }) => seenUs === null);
     const isOver = async (): Promise<boolean> => {
-      if (this.#failure !== null || isInterrupted()) return true;
+      if (this.#mustEnd()) return true;
       await this.#hardware.look();
       return missing().length === 0;
     };
@@ -308,10 +311,16 @@ class RealTimeRun {
     if (lost !== undefined) this.#fail(this.#hardware.notBack(lost));
   }
 
-  #fail(failure: HardwareFailure, error = new BenchFailure(failure.detail)): void {
+  #mustEnd(): boolean {
+    const lost = allBrokersLost(this.#bench, this.#zeroUs, this.#settings.time.nowUs());
+    if (lost !== null) this.#fail(lost);
+    return this.#failure !== null || this.#settings.isInterrupted();
+  }
+
+  #fail(failure: HardwareFailure, error = new BenchFailure(failure.detail), atUs = this.#nowUs): void {
     if (this.#failure !== null) return;
     this.#failure = error;
-    this.#record({ atUs: this.#nowUs, kind: "failed", ...failure });
+    this.#record({ atUs, kind: "failed", ...failure });
   }
 
   #isByHand(action: BenchAction): action is CableAction {
@@ -383,9 +392,15 @@ class RealTimeRun {
     await this.#actions.settled();
   }
 
-  #checkRecovery(): Promise<LivenessFailure | null> {
-    const { time, isInterrupted } = this.#settings;
-    return checkRecovery({ bench: this.#bench, clients: this.#clients.all, time, isInterrupted });
+  /** A cluster cannot recover without its brokers. */
+  async #checkRecovery(): Promise<LivenessFailure | null> {
+    const { time } = this.#settings;
+    const fromUs = time.nowUs();
+    const isInterrupted = () => this.#mustEnd();
+    const liveness = await checkRecovery({ bench: this.#bench, clients: this.#clients.all, time, isInterrupted });
+    const lost = liveness === null ? null : brokerLostSince(this.#bench, this.#zeroUs, fromUs);
+    if (lost !== null) this.#fail(lost);
+    return lost === null ? liveness : null;
   }
 
   async #flight(durationUs: number): Promise<readonly RunEvent[]> {
@@ -397,6 +412,9 @@ class RealTimeRun {
     const { seed } = this.#settings;
     const durationUs = this.#nowUs;
     const flight = await this.#flight(durationUs);
+    // Without a broker, records may be missing.
+    const lost = brokerLostSince(this.#bench, this.#zeroUs, this.#zeroUs + durationUs);
+    if (lost !== null) this.#fail(lost, undefined, durationUs);
     const deaths = this.#bench.deaths.map((death) => ({ ...death, atUs: Math.max(0, death.atUs - this.#zeroUs) }));
     const run: RealRun = {
       kind: this.#bench.kind,
@@ -416,7 +434,8 @@ class RealTimeRun {
     const events = this.#events.filter(({ atUs }) => atUs <= durationUs);
     const dated = dateWaits(this.#waits, mergeEvents(events, flight), this.#bench.bench);
     const placed = events.map((event) => dated.get(event) ?? dateManualStep(event, flight, this.#bench.bench));
-    return { run, events: mergeEvents([...placed, ...died], flight), failure: this.#failure };
+    const outages = outageEvents(this.#bench, this.#zeroUs, durationUs);
+    return { run, events: mergeEvents([...placed, ...died, ...outages], flight), failure: this.#failure };
   }
 }
 

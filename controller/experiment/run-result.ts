@@ -58,7 +58,7 @@ export type AskedEvent = {
 };
 
 /** An event of hardware that takes time: that of a rack, or of a bench with `delays`. */
-export type HardwareEvent = CommandedEvent | WaitedEvent | FailedEvent;
+export type HardwareEvent = CommandedEvent | WaitedEvent | FailedEvent | OutageEvent;
 
 type HardwareStep = Pick<StepEvent, "atUs" | "step" | "fault" | "targets">;
 
@@ -73,12 +73,20 @@ export type WaitedEvent = HardwareStep & {
   readonly confirmedUs: number;
 };
 
+/** A broker of a rack did not answer, although no fault affected it. `toUs` is `null` if it did not return. */
+export type OutageEvent = {
+  readonly atUs: number;
+  readonly kind: "outage";
+  readonly broker: string;
+  readonly toUs: number | null;
+};
+
 /** The run ends because of a device. */
 export type FailedEvent = HardwareFailure & { readonly atUs: number; readonly kind: "failed" };
 
-/** A device did not carry out the command of `commandedUs`, so a fault did not begin or did not end. */
+/** A device did not carry out the command of `commandedUs`, so a fault did not begin or did not end; or a broker has been silent since then. */
 export type HardwareFailure = {
-  /** The name of the cutter, the power source or the board. */
+  /** The name of the cutter, the power source, the board or the broker. */
   readonly device: string;
   readonly commandedUs: number;
   /** Whole sentences, for people. */

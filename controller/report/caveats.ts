@@ -2,11 +2,17 @@
 
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { limitations } from "../experiment/feasibility/problems.ts";
+import { seconds } from "../words.ts";
 
 /** Whole sentences; none for most runs. */
 export function caveats({ experiment, bench, run, cuts, chronicle }: ConcludedRun): readonly string[] {
   const failure = chronicle.failure === null ? [] : [chronicle.failure.detail];
-  return [...failure, ...limitations(experiment, run.kind), ...busyMachine(), ...ineffectiveCuts()];
+  const outages = chronicle.outages.flatMap(({ broker, atUs, toUs }) =>
+    toUs === null
+      ? []
+      : [`The broker ${broker} did not answer for a time between ${seconds(atUs)} and ${seconds(toUs)}.`],
+  );
+  return [...failure, ...outages, ...limitations(experiment, run.kind), ...busyMachine(), ...ineffectiveCuts()];
 
   /**
    * Detects cuts without an effect. A relay may switch while the cable bypasses it, which is the most likely wiring

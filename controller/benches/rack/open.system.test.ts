@@ -162,6 +162,23 @@ describe("a rack", () => {
     await user.close();
   });
 
+  test("given a broker that stalls at the first cut, then the run is unknown, and names the broker", async () => {
+    const { text } = await startBoards();
+    const bench = parseBench(text, "table.yaml");
+    const experiment = parseExperiment(cutLeader, "cut-leader.yaml");
+    const rack = await openBench({ bench, folder, person: absentPerson, run: "stalled", log: () => undefined });
+    const pid = running?.machines.brokers[0]?.pid ?? expect.unreachable();
+    const onEvent = () => void process.kill(pid, "SIGSTOP");
+    const settings = { seed: 7, time: realTime, isInterrupted: () => false, onEvent };
+    const { run, events } = await runInRealTime(experiment, rack, settings);
+    process.kill(pid, "SIGCONT");
+    await rack.close();
+    const chronicler = new Chronicler(bench);
+    for (const event of events) chronicler.add(event);
+    const { judgement } = concludeRun(experiment, bench, run, chronicler);
+    expect(judgement).toMatchObject({ verdict: "unknown", findings: [], hardwareFailure: { device: "broker" } });
+  });
+
   test("given brokers that do not answer, then the error says so", async () => {
     folder = mkdtempSync(join(tmpdir(), "rack-"));
     const bench = parseBench('boards: 3\nbrokers: [{ name: broker, address: "127.0.0.1:1" }]', "table.yaml");
