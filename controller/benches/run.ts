@@ -97,7 +97,7 @@ const leaderWithinUs = 60_000_000;
 const hints: { readonly [Kind in RealKind]: string } = {
   local: `Start the same bench with "${adrift} up" and look at its boards with "${adrift} watch"; their logs contain the reason.`,
   netns: 'Try the same bench with "--bench local". If that works, this machine is too slow for network namespaces.',
-  qemu: "Emulated boards need about half a core each: try again with fewer boards, or with nothing else running.",
+  qemu: "Emulated boards need about one core each: try again with fewer boards, or with nothing else running.",
   rack: `"${adrift} doctor" looks for the reason, "${adrift} watch --bench FILE" shows the status of each board.`,
 };
 /** The tree's part of `events.jsonl`, in characters: an hour of five busy clients. */

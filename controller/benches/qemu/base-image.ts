@@ -34,7 +34,7 @@ export async function findBaseImage(settings: ImageSettings): Promise<string> {
   const cache = join(isCheckout ? join(top, "node_modules") : homedir(), ".cache", "adrift", "image");
   const image = join(cache, `board-${fingerprint(sources)}.img`);
   if (existsSync(image)) return image;
-  settings.log(`Building the card image in ${cache}: about a minute, once.`);
+  settings.log(`Building the card image in ${cache}: a few minutes, once.`);
   mkdirSync(cache, { recursive: true });
   const unfinished = join(cache, `unfinished-${process.pid}`);
   settings.warden.remove(unfinished);

@@ -80,7 +80,7 @@ export function openQemuBench(given: QemuSettings): Promise<QemuBench> {
     }
     const { heartbeatMs, electionMinMs, electionMaxMs } = bench.timing;
     log(
-      `Booting ${count(bench.boards.length, "emulated board")}, which takes a minute or two. Raft's timers: heartbeat ` +
+      `Booting ${count(bench.boards.length, "emulated board")}, which takes some minutes. Raft's timers: heartbeat ` +
         `${heartbeatMs} ms, election ${electionMinMs}-${electionMaxMs} ms. Clients' timeouts and promises of time are ` +
         `${slowdown} times as long as the experiment says.`,
     );
