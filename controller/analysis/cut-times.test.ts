@@ -22,6 +22,7 @@ function chronicle(parts: Partial<Chronicle>): Chronicle {
     seenCuts: [],
     carriers: [],
     waits: [],
+    outages: [],
     failure: null,
     ...parts,
   };

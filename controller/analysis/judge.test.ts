@@ -50,6 +50,7 @@ function judged({
     bench,
     endUs,
     waits: [],
+    outages: [],
     failure: null,
     lanes: new Map(
       pulledUs === undefined
