@@ -10,7 +10,6 @@ import type { BenchAction } from "../bench-action.ts";
 import { blameDevice, losesLink } from "../experiment/devices.ts";
 import type { FaultInjector } from "../experiment/fault-injector.ts";
 import type { HardwareFailure } from "../experiment/run-result.ts";
-import { seconds } from "../words.ts";
 import { subjectOf } from "./action-queue.ts";
 
 /** An action that the bench has confirmed. Times are those of the run. */
@@ -170,7 +169,7 @@ export class HardwareWatch {
 
   /** The failure of a part that has not returned in time. */
   notBack({ kind, name, commandedUs }: Return): HardwareFailure {
-    const within = `within ${seconds(returnWithinUs)}`;
+    const within = `within ${returnWithinUs / 1_000_000} s`;
     const { cables, boards } = this.#bench.bench;
     if (kind === "link") {
       const device = cables.find((cable) => cable.name === name)?.cutter.name ?? name;
