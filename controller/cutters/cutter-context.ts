@@ -46,7 +46,7 @@ export type HostPlace =
 
 export type CommandResult = { readonly status: number; readonly out: string; readonly err: string };
 
-/** A command that runs until `end` is called. */
+/** A command that runs until `end` is called. It must end with its standard input: no signal reaches it over SSH. */
 export type HeldCommand = {
   /** Resolves when the command has ended for any reason. */
   readonly ended: Promise<CommandResult>;

@@ -134,7 +134,9 @@ class FakeUhubctl {
   }
 
   #list(when: string, ports: readonly string[]): string {
-    const two = ports.map((port) => `  Port ${port}: ${this.#on.has(port) ? "0100 power" : "0000 off"}\n`);
+    const two = ports.map(
+      (port) => `  Port ${port}: ${this.#on.has(port) ? "0100 power" : "0000 off [0403:6015 Acme USB power meter]"}\n`,
+    );
     const three = ports.map(
       (port) => `  Port ${port}: ${this.#on.has(port) ? "02a0 power 5gbps Rx.Detect" : "0080 off"}\n`,
     );

@@ -150,6 +150,8 @@ done
 if [ "$tool" = gpiodetect ]; then
   echo "gpiochip7 [another-chip] (4 lines)"
   [ -e "$state/gone" ] || echo "gpiochip0 [pinctrl-test] (8 lines)"
+  # As on a Raspberry Pi 5, a link leads to the same chip. Only libgpiod 1.6 follows it.
+  [ -e "$state/gone" ] || [ $first = no ] || echo "gpiochip0 [pinctrl-test] (8 lines)"
   exit 0
 fi
 if [ "$chip" != gpiochip0 ] || [ -e "$state/gone" ]; then
@@ -171,9 +173,11 @@ gpioinfo)
     for line in $lines; do
       [ "$line" -lt 8 ] || fail "offset $line is out of range on chip '$chip'"
       read_line $line
-      user=
-      [ -n "$holder" ] && user=" consumer=\\"$consumer\\""
-      printf 'gpiochip0 %s\\t%-16s\\t%s%s\\n' $line unnamed $direction "$user"
+      # Only odd lines have names. The consumers of the others are not quoted.
+      user=; name=unnamed; quote=
+      [ $((line % 2)) = 1 ] && quote='"' && name="\\"GPIO$line\\""
+      [ -n "$holder" ] && user=" consumer=$quote$consumer$quote"
+      printf 'gpiochip0 %s\\t%-16s\\t%s%s\\n' $line $name $direction "$user"
     done
   fi;;
 gpioget)

@@ -53,7 +53,9 @@ abstract class Tools {
   /** The kernel's current name for the chip with this label, such as `gpiochip0`. */
   async chipName(label: string, signal: AbortSignal): Promise<string> {
     const text = await outputOf(this.host, ["gpiodetect"], signal);
-    const chips = Array.from(text.matchAll(/^(\S+) \[(.*)\] \([0-9]+ lines\)$/gm), ([, name = "", own = ""]) => ({
+    // On a Raspberry Pi 5, /dev/gpiochip4 is a link to gpiochip0, and libgpiod 1.6 lists that chip twice.
+    const rows = [...new Set(text.split("\n"))].join("\n");
+    const chips = Array.from(rows.matchAll(/^(\S+) \[(.*)\] \([0-9]+ lines\)$/gm), ([, name = "", own = ""]) => ({
       name,
       own,
     }));
@@ -148,7 +150,8 @@ class ToolsV2 extends Tools {
     const text = await outputOf(this.host, ["gpioinfo", "-c", chip, line], signal);
     const [, direction, rest = ""] = /^\S+ [0-9]+\t(?:"[^"]*"|unnamed)\s+(input|output)\b(.*)$/m.exec(text) ?? [];
     if (direction !== "input" && direction !== "output") throw unknownLine(this.host.name, chip, line, text);
-    return { direction, heldBy: /\bconsumer="([^"]*)"/.exec(rest)?.[1] ?? null };
+    // Up to libgpiod 2.2.1, the consumer of a line without a name has no quotes.
+    return { direction, heldBy: /\bconsumer="?([^"]*)/.exec(rest)?.[1] ?? null };
   }
 
   protected async isDriven(chip: string, line: string, signal: AbortSignal): Promise<boolean> {

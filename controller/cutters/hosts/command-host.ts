@@ -57,7 +57,7 @@ export function openHost(name: string, place: HostPlace): CommandHost {
       if (trouble !== null) throw new CutterFailure(`${named}: ${trouble}`);
       return result;
     },
-    hold: (command) => holdLocally(commandAt(place, command)),
+    hold: (command) => holdLocally(commandAt(place, command), place.kind !== "ssh"),
   };
 }
 
@@ -103,7 +103,8 @@ function runLocally(
 const killedStatus = 128;
 const endMsMax = 2_000;
 
-function holdLocally([program = "", ...args]: readonly string[]): HeldCommand {
+/** @param takesSignal `false` for SSH: a signal would end the client at once, while the remote command is still ending */
+function holdLocally([program = "", ...args]: readonly string[], takesSignal: boolean): HeldCommand {
   const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe"], detached: true });
   child.stdin.on("error", () => undefined);
   const output = collect(child);
@@ -115,7 +116,7 @@ function holdLocally([program = "", ...args]: readonly string[]): HeldCommand {
     ended,
     async end() {
       child.stdin.end();
-      child.kill("SIGTERM");
+      if (takesSignal) child.kill("SIGTERM");
       const timer = setTimeout(() => {
         child.kill("SIGKILL");
         closeOutput(child);

@@ -59,6 +59,7 @@ export async function openUsbHub(
         remarks: [
           `Its switchable ports: ${[...ports.keys()].join(", ")}.`,
           "Many hubs report a port as off but keep it powered. Check once that the board's light goes out.",
+          "The ports of a Raspberry Pi switch only all together, although uhubctl lists them one by one.",
           "A port stays off until it is switched on again. Switching a board off crashes it, but does not cut its cable.",
         ],
       };
@@ -86,7 +87,8 @@ function readListing(text: string, location: string): Listing | null {
       hubs.set(where, ports);
       if (where === location) device = description;
     }
-    const [, port, state] = /^ {2}Port ([0-9]+): [0-9a-f]{4} (.*)$/.exec(line) ?? [];
+    // The name of the port's device follows in brackets, and may remain after its power is off.
+    const [, port, state] = /^ {2}Port ([0-9]+): [0-9a-f]{4}([^[]*)/.exec(line) ?? [];
     if (port !== undefined && state !== undefined) ports.set(port, state.split(" ").includes("power"));
   }
   if (device === null) return null;

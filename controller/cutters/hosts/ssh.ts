@@ -52,7 +52,8 @@ const reasons: readonly (readonly [RegExp, (login: string) => string])[] = [
   [
     /Permission denied/,
     (login) =>
-      `SSH rejects this user or key. Install your key with ssh-copy-id, so that ${login} does not ask for a password.`,
+      `SSH rejects this user or key. A board's user is pi (root on an image of Adrift): set it with "User" in ~/.ssh/config. ` +
+      `On other machines, install your key with ssh-copy-id, so that ${login} does not ask for a password.`,
   ],
   [/Could not resolve/, () => "Its name cannot be resolved. Write its IP address in the bench's file."],
   [/No route to host|Network is unreachable/, () => "It is unreachable. Is it switched on, and its cable whole?"],
