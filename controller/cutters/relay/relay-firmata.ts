@@ -41,7 +41,7 @@ export const standardFirmata: RelayProtocol = {
       device: `${text || "a board without a name"} ${major}.${minor}`,
       remarks: [
         "It does not heal by itself: if this machine fails, cut cables stay cut until the next heal, or until the board loses power.",
-        "Opening its port resets the board, which heals all cables for two seconds.",
+        "Opening its port resets the board, which heals all cables for two seconds. Pin 13 blinks meanwhile: use it for no cable.",
       ],
     };
   },

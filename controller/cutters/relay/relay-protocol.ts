@@ -16,8 +16,8 @@ export type RelayProtocol = {
   readonly startMsMax: number;
   /** What to do after any failure. */
   readonly advice: string;
-  /** Resolves when the board answers. */
-  start(port: SerialConnection, signal: AbortSignal): Promise<void>;
+  /** Resolves when the board answers. @param channels those of the bench's cables, which are healed next */
+  start(port: SerialConnection, signal: AbortSignal, channels: readonly number[]): Promise<void>;
   identify(port: SerialConnection, signal: AbortSignal): Promise<CutterIdentity>;
   /** Cuts with a relay, or heals if `leaseMs` is 0. Resolves like `isCut`, with the state after the change. */
   set(port: SerialConnection, channel: number, leaseMs: number, signal: AbortSignal): Promise<boolean | null>;

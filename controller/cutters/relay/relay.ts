@@ -118,7 +118,7 @@ class Relays implements OpenCutter {
   async #start(): Promise<SerialConnection> {
     const port = await connectSerial(this.#serialPort, this.#protocol.baudRate);
     const signal = AbortSignal.timeout(this.#protocol.startMsMax);
-    await this.#answerOf(this.#protocol.start(port, signal), port, signal);
+    await this.#answerOf(this.#protocol.start(port, signal, this.#channels), port, signal);
     for (const channel of this.#channels) await this.#answerOf(this.#set(port, channel, 0, signal), port, signal);
     return port;
   }

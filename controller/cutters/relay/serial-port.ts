@@ -6,6 +6,7 @@ import { isMainThread } from "node:worker_threads";
 import { messageOf } from "../../../device/errors.ts";
 import { loadSerialPort } from "../../serial-library.ts";
 import { CutterFailure } from "../cutter.ts";
+import { brlttyAdvice, takenByBrltty } from "./brltty.ts";
 
 /** An open port, until it is closed or the device is unplugged. */
 export type SerialConnection = {
@@ -27,11 +28,7 @@ export async function connectSerial(path: string, baudRate: number): Promise<Ser
   // In a worker thread the library's native part crashes the whole process.
   if (!isMainThread) throw new CutterFailure("Serial ports can only be used in the main thread of a process.");
   const exists = await stat(path).catch(() => null);
-  if (exists === null) {
-    throw new CutterFailure(
-      `There is no serial port ${path}. Plug the device in, or write its port (ls /dev/serial/by-id) in the bench's file.`,
-    );
-  }
+  if (exists === null) throw new CutterFailure(`There is no serial port ${path}. ${await explainMissingPort()}`);
   const SerialPort = await loadSerialPort().catch((error) => {
     throw new CutterFailure(messageOf(error));
   });
@@ -101,6 +98,12 @@ export function ask<Answer>(
     if (signal.aborted) giveUp();
     else send();
   }).finally(() => done.abort());
+}
+
+async function explainMissingPort(): Promise<string> {
+  const [taken] = await takenByBrltty();
+  if (taken !== undefined) return `The program brltty has taken ${taken}. ${brlttyAdvice}`;
+  return "Plug the device in, or write its port (ls /dev/serial/by-id) in the bench's file.";
 }
 
 function explainOpenError(message: string): string {

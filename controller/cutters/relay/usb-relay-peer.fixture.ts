@@ -11,9 +11,16 @@ import { connectSerial, type SerialConnection } from "./serial-port.ts";
 const relays = [1, 2, 3, 4];
 const statusQuery = 0xff;
 const frameStart = 0xa0;
+const frameQuery = 5;
 const startMsMax = 5_000;
 
-/** The simulated board, which can also be silent, slow or wrong. */
+/** How a board reports its state; `null`: not at all. */
+export type Answers = "lines" | "bytes" | "frame" | null;
+
+/**
+ * The simulated board, which can also be silent, slow or wrong. Its first answer after a command shows the state before that
+ * command.
+ */
 export class UsbRelayPeer {
   /** The serial port that the driver opens. */
   readonly path: string;
@@ -23,20 +30,22 @@ export class UsbRelayPeer {
   isWrong = false;
   delayMs = 0;
   readonly #folder: string;
-  readonly #answersStatus: boolean;
+  readonly #answers: Answers;
   readonly #on = new Set<number>();
+  /** The relays that were on before the last command, until an answer has shown them. */
+  #stale: ReadonlySet<number> | null = null;
   #socat: ChildProcess | null = null;
   #connection: SerialConnection | null = null;
   #received: number[] = [];
 
-  private constructor(answersStatus: boolean) {
+  private constructor(answers: Answers) {
     this.#folder = mkdtempSync(join(tmpdir(), "adrift-usb-relay-"));
     this.path = join(this.#folder, "driver");
-    this.#answersStatus = answersStatus;
+    this.#answers = answers;
   }
 
-  static async plugIn({ answersStatus }: { readonly answersStatus: boolean }): Promise<UsbRelayPeer> {
-    const peer = new UsbRelayPeer(answersStatus);
+  static async plugIn(answers: Answers): Promise<UsbRelayPeer> {
+    const peer = new UsbRelayPeer(answers);
     await peer.plugIn();
     return peer;
   }
@@ -70,6 +79,7 @@ export class UsbRelayPeer {
   async unplug(): Promise<void> {
     const socat = this.#socat;
     this.#on.clear();
+    this.#stale = null;
     if (socat === null) return;
     this.#socat = null;
     await this.#connection?.close();
@@ -90,7 +100,7 @@ export class UsbRelayPeer {
       if (first === undefined) return;
       if (first === statusQuery) {
         this.#received.shift();
-        this.#answer();
+        if (this.#answers !== "frame") this.#answer(0);
       } else if (first !== frameStart) {
         this.#received.shift();
       } else if (sum === undefined) {
@@ -98,16 +108,33 @@ export class UsbRelayPeer {
       } else {
         this.frames.push(Buffer.from(this.#received.splice(0, 4)).toString("hex"));
         const isRight = ((first + channel + state) & 0xff) === sum;
-        if (isRight && !this.isSilent) this.set(channel, state === 1 ? "both" : "whole");
+        if (isRight && !this.isSilent) this.#execute(channel, state);
       }
     }
   }
 
-  #answer(): void {
-    if (!this.#answersStatus || this.isSilent) return;
-    const lines = relays.map((relay) => `CH${relay}: ${this.#on.has(relay) !== this.isWrong ? "ON" : "OFF"}\r\n`);
+  /** A board that does not know the query switches its relay on. */
+  #execute(channel: number, operation: number): void {
+    if (operation === frameQuery && this.#answers === "frame") {
+      this.#answer(channel);
+    } else {
+      this.#stale = new Set(this.#on);
+      this.set(channel, operation === 0 ? "whole" : "both");
+    }
+  }
+
+  #answer(channel: number): void {
+    if (this.#answers === null || this.isSilent) return;
+    const on = this.isWrong ? this.#on : (this.#stale ?? this.#on);
+    this.#stale = null;
+    const stateOf = (relay: number): number => (on.has(relay) !== this.isWrong ? 1 : 0);
+    const answer = {
+      lines: Buffer.from(relays.map((relay) => `CH${relay}: ${stateOf(relay) === 1 ? "ON " : "OFF"}\r\n`).join("")),
+      bytes: Buffer.from(relays.map(stateOf)),
+      frame: Buffer.of(frameStart, channel, stateOf(channel), frameStart + channel + stateOf(channel)),
+    }[this.#answers];
     const connection = this.#connection;
     // The driver may have closed the port before the answer is ready.
-    setTimeout(() => void connection?.write(Buffer.from(lines.join(""))).catch(() => {}), this.delayMs);
+    setTimeout(() => void connection?.write(answer).catch(() => {}), this.delayMs);
   }
 }

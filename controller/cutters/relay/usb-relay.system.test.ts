@@ -1,9 +1,11 @@
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { describeCutter } from "../cutter.suite.ts";
 import { CutterFailure, type OpenCutter } from "../cutter.ts";
 import { openRelayCutter } from "./relay.ts";
 import { benchOf, cablesAt, openOn } from "./relay-bench.fixture.ts";
+import type { SerialConnection } from "./serial-port.ts";
+import { lcusBoard } from "./usb-relay.ts";
 import { UsbRelayPeer } from "./usb-relay-peer.fixture.ts";
 
 /** Never aborted. */
@@ -14,7 +16,7 @@ const [first] = cables;
 
 describe.skipIf(lacks("socat"))("boards behind a pair of pseudo-terminals (socat)", () => {
   describeCutter("a USB relay board that reports the state of its relays", async () => {
-    const peer = await UsbRelayPeer.plugIn({ answersStatus: true });
+    const peer = await UsbRelayPeer.plugIn("lines");
     return {
       cutter: await openOn(peer, () => open(peer)),
       cables,
@@ -39,12 +41,27 @@ describe.skipIf(lacks("socat"))("boards behind a pair of pseudo-terminals (socat
     };
   });
 
+  test.each(["bytes", "frame"] as const)(
+    "given a board that answers with %s, then its cuts are read back",
+    async (answers) => {
+      const peer = await UsbRelayPeer.plugIn(answers);
+      onTestFinished(() => peer.dispose());
+      const cutter = await open(peer);
+      onTestFinished(() => cutter.close());
+      const [, last = first] = cables;
+      await cutter.cut(last, "both", 60_000, signal);
+      expect([await cutter.read(first, signal), await cutter.read(last, signal)]).toEqual(["whole", "both"]);
+      peer.isWrong = true;
+      await expect(cutter.heal(last, signal)).rejects.toThrow(/did not heal with relay 4/);
+    },
+  );
+
   describe("given a board that does not report the state of its relays", () => {
     let peer: UsbRelayPeer;
     let cutter: OpenCutter;
 
     beforeEach(async () => {
-      peer = await UsbRelayPeer.plugIn({ answersStatus: false });
+      peer = await UsbRelayPeer.plugIn(null);
       peer.set(1, "both");
       cutter = await openOn(peer, () => open(peer));
     });
@@ -54,7 +71,7 @@ describe.skipIf(lacks("socat"))("boards behind a pair of pseudo-terminals (socat
     });
 
     test("when it is opened, then its cables are healed, and its identity says that it cannot be read back", async () => {
-      await expect.poll(() => peer.frames.slice(0, 2)).toEqual(["a00100a1", "a00400a4"]);
+      await expect.poll(() => peer.frames).toEqual(["a00105a6", "a00100a1", "a00400a4"]);
       expect(peer.look(1)).toBe("whole");
       expect((await cutter.identify(signal)).remarks.join()).toMatch(/cannot be read back/);
     });
@@ -83,6 +100,20 @@ describe.skipIf(lacks("socat"))("boards behind a pair of pseudo-terminals (socat
       await expect.poll(() => peer.look(1)).toBe("both");
     });
   });
+});
+
+test("given commands without a pause between them, then their frames are at least 50 ms apart", async () => {
+  const timesMs: number[] = [];
+  const port: SerialConnection = {
+    closed: signal,
+    onBytes: () => () => {},
+    write: () => Promise.resolve(void timesMs.push(performance.now())),
+    close: () => Promise.resolve(),
+  };
+  const board = lcusBoard();
+  for (const channel of [1, 2]) await board.set(port, channel, 60_000, signal);
+  const [firstMs = 0, secondMs = 0] = timesMs;
+  expect(secondMs - firstMs).toBeGreaterThan(50);
 });
 
 function open(peer: UsbRelayPeer): Promise<OpenCutter> {
