@@ -8,7 +8,7 @@ import { keyValueCall } from "../../device/client/key-value-call.ts";
 import { ConnectError, type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import type { Keys } from "../../device/mqtt/keys.ts";
 import { boardOf } from "../../device/replica/identity.ts";
-import type { BoardTime } from "../../device/transport/envelope.ts";
+import type { BoardTime, FlightRecord } from "../../device/transport/envelope.ts";
 import { controllerName } from "../../device/transport/topics.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type {
@@ -128,6 +128,11 @@ export class ClusterObserver {
   /** Converts a moment of a board's clock to the controller's time line; `null` if unknown. */
   place(board: string, moment: BoardMoment): PlacedMoment | null {
     return this.#clocks?.place(board, moment) ?? null;
+  }
+
+  /** Requests the records of one board's flight recorder, as far as it answers. */
+  flightOf(board: string): Promise<readonly FlightRecord[]> {
+    return fetchFlight(this.#client, board);
   }
 
   /** All records from flight recorders and events. May contain duplicates. */

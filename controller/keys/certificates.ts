@@ -46,8 +46,8 @@ export type Validity = { readonly notBefore: Date; readonly notAfter: Date };
 const authorityDays = 3_650;
 const dayMs = 86_400_000;
 
-/** Boards have no battery-backed clock, and must accept a new certificate even if they are slightly behind. */
-const clockLagMs = 3_600_000;
+/** A machine without a battery or a time server may be months behind, and must still accept a new certificate. */
+const validSince = new Date("2000-01-01T00:00:00Z");
 
 const curve = { name: "ECDSA", namedCurve: "P-256" };
 const signature = { name: "ECDSA", hash: "SHA-256" };
@@ -64,7 +64,7 @@ export function generatePrivateKey(): string {
 /** The validity of a certificate created at `now`. */
 export function validityFrom(now: Date, days: number): Validity {
   return {
-    notBefore: new Date(now.getTime() - clockLagMs),
+    notBefore: validSince,
     notAfter: new Date(now.getTime() + days * dayMs),
   };
 }

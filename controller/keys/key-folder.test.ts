@@ -62,7 +62,7 @@ describe("given a new folder of keys", () => {
       ["1.3.6.1.5.5.7.3.2"],
     ]);
     expect([authority.ca, broker.ca, board.ca]).toEqual([true, false, false]);
-    expect(Date.parse(board.validFrom)).toBeLessThan(settings.now.getTime() - 3_500_000);
+    for (const each of [authority, broker, board]) expect(new Date(each.validFrom).getUTCFullYear()).toBe(2000);
     expect(Date.parse(board.validTo)).toBeGreaterThan(settings.now.getTime() + 824 * 86_400_000);
     expect(broker.serialNumber).not.toBe(board.serialNumber);
   });

@@ -1,11 +1,12 @@
-/** Asks all boards of a bench for their status and time. */
+/** Asks all boards of a bench for their status, their time and the history of their links. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BoardTime } from "../../../device/transport/envelope.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import { BoardClocks } from "../../cluster/clocks.ts";
 import { ClusterObserver, type ClusterObserverSettings } from "../../cluster/observer.ts";
-import type { BoardReport, ClockDifference } from "./boards.ts";
+import type { BoardReport } from "./boards.ts";
+import { countDrops } from "./links.ts";
 
 const pollEveryMs = 200;
 const electionMsMax = 3_000;
@@ -15,8 +16,8 @@ export async function probeBoards(settings: ClusterObserverSettings): Promise<re
   const { boards, timing } = settings.bench;
   const cluster = await ClusterObserver.connect(settings);
   try {
-    const clocks = new Map(
-      await Promise.all(boards.map(async ({ name }) => [name, await compareClock(cluster, name)] as const)),
+    const probes = new Map(
+      await Promise.all(boards.map(async ({ name }) => [name, await probeBoard(cluster, name)] as const)),
     );
     // The first of two elections may fail.
     const untilMs = performance.now() + Math.min(2 * timing.electionMaxMs, electionMsMax);
@@ -25,14 +26,16 @@ export async function probeBoards(settings: ClusterObserverSettings): Promise<re
       await sleep(pollEveryMs);
       statuses = await cluster.statuses();
     }
-    const rows = cluster.boards.rows().filter(({ board }) => clocks.has(board));
-    return rows.map((row) => ({ ...row, clock: clocks.get(row.board) ?? null }));
+    return cluster.boards.rows().flatMap((row) => {
+      const probe = probes.get(row.board);
+      return probe === undefined ? [] : [{ ...row, ...probe }];
+    });
   } finally {
     await cluster.close();
   }
 }
 
-async function compareClock(cluster: ClusterObserver, board: string): Promise<ClockDifference | null> {
+async function probeBoard(cluster: ClusterObserver, board: string): Promise<Pick<BoardReport, "clock" | "linkDrops">> {
   const times: BoardTime[] = [];
   const ask = async (): Promise<BoardTime | null> => {
     const time = await cluster.askTime(board);
@@ -44,10 +47,11 @@ async function compareClock(cluster: ClusterObserver, board: string): Promise<Cl
   await clocks.sample(board);
   const time = times.at(-1);
   const placed = time === undefined ? null : clocks.place(board, time);
-  if (time === undefined || placed === null) return null;
-  return {
+  if (time === undefined || placed === null) return { clock: null, linkDrops: 0 };
+  const clock = {
     upMs: time.monotonicUs / 1_000,
     aheadMs: (time.wallUs - placed.atUs) / 1_000,
     uncertaintyMs: placed.uncertaintyUs / 1_000,
   };
+  return { clock, linkDrops: countDrops(await cluster.flightOf(board), time) };
 }

@@ -18,7 +18,7 @@ describe("a board", () => {
     carrier: true,
   };
   const clock = { upMs: 3_600_000, aheadMs: 4, uncertaintyMs: 2 };
-  const well: BoardReport = { board: "pi-1", presence: "online", status, clock };
+  const well: BoardReport = { board: "pi-1", presence: "online", status, clock, linkDrops: 0 };
 
   it("given one that answers and has our version, then it is ok", () => {
     expect(judgeBoard(well, "1.2.0", "service")).toMatchObject([{ condition: "ok", what: "online (version 1.2.0)" }]);
@@ -37,8 +37,7 @@ describe("a board", () => {
       /version 1\.1\.0, and this machine 1\.2\.0/,
     ],
     ["without carrier", { ...well, status: { ...status, carrier: false } }, "warning", /no carrier/],
-    ["with a clock behind", { ...well, clock: { ...clock, aheadMs: -5_000 } }, "warning", /5\.0 s behind this/],
-    ["with a clock of 1970", { ...well, clock: { ...clock, aheadMs: -1e12 } }, "wrong", /11574 days behind/],
+    ["whose link flaps", { ...well, linkDrops: 4 }, "warning", /link flaps/],
     ["that has only started", { ...well, clock: { ...clock, upMs: 400 } }, "warning", /less than 30 s ago/],
   ])("given one %s, then that is reported", (_words, report, condition, what) => {
     expect(judgeBoard(report, "1.2.0", "service")).toMatchObject([{ condition, what: expect.stringMatching(what) }]);
@@ -50,9 +49,32 @@ describe("a board", () => {
     expect(finding?.advice).not.toMatch(/journalctl/);
   });
 
-  it("given a clock difference within its uncertainty, then it is ok", () => {
-    const vague = { ...well, clock: { ...clock, aheadMs: 1_300, uncertaintyMs: 700 } };
-    expect(conditionsOf(judgeBoard(vague, "1.2.0", "service"))).toEqual(["ok"]);
+  describe("without a time server", () => {
+    const dayMs = 86_400_000;
+    const withClocks = (...aheadMs: readonly number[]): readonly BoardReport[] =>
+      aheadMs.map((each, at) => ({ ...well, board: `pi-${at + 1}`, clock: { ...clock, aheadMs: each } }));
+    const clocksOf = (reports: readonly BoardReport[]) => judgeCluster(reports).find(({ where }) => where === "clocks");
+
+    it("given clocks that are days behind, then the boards are ok, and the difference is reported", () => {
+      const reports = withClocks(-3 * dayMs, -3 * dayMs + 9_000);
+      expect(conditionsOf(reports.flatMap((each) => judgeBoard(each, "1.2.0", "service")))).toEqual(["ok", "ok"]);
+      expect(clocksOf(reports)).toMatchObject({
+        condition: "ok",
+        what: expect.stringContaining("3 days behind"),
+        remarks: [],
+      });
+    });
+
+    it("given clocks that differ by more than a session lives, then a remark names the boards", () => {
+      expect(clocksOf(withClocks(-dayMs, 600_000 - dayMs))).toMatchObject({
+        condition: "ok",
+        remarks: [expect.stringContaining("pi-2 is 10 min ahead of that of pi-1")],
+      });
+    });
+
+    it("given a difference within its uncertainty, then it is not reported", () => {
+      expect(clocksOf([{ ...well, clock: { ...clock, aheadMs: 1_300, uncertaintyMs: 700 } }])).toBeUndefined();
+    });
   });
 
   it("given two versions and no leader, then both are reported", () => {

@@ -1,5 +1,6 @@
-/** Judges the boards: their role, version, carrier and clock. */
+/** Judges the boards: their role, version, link and clock. */
 
+import { sessionLimits } from "../../../device/machine/sessions.ts";
 import { boardOf } from "../../../device/replica/identity.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
@@ -7,9 +8,14 @@ import type { BoardRow } from "../../cluster/board-table.ts";
 import { adrift } from "../../invocation.ts";
 import { listed, megabytesOf } from "../../words.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
+import { judgeLink } from "./links.ts";
 
 /** What the brokers and a board report. `clock` is `null` if the board does not answer. */
-export type BoardReport = Pick<BoardRow, "board" | "presence" | "status"> & { readonly clock: ClockDifference | null };
+export type BoardReport = Pick<BoardRow, "board" | "presence" | "status"> & {
+  readonly clock: ClockDifference | null;
+  /** How often its link was briefly down in the last hour. */
+  readonly linkDrops: number;
+};
 
 /** A board's clocks, compared with this machine's. */
 export type ClockDifference = {
@@ -20,10 +26,8 @@ export type ClockDifference = {
   readonly uncertaintyMs: number;
 };
 
-/** Beyond this its logs are hard to compare with those of other boards. */
+/** A smaller difference is not reported. */
 const aheadMsMax = 1_000;
-/** Certificates are valid from an hour before they were made. Beyond this a board rejects them. */
-const aheadMsOfCertificates = 3_600_000;
 /** A board that started less than this ago may be restarting repeatedly. */
 const youngMs = 30_000;
 /** From this share of the quota on, the cluster is nearly full. */
@@ -58,7 +62,8 @@ export function judgeBoard(report: BoardReport, ours: string, place: BoardPlace)
   const findings = [
     ...roleFindings(board, status, place),
     ...versionFindings(board, status, ours),
-    ...clockFindings(board, clock, place),
+    ...restartFindings(board, clock, place),
+    ...(place === "service" ? judgeLink(board, report.linkDrops) : []),
   ];
   if (status?.carrier === false) {
     const cure = "Check the plug. The board is reached by another interface.";
@@ -67,7 +72,7 @@ export function judgeBoard(report: BoardReport, ours: string, place: BoardPlace)
   return findings.length > 0 ? findings : [ok(board, `online (version ${status?.version ?? "unknown"})`)];
 }
 
-/** Judges the boards as a cluster: versions and leader. */
+/** Judges the boards as a cluster: versions, leader and clocks. */
 export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[] {
   const answering = reports.filter(({ clock }) => clock !== null);
   if (answering.length === 0) return [];
@@ -87,7 +92,7 @@ export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[
   } else {
     findings.push(ok("leader", `${boardOf(leader.member)}, term ${leader.term}`), ...quotaFindings(leader, answering));
   }
-  return findings;
+  return [...findings, ...clockFindings(answering)];
 }
 
 /** Boards do not publish their flush times over MQTT. */
@@ -146,23 +151,29 @@ function versionFindings(board: string, status: BoardStatus | null, ours: string
   return [warning(board, `it runs version ${theirs}, and this machine ${ours}`, cure)];
 }
 
-function clockFindings(board: string, { upMs, aheadMs, uncertaintyMs }: ClockDifference, place: BoardPlace): Finding[] {
-  const findings: Finding[] = [];
-  const sureMs = Math.max(0, Math.abs(aheadMs) - uncertaintyMs);
-  if (sureMs > aheadMsMax) {
-    const what = `its clock is ${lengthOf(Math.abs(aheadMs))} ${aheadMs > 0 ? "ahead of" : "behind"} this machine's`;
-    const cure = "Check the time synchronisation of the board (over SSH: timedatectl) and of this machine.";
-    findings.push(
-      sureMs > aheadMsOfCertificates
-        ? wrong(board, what, `${cure} With this clock it rejects certificates.`)
-        : warning(board, what, cure),
-    );
-  }
-  if (upMs < youngMs) {
-    const what = `it started less than ${youngMs / 1_000} s ago`;
-    findings.push(warning(board, what, `Check again, as it may be restarting repeatedly. ${logOf(place)}`));
-  }
-  return findings;
+function restartFindings(board: string, { upMs }: ClockDifference, place: BoardPlace): Finding[] {
+  if (upMs >= youngMs) return [];
+  const what = `it started less than ${youngMs / 1_000} s ago`;
+  return [warning(board, what, `Check again, as it may be restarting repeatedly. ${logOf(place)}`)];
+}
+
+/**
+ * A board without a time server loses the time for which it is off. That is no fault: Raft and the times of a run use
+ * monotonic clocks. Only the expiry of clients' sessions uses the wall clocks of the leaders.
+ */
+function clockFindings(reports: readonly BoardReport[]): Finding[] {
+  const clocks = reports.flatMap(({ board, clock }) => (clock === null ? [] : [{ board, ...clock }]));
+  if (clocks.every(({ aheadMs, uncertaintyMs }) => Math.abs(aheadMs) - uncertaintyMs <= aheadMsMax)) return [];
+  const earliest = clocks.reduce((one, other) => (other.aheadMs < one.aheadMs ? other : one));
+  const latest = clocks.reduce((one, other) => (other.aheadMs > one.aheadMs ? other : one));
+  const furthest = latest.aheadMs > -earliest.aheadMs ? "ahead of" : "behind";
+  const most = lengthOf(Math.max(latest.aheadMs, -earliest.aheadMs));
+  const spreadMs = latest.aheadMs - earliest.aheadMs;
+  const remark =
+    `The clock of ${latest.board} is ${lengthOf(spreadMs)} ahead of that of ${earliest.board}. When it becomes the leader, ` +
+    "clients may have to open new sessions. To set a clock: ssh ADDRESS sudo date -s @$(date +%s)";
+  const remarks = spreadMs > sessionLimits.timeToLiveMs ? [remark] : [];
+  return [ok("clocks", `up to ${most} ${furthest} this machine's, which runs allow for`, remarks)];
 }
 
 function lengthOf(ms: number): string {

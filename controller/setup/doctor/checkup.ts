@@ -21,6 +21,7 @@ import { deviceOfSource, devicesOfCable } from "../../cutters/leases/ledger-devi
 import { leftoverCuts } from "../../cutters/leases/leftovers.ts";
 import { openCutter, openPowerSource } from "../../cutters/open-cutter.ts";
 import { absentPerson } from "../../cutters/person.ts";
+import { takenByBrltty } from "../../cutters/relay/brltty.ts";
 import { probeBoards } from "./board-probe.ts";
 import { type BoardPlace, cardsUnchecked, judgeBoard, judgeCluster } from "./boards.ts";
 import { probeBroker } from "./broker-probe.ts";
@@ -31,7 +32,7 @@ import { Devices } from "./devices.ts";
 import type { Check } from "./examine.ts";
 import { type Finding, unchecked, wrong } from "./finding.ts";
 import { checkKeys } from "./keys.ts";
-import { checkLeftoverCuts, checkLeftoverNamespaces, checkNode, checkStaleBenches } from "./machine.ts";
+import { checkAdapters, checkLeftoverCuts, checkLeftoverNamespaces, checkNode, checkStaleBenches } from "./machine.ts";
 import { checkPowerAtPorts } from "./switch-power.ts";
 import { probeSwitch } from "./switch-probe.ts";
 import { judgeSwitch } from "./switches.ts";
@@ -41,6 +42,7 @@ export function machineChecks(ledgerFolder: string): readonly Check[] {
   const group = "this machine";
   return [
     { group, where: "Node", run: () => checkNode(process.version) },
+    { group, where: "serial adapters", run: async () => checkAdapters(await takenByBrltty()) },
     { group, where: "what is cut", run: () => checkLeftoverCuts({ cuts: () => leftoverCuts(ledgerFolder) }) },
     { group, where: "network namespaces", run: () => checkLeftoverNamespaces({ namespaces: netnsLeftovers }) },
     { group, where: "local benches", run: () => checkStaleBenches({ benches: () => staleBenches(tmpdir()) }) },

@@ -1,12 +1,13 @@
-import { chmodSync, cpSync, mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { platform } from "../../../device/board/platform.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../../hardware/bench.ts";
+import { certify, validityFrom } from "../../keys/certificates.ts";
 import { fillKeyFolder } from "../../keys/key-folder.ts";
-import { rosterOf } from "../../keys/roster.ts";
+import { authorityFile, rosterOf } from "../../keys/roster.ts";
 import type { Finding } from "./finding.ts";
 import { checkKeys } from "./keys.ts";
 
@@ -34,6 +35,19 @@ describe("the keys beside a bench", () => {
     cpSync(good, folder, { recursive: true });
     expect(findingsOf()).toMatchObject([
       { condition: "ok", what: expect.stringMatching(/^4 names, valid until 20\d\d-/) },
+    ]);
+  });
+
+  it("given a certificate that starts after its authority, then a board that is behind would reject it", async () => {
+    cpSync(good, folder, { recursive: true });
+    const read = (file: string): string => readFileSync(file, "utf8");
+    const [own, files] = [keyFiles(folder, authorityFile), keyFiles(folder, "broker")];
+    const authority = { certificate: read(own.certificate), privateKey: read(own.privateKey) };
+    const validity = { ...validityFrom(new Date(), 800), notBefore: new Date("2024-05-06") };
+    const subject = { name: "broker", servesAt: ["localhost"] };
+    writeFileSync(files.certificate, await certify(authority, subject, read(files.privateKey), validity));
+    expect(findingsOf()).toMatchObject([
+      { condition: "warning", where: "broker", what: expect.stringContaining("before 2024-05-06 rejects") },
     ]);
   });
 

@@ -67,9 +67,15 @@ function checkName(folder: string, name: string, now: Date): readonly Finding[] 
     if (error instanceof KeysError) return [wrong(name, error.message, null)];
     throw error;
   }
+  const cure = `Delete ${certificate}, keep ${privateKey}, run "${adrift} init", and copy the new one to ${name}.`;
+  // A board's clock is never earlier than its card, which is newer than the authority.
+  const startMs = startMsOf(certificate);
+  if (startMs > startMsOf(keyFiles(folder, authorityFile).certificate) + dayMs) {
+    const start = new Date(startMs).toISOString().slice(0, 10);
+    return [warning(name, `a board whose clock shows a day before ${start} rejects its certificate`, cure)];
+  }
   const end = endOf(certificate);
   if (Date.parse(end) - now.getTime() > noticeDays * dayMs) return [];
-  const cure = `Delete ${certificate}, keep ${privateKey}, run "${adrift} init", and copy the new one to ${name}.`;
   return [warning(name, `its certificate expires on ${end}`, cure)];
 }
 
@@ -102,6 +108,10 @@ function checkAuthority(folder: string, now: Date): readonly Finding[] {
     findings.push(wrong(authorityFile, what, `Run: chmod 600 ${shellWord(privateKey)}`));
   }
   return findings;
+}
+
+function startMsOf(file: string): number {
+  return Date.parse(new X509Certificate(readFileSync(file, "utf8")).validFrom);
 }
 
 /** The day on which a certificate expires. @throws if the file holds no certificate */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Finding } from "./finding.ts";
-import { checkLeftoverCuts, checkLeftoverNamespaces, checkNode, checkStaleBenches } from "./machine.ts";
+import { checkAdapters, checkLeftoverCuts, checkLeftoverNamespaces, checkNode, checkStaleBenches } from "./machine.ts";
 
 describe("this machine", () => {
   it.each([
@@ -10,6 +10,12 @@ describe("this machine", () => {
     ["v18.20.0", "wrong"],
   ])("given Node %s, then it is %s", (version, condition) => {
     expect(conditionsOf(checkNode(version))).toEqual([condition]);
+  });
+
+  it("given an adapter that brltty has taken, then the advice is to remove brltty", () => {
+    expect(checkAdapters(["the CH340 at USB port 1-2"])).toMatchObject([
+      { condition: "warning", advice: expect.stringContaining("apt remove brltty") },
+    ]);
   });
 
   it("given remains of killed runs, then each is reported with advice", async () => {

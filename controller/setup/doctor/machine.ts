@@ -1,5 +1,6 @@
-/** Checks this machine: its version of Node, and remains of earlier runs. */
+/** Checks this machine: its version of Node, its serial adapters, and remains of earlier runs. */
 
+import { brlttyAdvice } from "../../cutters/relay/brltty.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
 
 /** Finds the remains of runs that were killed. */
@@ -21,6 +22,11 @@ export function checkNode(version: string): readonly Finding[] {
   return [
     wrong("Node", `this is ${version}, and Adrift needs ${nodeFloor} or later`, "Install a newer one (nodejs.org)."),
   ];
+}
+
+/** Reports serial adapters that brltty has taken. A bench may need none of them. */
+export function checkAdapters(taken: readonly string[]): readonly Finding[] {
+  return taken.map((adapter) => warning("serial adapters", `brltty has taken ${adapter}`, brlttyAdvice));
 }
 
 /** Checks for cuts that no run will heal. */
