@@ -12,8 +12,8 @@ const operations = { off: 0, on: 1, query: 5 } as const;
 const queryAll = Uint8Array.of(0xff);
 /** A board ignores a frame that closely follows another. */
 const pauseMs = 100;
-/** The longest answer, from a board with eight relays, takes 85 ms. */
-const answerMsMax = 600;
+/** The longest answer, from a board with eight relays, takes 85 ms. The rest is for a busy machine. */
+const answerMsMax = 800;
 /** Longer than any call. */
 const neverMs = 3_600_000;
 
