@@ -24,7 +24,8 @@ export type EmulatedBoardSettings = Pick<ProcessSettings, "warden" | "onChange">
 
 /** Enough for several machines at once on a small computer. */
 const bootMsMax = 1_200_000;
-const commandMsMax = 60_000;
+/** `systemctl start` waits for the program, which can take more than a minute on a busy computer. */
+const commandMsMax = 300_000;
 /** Input is lost until the shell has started, so the first command is repeated. */
 const repeatAfterMs = 5_000;
 /** Ends when the board's program is ready, or prints why it is not. */
