@@ -78,7 +78,7 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
   });
 }
 
-/** Starts boards that were left stopped, and reports those that do not vote. Only the user can tell whether that is intended. */
+/** Starts boards that were left stopped, and reports those that do not vote. A user may have removed them on purpose. */
 async function undoEarlierRuns(
   { boards }: Bench,
   cluster: ClusterObserver,
