@@ -34,6 +34,7 @@ type Given = {
   readonly leaderSpans?: readonly LeaderSpan[];
   /** When a person pulled two of three cables, and when they were plugged in again. */
   readonly pulledUs?: readonly [number, number];
+  readonly failure?: Chronicle["failure"];
 } & Partial<Pick<Evidence, "violation" | "liveness" | "interrupted">>;
 
 function judged({
@@ -42,6 +43,7 @@ function judged({
   moments = [],
   leaderSpans = [],
   pulledUs,
+  failure = null,
   ...rest
 }: Given) {
   const [fromUs = 0, toUs = 0] = pulledUs ?? [];
@@ -51,7 +53,7 @@ function judged({
     endUs,
     waits: [],
     outages: [],
-    failure: null,
+    failure,
     lanes: new Map(
       pulledUs === undefined
         ? []
@@ -264,5 +266,14 @@ describe("an interrupted run", () => {
 
   it("given a failure already, then it is invalid", () => {
     expect(verdictOn({ expect: ["linearizable"], history: staleRead, interrupted: true })).toBe("invalid");
+  });
+});
+
+describe("a device that failed", () => {
+  const failure = { atUs: 20 * ms, kind: "failed", device: "relays", commandedUs: 0, detail: "No answer." } as const;
+
+  it("makes a run unknown, but a wrong answer stays invalid", () => {
+    expect(judged({ expect: ["linearizable"], failure }).verdict).toBe("unknown");
+    expect(judged({ expect: ["linearizable"], failure, history: staleRead }).verdict).toBe("invalid");
   });
 });
