@@ -1,11 +1,11 @@
 // Builds the published package: the JavaScript of every room, the files that it reads (benches, experiments, schemas) at their
-// paths in the source, and the bundles of the board, the broker and the web page.
+// paths in the source, and the bundles of the board, the broker, johnny-five and the web page.
 // `node build.mjs FOLDER` writes the package's files to another folder.
 import { execFileSync } from "node:child_process";
 import { cpSync, rmSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { bundlePrograms } from "./bundle.mjs";
+import { bundleJohnnyFive, bundlePrograms } from "./bundle.mjs";
 import { bundlePage } from "./page.mjs";
 
 const root = fileURLToPath(new URL(".", import.meta.url));
@@ -22,6 +22,7 @@ for (const room of ["device", "hardware", "sim", "controller"]) {
 }
 cpSync(join(root, "docs/labs"), join(dist, "docs/labs"), { recursive: true });
 await bundlePrograms(dist);
+await bundleJohnnyFive(dist);
 await bundlePage(join(dist, "page"));
 if (folder !== resolve(root)) {
   for (const file of ["package.json", "bin"]) cpSync(join(root, file), join(folder, file), { recursive: true });

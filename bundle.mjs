@@ -1,7 +1,7 @@
 // Bundles the programs that run without this checkout, a board and a broker: one file each, for a plain `node FILE`.
 // `node bundle.mjs [FOLDER]` puts them into `dist`, or into another folder.
 import { randomBytes } from "node:crypto";
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -25,18 +25,43 @@ export async function bundlePrograms(folder) {
     bundle("device/board/main.ts", join(folder, "board.mjs")),
     bundle("device/board/broker-main.ts", join(folder, "broker.mjs")),
   ]);
-  return { board, broker };
+  return { board: board.outFile, broker: broker.outFile };
+}
+
+/**
+ * Replaces the package's module that imports johnny-five by a bundle, with the licences of its contents beside it.
+ *
+ * @param {string} dist the package's folder of JavaScript
+ */
+export async function bundleJohnnyFive(dist) {
+  const module = "controller/benches/panel/johnny-five";
+  // johnny-five loads these only to open a port itself.
+  const external = ["serialport", "browser-serialport", "firmata"];
+  const { inputs } = await bundle(`${module}.ts`, join(dist, `${module}.js`), external);
+  const packages = new Set(inputs.flatMap((path) => /^.*node_modules\/[^/]+/.exec(path) ?? []));
+  replace(join(dist, `${module}-licenses.txt`), Buffer.from([...packages].map(licenceOf).join("\n")));
+}
+
+/** @param {string} folder of a package */
+function licenceOf(folder) {
+  const read = (/** @type {string} */ file) => readFileSync(resolve(root, folder, file), "utf8");
+  const { name, version, license = "" } = JSON.parse(read("package.json"));
+  const files = readdirSync(resolve(root, folder)).filter((file) => /^licen[cs]e/i.test(file));
+  return [`== ${name} ${version} ${license}\n`, ...files.map(read)].join("\n");
 }
 
 /**
  * @param {string} entry the program's own file
  * @param {string} outFile where the bundle goes
+ * @param {string[]} external the packages to leave out
  */
-async function bundle(entry, outFile) {
-  const { outputFiles } = await build({
+async function bundle(entry, outFile, external = []) {
+  const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     entryPoints: [entry],
     bundle: true,
+    external,
+    metafile: true,
     platform: "node",
     format: "esm",
     target: "node20.19",
@@ -54,7 +79,7 @@ async function bundle(entry, outFile) {
   const [output] = outputFiles;
   if (output === undefined) throw new Error(`esbuild produced no output for ${entry}.`);
   replace(outFile, output.contents);
-  return outFile;
+  return { outFile, inputs: Object.keys(metafile.inputs) };
 }
 
 /**

@@ -56,9 +56,9 @@ export type ExperimentBench = {
   readonly place?: PlaceMoment;
   /**
    * Calls `onChange` when a cutter detects that a cable's link went up or down, also when a person pulled the cable.
-   * Missing if no cutter can detect links.
+   * Missing if no cutter can detect links. `byPanel` marks a change that the control panel made.
    */
-  readonly watchLinks?: (onChange: (cable: string, up: boolean) => void) => void;
+  readonly watchLinks?: (onChange: (cable: string, up: boolean, byPanel?: true) => void) => void;
   /**
    * Whether a cable is whole, by what can be observed now, whatever was requested; `null` if nothing shows it. Observations of
    * connections lag a cut by a few seconds.
@@ -74,13 +74,19 @@ export type ExperimentBench = {
   close(): Promise<BenchClosing>;
 };
 
+/** What the page and the control panel need of a bench that runs now. The simulator can provide it too. */
+export type ShownBench = { readonly kind: BenchKind } & Omit<
+  ExperimentBench,
+  "kind" | "statuses" | "flightRecords" | "close"
+>;
+
 /** Receives what happens on the boards. Records and messages may be missing while a cable is cut. */
 export type BenchWatcher = {
   /** A new record of a board's flight recorder. */
   record(board: string, record: FlightRecord): void;
   status(board: string, status: BoardStatus): void;
-  /** A message between boards that has reached its broker. */
-  message(message: PeerMessage): void;
+  /** A message between boards that has reached its broker or, in the simulator, the end of its flight. */
+  message(message: PeerMessage, end?: { readonly flightUs: number; readonly fate: "arrived" | "lost" }): void;
 };
 
 /** What remained after a bench was closed, as sentences for people; usually nothing. */

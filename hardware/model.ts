@@ -30,7 +30,23 @@ export type Bench = {
   /** The devices that can switch off boards. This cuts no cable. */
   readonly powerSources: readonly PowerSource[];
   readonly controller: Controller;
+  /** Missing: the default for an Uno. */
+  readonly panel?: Panel | undefined;
 };
+
+/** The control panel: an Arduino with StandardFirmata. A part is missing if it has no pin. */
+export type Panel = {
+  /** `null`: the only USB serial port that the bench does not use otherwise. */
+  readonly serialPort: string | null;
+  /** The pins of the first boards' buttons and LEDs, in the order of the boards. */
+  readonly buttons: readonly PanelPin[];
+  readonly leds: readonly PanelPin[];
+  readonly knob: string | null;
+  readonly servo: PanelPin | null;
+};
+
+/** A pin as it is printed on the Arduino: `7`, or `A0`. */
+export type PanelPin = number | string;
 
 /** Raft's timers. Each election timeout is random, from `electionMinMs` to `electionMaxMs`. */
 export type Timing = {

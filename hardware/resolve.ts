@@ -7,6 +7,7 @@ import { type Host, type Named, type Placed, placed, repeated } from "./entries.
 import { reachability } from "./graph.ts";
 import type { Bench, Board, Broker, Delays, Timing } from "./model.ts";
 import { controllerNode } from "./model.ts";
+import { resolvePanel } from "./panel.ts";
 import { outletOf, resolvePowerSources } from "./power.ts";
 import type { BenchFile } from "./schema.ts";
 import { unknownName } from "./suggestion.ts";
@@ -57,13 +58,14 @@ export function resolveBench(file: BenchFile, fileName: string, problems: Proble
   const { cables, switches } = resolveCables(file, surroundings, problems);
   const cutters = resolveCutters(file, cables, switches, problems);
   const powerSources = resolvePowerSources(file, boardEntries, problems);
+  const panel = file.panel === undefined ? {} : { panel: resolvePanel(file.panel, boards.length, problems) };
   problems.throwIfAny();
 
   const cluster = file.cluster ?? name;
   const plainCables = cables.map(({ entry }) => entry);
   const parts = { boards, brokers, switches, cables: plainCables, cutters, powerSources };
   const quota = file.quotaMegabytes === undefined ? {} : { quotaMegabytes: file.quotaMegabytes };
-  const bench = { name, cluster, timing, ...resolveDelays(file), ...quota, ...parts, controller };
+  const bench = { name, cluster, timing, ...resolveDelays(file), ...quota, ...parts, ...panel, controller };
   checkConnections(bench, boardEntries, problems);
   problems.throwIfAny();
   return bench;

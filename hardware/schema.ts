@@ -1,6 +1,7 @@
 /** The schema of `bench.yaml`. `resolve.ts` fills in defaults. Editors show the descriptions by JSON Schema. */
 
 import * as z from "zod";
+import { panelParts } from "./panel.ts";
 import { jsonSchemaText } from "./yaml-file.ts";
 
 const aName = "a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters)";
@@ -252,6 +253,13 @@ export const benchFile = z
       .max(32)
       .optional()
       .describe("The switches to which the controller's laptop is connected; by default all"),
+    panel: z
+      .strictObject({
+        serialPort: shortText.optional().describe("Its serial port; by default the only free USB serial port"),
+        ...panelParts,
+      })
+      .optional()
+      .describe("The control panel, an Arduino with StandardFirmata; by default wired for an Uno"),
   })
   .meta({
     title: "An Adrift bench",

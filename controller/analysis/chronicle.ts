@@ -85,7 +85,7 @@ export type BoardSpan = {
 };
 
 /** A cable that a person pulled without being asked. */
-export type ManualCut = { readonly kind: "hand" };
+export type ManualCut = { readonly kind: "hand"; readonly byPanel?: true };
 
 /** One period in which a fault was active. */
 export type FaultSpan = {

@@ -87,7 +87,10 @@ export class Chronicler {
         return;
       }
       case "link":
-        this.#onManualChange(this.#manualCuts.linkChanged(event.cable, event.up, event.atUs), event.atUs);
+        this.#onManualChange(
+          this.#manualCuts.linkChanged(event.cable, event.up, event.atUs, event.byPanel),
+          event.atUs,
+        );
         return;
       case "asked":
         if (event.to === "pull") this.#manualCuts.asked(event.cable);
@@ -189,7 +192,8 @@ export class Chronicler {
     const targets = [change.cable];
     if (change.act === "pulled") {
       this.#moments.push({ kind: "fault", atUs });
-      const span: Draft<FaultSpan> = { fault: { kind: "hand" }, targets, fromUs: atUs, toUs: atUs };
+      const fault = { kind: "hand", ...(change.byPanel && { byPanel: change.byPanel }) } as const;
+      const span: Draft<FaultSpan> = { fault, targets, fromUs: atUs, toUs: atUs };
       this.#faults.push(span);
       this.#inForce.add({ span, isOpen: true });
     } else {

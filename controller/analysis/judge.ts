@@ -174,6 +174,10 @@ function judgeMoments(
       const detail = `Not decided after the ${what} at ${seconds(moment.atUs)}: the broker ${outage.broker} did not answer.`;
       return { outcome: "undecided", detail };
     }
+    if (followed === "late" && isDisturbedByPanel(moment, promise.withinUs, evidence.chronicle)) {
+      const detail = `Not decided after the ${what} at ${seconds(moment.atUs)}: the panel cut a cable before the deadline.`;
+      return { outcome: "undecided", detail };
+    }
     if (followed === "late") {
       const detail = `Not kept after the ${what} at ${seconds(moment.atUs)} within ${formatDurationUs(promise.withinUs)}.`;
       return { outcome: "broken", detail };
@@ -252,6 +256,14 @@ function outageNear(
   const electionUs = 2_000 * bench.timing.electionMaxMs;
   return outages.find(({ atUs: fromUs, toUs }) =>
     toUs === null && kind === "leader" ? true : fromUs < observedUs + withinUs && (toUs ?? atUs) + electionUs > atUs,
+  );
+}
+
+/** Whether a button cut a cable while the cluster was recovering. Each press can depose the newest leader. */
+function isDisturbedByPanel({ atUs, observedUs = atUs }: NotedMoment, withinUs: number, chronicle: Chronicle): boolean {
+  const deadlineUs = observedUs + withinUs + excusedUs(observedUs, withinUs, chronicle);
+  return chronicle.faults.some(
+    ({ fault, fromUs }) => fault.kind === "hand" && fault.byPanel && fromUs > atUs && fromUs < deadlineUs,
   );
 }
 

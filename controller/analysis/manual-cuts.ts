@@ -24,7 +24,7 @@ const dropsLink: ReadonlySet<string> = new Set<FaultKind>([
 const settleUsMax = 8_000_000;
 
 /** A person pulled a cable or plugged it in. */
-export type ManualChange = { readonly act: "pulled" | "pluggedIn"; readonly cable: string };
+export type ManualChange = { readonly act: "pulled" | "pluggedIn"; readonly cable: string; readonly byPanel?: true };
 
 /**
  * Dates a manual step by the boards' own records: when the last of its cables lost or regained its link, which may be
@@ -96,8 +96,12 @@ export class ManualCutDetector {
     return cable === null ? null : this.#changed(cable, up, atUs);
   }
 
-  /** A switch port at a cable's end lost or regained its link. */
-  linkChanged(name: string, up: boolean, atUs: number): ManualChange | null {
+  /** A switch port at a cable's end lost or regained its link. A cut by the control panel needs no other explanation. */
+  linkChanged(name: string, up: boolean, atUs: number, byPanel?: true): ManualChange | null {
+    if (byPanel && !up && !this.#pulled.has(name)) {
+      this.#pulled.add(name);
+      return { act: "pulled", cable: name, byPanel };
+    }
     const cable = this.#bench.cables.find((each) => each.name === name);
     return cable === undefined ? null : this.#changed(cable, up, atUs);
   }

@@ -40,6 +40,8 @@ export type RealTimeSettings = {
   readonly onEvent?: (event: StepEvent | LinkEvent) => void;
   /** Called when the run begins. The journal stores the records in case this process is killed. */
   readonly openJournal?: () => Journal | null;
+  /** Ends the faults that the experiment has not caused, before the cluster must recover. */
+  readonly endOtherFaults?: () => Promise<void>;
   /** Called repeatedly. */
   readonly progress?: (progress: Progress) => void;
 };
@@ -145,7 +147,7 @@ class RealTimeRun {
     this.#zeroUs = time.nowUs();
     this.#zeroWallUs = time.wallUs();
     this.#journal = this.#settings.openJournal?.() ?? null;
-    this.#bench.watchLinks?.((cable, up) => this.#recordLink(cable, up));
+    this.#bench.watchLinks?.((cable, up, byPanel) => this.#recordLink(cable, up, byPanel));
     for (const client of this.#clients.all) client.startWork();
     for (const step of planExperiment(this.#experiment)) {
       isRunning = isRunning && (await this.#waitUntil(step.atUs));
@@ -153,6 +155,9 @@ class RealTimeRun {
     }
     isRunning = isRunning && (await this.#waitUntil(this.#experiment.durationUs));
     await this.#endFaults();
+    await this.#settings.endOtherFaults?.().catch((error: unknown) => {
+      this.#failure ??= new BenchFailure(messageOf(error));
+    });
     isRunning = isRunning && this.#failure === null;
     const liveness = isRunning ? await this.#checkRecovery() : null;
     for (const client of this.#clients.all) client.stopWork();
@@ -346,8 +351,8 @@ class RealTimeRun {
     return promise;
   }
 
-  #recordLink(cable: string, up: boolean): void {
-    const event = { atUs: this.#nowUs, kind: "link", cable, up } as const;
+  #recordLink(cable: string, up: boolean, byPanel?: true): void {
+    const event = { atUs: this.#nowUs, kind: "link", cable, up, ...(byPanel && { byPanel }) } as const;
     this.#record(event);
     this.#settings.onEvent?.(event);
   }

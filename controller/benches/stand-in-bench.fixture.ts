@@ -1,16 +1,14 @@
 /** A fake real bench: a simulated world behind the interface of real benches, in virtual time. */
 
 import { replicaOptionsOf } from "../../device/board/configuration/replica-options.ts";
-import { boardOf } from "../../device/replica/identity.ts";
-import type { BoardStatus } from "../../device/transport/envelope.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import type { SimBoard } from "../../sim/sim-board.ts";
 import { World } from "../../sim/world.ts";
 import type { WorldEvent } from "../../sim/world-settings.ts";
 import type { BenchWatcher, BoardRecord, Death, ExperimentBench } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { Experiment } from "../experiment/model.ts";
 import { carryOut, viewOf } from "../experiment/simulated-bench.ts";
+import { statusOf } from "./simulated.ts";
 import type { Time } from "./time.ts";
 
 export type StandIn = {
@@ -127,11 +125,4 @@ export function createStandIn(
       }
     },
   };
-}
-
-function statusOf({ name, replica, state }: SimBoard): readonly [string, BoardStatus][] {
-  const raft = replica?.raft;
-  if (replica === null || raft === undefined || raft === null || state !== "running") return [];
-  const { voters, learners } = raft.configuration;
-  return [[boardOf(name), { ...replica.status, voters, learners, version: "0", carrier: null }]];
 }

@@ -25,6 +25,7 @@ import {
   servePort,
   wholeNumber,
 } from "./options.ts";
+import type { PanelOptions } from "./panel.ts";
 import { addPlanCommands } from "./plan/commands.ts";
 import { createProgram } from "./program.ts";
 import { addRackCommands } from "./rack/commands.ts";
@@ -91,6 +92,20 @@ export function createCommandLine(shell: Shell): CommandLine {
     .option("--export <dir>", "write the page into this folder, for any web server", folderOption)
     .action((runs: readonly string[], options: OpenOptions) =>
       exitWith(import("./open.ts").then(({ open }) => open(shell, runs, options))),
+    );
+
+  program
+    .command("panel")
+    .description("drive a bench with the buttons, LEDs, knob and servo of an Arduino, until Ctrl-C")
+    .argument("[serial-port]", "the Arduino's port (default: that in the bench's file, or the only free one)")
+    .option(
+      "--bench <bench>",
+      `a bench.yaml or the name of a ready bench, simulated; or ${liveBenches} (default: the bench that runs in this folder, or else a simulated one)`,
+    )
+    .option("--port <port>", "the page's port on this machine, or the next free one", portOption, pagePort)
+    .option("--no-browser", "only print the page's address")
+    .action((serialPort: string | undefined, options: PanelOptions) =>
+      exitWith(import("./panel.ts").then(({ panel }) => panel(shell, serialPort, options))),
     );
 
   program

@@ -5,6 +5,7 @@ import { dirname, join, resolve } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
 import type { RealKind } from "../bench.ts";
 import { portsFrom } from "../benches/local/ports.ts";
+import { offerBench } from "../benches/panel/offer.ts";
 import { personAt, personAtAny } from "../cutters/person.ts";
 import type { OpenedRun } from "../page/film/opened.ts";
 import { serveBenchPage } from "../page/live/live-page.ts";
@@ -118,11 +119,18 @@ async function openLive(
   );
   const atPage = new PagePerson(patienceMs);
   const person = personAtAny([atTerminal, atPage]);
-  const bench = await startBench({ ...settings, experiment: readFreeExperiment() }, person, shell);
+  const offer = await offerBench(shell.folder, kind);
+  const bench = await startBench({ ...settings, experiment: readFreeExperiment() }, person, shell).catch(
+    async (error: unknown) => {
+      await offer.close();
+      throw error;
+    },
+  );
   try {
     const place = await placeOfPage(kind, port);
     const page = await serveBenchPage(bench, { place, hasClients: true, person: atPage });
     try {
+      offer.serve(page.panel);
       // A browser in the namespace would not reach the page.
       announce(shell, page.port, browser && kind !== "netns");
       await untilInterrupted(interruption);
@@ -130,7 +138,7 @@ async function openLive(
       await page.close();
     }
   } finally {
-    for (const leftover of (await bench.close()).leftovers) shell.err.write(`${leftover}\n`);
+    for (const leftover of (await bench.close().finally(offer.close)).leftovers) shell.err.write(`${leftover}\n`);
   }
   return exitStatus.done;
 }
@@ -138,7 +146,8 @@ async function openLive(
 /** After this time, a request to pull a cable is withdrawn: the lesson has gone on without it. */
 const patienceMs = 5 * 60_000;
 
-function announce({ out }: Shell, port: number, browser: boolean): void {
+/** Prints the address of the page, and opens it in a browser if that is wanted. */
+export function announce({ out }: Shell, port: number, browser: boolean): void {
   const address = `http://127.0.0.1:${port}/`;
   out.write(`The page is at ${address} until Ctrl-C.\n`);
   if (browser && out.isTerminal) openBrowser(address);

@@ -46,8 +46,14 @@ type BoardEvent = Extract<WorldEvent, { readonly kind: "board" }>;
  */
 export type Uncertain = { readonly uncertaintyUs?: number };
 
-/** The link state of a cable, as reported by its cutter. */
-export type LinkEvent = { readonly atUs: number; readonly kind: "link"; readonly cable: string; readonly up: boolean };
+/** The link state of a cable, as reported by its cutter, or by the control panel that has changed it. */
+export type LinkEvent = {
+  readonly atUs: number;
+  readonly kind: "link";
+  readonly cable: string;
+  readonly up: boolean;
+  readonly byPanel?: true;
+};
 
 /** A person is asked to pull a cable or to plug it in. */
 export type AskedEvent = {

@@ -58,7 +58,7 @@ export function faultSentence(fault: AnyFault, targets: readonly string[]): stri
   const verb = (one: string, several: string): string => (targets.length === 1 ? one : several);
   switch (fault.kind) {
     case "hand":
-      return `a person unplugs cable ${names}.`;
+      return fault.byPanel ? `a button of the panel cuts cable ${names}.` : `a person unplugs cable ${names}.`;
     case "cut":
       return `${verb("cable", "cables")} ${names} ${verb("is", "are")} cut.`;
     case "flap":
@@ -74,7 +74,9 @@ export function faultSentence(fault: AnyFault, targets: readonly string[]): stri
     case "broker-down":
       return `${names} ${verb("crashes", "crash")}: boards with their inbox there receive nothing.`;
     case "noise":
-      return "some messages are lost, duplicated or late.";
+      return fault.duplicationPpm + fault.delayPpm === 0
+        ? `${fault.lossPpm / 10_000} % of the messages are lost.`
+        : "some messages are lost, duplicated or late.";
     case "power-cut":
       return `${names} ${verb("loses its", "lose their")} power, and what was not flushed.`;
     case "crash":
@@ -120,7 +122,7 @@ export function healSentence(fault: AnyFault, targets: readonly string[]): strin
   const verb = (one: string, several: string): string => (targets.length === 1 ? one : several);
   switch (fault.kind) {
     case "hand":
-      return `a person plugs cable ${names} in again.`;
+      return fault.byPanel ? `the panel heals cable ${names}.` : `a person plugs cable ${names} in again.`;
     case "cut":
     case "flap":
     case "isolate":

@@ -6,6 +6,9 @@ import type { ListeningPlace } from "../../device/broker/loopback-server.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
 import type { ExperimentBench, RealKind } from "../bench.ts";
+import { ExperimentCuts } from "../benches/panel/experiment-cuts.ts";
+import { type Offer, offerBench } from "../benches/panel/offer.ts";
+import { createPanelBench } from "../benches/panel/panel-bench.ts";
 import type { BenchSettings } from "../benches/real-bench.ts";
 import { type Journal, type Progress, runInRealTime } from "../benches/run.ts";
 import { realTime } from "../benches/time.ts";
@@ -52,10 +55,11 @@ export async function runAndKeep(
   for (const reservation of limitations(experiment, kind)) shell.err.write(`${reservation}\n`);
   const startedAt = new Date();
   const kept: { folder: RunFolder | null } = { folder: null };
-  const { run, events, leftovers } = await runWithProgress(prepared, shell, shown, () => {
+  const offer = await offerBench(shell.folder, kind);
+  const { run, events, leftovers } = await runWithProgress(prepared, shell, { shown, offer }, () => {
     kept.folder = openRunFolder(prepared, startedAt, shell);
     return kept.folder && openJournal(kept.folder, { ...prepared, files: prepared, startedAt, shell });
-  });
+  }).finally(offer.close);
   const chronicler = new Chronicler(bench);
   for (const event of events) chronicler.add(event);
   const concluded = concludeRun(experiment, bench, run, chronicler);
@@ -82,7 +86,7 @@ function requirePerson({ experiment, bench, kind }: RealTimeRun): void {
 async function runWithProgress(
   prepared: RealTimeRun,
   shell: Shell,
-  shown: ShownRun | null,
+  { shown, offer }: { readonly shown: ShownRun | null; readonly offer: Offer },
   openJournal: () => Journal | null,
 ) {
   const { experiment, seed } = prepared;
@@ -106,7 +110,9 @@ async function runWithProgress(
       page = await serveRunPage(experiment, bench, atPage, shown.place);
       shown.onServed(page.port);
     }
-    const outcome = await runInRealTime(experiment, bench, {
+    const panel = new ExperimentCuts(bench, realTime);
+    offer.serve(createPanelBench(bench, panel, realTime));
+    const outcome = await runInRealTime(experiment, panel.bench, {
       seed,
       time: realTime,
       isInterrupted: () => interruption.isRequested,
@@ -115,7 +121,8 @@ async function runWithProgress(
         if (shell.err.isTerminal && line !== null) screen.write(`${line}\n`);
       },
       progress: (progress) => showProgress(bar, progress, experiment),
-      openJournal: () => joined([openJournal(), page?.journal ?? null]),
+      openJournal: () => joined([openJournal(), page?.journal ?? null, panel.journal]),
+      endOtherFaults: () => panel.end(),
     });
     // The report names a device that failed.
     const isReported = outcome.events.some(({ kind }) => kind === "failed");
@@ -171,7 +178,8 @@ function stepLine({ atUs, step, fault, targets }: StepEvent): string | null {
 }
 
 /** Reports only the link change. Whether a person or the experiment caused it is not known until the run ends. */
-function linkLine({ atUs, cable, up }: LinkEvent): string {
+function linkLine({ atUs, cable, up, byPanel }: LinkEvent): string {
+  if (byPanel) return `${seconds(atUs).padStart(8)}  The panel ${up ? "heals" : "cuts"} cable ${cable}.`;
   return `${seconds(atUs).padStart(8)}  The port of cable ${cable} ${up ? "is up again" : "is down"}.`;
 }
 

@@ -10,6 +10,7 @@ import { ControlServer, controlAddress } from "../../benches/local/control-serve
 import { type LocalBench, type LocalBenchEvent, startLocalBench } from "../../benches/local/local-bench.ts";
 import { connectLocalBench } from "../../benches/local/open.ts";
 import { portsFrom } from "../../benches/local/ports.ts";
+import { offerBench } from "../../benches/panel/offer.ts";
 import { commandText } from "../../command-text.ts";
 import { adrift } from "../../invocation.ts";
 import { type BenchPage, serveBenchPage } from "../../page/live/live-page.ts";
@@ -71,6 +72,9 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
     const place = await portsFrom(pagePort)();
     page = await serveBenchPage(running, { place, hasClients: false, person: null });
     toClose.unshift(page.close);
+    const offer = await offerBench(shell.folder, "local");
+    offer.serve(page.panel);
+    toClose.unshift(offer.close);
     printInstructions(shell, local, { ...options, keys, pagePort: page.port });
     ticker.begin();
     running.watch({ status: (_, status) => status.role === "leader" && ticker.addLeader(status) });

@@ -66,6 +66,16 @@ export class SimavrBoard {
     return (toCycle - fromCycle) / cyclesPerMs;
   }
 
+  /** The length of a pin's latest complete pulse, by the chip's own clock; `NaN` if there was none. */
+  lastPulseMs(name: PinName): number {
+    const changes = this.#pinChanges;
+    const isHigh = (at: number): boolean => levelIn(changes[at] ?? "", name) === "high";
+    const to = changes.findLastIndex((_, at) => !isHigh(at) && isHigh(at - 1));
+    const from = changes.findLastIndex((_, at) => at < to && isHigh(at) && !isHigh(at - 1));
+    const [fromCycle = 0, toCycle = 0] = [from, to].map((at) => Number(changes[at]?.split(" ")[1]));
+    return (toCycle - fromCycle) / cyclesPerMs;
+  }
+
   /** Lines `pins <cycle> <DDRB> <PORTB> <DDRC> <PORTC> <DDRD> <PORTD>`. */
   get #pinChanges(): readonly string[] {
     return this.output.filter((line) => line.startsWith("pins "));

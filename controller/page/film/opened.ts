@@ -20,6 +20,8 @@ export type OpenedBench = {
   readonly experiment: Experiment;
   /** Proves to the server that a request comes from this page. */
   readonly token: string;
+  /** Whether the server runs the simulator at the pace of its clock. */
+  readonly isSimulated?: boolean;
   /** The cables that a person pulls. */
   readonly pulledByHand: readonly string[];
   /** Why the page cannot act at all, as a sentence; `null` if it can. */

@@ -1,12 +1,14 @@
 /** Serves the page of a live bench. */
 
 import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
-import type { ExperimentBench } from "../../bench.ts";
+import type { ShownBench } from "../../bench.ts";
+import { createPanelBench, type PanelBench } from "../../benches/panel/panel-bench.ts";
 import { realTime } from "../../benches/time.ts";
 import type { OpenedBench } from "../film/opened.ts";
 import { servePage } from "../server.ts";
 import { readFreeExperiment, readSite } from "../site.ts";
 import { LiveFeed, type LiveSource } from "./live-feed.ts";
+import { panelRunOf } from "./live-panel.ts";
 import { LiveRun } from "./live-run.ts";
 import type { PagePerson } from "./page-person.ts";
 import { refusalsOf } from "./refusals.ts";
@@ -19,7 +21,12 @@ export type LivePage = {
 };
 
 /** The page of a bench on which the user acts. */
-export type BenchPage = Pick<LiveRun, "note"> & { readonly port: number; close(): Promise<void> };
+export type BenchPage = Pick<LiveRun, "note"> & {
+  readonly port: number;
+  /** For the control panel, whose acts the page shows. */
+  readonly panel: PanelBench;
+  close(): Promise<void>;
+};
 
 export type BenchPageSettings = {
   readonly place: ListeningPlace;
@@ -31,7 +38,7 @@ export type BenchPageSettings = {
 
 /** Starts to record a bench, and serves a page that shows it and acts on it. */
 export async function serveBenchPage(
-  bench: Omit<ExperimentBench, "close">,
+  bench: ShownBench,
   { place, hasClients, person }: BenchPageSettings,
 ): Promise<BenchPage> {
   const free = readFreeExperiment();
@@ -39,18 +46,27 @@ export async function serveBenchPage(
   const run = await LiveRun.start(experiment, bench, realTime);
   const { pulledByHand } = bench;
   const refusals = refusalsOf(bench.bench, bench.kind);
-  const opened = { bench: bench.bench, experiment, pulledByHand, refusal: null, refusals };
+  const opened = {
+    bench: bench.bench,
+    experiment,
+    pulledByHand,
+    refusal: null,
+    refusals,
+    isSimulated: bench.kind === "simulated",
+  };
   const page = await serveLivePage({ source: run, person, opened, place }).catch(async (error: unknown) => {
     // Otherwise, its clients would keep this process alive.
     await run.close();
     throw error;
   });
+  const panelRun = panelRunOf(run, bench, experiment);
   return {
     port: page.port,
+    panel: createPanelBench(bench, panelRun, realTime),
     note: (action, leaseMs) => run.note(action, leaseMs),
     async close() {
       await page.close("The bench has ended. The page keeps what it has recorded.");
-      await run.close();
+      await Promise.all([panelRun.close(), run.close()]);
     },
   };
 }

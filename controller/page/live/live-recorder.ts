@@ -5,10 +5,9 @@
  * short histories that are checked separately: see `beginHistory`.
  */
 
-import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import type { HistoryEvent } from "../../../sim/history.ts";
 import { readHappening } from "../../analysis/flight-events.ts";
-import type { ExperimentBench } from "../../bench.ts";
+import type { BenchWatcher, ShownBench } from "../../bench.ts";
 import type { BenchAction } from "../../bench-action.ts";
 import type { Time } from "../../benches/time.ts";
 import { SeenTree } from "../../cluster/seen-tree.ts";
@@ -39,7 +38,7 @@ const keptShare = 0.9;
 export class LiveRecorder {
   readonly film: Film;
   readonly cables: LiveCables;
-  readonly #bench: Omit<ExperimentBench, "close">;
+  readonly #bench: ShownBench;
   readonly #time: Time;
   readonly #limits: FilmLimits;
   readonly #zeroUs: number;
@@ -53,13 +52,14 @@ export class LiveRecorder {
   /** The processes whose answers are not checked. */
   readonly #unchecked = new Set<string>();
   #openOperations = 0;
+  #answers = 0;
   /** How long the last update took. */
   #updateUs = 0;
   /** What earlier histories have shown. */
   #storyBefore: readonly FilmSentence[] = [];
   #contradiction: FilmContradiction | null = null;
 
-  constructor(experiment: Experiment, bench: Omit<ExperimentBench, "close">, time: Time, limits = usualLimits) {
+  constructor(experiment: Experiment, bench: ShownBench, time: Time, limits = usualLimits) {
     this.film = new Film(bench.bench);
     this.cables = new LiveCables(bench.bench.cables, bench.observeCable);
     this.#bench = bench;
@@ -84,7 +84,7 @@ export class LiveRecorder {
         this.#unseen.saw(board, this.nowUs);
         this.#boards.onStatus(board, status, this.nowUs);
       },
-      message: (message) => this.#onMessage(message),
+      message: (message, end) => this.#onMessage(message, end),
     });
   }
 
@@ -96,6 +96,11 @@ export class LiveRecorder {
   /** Whether no operation is open. */
   get isQuiet(): boolean {
     return this.#openOperations === 0;
+  }
+
+  /** How many operations have succeeded since the start. */
+  get answers(): number {
+    return this.#answers;
   }
 
   addEvent(event: UndatedEvent): void {
@@ -121,6 +126,7 @@ export class LiveRecorder {
   addOperation(event: PresentOperation, isChecked = true): void {
     this.#history.push({ ...event, atUs: this.nowUs });
     this.#openOperations += event.type === "invoke" ? 1 : -1;
+    if (event.type === "ok") this.#answers += 1;
     if (!isChecked) this.#unchecked.add(event.process);
   }
 
@@ -149,7 +155,8 @@ export class LiveRecorder {
     const { nowUs } = this;
     const isChecked = ({ process }: HistoryEvent): boolean => !this.#unchecked.has(process);
     const run: RealRun = {
-      kind: this.#bench.kind,
+      // At the pace of a clock, the simulator is observed and judged like processes of this machine.
+      kind: this.#bench.kind === "simulated" ? "local" : this.#bench.kind,
       seed: 0,
       durationUs: nowUs,
       history: this.#unchecked.size === 0 ? this.#history : this.#history.filter(isChecked),
@@ -208,9 +215,11 @@ export class LiveRecorder {
     return story.length > limits.sentences ? (story.at(-limits.sentences * keptShare)?.atUs ?? fromUs) : fromUs;
   }
 
-  #onMessage(message: PeerMessage): void {
+  #onMessage(...[message, end]: Parameters<BenchWatcher["message"]>): void {
     const { nowUs } = this;
-    this.#builder.addMessage(message, { sentUs: nowUs, endUs: nowUs, fate: "unobserved" });
+    const { flightUs = 0, fate = "unobserved" } = end ?? {};
+    this.#builder.addMessage(message, { sentUs: nowUs - flightUs, endUs: nowUs, fate });
+    if (fate === "lost") return;
     this.#logs.add(message, nowUs);
     this.#tree?.add(message);
   }

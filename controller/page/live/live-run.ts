@@ -2,7 +2,7 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import { createRandom } from "../../../device/random.ts";
-import type { ExperimentBench } from "../../bench.ts";
+import type { ShownBench } from "../../bench.ts";
 import type { BenchAction } from "../../bench-action.ts";
 import { ActionQueue, subjectOf } from "../../benches/action-queue.ts";
 import type { Time } from "../../benches/time.ts";
@@ -32,7 +32,7 @@ const noticeUs = 15_000_000;
 
 export class LiveRun {
   readonly recorder: LiveRecorder;
-  readonly #bench: Omit<ExperimentBench, "close">;
+  readonly #bench: ShownBench;
   readonly #time: Time;
   readonly #clients: LiveClients;
   readonly #actions = new ActionQueue(
@@ -48,7 +48,7 @@ export class LiveRun {
   #isClosed = false;
 
   /** Starts to record. The experiment's faults and expectations are ignored. */
-  static async start(experiment: Experiment, bench: Omit<ExperimentBench, "close">, time: Time): Promise<LiveRun> {
+  static async start(experiment: Experiment, bench: ShownBench, time: Time): Promise<LiveRun> {
     const recorder = new LiveRecorder(experiment, bench, time);
     const clients = await LiveClients.start({ experiment, bench, time, recorder });
     const run = new LiveRun(bench, time, recorder, clients);
@@ -56,7 +56,7 @@ export class LiveRun {
     return run;
   }
 
-  private constructor(bench: Omit<ExperimentBench, "close">, time: Time, recorder: LiveRecorder, clients: LiveClients) {
+  private constructor(bench: ShownBench, time: Time, recorder: LiveRecorder, clients: LiveClients) {
     this.recorder = recorder;
     this.#bench = bench;
     this.#time = time;
@@ -69,17 +69,25 @@ export class LiveRun {
     return this.#notice !== null && this.recorder.nowUs - this.#notice.atUs < noticeUs ? this.#notice.text : null;
   }
 
-  /** Carries out an act. Resolves when its effect was observed, or when it has failed: see `notice`. */
-  async act({ name, target }: Omit<Act, "atUs">): Promise<void> {
+  /** Carries out an act. Resolves with `null` when its effect was observed, or with the reason why it has failed. */
+  async act({ name, target }: Omit<Act, "atUs">): Promise<string | null> {
     this.#notice = null;
     const effect = effectOf({ name, target });
     try {
       if (effect.kind === "call") await this.#clients.call(effect.operation);
       else if (effect.kind === "begin") await this.#begin(effect.fault);
       else await this.#endAll(effect.part);
+      return null;
     } catch (error) {
       this.#notice = { text: messageOf(error), atUs: this.recorder.nowUs };
+      return this.#notice.text;
     }
+  }
+
+  /** Loses this share of the messages from now on. Only the simulator can. */
+  async setLoss(lossPpm: number): Promise<void> {
+    await this.#endAll("noise");
+    if (lossPpm > 0) await this.#begin({ kind: "noise", lossPpm, duplicationPpm: 0, delayPpm: 0, delayUsMax: 0 });
   }
 
   /** Records a cable change that another program made. @param leaseMs How long until a cut expires. */
@@ -209,7 +217,8 @@ export class LiveRun {
   }
 
   #addStep(step: "begin" | "end", { fault, target }: OpenFault): void {
-    this.recorder.addEvent({ kind: "step", step, fault, targets: [target], isWhole: this.#open.size === 0 });
+    const targets = fault.kind === "noise" ? [] : [target];
+    this.recorder.addEvent({ kind: "step", step, fault, targets, isWhole: this.#open.size === 0 });
   }
 }
 

@@ -1,7 +1,7 @@
 /** The acts of the page that a bench does not support, with the reasons. */
 
 import type { Bench } from "../../../hardware/model.ts";
-import type { RealKind } from "../../bench.ts";
+import type { BenchKind } from "../../bench.ts";
 import { systemProblems } from "../../benches/system-limits.ts";
 import { type ActName, effectOf } from "../../experiment/acts.ts";
 import { problemsOf } from "../../experiment/feasibility/problems.ts";
@@ -9,7 +9,8 @@ import type { Refusal } from "../film/opened.ts";
 
 const boardActs = ["kill", "off", "pause", "slow"] as const satisfies readonly ActName[];
 
-export function refusalsOf(bench: Bench, kind: RealKind): readonly Refusal[] {
+export function refusalsOf(bench: Bench, kind: BenchKind): readonly Refusal[] {
+  if (kind === "simulated") return [];
   return actsOn(bench).flatMap((act) => {
     const effect = effectOf(act);
     if (effect.kind !== "begin") return [];

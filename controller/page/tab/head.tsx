@@ -26,7 +26,9 @@ export function Head({ player, branch, ready, onOpen }: HeadProps) {
       <nav aria-label="What is shown">
         <strong>Adrift</strong>
         {player.live !== null ? (
-          <span>{run.bench.name}, live</span>
+          <span>
+            {run.bench.name}, {player.live.opened.isSimulated ? "simulated" : "live"}
+          </span>
         ) : run.recordedOn === "program" ? (
           <span>{run.experiment.name}</span>
         ) : (

@@ -6,7 +6,9 @@
  * Opening the port resets the chip, as DTR does on a real board. On standard output, whenever pins change:
  *   pins <cycle> <DDRB> <PORTB> <DDRC> <PORTC> <DDRD> <PORTD>      numbers are hexadecimal, the cycle decimal
  * and `ready` once, and `reset` at each reset. On standard input:
- *   hold C0, release C0      a button to ground
+ *   hold C0, release C0      a button to ground, at port B, C or D
+ *   turn MILLIVOLTS          a knob at C0
+ *   reset                    the reset button
  *   slow MS                  delays each byte of the chip by MS
  *   wrong 1, wrong 0         damages the bytes of the chip, or no longer
  *   hang                     makes the program of the chip hang
@@ -25,6 +27,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "avr_adc.h"
 #include "avr_ioport.h"
 #include "avr_uart.h"
 #include "sim_avr.h"
@@ -36,8 +39,9 @@
 /* With a larger delay this process was stopped, and the lost time is skipped. */
 #define LATE_NS_MAX 1000000000LL
 #define PENDING_MAX 65536
-#define PULLED_UP 0x3F
-#define PINC 0x26
+#define PINB 0x23
+#define SUPPLY_MV 5000
+#define LOW_MV_MAX 1500
 #define MCUSR 0x54
 #define EXTERNAL_RESET 0x02
 #define JUMP_TO_ITSELF 0xCFFF
@@ -55,7 +59,8 @@ static pending_t pending[PENDING_MAX];
 static size_t pending_first, pending_end;
 static long long slow_ns;
 static bool is_wrong;
-static uint8_t button_levels = PULLED_UP;
+/* Of the ports B, C and D. */
+static uint8_t button_levels[3] = {0x3F, 0x3F, 0xFF};
 static long long pace_from_ns;
 static avr_cycle_count_t pace_from_cycle;
 
@@ -102,8 +107,15 @@ static void on_xoff(struct avr_irq_t *irq, uint32_t value, void *param) {
   chip_takes_bytes = false;
 }
 
-/* Writes the register directly, because a reset of the chip must not change the buttons. */
-static void press_buttons(void) { avr->data[PINC] = button_levels; }
+/* Writes the registers directly, because a reset of the chip must not change the buttons. */
+static void press_buttons(void) {
+  for (int index = 0; index < 3; index++) avr->data[PINB + 3 * index] = button_levels[index];
+}
+
+static void set_level(char letter, int bit, bool is_high) {
+  uint8_t *levels = &button_levels[letter - 'B'];
+  *levels = (uint8_t)(is_high ? *levels | 1 << bit : *levels & ~(1 << bit));
+}
 
 static void load(const char *path) {
   ihex_chunk_p chunks = NULL;
@@ -122,6 +134,7 @@ static void start_chip(const char *firmware) {
   if (avr == NULL) fail("atmega328p");
   avr_init(avr);
   avr->frequency = FREQUENCY_HZ;
+  avr->vcc = avr->avcc = SUPPLY_MV;
   avr->log = LOG_NONE;
   avr->sleep = do_not_sleep;
   load(firmware);
@@ -205,10 +218,16 @@ static void serve_port(void) {
 
 static void obey(const char *order) {
   int number;
-  if (sscanf(order, "hold C%d", &number) == 1) {
-    button_levels &= (uint8_t)~(1 << number);
-  } else if (sscanf(order, "release C%d", &number) == 1) {
-    button_levels |= (uint8_t)(1 << number);
+  char letter[2];
+  if (sscanf(order, "hold %1[BCD]%d", letter, &number) == 2) {
+    set_level(letter[0], number, false);
+  } else if (sscanf(order, "release %1[BCD]%d", letter, &number) == 2) {
+    set_level(letter[0], number, true);
+  } else if (sscanf(order, "turn %d", &number) == 1) {
+    avr_raise_irq(avr_io_getirq(avr, AVR_IOCTL_ADC_GETIRQ, ADC_IRQ_ADC0), (uint32_t)number);
+    set_level('C', 0, number > LOW_MV_MAX);
+  } else if (strcmp(order, "reset") == 0) {
+    reset();
   } else if (sscanf(order, "slow %d", &number) == 1) {
     slow_ns = number * 1000000LL;
   } else if (sscanf(order, "wrong %d", &number) == 1) {

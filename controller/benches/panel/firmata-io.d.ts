@@ -1,0 +1,19 @@
+/** The part of firmata-io that the panel uses. The package has no types. */
+declare module "firmata-io" {
+  import { EventEmitter } from "node:events";
+
+  /** Emits `open` and `data`. */
+  type Transport = EventEmitter & { write(bytes: Uint8Array, done: () => void): void };
+
+  export class Firmata extends EventEmitter {
+    constructor(transport: Transport, options: { readonly reportVersionTimeout: number });
+    readonly MODES: Readonly<Record<"INPUT" | "OUTPUT" | "ANALOG" | "SERVO", number>>;
+    readonly pins: readonly { readonly supportedModes: readonly number[] }[];
+    /** The numbers of the pins A0, A1, ... */
+    readonly analogPins: readonly number[];
+    queryFirmware(done: () => void): void;
+  }
+
+  const firmata: { readonly Firmata: typeof Firmata };
+  export default firmata;
+}
