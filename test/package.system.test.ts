@@ -9,8 +9,12 @@ import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
+import { plugInPanel } from "../controller/benches/panel/panel.fixture.ts";
 import { rooms } from "../controller/compile.mjs";
+import { simavrParts } from "../controller/cutters/relay/avr-board.fixture.ts";
+import { fetchFirmata } from "../controller/cutters/relay/firmata.fixture.ts";
 import { cutCableAt, lacksBrowser } from "./browser.fixture.ts";
+import { lacks } from "./parts.fixture.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const top = realpathSync(mkdtempSync(join(tmpdir(), "adrift-package-")));
@@ -130,6 +134,19 @@ describe("given the package, packed and installed in an empty folder", () => {
     const imported = Object.values(metafile.inputs).flatMap(({ imports }) => imports.map(({ path }) => path));
     const names = imported.flatMap((path) => /^(?!node:)(?:@[\w-]+\/)?\w[\w-]*/.exec(path) ?? []);
     expect(new Set(names)).toEqual(new Set(Object.keys({ ...dependencies, ...optionalDependencies })));
+  });
+
+  test.skipIf(lacks(...simavrParts))("then the panel lights the leader's LED, with a bundled johnny-five", async () => {
+    expect(readdirSync(join(folder, "node_modules"))).not.toContain("johnny-five");
+    const licences = readFileSync(join(installed, "dist/controller/benches/panel/johnny-five-licenses.txt"), "utf8");
+    expect(licences).toMatch(/^== johnny-five .*Permission is hereby granted/ms);
+    const uno = await plugInPanel(fetchFirmata() ?? "");
+    const args = [join(installed, "bin/adrift.mjs"), "panel", uno.chip.path];
+    const panel = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });
+    const ended = once(panel, "exit");
+    expect(await Promise.race([uno.awaitLeader(), ended])).toMatch(/^pi-\d$/);
+    panel.kill("SIGINT");
+    expect(await ended).toEqual([0, null]);
   });
 
   test("then adrift bench measures", () => {
