@@ -66,7 +66,6 @@ describe.skipIf((firmata === null && !process.env["CI"]) || lacks(...simavrParts
       await uno.press(leader, panel.printed(`${leader} is cut off.`));
       await uno.awaitLeader(leader);
       await page.getByRole("button", { name: `Plug in cable ${leader}` }).waitFor();
-      if (process.env.SHOT) await page.screenshot({ path: "/tmp/panel-cut.png" }); // SHOT
       await uno.press(leader, panel.printed(`${leader} is connected again.`));
 
       uno.chip.command("turn 1100");
@@ -74,14 +73,12 @@ describe.skipIf((firmata === null && !process.env["CI"]) || lacks(...simavrParts
       uno.chip.command("turn 5000");
       await panel.until("90 % of the packets are lost.");
       await expect.poll(uno.degrees).toBeLessThan(2);
-      if (process.env.SHOT) await page.screenshot({ path: "/tmp/panel-loss.png" }); // SHOT
       uno.chip.command("turn 0");
       await expect.poll(uno.degrees).toBeGreaterThan(30);
 
       expect({ errors, cuts: panel.count("is cut off") }).toEqual({ errors: [], cuts: 1 });
       await page.close();
       expect(await panel.end()).toBe(0);
-      if (process.env.SHOT) console.log(panel.output()); // SHOT
     },
   );
 
@@ -113,7 +110,6 @@ describe.skipIf((firmata === null && !process.env["CI"]) || lacks(...simavrParts
     await uno.press(leader, () => panel.count("is cut off") === 2);
     await panel.end("SIGKILL");
     await expect.poll(cuts).toEqual([]);
-    if (process.env.SHOT) console.log(panel.output(), up.output()); // SHOT
   });
 
   test("given a panel on a rack, when an experiment starts, then it gets the cutters, and records the panel's cut", async () => {
@@ -147,7 +143,6 @@ describe.skipIf((firmata === null && !process.env["CI"]) || lacks(...simavrParts
     expect(events).toContain(`"cable":"${leader}","up":true,"byPanel":true`);
     await panel.until(ready, 3);
     expect(await panel.end()).toBe(0);
-    if (process.env.SHOT) console.log(panel.output(), run.output()); // SHOT
   });
 
   test("given a board without Firmata, then the command says how to upload it", async () => {

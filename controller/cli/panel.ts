@@ -26,6 +26,8 @@ import { announce } from "./open.ts";
 export type PanelOptions = { readonly bench?: string; readonly port: number; readonly browser: boolean };
 
 const lookEveryMs = 200;
+/** The kinds that start within seconds, in this process. */
+const ownKinds: readonly BenchKind[] = ["simulated", "local", "rack"];
 
 /** Drives the bench that another command runs in this folder or, while there is none, one of its own. */
 export async function panel(shell: Shell, serialPort: string | undefined, options: PanelOptions): Promise<ExitStatus> {
@@ -68,8 +70,8 @@ class PanelCommand {
   async run(): Promise<void> {
     const { options, kind, signal } = this.#settings;
     for (; !signal.aborted; this.#isFirstBench = false) {
-      // A simulation in place of a bench that has ended would be mistaken for it. Namespaces need a process of their own.
-      const startsOwn = kind !== "netns" && (options.bench !== undefined || this.#isFirstBench);
+      // A simulation in place of a bench that has ended would be mistaken for it. Other commands start the remaining kinds.
+      const startsOwn = ownKinds.includes(kind) && (options.bench !== undefined || this.#isFirstBench);
       const offered = (await this.#findOffered()) ?? (startsOwn ? await this.#driveOwn() : await this.#awaitOffered());
       if (offered !== null) await this.#follow(offered);
     }
