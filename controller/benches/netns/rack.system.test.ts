@@ -10,7 +10,7 @@ import type { Document } from "./run.fixture.ts";
 
 /**
  * A day with a rack: ready experiments one after the other on the same running boards, with the delays of real hardware.
- * `ADRIFT_RACK=all` runs every one that a rack accepts, which takes about eight minutes.
+ * `ADRIFT_RACK=all` runs every one that a rack accepts, which takes about ten minutes.
  */
 const isAll = process.env["ADRIFT_RACK"] === "all";
 const accepted = [
