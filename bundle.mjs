@@ -60,14 +60,13 @@ async function bundle(entry, outFile, external = []) {
     absWorkingDir: root,
     entryPoints: [entry],
     bundle: true,
-    external,
     metafile: true,
     platform: "node",
     format: "esm",
     target: "node20.19",
     minify: true,
     // MQTT.js loads it only in `connect()`, and boards open their sockets themselves.
-    external: ["socks"],
+    external: ["socks", ...external],
     define: { adriftVersion: JSON.stringify(packageVersion()) },
     // CommonJS packages call `require` for Node's modules, but an ES module has no `require`.
     banner: {

@@ -58,7 +58,7 @@ export async function openArduino(port: SerialConnection, panel: Panel, stop: Ab
 
 async function connect(port: SerialConnection, ended: AbortController, signal: AbortSignal) {
   // Opening the port resets most boards. This repeats its request until the firmware has started; johnny-five asks once.
-  await standardFirmata.start(port, signal);
+  await standardFirmata.start(port, signal, []);
   // Boards with a USB port of their own, such as the Leonardo, still have the settings of an earlier connection.
   await port.write(Uint8Array.of(systemReset));
   const line = Object.assign(new EventEmitter(), {

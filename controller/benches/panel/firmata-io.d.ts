@@ -15,5 +15,6 @@ declare module "firmata-io" {
   }
 
   const firmata: { readonly Firmata: typeof Firmata };
+  // biome-ignore lint/style/noDefaultExport: Node gives a CommonJS package a default export.
   export default firmata;
 }
