@@ -38,7 +38,7 @@ export const dialects = {
   },
   /** A byte for each relay: 0 or 1. */
   bytes: {
-    // The bytes of two answers could not be told apart.
+    // The bytes of two answers could not be separated.
     repeatMs: neverMs,
     query: () => queryAll,
     stateIn(received, channel) {

@@ -25,7 +25,7 @@ export const ciphers = ["aes", "des", "aes256", "aes256-cisco"] as const;
 /** Most agents ignore what they cannot decrypt. So the next trial starts after this time, while the last one still waits. */
 const nextTrialAfterMs = 150;
 
-/** The causes that other algorithms may remove. The first tells most about what is wrong. */
+/** The causes that other algorithms may remove. The first is the most specific. */
 const mismatches: readonly SnmpCause[] = ["privacy", "ignored", "authentication", "invalid"];
 
 /**

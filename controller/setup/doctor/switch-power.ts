@@ -19,7 +19,7 @@ type Rack = Pick<CutterContext, "bench" | "folder">;
 /** A switch may need seconds to report that an outlet has stopped delivering. */
 const trialCutMs = 5_000;
 
-/** Tells whether a trial cut is needed. Changes nothing. */
+/** Reports whether a trial cut is needed. Changes nothing. */
 export async function checkPowerAtPorts(cutter: SwitchCutterSettings, rack: Rack): Promise<readonly Finding[]> {
   const { device, cables } = await poweredCables(cutter, rack);
   if (cables.length === 0) return [];
