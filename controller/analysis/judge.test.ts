@@ -34,6 +34,8 @@ type Given = {
   readonly leaderSpans?: readonly LeaderSpan[];
   /** When a person pulled two of three cables, and when they were plugged in again. */
   readonly pulledUs?: readonly [number, number];
+  /** When a button of the panel cut one cable. */
+  readonly pressedUs?: number;
   readonly failure?: Chronicle["failure"];
 } & Partial<Pick<Evidence, "violation" | "liveness" | "interrupted">>;
 
@@ -43,6 +45,7 @@ function judged({
   moments = [],
   leaderSpans = [],
   pulledUs,
+  pressedUs,
   failure = null,
   ...rest
 }: Given) {
@@ -63,7 +66,12 @@ function judged({
             ["pi-3", []],
           ],
     ),
-    faults: pulledUs === undefined ? [] : [{ fault: { kind: "hand" }, targets: ["pi-2"], fromUs, toUs }],
+    faults: [
+      ...(pulledUs === undefined ? [] : [{ fault: { kind: "hand" }, targets: ["pi-2"], fromUs, toUs } as const]),
+      ...(pressedUs === undefined
+        ? []
+        : [{ fault: { kind: "hand", byPanel: true }, targets: ["pi-1"], fromUs: pressedUs, toUs: endUs } as const]),
+    ],
     moments,
     leaderSpans,
     catchUps: [],
@@ -190,6 +198,12 @@ describe("available", () => {
     expect(verdictOn(given)).toBe("invalid");
     expect(verdictOn({ ...given, pulledUs: [1_500_000, 4_000_000] })).toBe("unknown");
     expect(verdictOn({ ...given, pulledUs: [3_000_000, 4_000_000] })).toBe("invalid");
+  });
+
+  it("given a button of the panel, then only a press between the fault and its deadline excuses a late answer", () => {
+    const given = { expect: ["available within 1s of fault"], history: writesAt(1, 5_000), moments: [faultAt(1_000)] };
+    const verdicts = [500, 1_500, 2_500].map((atMs) => verdictOn({ ...given, pressedUs: atMs * ms }));
+    expect(verdicts).toEqual(["invalid", "unknown", "invalid"]);
   });
 
   it("given a cable that a person pulled, then the deadline counts from when that was observed", () => {
