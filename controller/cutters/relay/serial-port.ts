@@ -27,8 +27,7 @@ const closeMsMax = 1_000;
 export async function connectSerial(path: string, baudRate: number): Promise<SerialConnection> {
   // In a worker thread the library's native part crashes the whole process.
   if (!isMainThread) throw new CutterFailure("Serial ports can only be used in the main thread of a process.");
-  const exists = await stat(path).catch(() => null);
-  if (exists === null) throw new CutterFailure(`There is no serial port ${path}. ${await explainMissingPort()}`);
+  if (await isMissing(path)) throw new CutterFailure(`There is no serial port ${path}. ${await explainMissingPort()}`);
   const SerialPort = await loadSerialPort().catch((error) => {
     throw new CutterFailure(messageOf(error));
   });
@@ -98,6 +97,11 @@ export function ask<Answer>(
     if (signal.aborted) giveUp();
     else send();
   }).finally(() => done.abort());
+}
+
+/** The ports of Windows, such as COM3, are not files: only opening one shows that it is missing. */
+async function isMissing(path: string): Promise<boolean> {
+  return !/^COM\d+$/i.test(path) && (await stat(path).catch(() => null)) === null;
 }
 
 async function explainMissingPort(): Promise<string> {
