@@ -51,21 +51,18 @@ function judged({
 }: Given) {
   const [fromUs = 0, toUs = 0] = pulledUs ?? [];
   const lane = { fromUs, toUs, state: "follower", term: 1, isCutOff: true } as const;
+  const away = pulledUs === undefined ? [] : [lane];
   const chronicle: Chronicle = {
     bench,
     endUs,
     waits: [],
     outages: [],
     failure,
-    lanes: new Map(
-      pulledUs === undefined
-        ? []
-        : [
-            ["pi-1", [lane]],
-            ["pi-2", [lane]],
-            ["pi-3", []],
-          ],
-    ),
+    lanes: new Map([
+      ["pi-1", away],
+      ["pi-2", away],
+      ["pi-3", []],
+    ]),
     faults: [
       ...(pulledUs === undefined ? [] : [{ fault: { kind: "hand" }, targets: ["pi-2"], fromUs, toUs } as const]),
       ...(pressedUs === undefined
