@@ -28,12 +28,23 @@ it.each([
   expect(parseDurationUs(text)).toBe(us);
 });
 
-it.each(["", "5", "s", "1e3s", "-5s", "1.s", "five seconds", "1,500ms", "1 500ms", "1m30", "5s 5s", "1s2m", "5 months"])(
-  "%j is not a duration",
-  (text) => {
-    expect(isDuration(text)).toBe(false);
-  },
-);
+it.each([
+  "",
+  "5",
+  "s",
+  "1e3s",
+  "-5s",
+  "1.s",
+  "five seconds",
+  "1,500ms",
+  "1 500ms",
+  "1m30",
+  "5s 5s",
+  "1s2m",
+  "5 months",
+])("%j is not a duration", (text) => {
+  expect(isDuration(text)).toBe(false);
+});
 
 it("a formatted duration parses to the same duration", () => {
   fc.assert(
