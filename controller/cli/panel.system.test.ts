@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
-import { headline, lacksBrowser, launchBrowser, visit } from "../../test/browser.fixture.ts";
+import { lacksBrowser, launchBrowser, visit } from "../../test/browser.fixture.ts";
 import { lacks } from "../../test/parts.fixture.ts";
 import { startLocalBench } from "../benches/local/local-bench.ts";
 import { plugInPanel } from "../benches/panel/panel.fixture.ts";
@@ -69,7 +69,9 @@ describe.skipIf((firmata === null && !process.env["CI"]) || lacks(...simavrParts
       await uno.press(leader, panel.printed(`${leader} is connected again.`));
 
       uno.chip.command("turn 1100");
-      await headline(page, "20 % of the messages are lost").waitFor();
+      // The headline soon moves on to the next event. The story keeps them all.
+      await page.getByRole("heading", { level: 1 }).getByRole("button").click();
+      await page.getByRole("listitem").getByText("20 % of the messages are lost").waitFor();
       uno.chip.command("turn 5000");
       await panel.until("90 % of the packets are lost.");
       await expect.poll(uno.degrees).toBeLessThan(2);
