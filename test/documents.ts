@@ -116,6 +116,7 @@ export const hardwareCommands: ReadonlySet<string> = new Set([
   "npx adrift flash pi-1 --drive /dev/sdb",
   "npx adrift identify pi-3 --bench bench.yaml",
   "npx adrift doctor",
+  "npx adrift doctor --try-cut",
   "npx adrift panel",
   "npx adrift panel --bench rack:bench.yaml",
   "npx adrift deploy --bench bench.yaml",

@@ -1,8 +1,10 @@
+import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
+import { builtCommand } from "../../command.fixture.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
 import { FakeRouter } from "../../cutters/switch/routeros.fixture.ts";
 import { type AgentTable, TestAgent } from "../../cutters/switch/snmp-agent.fixture.ts";
@@ -12,6 +14,7 @@ import { examine } from "./examine.ts";
 import { trialCuts } from "./switch-power.ts";
 import { probeSwitch } from "./switch-probe.ts";
 
+const command = await builtCommand();
 const [up, down] = [1, 2];
 const [searching, delivering] = [2, 3];
 
@@ -50,6 +53,7 @@ cutters: [{ name: ports, driver: switch, switch: switch, ${management} }]
 powerSources: [{ name: poe, driver: poe, ${management} }]
 cutter: ports
 `;
+    writeFileSync(join(folder, "bench.yaml"), text);
     return { bench: parseBench(text, "bench.yaml"), folder, ledgerFolder: join(folder, "ledger"), version: "0" };
   }
   const declared = 'power: "poe:49"';
@@ -106,6 +110,17 @@ cutter: ports
     expect(await examined).toMatchObject([
       { findings: [{ condition: "wrong", what: expect.stringContaining("crash") }] },
     ]);
+    expect(portState()).toBe(up);
+  });
+
+  it("given adrift doctor --try-cut, then it cuts the port, heals it, and prints the result", async () => {
+    rack();
+    const options = { cwd: folder, env: { ...process.env, XDG_STATE_HOME: folder } };
+    const printed = new Promise((resolve) => {
+      execFile(process.execPath, [command, "doctor", "--try-cut"], options, (_error, out) => resolve(out));
+    });
+    await expect.poll(portState).toBe(down);
+    expect(await printed).toContain("pi-1 kept its power during a cut");
     expect(portState()).toBe(up);
   });
 
