@@ -50,13 +50,13 @@ const withoutRareParts = {
     onLoad({ filter: fileFilter("controller/planner/solve.ts") }, () => ({
       contents: "export const solve = () => null;",
     }));
-    onLoad({ filter: fileFilter("sim/coordination/coordination.ts") }, () => ({
+    onLoad({ filter: fileFilter("sim/services/coordination/coordination.ts") }, () => ({
       contents: "export class Coordination {}",
     }));
-    onLoad({ filter: fileFilter("sim/applications/application-client.ts") }, () => {
+    onLoad({ filter: fileFilter("sim/services/coordination/applications/application-client.ts") }, () => {
       return { contents: "export class ApplicationClient {}" };
     });
-    onLoad({ filter: fileFilter("sim/coordination/tree-recorder.ts") }, () => {
+    onLoad({ filter: fileFilter("sim/services/coordination/tree-recorder.ts") }, () => {
       return { contents: "export class TreeRecorder { extend(observer) { return observer; } }" };
     });
     onLoad({ filter: fileFilter("controller/analysis/coordination.ts") }, () => {
@@ -68,7 +68,7 @@ const withoutRareParts = {
     onLoad({ filter: fileFilter("device/gateway/zookeeper/watches.ts") }, () => ({
       contents: "export class Watches {} export const watchTypes = {};",
     }));
-    onLoad({ filter: fileFilter("sim/limit-watch.ts") }, () => {
+    onLoad({ filter: fileFilter("sim/checks/limit-watch.ts") }, () => {
       return { contents: "export class LimitWatch { replied() {} sent() {} applied() {} }" };
     });
     onLoad({ filter: fileFilter("controller/experiment/slow-hardware.ts") }, () => ({

@@ -5,7 +5,7 @@ import type { KeyValueOperation } from "../device/client/key-value-call.ts";
 import type { BoardStatus, BoardTime, FlightRecord } from "../device/transport/envelope.ts";
 import type { PeerMessage } from "../device/transport/protocol.ts";
 import type { Bench } from "../hardware/bench.ts";
-import type { Workload } from "../sim/workload.ts";
+import type { Workload } from "../sim/cluster/workload.ts";
 import type { BenchAction } from "./bench-action.ts";
 import { UserError } from "./shell.ts";
 

@@ -26,16 +26,16 @@ import type { CallOutcome } from "../device/client/client.ts";
 import type { KeyValueOperation } from "../device/client/key-value-call.ts";
 import type { Json } from "../device/json.ts";
 import type { Status } from "../device/replica/host.ts";
-import { BreakableBench, ScenarioFailure } from "./harness-faults.ts";
-import { currentOptions, type SimulateOptions } from "./harness-former.ts";
-import { type Duration, durationUs, worldSettings } from "./harness-settings.ts";
-import { agree, areMembers, describe, isReady, type LoggedEntry, logOf } from "./harness-views.ts";
-import type { HistoryEvent } from "./history.ts";
-import type { SimBoard } from "./sim-board.ts";
-import { World } from "./world.ts";
+import { BreakableBench, ScenarioFailure } from "./cluster/harness-faults.ts";
+import { currentOptions, type SimulateOptions } from "./cluster/harness-former.ts";
+import { type Duration, durationUs, worldSettings } from "./cluster/harness-settings.ts";
+import { agree, areMembers, describe, isReady, type LoggedEntry, logOf } from "./cluster/harness-views.ts";
+import type { HistoryEvent } from "./cluster/history.ts";
+import type { SimBoard } from "./cluster/sim-board.ts";
+import { World } from "./cluster/world.ts";
 
-export type { NoiseSettings } from "./harness-faults.ts";
-export { ScenarioFailure } from "./harness-faults.ts";
+export type { NoiseSettings } from "./cluster/harness-faults.ts";
+export { ScenarioFailure } from "./cluster/harness-faults.ts";
 export type { CallOutcome, Duration, HistoryEvent, KeyValueOperation, LoggedEntry, SimulateOptions, Status };
 
 /** Creates a simulated bench and starts all its boards. */

@@ -7,7 +7,7 @@ import type { Rules } from "../device/raft/index.ts";
 import type { MemberRules } from "../device/replica/members.ts";
 import { correctRules } from "../device/replica/settings.ts";
 import type { UpkeepRules } from "../device/replica/upkeep.ts";
-import { type ResourceRules, resourceRules } from "./coordination/locks.ts";
+import { type ResourceRules, resourceRules } from "./services/coordination/locks.ts";
 
 /** A set of rules; `lawful` is the correct one. */
 export type Laws = {

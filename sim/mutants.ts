@@ -6,7 +6,7 @@
 import { type SessionRules, sessionRules } from "../device/machine/sessions.ts";
 import { type LogIndex, type MemberId, type Rules, rules } from "../device/raft/index.ts";
 import { type MemberRules, memberRules } from "../device/replica/members.ts";
-import { coordinationMutants } from "./coordination/mutants.ts";
+import { coordinationMutants } from "./services/coordination/mutants.ts";
 import { type Laws, lawful, type Mutant } from "./laws.ts";
 
 /** Replaces rules of consensus. */

@@ -46,7 +46,7 @@ describe("the documents agree with the code", () => {
     const checked = ["device/raft", "device/replica"].flatMap((folder) => namesIn(folder, pattern));
     expect(firstCells(onBoards, "invariant")).toEqual(checked.sort());
     const inWorld = namesIn("sim", /(?:report\(\s*|invariant: )"([^"]+)"/g);
-    const ofClients = namesIn("sim/coordination", /(?:report|wrong)\(\s*"([^"]+)"/g);
+    const ofClients = namesIn("sim/services/coordination", /(?:report|wrong)\(\s*"([^"]+)"/g);
     const ofCores = namesIn("sim/hostile", /report\(\s*"([^"]+)"/g);
     expect(firstCells(inTheWorld, "invariant")).toEqual([...new Set([...inWorld, ...ofClients, ...ofCores])].sort());
     expect(firstCells(inTheWorld, "demand")).toEqual(namesIn("sim", /demand: "([^"]+)"/g));

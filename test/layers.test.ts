@@ -86,7 +86,7 @@ const targets = [
   "device/board/board.ts",
   "device/spelling/words.ts",
   "hardware/bench.ts",
-  "sim/world.ts",
+  "sim/cluster/world.ts",
   ...controllerRooms.map((room) => `${room}/any.ts`),
 ];
 

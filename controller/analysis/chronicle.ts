@@ -4,7 +4,7 @@
 
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import type { LockEvent } from "../../sim/applications/application.ts";
+import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
 import type { Pair } from "../experiment/fault-injector.ts";
 import type { Moment } from "../experiment/file/expectations.ts";
 import type { Fault } from "../experiment/model.ts";

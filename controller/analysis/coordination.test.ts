@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { LockChange } from "../../sim/applications/lock-belief.ts";
-import type { SessionChange } from "../../sim/coordination/events.ts";
+import type { LockChange } from "../../sim/services/coordination/applications/lock-belief.ts";
+import type { SessionChange } from "../../sim/services/coordination/events.ts";
 import { beliefAt, type CoordinationEvent, CoordinationState, withoutPast } from "./coordination.ts";
 
 const second = 1_000_000;

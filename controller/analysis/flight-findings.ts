@@ -1,6 +1,6 @@
 /** What the records of real boards show about a run. */
 
-import type { Violation } from "../../sim/violation.ts";
+import type { Violation } from "../../sim/checks/violation.ts";
 import type { Death } from "../bench.ts";
 import type { RunEvent } from "../experiment/run-result.ts";
 

@@ -1,6 +1,6 @@
 /** Which clients relied on a lock, and when. */
 
-import type { LockEvent } from "../../sim/applications/application.ts";
+import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
 import { seconds } from "../words.ts";
 
 /** A period in which a client relied on a lock. */

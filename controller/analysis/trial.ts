@@ -1,7 +1,7 @@
 /** Judges a trial of a learner's nodes, and finds the messages that explain what went wrong. */
 
 import { stringifyExact } from "../../device/node/exact-json.ts";
-import type { Flight } from "../../sim/nodes.ts";
+import type { Flight } from "../../sim/nodes/nodes.ts";
 import { broken, type Call, type Judged, kept, keyOf } from "../check/calls.ts";
 import type { VerdictName } from "../check/check.ts";
 import type { TrialResult } from "../workload/trial-result.ts";

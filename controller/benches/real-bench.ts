@@ -4,7 +4,7 @@
  */
 
 import { type Bench, type Cable, cablesPulledByHand } from "../../hardware/bench.ts";
-import type { CutDirection } from "../../sim/network-types.ts";
+import type { CutDirection } from "../../sim/network/network-types.ts";
 import type { Death, ExperimentBench, RealKind } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { RackAccess } from "../cluster/access.ts";

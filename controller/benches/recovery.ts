@@ -3,7 +3,7 @@
  * reach the same log. The simulator requires the same.
  */
 
-import { agreementWithinUs, type LivenessFailure, serviceWithinUs } from "../../sim/liveness.ts";
+import { agreementWithinUs, type LivenessFailure, serviceWithinUs } from "../../sim/checks/liveness.ts";
 import type { ExperimentBench } from "../bench.ts";
 import { type BoardStatuses, describe, isAgreed } from "../cluster/agreement.ts";
 import { type Time, waitUntil } from "./time.ts";

@@ -1,7 +1,7 @@
 /** All clients of a run in real time. */
 
-import { holderAmong } from "../../sim/applications/applications.ts";
-import { boardOfClient } from "../../sim/applications/settings.ts";
+import { holderAmong } from "../../sim/services/coordination/applications/applications.ts";
+import { boardOfClient } from "../../sim/services/coordination/applications/settings.ts";
 import {
   type BenchClient,
   BenchFailure,

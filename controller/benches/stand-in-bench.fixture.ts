@@ -2,8 +2,8 @@
 
 import { replicaOptionsOf } from "../../device/board/configuration/replica-options.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import { World } from "../../sim/world.ts";
-import type { WorldEvent } from "../../sim/world-settings.ts";
+import { World } from "../../sim/cluster/world.ts";
+import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
 import type { BenchWatcher, BoardRecord, Death, ExperimentBench } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { Experiment } from "../experiment/model.ts";

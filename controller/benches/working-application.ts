@@ -2,9 +2,9 @@
 
 import type { Random } from "../../device/random.ts";
 import type { NodeName } from "../../hardware/bench.ts";
-import { Application, type ApplicationNote } from "../../sim/applications/application.ts";
-import type { RecordEvent } from "../../sim/applications/operation-recorder.ts";
-import type { ApplicationSettings } from "../../sim/applications/settings.ts";
+import { Application, type ApplicationNote } from "../../sim/services/coordination/applications/application.ts";
+import type { RecordEvent } from "../../sim/services/coordination/applications/operation-recorder.ts";
+import type { ApplicationSettings } from "../../sim/services/coordination/applications/settings.ts";
 import type { CallingClient } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { Time } from "./time.ts";

@@ -3,8 +3,8 @@
 import type { CallOutcome } from "../../device/client/client.ts";
 import type { KeyValueOperation } from "../../device/client/key-value-call.ts";
 import type { Random } from "../../device/random.ts";
-import type { HistoryEvent } from "../../sim/history.ts";
-import { OperationSource } from "../../sim/workload.ts";
+import type { HistoryEvent } from "../../sim/cluster/history.ts";
+import { OperationSource } from "../../sim/cluster/workload.ts";
 import type { BenchClient, ExperimentWorkload } from "../bench.ts";
 import type { Time } from "./time.ts";
 

@@ -12,7 +12,7 @@ import {
 } from "../../device/algorithms/broadcast/index.ts";
 import type { Json } from "../../device/json.ts";
 import type { Node, Program } from "../../device/node/index.ts";
-import { findSmallestFailure, type Place } from "../../sim/surprises.ts";
+import { findSmallestFailure, type Place } from "../../sim/nodes/surprises.ts";
 import { broadcastCase, broadcastJudge } from "./broadcast-cases.ts";
 import type { BroadcastPromise } from "./orders.ts";
 

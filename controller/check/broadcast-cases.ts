@@ -2,7 +2,7 @@
 
 import type { Json } from "../../device/json.ts";
 import type { Body } from "../../device/node/index.ts";
-import type { ClientRequest, Judge, SmallCase } from "../../sim/surprises.ts";
+import type { ClientRequest, Judge, SmallCase } from "../../sim/nodes/surprises.ts";
 import { type BroadcastPromise, checkDeliveries } from "./orders.ts";
 
 /** The case for a promise. Its program must support the workload `broadcast`. */

@@ -3,9 +3,9 @@
 import type { Json } from "../../device/json.ts";
 import type { Program } from "../../device/node/index.ts";
 import { createRandom } from "../../device/random.ts";
-import { type CausalEvent, Causality } from "../../sim/causality.ts";
-import { hostOf } from "../../sim/node-host.ts";
-import { NodeWorld } from "../../sim/nodes.ts";
+import { type CausalEvent, Causality } from "../../sim/nodes/causality.ts";
+import { hostOf } from "../../sim/nodes/node-host.ts";
+import { NodeWorld } from "../../sim/nodes/nodes.ts";
 
 /** The promises of clocks, from weak to strong. */
 export const clockPromises = {

@@ -2,7 +2,7 @@ import { describe, expect, inject, test } from "vitest";
 import { asNode, reliable } from "../../device/algorithms/broadcast/index.ts";
 import { bracha, consistent } from "../../device/algorithms/byzantine/index.ts";
 import type { Json } from "../../device/json.ts";
-import { findLie, type HonestViews, type LyingCase } from "../../sim/lies.ts";
+import { findLie, type HonestViews, type LyingCase } from "../../sim/nodes/lies.ts";
 
 function deliveredBy(views: HonestViews): string[] {
   return Array.from(views.values(), ({ messages }) => JSON.stringify(messages));

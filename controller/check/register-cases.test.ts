@@ -3,9 +3,9 @@ import { asNode, atomicRegister, majorityRegister, type Register } from "../../d
 import type { Json } from "../../device/json.ts";
 import type { Node } from "../../device/node/index.ts";
 import type { Random } from "../../device/random.ts";
-import { hostOf } from "../../sim/node-host.ts";
-import { NodeWorld } from "../../sim/nodes.ts";
-import { findSmallestFailure, momentsOf, type SmallCase } from "../../sim/surprises.ts";
+import { hostOf } from "../../sim/nodes/node-host.ts";
+import { NodeWorld } from "../../sim/nodes/nodes.ts";
+import { findSmallestFailure, momentsOf, type SmallCase } from "../../sim/nodes/surprises.ts";
 import { registerNarrator } from "../report/register-narrator.ts";
 import { surpriseStory } from "../report/surprise-story.ts";
 import { type RegisterPromise, registerCase, registerJudge } from "./register-cases.ts";

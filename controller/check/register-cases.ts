@@ -1,7 +1,7 @@
 /** The small case that shows whether a register keeps its promise. */
 
 import type { Json } from "../../device/json.ts";
-import type { Call, ClientRequest, Judge, SmallCase, SmallRun } from "../../sim/surprises.ts";
+import type { Call, ClientRequest, Judge, SmallCase, SmallRun } from "../../sim/nodes/surprises.ts";
 import { checkHistory } from "./check.ts";
 import type { HistoryEvent } from "./history.ts";
 

@@ -2,7 +2,7 @@
 
 import { InvalidArgumentError } from "commander";
 import { characterAdvice, plainWord } from "../../device/spelling/words.ts";
-import { parseDurationUs } from "../../sim/duration.ts";
+import { parseDurationUs } from "../../sim/kernel/duration.ts";
 
 /** The limit of seeds in experiment files, too. */
 const seedMax = 4_294_967_295;

@@ -4,8 +4,8 @@ import { createMachineHost } from "../../device/machine/host.ts";
 import { createMachines } from "../../device/machine/machines.ts";
 import type { Entry } from "../../device/raft/types.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
-import type { SessionEvent, TreeEvent } from "../../sim/coordination/events.ts";
-import { TreeRecorder } from "../../sim/coordination/tree-recorder.ts";
+import type { SessionEvent, TreeEvent } from "../../sim/services/coordination/events.ts";
+import { TreeRecorder } from "../../sim/services/coordination/tree-recorder.ts";
 import type { TreeLostEvent } from "../experiment/run-result.ts";
 
 export type SeenTreeSettings = {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { Cable } from "../../hardware/bench.ts";
-import type { CutDirection } from "../../sim/network-types.ts";
+import type { CutDirection } from "../../sim/network/network-types.ts";
 import { type CircuitState, CutterFailure, type OpenCutter } from "./cutter.ts";
 import { retry } from "./deadline.ts";
 import { LeaseKeeper } from "./leases/lease.ts";

@@ -1,7 +1,7 @@
 /** The interfaces of cutters and power sources, which every driver implements. */
 
 import type { Cable } from "../../hardware/bench.ts";
-import type { CutDirection } from "../../sim/network-types.ts";
+import type { CutDirection } from "../../sim/network/network-types.ts";
 import { BenchFailure } from "../bench.ts";
 import { asOneLine } from "../terminal.ts";
 

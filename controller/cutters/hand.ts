@@ -4,7 +4,7 @@
  */
 
 import type { Cable, Cutter, Port } from "../../hardware/bench.ts";
-import type { CutDirection } from "../../sim/network-types.ts";
+import type { CutDirection } from "../../sim/network/network-types.ts";
 import { type CircuitState, CutterFailure, type CutterIdentity, type OpenCutter } from "./cutter.ts";
 import type { CutterContext } from "./cutter-context.ts";
 

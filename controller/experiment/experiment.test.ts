@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { type Bench, parseBench, YamlFileError } from "../../hardware/bench.ts";
-import { defaultWorkload } from "../../sim/workload.ts";
+import { defaultWorkload } from "../../sim/cluster/workload.ts";
 import { parseExperiment } from "./experiment.ts";
 import { problems } from "./feasibility/problems.ts";
 import { experimentJsonSchema } from "./file/schema.ts";

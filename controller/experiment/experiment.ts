@@ -2,7 +2,7 @@
 
 import { nameOfFile } from "../../device/spelling/words.ts";
 import { type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
-import { parseDurationUs } from "../../sim/duration.ts";
+import { parseDurationUs } from "../../sim/kernel/duration.ts";
 import { adrift } from "../invocation.ts";
 import { type Expectation, parsePromise } from "./file/expectations.ts";
 import { percentToPpm, resolveFaults } from "./file/faults.ts";

@@ -6,7 +6,7 @@
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import { boardOf } from "../../device/replica/identity.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
-import type { WorldEvent } from "../../sim/world-settings.ts";
+import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
 import type { Experiment, ScheduledFault, Trigger, TriggeredSchedule } from "./model.ts";
 import { planOccurrence, type Step } from "./schedule.ts";
 

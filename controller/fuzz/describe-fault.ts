@@ -1,6 +1,6 @@
 /** Describes the faults of a scenario, one line each, for the report on a failing seed. */
 
-import { formatDurationUs } from "../../sim/duration.ts";
+import { formatDurationUs } from "../../sim/kernel/duration.ts";
 import { formatTarget } from "../experiment/file/target.ts";
 import type { Fault, ScheduledFault } from "../experiment/model.ts";
 import { named } from "./random-fault.ts";

@@ -2,7 +2,7 @@
 
 import type { Random } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import type { Differences } from "../../sim/differences.ts";
+import type { Differences } from "../../sim/cluster/differences.ts";
 import { drawWithEnds } from "./ranges.ts";
 
 /** If there is a quota, some boards get a larger or a smaller one. All boards are up to date after `durationUs`. */

@@ -3,7 +3,7 @@
 import type { Json } from "../../device/json.ts";
 import type { Handlers, Node } from "../../device/node/index.ts";
 import type { Random } from "../../device/random.ts";
-import type { SmallCase } from "../../sim/surprises.ts";
+import type { SmallCase } from "../../sim/nodes/surprises.ts";
 import { broadcastCase, broadcastJudge } from "../check/broadcast-cases.ts";
 import type { BroadcastPromise } from "../check/orders.ts";
 import { broadcastNarrator } from "../report/broadcast-narrator.ts";

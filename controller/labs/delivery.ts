@@ -2,7 +2,7 @@
 
 import type { Json } from "../../device/json.ts";
 import type { Body } from "../../device/node/index.ts";
-import type { Moment } from "../../sim/surprises.ts";
+import type { Moment } from "../../sim/nodes/surprises.ts";
 import type { Learner } from "./learner.ts";
 
 /** The messages that a node has delivered. */

@@ -2,7 +2,7 @@
 
 import type { Body, Handlers, Message, Node } from "../../device/node/index.ts";
 import type { Random } from "../../device/random.ts";
-import type { Judge, SmallCase } from "../../sim/surprises.ts";
+import type { Judge, SmallCase } from "../../sim/nodes/surprises.ts";
 import type { Deed, Narrator } from "../report/surprise-story.ts";
 import { count, listed } from "../words.ts";
 import type { Check } from "./check.ts";

@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { FileTooLargeError, readTextFile } from "../../device/board/text-file.ts";
 import { parseBench, YamlFileError } from "../../hardware/bench.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
-import { formatDurationUs } from "../../sim/duration.ts";
+import { formatDurationUs } from "../../sim/kernel/duration.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { problems } from "../experiment/feasibility/problems.ts";
 import { defaultBench, readyBench, readyBenchNames } from "../ready.ts";

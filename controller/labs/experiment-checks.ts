@@ -1,7 +1,7 @@
 /** Checks a learner's experiment: it must show how long no board answers, in the simulator and on a real bench. */
 
 import type { Json } from "../../device/json.ts";
-import { formatDurationUs } from "../../sim/duration.ts";
+import { formatDurationUs } from "../../sim/kernel/duration.ts";
 import type { FaultSpan } from "../analysis/chronicle.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";

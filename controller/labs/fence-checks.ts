@@ -2,7 +2,7 @@
 
 import type { Handlers, Message, Node, Request } from "../../device/node/index.ts";
 import type { Random } from "../../device/random.ts";
-import type { SmallCase, SmallRun, SurpriseKind } from "../../sim/surprises.ts";
+import type { SmallCase, SmallRun, SurpriseKind } from "../../sim/nodes/surprises.ts";
 import type { Deed, Narrator } from "../report/surprise-story.ts";
 import type { Check } from "./check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "./learner.ts";

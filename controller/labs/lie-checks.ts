@@ -4,7 +4,7 @@ import { bestEffort } from "../../device/algorithms/broadcast/index.ts";
 import type { Json } from "../../device/json.ts";
 import type { Program } from "../../device/node/index.ts";
 import { createRandom, type Random } from "../../device/random.ts";
-import { findLie, type HonestViews, type Lie, type LyingCase, viewsAfter } from "../../sim/lies.ts";
+import { findLie, type HonestViews, type Lie, type LyingCase, viewsAfter } from "../../sim/nodes/lies.ts";
 import { count } from "../words.ts";
 import type { Check, Failure } from "./check.ts";
 import { Delivery } from "./delivery.ts";

@@ -4,7 +4,7 @@ import { createCopies } from "../../device/algorithms/register/copies.ts";
 import type { Json } from "../../device/json.ts";
 import type { Handlers, Message, Node } from "../../device/node/index.ts";
 import type { Random } from "../../device/random.ts";
-import type { Call, ClientRequest, SmallCase, SmallRun } from "../../sim/surprises.ts";
+import type { Call, ClientRequest, SmallCase, SmallRun } from "../../sim/nodes/surprises.ts";
 import { type RegisterPromise, readValue, registerCase, registerJudge } from "../check/register-cases.ts";
 import { registerNarrator } from "../report/register-narrator.ts";
 import type { Check } from "./check.ts";

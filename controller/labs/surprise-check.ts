@@ -12,7 +12,7 @@ import {
   runWith,
   type SmallCase,
   type SmallRun,
-} from "../../sim/surprises.ts";
+} from "../../sim/nodes/surprises.ts";
 import { surpriseDrawing } from "../report/surprise-drawing.ts";
 import { type Narrator, searchText, surpriseStory } from "../report/surprise-story.ts";
 import { ordinal } from "../words.ts";

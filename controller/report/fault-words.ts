@@ -1,6 +1,6 @@
 /** Describes faults as labels, and their start and end as sentences. */
 
-import { formatDurationUs } from "../../sim/duration.ts";
+import { formatDurationUs } from "../../sim/kernel/duration.ts";
 import type { FaultSpan } from "../analysis/chronicle.ts";
 import type { Manner } from "../bench-action.ts";
 import { listed } from "../words.ts";

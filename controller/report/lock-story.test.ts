@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
-import type { LockChange } from "../../sim/applications/lock-belief.ts";
+import type { LockChange } from "../../sim/services/coordination/applications/lock-belief.ts";
 import { lawful } from "../../sim/laws.ts";
 import { mutantNamed } from "../../sim/mutants.ts";
 import { Chronicler } from "../analysis/chronicler.ts";

@@ -3,7 +3,7 @@
  * clients woke up when it was free. Clients that only take turns share a line.
  */
 
-import type { LockEvent } from "../../sim/applications/application.ts";
+import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
 import type { Chronicle } from "../analysis/chronicle.ts";
 import { count, listed } from "../words.ts";
 import { sessionStoryOf } from "./session-story.ts";

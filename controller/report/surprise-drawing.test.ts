@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { asNode, bestEffort, fifo } from "../../device/algorithms/broadcast/index.ts";
 import type { Program } from "../../device/node/index.ts";
-import { findSmallestFailure, momentsOf } from "../../sim/surprises.ts";
+import { findSmallestFailure, momentsOf } from "../../sim/nodes/surprises.ts";
 import { broadcastCase, broadcastJudge } from "../check/broadcast-cases.ts";
 import type { BroadcastPromise } from "../check/orders.ts";
 import { broadcastNarrator } from "./broadcast-narrator.ts";

@@ -1,7 +1,7 @@
 /** Lays out a small run as a picture: a row for each node, messages between them, and the numbers of the story's sentences. */
 
-import type { Flight } from "../../sim/nodes.ts";
-import type { Moment, SmallRun } from "../../sim/surprises.ts";
+import type { Flight } from "../../sim/nodes/nodes.ts";
+import type { Moment, SmallRun } from "../../sim/nodes/surprises.ts";
 import { type Narrator, stepOf } from "./surprise-story.ts";
 
 /** A picture in pixels. Time goes from left to right, and each moment is as wide as what is written there. */

@@ -12,7 +12,7 @@
  */
 
 import type { Body, Message } from "../../device/node/index.ts";
-import type { Call, Moment, Place, Search, SmallRun } from "../../sim/surprises.ts";
+import type { Call, Moment, Place, Search, SmallRun } from "../../sim/nodes/surprises.ts";
 import { capitalized, count, listed, ordinal } from "../words.ts";
 
 /** The wording for one kind of case. */

@@ -1,6 +1,6 @@
 /** The statistics of a trial, and the caveats about its result. */
 
-import type { Flight } from "../../sim/nodes.ts";
+import type { Flight } from "../../sim/nodes/nodes.ts";
 import type { JudgedTrial } from "../analysis/trial.ts";
 import { quantilesOf, type TrialCosts } from "../analysis/trial-costs.ts";
 import { count, grouped } from "../words.ts";

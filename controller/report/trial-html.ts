@@ -1,7 +1,7 @@
 /** Renders the result of a trial as a single HTML page. */
 
 import { readFileSync } from "node:fs";
-import type { Flight } from "../../sim/nodes.ts";
+import type { Flight } from "../../sim/nodes/nodes.ts";
 import { lossReasons } from "../analysis/trial.ts";
 import { isClient, type Quantiles } from "../analysis/trial-costs.ts";
 import { grouped, seconds } from "../words.ts";

@@ -3,7 +3,7 @@
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Body } from "../../device/node/message.ts";
 import { printable } from "../../device/printable.ts";
-import type { Flight } from "../../sim/nodes.ts";
+import type { Flight } from "../../sim/nodes/nodes.ts";
 import { lossReasons } from "../analysis/trial.ts";
 import type { Quantiles } from "../analysis/trial-costs.ts";
 import { count, seconds } from "../words.ts";

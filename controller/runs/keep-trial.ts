@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../device/errors.ts";
 import { stringifyExact } from "../../device/node/exact-json.ts";
-import type { HistoryEvent } from "../../sim/history.ts";
+import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import type { TextFile } from "../ready.ts";
 import { trialDocument } from "../report/trial-document.ts";
 import type { ReportedTrial } from "../report/trial-figures.ts";

@@ -3,10 +3,10 @@
 import { realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
-import type { HistoryEvent } from "../../sim/history.ts";
+import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import { lawful } from "../../sim/laws.ts";
 import { mutantNamed } from "../../sim/mutants.ts";
-import { createNetworkCounters } from "../../sim/network-types.ts";
+import { createNetworkCounters } from "../../sim/network/network-types.ts";
 import type { Judgement } from "../analysis/judge.ts";
 import { forEmulatedBoards } from "../benches/qemu/emulation.ts";
 import { commandText } from "../command-text.ts";

@@ -1,8 +1,8 @@
 /** Repeats one node of a stored trial alone: it receives the same messages, and what it prints is compared. */
 
 import type { Message, Turn } from "../../device/node/index.ts";
-import type { Death } from "../../sim/node-host.ts";
-import type { Flight, NodeEvent } from "../../sim/nodes.ts";
+import type { Death } from "../../sim/nodes/node-host.ts";
+import type { Flight, NodeEvent } from "../../sim/nodes/nodes.ts";
 import { messageIds } from "../benches/programs/message-ids.ts";
 import { type HostTools, ProcessHost } from "../benches/programs/process-host.ts";
 import type { ProgramCommand } from "../benches/programs/program-process.ts";

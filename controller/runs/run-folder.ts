@@ -21,7 +21,7 @@ import { platform } from "../../device/board/platform.ts";
 import { readTextFile, textFileBytesMax } from "../../device/board/text-file.ts";
 import { errorCode, messageOf } from "../../device/errors.ts";
 import { parseExact } from "../../device/node/exact-json.ts";
-import type { HistoryEvent } from "../../sim/history.ts";
+import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import type { RealRecord, RunEvent, RunRecord, SimulatedRecord } from "../experiment/run-result.ts";
 import { adrift } from "../invocation.ts";
 import type { TextFile } from "../ready.ts";

@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringifyExact } from "../../device/node/exact-json.ts";
-import type { MessageLog } from "../../sim/nodes.ts";
+import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { judgeTrial, type TrialDemands } from "../analysis/trial.ts";
 import { measureTrial } from "../analysis/trial-costs.ts";
 import { Warden } from "../benches/local/warden.ts";

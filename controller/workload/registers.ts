@@ -2,7 +2,7 @@
 
 import type { Json } from "../../device/json.ts";
 import { errorCodes } from "../../device/node/message.ts";
-import type { HistoryEvent } from "../../sim/history.ts";
+import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import { broken, type Call } from "../check/calls.ts";
 import { checkHistory } from "../check/check.ts";
 import type { Workload } from "./workload.ts";

@@ -1,6 +1,6 @@
 /** What a trial of a learner's nodes recorded. */
 
-import type { NodeEvent } from "../../sim/nodes.ts";
+import type { NodeEvent } from "../../sim/nodes/nodes.ts";
 import type { Call } from "../check/calls.ts";
 
 /** The faults that `--nemesis` accepts. */

@@ -1,7 +1,7 @@
 /** Checks terms, votes and elections (§3.4, §3.6.1) against the boards' true logs and disks. */
 
 import type { MemberId, Message, Term } from "../../device/raft/index.ts";
-import { isQuorum } from "../quorum.ts";
+import { isQuorum } from "../checks/quorum.ts";
 import type { Board, Process, View } from "./board.ts";
 import { report } from "./broken.ts";
 import { endOf, type Prefix } from "./prefix.ts";

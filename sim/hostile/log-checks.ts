@@ -1,7 +1,7 @@
 /** Checks logs, commitment and acknowledgements (Figure 3.2) against all logs and disks. */
 
 import type { AppendAccepted, Entry, LogIndex, MemberId, Term } from "../../device/raft/index.ts";
-import { isQuorum } from "../quorum.ts";
+import { isQuorum } from "../checks/quorum.ts";
 import type { Board, View } from "./board.ts";
 import { report } from "./broken.ts";
 import { checkChange } from "./member-checks.ts";

@@ -1,7 +1,7 @@
 /** Checks the changes of members that leaders append (§4). */
 
 import type { Configuration, Entry, LogIndex, MemberId, Target } from "../../device/raft/index.ts";
-import { checkMemberChange } from "../member-change-checks.ts";
+import { checkMemberChange } from "../checks/member-change-checks.ts";
 import { report } from "./broken.ts";
 import { type Prefix, upTo } from "./prefix.ts";
 

@@ -1,7 +1,7 @@
 /** Checks linearizable reads (§6.4) by the order of steps, without clocks. */
 
 import type { LogIndex, MemberId, Message, ReadId, ReadResult } from "../../device/raft/index.ts";
-import { isQuorum } from "../quorum.ts";
+import { isQuorum } from "../checks/quorum.ts";
 import type { Board, Process, Sent } from "./board.ts";
 import { report } from "./broken.ts";
 import type { Prefix } from "./prefix.ts";

@@ -3,7 +3,7 @@
  * rest, serve requests, and then pass one more trial.
  */
 
-import { isQuorum } from "../quorum.ts";
+import { isQuorum } from "../checks/quorum.ts";
 import type { Board } from "./board.ts";
 import { report } from "./broken.ts";
 import type { HostileCluster } from "./cluster.ts";

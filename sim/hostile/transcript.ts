@@ -8,7 +8,7 @@ import {
   describeSave,
 } from "../../device/raft/describe.ts";
 import type { Effects, MemberId, Message, Rules } from "../../device/raft/index.ts";
-import { formatDurationUs } from "../duration.ts";
+import { formatDurationUs } from "../kernel/duration.ts";
 import { type Outcome, runSchedule } from "./run.ts";
 import type { Schedule, Step } from "./steps.ts";
 

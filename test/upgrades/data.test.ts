@@ -8,8 +8,8 @@ import type { Snapshot } from "../../device/raft/index.ts";
 import { createRandom } from "../../device/random.ts";
 import { open } from "../../device/replica/opening.ts";
 import type { Recovered, Storage } from "../../device/storage/index.ts";
-import { goodDiskTiming, SimDisk } from "../../sim/disk.ts";
-import { EventQueue } from "../../sim/queue.ts";
+import { goodDiskTiming, SimDisk } from "../../sim/kernel/disk.ts";
+import { EventQueue } from "../../sim/kernel/queue.ts";
 import { ballast, type ReleaseName, readStored, releases } from "./stored.fixture.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];

@@ -3,7 +3,7 @@
 import { findWord } from "../../../device/spelling/words.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
-import type { CutDirection } from "../../../sim/network-types.ts";
+import type { CutDirection } from "../../../sim/network/network-types.ts";
 import type { ClusterView } from "../../bench.ts";
 import { parseTarget } from "../../experiment/file/target.ts";
 import { followersIn } from "../../experiment/resolve.ts";

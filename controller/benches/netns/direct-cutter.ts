@@ -1,7 +1,7 @@
 /** Cuts cables between two machines without a switch, by taking down the interface at their first end. */
 
 import type { Cable } from "../../../hardware/bench.ts";
-import type { CutDirection } from "../../../sim/network-types.ts";
+import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { type CircuitState, CutterFailure, type CutterIdentity, type OpenCutter } from "../../cutters/cutter.ts";
 import type { Network } from "./network.ts";
 import type { NetworkPlan, PlannedEnd } from "./plan-network.ts";

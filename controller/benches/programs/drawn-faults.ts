@@ -1,7 +1,7 @@
 /** Carries out random faults on learners' nodes: one at a time, with a quiet interval after each. */
 
 import type { Random } from "../../../device/random.ts";
-import type { NodeWorld } from "../../../sim/nodes.ts";
+import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { NodeFault } from "../../workload/trial-result.ts";
 import { type DrawnFault, drawFault } from "./faults.ts";
 import type { FaultListener } from "./scheduled-faults.ts";

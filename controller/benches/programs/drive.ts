@@ -2,7 +2,7 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
-import type { Host, HostStart } from "../../../sim/node-host.ts";
+import type { Host, HostStart } from "../../../sim/nodes/node-host.ts";
 import { guarded, Interrupted } from "./guarded.ts";
 import { Trial } from "./trial.ts";
 import { type HostListener, NodeFailure, OutsideWorld, type TrialSettings } from "./trial-types.ts";

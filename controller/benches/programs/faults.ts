@@ -2,7 +2,7 @@
 
 import type { Random } from "../../../device/random.ts";
 import type { Bench, Cable } from "../../../hardware/model.ts";
-import type { CutDirection } from "../../../sim/network-types.ts";
+import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { type Manner, manners } from "../../bench-action.ts";
 import { lies } from "../../report/fault-words.ts";
 import { listed } from "../../words.ts";

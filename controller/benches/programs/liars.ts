@@ -3,7 +3,7 @@
 import type { Json } from "../../../device/json.ts";
 import { ExactNumber } from "../../../device/node/exact-json.ts";
 import type { Body } from "../../../device/node/message.ts";
-import type { Flight } from "../../../sim/nodes.ts";
+import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Manner } from "../../bench-action.ts";
 
 /** Added to a true value to make a lie. It is large, so that a lie never equals a value that a client sent. */

@@ -1,7 +1,7 @@
 /** The load of a trial: requests at random times while faults happen, and final requests to all nodes afterwards. */
 
 import type { Random } from "../../../device/random.ts";
-import type { NodeWorld } from "../../../sim/nodes.ts";
+import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { type Call, keyOf } from "../../check/calls.ts";
 import type { Requests } from "../../workload/workload.ts";
 import type { Clients } from "./clients.ts";

@@ -1,7 +1,7 @@
 /** The benches of learners' nodes. Nodes send to each other directly, and the simulator cuts any cable. */
 
 import type { Bench } from "../../../hardware/model.ts";
-import { meshOf } from "../../../sim/nodes.ts";
+import { meshOf } from "../../../sim/nodes/nodes.ts";
 
 const cutter = { name: "virtual", driver: "virtual" } as const;
 

@@ -2,7 +2,7 @@
 
 import { ExactNumber, parseExact, stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body, Message, Turn } from "../../../device/node/index.ts";
-import type { Death, Host, HostStart, TurnInput } from "../../../sim/node-host.ts";
+import type { Death, Host, HostStart, TurnInput } from "../../../sim/nodes/node-host.ts";
 import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
 import { parseMessage } from "./parse-message.ts";

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Program } from "../../../device/node/index.ts";
-import { hostOf } from "../../../sim/node-host.ts";
+import { hostOf } from "../../../sim/nodes/node-host.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
 import { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";

@@ -2,7 +2,7 @@
 
 import type { Random } from "../../../device/random.ts";
 import type { Bench } from "../../../hardware/model.ts";
-import type { NodeWorld } from "../../../sim/nodes.ts";
+import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { BenchAction, Manner, NoiseSettings } from "../../bench-action.ts";
 import { createFaultInjector, type FaultInjector } from "../../experiment/fault-injector.ts";
 import type { Step } from "../../experiment/schedule.ts";

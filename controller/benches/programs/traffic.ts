@@ -2,7 +2,7 @@
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Random } from "../../../device/random.ts";
-import type { Flight, NodeWorld } from "../../../sim/nodes.ts";
+import type { Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { NoiseSettings } from "../../bench-action.ts";
 import type { Liars } from "./liars.ts";
 import { NodeFailure, type TrialSettings } from "./trial-types.ts";

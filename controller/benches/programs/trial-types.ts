@@ -2,7 +2,7 @@
 
 import type { Message } from "../../../device/node/message.ts";
 import type { Bench } from "../../../hardware/model.ts";
-import type { MessageLog } from "../../../sim/nodes.ts";
+import type { MessageLog } from "../../../sim/nodes/nodes.ts";
 import type { Step } from "../../experiment/schedule.ts";
 import type { NodeFaultKind } from "../../workload/trial-result.ts";
 import type { Workload, WorkloadSettings } from "../../workload/workload.ts";

@@ -3,9 +3,9 @@
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
-import type { StartNode } from "../../../sim/node-host.ts";
-import { NodeWorld } from "../../../sim/nodes.ts";
-import { createServices } from "../../../sim/services.ts";
+import type { StartNode } from "../../../sim/nodes/node-host.ts";
+import { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import { createServices } from "../../../sim/nodes/services.ts";
 import type { Call } from "../../check/calls.ts";
 import type { NodeFault } from "../../workload/trial-result.ts";
 import { Clients } from "./clients.ts";

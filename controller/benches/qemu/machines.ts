@@ -1,7 +1,7 @@
 /** The machines and cables of a qemu bench. systemd controls the boards' processes as on a rack. */
 
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
-import type { CutDirection } from "../../../sim/network-types.ts";
+import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { BenchFailure } from "../../bench.ts";
 import type { Cabling } from "../local/cabling.ts";
 import type { SupervisedProcess } from "../local/supervised-process.ts";

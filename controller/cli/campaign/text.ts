@@ -1,6 +1,6 @@
 /** The result of a campaign as text: a table of figures and, if a seed failed, its faults and how to reproduce it. */
 
-import { situations as allSituations } from "../../../sim/situations.ts";
+import { situations as allSituations } from "../../../sim/checks/situations.ts";
 import { commandText } from "../../command-text.ts";
 import { isHostileSeed } from "../../fuzz/seed.ts";
 import type { Failure } from "../../fuzz/seed-run.ts";

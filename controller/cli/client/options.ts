@@ -2,7 +2,7 @@
 
 import { InvalidArgumentError } from "commander";
 import type { Fence } from "../../../device/mqtt/client.ts";
-import { parseDurationUs } from "../../../sim/duration.ts";
+import { parseDurationUs } from "../../../sim/kernel/duration.ts";
 import { adrift } from "../../invocation.ts";
 import { invalidValue } from "../options.ts";
 

@@ -3,7 +3,7 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { parseBench } from "../../../hardware/bench.ts";
-import type { HistoryEvent } from "../../../sim/history.ts";
+import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
 import { concludeRun } from "../../analysis/conclude.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";

@@ -1,6 +1,6 @@
 /** `adrift cut`, `adrift heal`, `adrift partition`: manual faults on the bench that `adrift up` runs in this folder. */
 
-import { formatDurationUs } from "../../../sim/duration.ts";
+import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { BenchState, ControlResult } from "../../benches/local/control-protocol.ts";
 import { defaultLedgerFolder } from "../../cutters/leases/ledger.ts";
 import { personAt } from "../../cutters/person.ts";

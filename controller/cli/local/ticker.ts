@@ -4,7 +4,7 @@ import { printable } from "../../../device/printable.ts";
 import { boardOf } from "../../../device/replica/identity.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import type { Bench } from "../../../hardware/bench.ts";
-import { formatDurationUs } from "../../../sim/duration.ts";
+import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { LocalBenchEvent } from "../../benches/local/local-bench.ts";
 import { type Colour, painter } from "../../report/paint.ts";
 import type { Stream } from "../../shell.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { printable } from "../../../device/printable.ts";
-import type { NodeEvent } from "../../../sim/nodes.ts";
+import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { LogFile } from "../../benches/local/log-file.ts";
 import { Warden } from "../../benches/local/warden.ts";
 import { NodeFailure } from "../../benches/programs/trial-types.ts";

@@ -2,7 +2,7 @@
 
 import { join, relative } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
-import type { MessageLog } from "../../../sim/nodes.ts";
+import type { MessageLog } from "../../../sim/nodes/nodes.ts";
 import { createProgressBar } from "../../progress.ts";
 import { painter } from "../../report/paint.ts";
 import { trialDocument } from "../../report/trial-document.ts";

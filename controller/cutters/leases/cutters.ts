@@ -8,7 +8,7 @@ import { resolve } from "node:path";
 import type { FolderLock } from "../../../device/board/disk/folder-lock.ts";
 import { type Bench, type Board, type Cable, isPulledByHand } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
-import type { CutDirection } from "../../../sim/network-types.ts";
+import type { CutDirection } from "../../../sim/network/network-types.ts";
 import type { BenchClosing } from "../../bench.ts";
 import { adrift } from "../../invocation.ts";
 import { CutterFailure, type OpenCutter, type OpenPowerSource, type PairCutter } from "../cutter.ts";

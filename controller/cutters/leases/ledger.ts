@@ -17,7 +17,7 @@ import { crc32c } from "../../../device/crc32c.ts";
 import { errorCode, messageOf } from "../../../device/errors.ts";
 import { shellWord } from "../../../device/printable.ts";
 import type { Bench } from "../../../hardware/bench.ts";
-import type { CutDirection } from "../../../sim/network-types.ts";
+import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { HostPlace } from "../cutter-context.ts";
 

@@ -5,7 +5,7 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import type { Cable, Cutter } from "../../../hardware/bench.ts";
-import type { CutDirection } from "../../../sim/network-types.ts";
+import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { type CircuitState, CutterFailure, type CutterIdentity, type OpenCutter } from "../cutter.ts";
 import type { CutterContext } from "../cutter-context.ts";
 import { callDevice, openMsMax, untilAborted } from "../deadline.ts";

@@ -2,7 +2,7 @@
 
 import { type Bench, type Board, type Cable, isPulledByHand } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
-import { formatDurationUs } from "../../../sim/duration.ts";
+import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { BenchKind } from "../../bench.ts";
 import { isReplaced, meansOf, missingCutterMessage } from "../../planner/means.ts";
 import { listed } from "../../words.ts";

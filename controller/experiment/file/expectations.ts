@@ -1,7 +1,7 @@
 /** What an experiment expects of its run. */
 
 import { findWord, plainWord } from "../../../device/spelling/words.ts";
-import { formatDurationUs, isDuration, parseDurationUs } from "../../../sim/duration.ts";
+import { formatDurationUs, isDuration, parseDurationUs } from "../../../sim/kernel/duration.ts";
 
 /** A promise that a run can keep or break. */
 export type Promised =

@@ -1,7 +1,7 @@
 /** Converts the faults of an experiment's file to `ScheduledFault`s. */
 
 import type { Path, Problems } from "../../../hardware/yaml-file.ts";
-import { formatDurationUs, parseDurationUs } from "../../../sim/duration.ts";
+import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import type { Fault, Schedule, ScheduledFault, Target } from "../model.ts";
 import type { ExperimentFile, FaultEntry } from "./schema.ts";
 import { formatTarget, parseGroups, parseTarget, targetWords } from "./target.ts";

@@ -1,7 +1,7 @@
 /** Formats an experiment as YAML, so that people can read and change randomly drawn ones. */
 
 import { stringify } from "yaml";
-import { formatDurationUs } from "../../../sim/duration.ts";
+import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { Experiment, Fault, ScheduledFault, Target } from "../model.ts";
 import { formatPromise } from "./expectations.ts";
 import { formatTarget } from "./target.ts";

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
-import type { HistoryEvent } from "../../../sim/history.ts";
+import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { judge } from "../../check/check.ts";
 import { historyOf } from "../../check/operations.ts";
 import { SharedTexts } from "./shared-texts.ts";

@@ -1,6 +1,6 @@
 /** Saves memory in the history of a long run. */
 
-import type { HistoryEvent } from "../../../sim/history.ts";
+import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 
 /** Shorter texts need hardly more memory than a reference. */
 const lengthMin = 100;

@@ -5,7 +5,7 @@
  * short histories that are checked separately: see `beginHistory`.
  */
 
-import type { HistoryEvent } from "../../../sim/history.ts";
+import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { readHappening } from "../../analysis/flight-events.ts";
 import type { BenchWatcher, ShownBench } from "../../bench.ts";
 import type { BenchAction } from "../../bench-action.ts";

@@ -1,0 +1,186 @@
+/**
+ * Liveness: after a sufficient part of a bench is healed, the cluster must serve all clients again and converge.
+ *
+ * During the faults only safety is checked. Then a random part is healed that is large enough for Raft to make
+ * progress. Within a time limit a leader must answer every client, and all members in that part must reach the same
+ * state, byte for byte. At last the whole bench is healed, and everything that is pending must end.
+ */
+
+import { membersOf } from "../../device/raft/index.ts";
+import type { Random } from "../../device/random.ts";
+import { boardOf } from "../../device/replica/identity.ts";
+import type { Participant } from "../services/coordination/participant.ts";
+import { stateOf } from "./machine-state.ts";
+import type { SimBoard } from "../cluster/sim-board.ts";
+import type { World } from "../cluster/world.ts";
+
+/** A liveness requirement that was not met. */
+export type LivenessFailure = { readonly demand: string; readonly withinUs: number; readonly detail: string };
+
+/** The time limit for an answer to every client. */
+export const serviceWithinUs = 20_000_000;
+/** The time limit for every application. Locks of lost clients are free only after their timeout. */
+export const recipesWithinUs = 30_000_000;
+/** The time limit for agreement of all boards. */
+export const agreementWithinUs = 20_000_000;
+/** The time limit for the end of all transfers, reads and requests. */
+const restWithinUs = 20_000_000;
+
+/** Chooses random boards that keep a quorum. `null` if not even all boards have one. */
+export function chooseSufficientPart(world: World, random: Random): readonly SimBoard[] | null {
+  const others = [...world.boards];
+  const part: SimBoard[] = [];
+  while (others.length > 0) {
+    const [next] = others.splice(random.between(0, others.length), 1);
+    if (next !== undefined) part.push(next);
+    const without = others.map((board) => world.invariants.memberOf(board));
+    // Half of the parts are no larger than necessary.
+    if (world.lostDisks.keepsQuorum(without) && random.chance(1, 2)) break;
+  }
+  return world.lostDisks.keepsQuorum(others.map((board) => world.invariants.memberOf(board))) ? part : null;
+}
+
+/** Heals these boards and the whole bench, except the cables and brokers of other boards. */
+export function healPart(world: World, part: readonly SimBoard[]): void {
+  const { bench, network } = world;
+  const broken = new Set(world.boards.filter((board) => !part.includes(board)).map((board) => board.name));
+  network.setNoise(null);
+  for (const from of bench.boards) for (const to of bench.boards) network.setWithheld(from.name, to.name, false);
+  for (const { name } of bench.switches) network.switchOn(name);
+  for (const { name, node } of bench.brokers) if (!broken.has(node)) network.restartBroker(name);
+  for (const { name, ends } of bench.cables) if (!ends.some(({ node }) => broken.has(node))) network.healCable(name);
+  for (const board of part) {
+    board.disk.setFull(false);
+    board.disk.setErrorRate(0);
+    board.disk.setWriteDelay(0);
+    board.disk.resume();
+    world.setClockDrift(board.name, 0);
+    world.resume(board.name);
+    world.start(board.name);
+  }
+  world.noteFault(`${part.map((board) => board.name).join(", ")} work again`, false);
+}
+
+/** Checks that a healed part serves all clients and agrees. Stops the workload. */
+export function demandLiveness(world: World, part: readonly SimBoard[]): LivenessFailure | null {
+  const healedAtUs = world.nowUs;
+  const answered = world.clients.map((client) => client.answered);
+  world.applications.hurry();
+  for (const client of world.clients) client.startWork();
+  const isServed = (): boolean => world.clients.every((client, place) => client.answered > (answered[place] ?? 0));
+  const served = runUntil(world, isServed, serviceWithinUs);
+  for (const client of world.clients) client.stopWork();
+  if (!served) {
+    const waiting = world.clients.filter((client, place) => client.answered === answered[place]);
+    return {
+      demand: "every client is served",
+      withinUs: serviceWithinUs,
+      detail: `${waiting.map((client) => client.name).join(", ")} got no answer since ${(healedAtUs / 1_000_000).toFixed(2)} s; ${describe(world)}`,
+    };
+  }
+  const waiting = awaitRecipes(world, part);
+  if (waiting.length > 0) {
+    const detail = `${waiting.map(({ name, recipe }) => `${name} (${recipe})`).join(", ")} still waits; ${describe(world)}`;
+    return { demand: "every recipe reaches its aim", withinUs: recipesWithinUs, detail };
+  }
+  return demandAgreement(world, part);
+}
+
+/** Checks that a healed part reaches the same state, and that everything pending ends. */
+export function demandAgreement(world: World, part: readonly SimBoard[]): LivenessFailure | null {
+  const isQuiet = (): boolean => world.clients.every((client) => client.isQuiet);
+  const agreed = runUntil(world, () => isQuiet() && agree(world, part), agreementWithinUs);
+  if (agreed) return demandRest(world, part);
+  return {
+    demand: "all healed boards come to the same state",
+    withinUs: agreementWithinUs,
+    detail: describe(world),
+  };
+}
+
+/** Heals the other boards too, since a leader rightly keeps appends in flight to a board that does not answer. */
+function demandRest(world: World, part: readonly SimBoard[]): LivenessFailure | null {
+  if (part.length < world.boards.length) healPart(world, world.boards);
+  const pending = (): readonly string[] => pendingIn(world);
+  if (runUntil(world, () => pending().length === 0, restWithinUs)) return null;
+  const detail = `${pending().join(", ")}; ${describe(world)}`;
+  return { demand: "everything pending ends", withinUs: restWithinUs, detail };
+}
+
+/** Names each counter that is not 0. A removed board gets no more entries, so only its requests can end. */
+function pendingIn({ leader, boards }: World): readonly string[] {
+  const configuration = leader?.replica?.raft?.configuration;
+  if (configuration === undefined) return ["no board leads"];
+  return boards.flatMap(({ name, replica }) => {
+    if (replica === null) return [`${name} is not running`];
+    const { raft, pending, status } = replica;
+    if (raft === null || pending === null) return [`${name} is ${status.role}`];
+    const isMember = membersOf(configuration).includes(raft.id);
+    const counters = isMember ? { ...raft.pending, ...pending } : { requests: pending.requests };
+    return Object.entries(counters).flatMap(([what, count]) => (count === 0 ? [] : [`${what} of ${name} is ${count}`]));
+  });
+}
+
+/**
+ * Waits until each application that can reach these boards has succeeded once more: it got the lock, or its item of the
+ * queue. Returns the others, and stops all.
+ */
+function awaitRecipes(world: World, part: readonly SimBoard[]): readonly Participant[] {
+  const { coordination } = world;
+  if (coordination === null) return [];
+  const near = coordination.participantsNear(part);
+  const before = near.map(({ successes }) => successes);
+  for (const participant of coordination.participants) participant.mayFreeze = false;
+  const waiting = (): readonly Participant[] => near.filter(({ successes }, place) => successes === before[place]);
+  runUntil(world, () => waiting().length === 0, recipesWithinUs);
+  const left = waiting();
+  for (const participant of coordination.participants) participant.stop();
+  return left;
+}
+
+/** Whether all members among these boards have applied the same log and have the same state. */
+function agree(world: World, part: readonly SimBoard[]): boolean {
+  const leader = world.leader?.replica;
+  const raft = leader?.raft;
+  if (raft === undefined || raft === null || raft.appliedIndex !== raft.lastIndex) return false;
+  const { configuration } = raft;
+  // Every board becomes a voter again, unless an operator demoted or removed it.
+  const isPinned = ({ name }: SimBoard): boolean => configuration.pinned.includes(name);
+  const isVoter = (board: SimBoard): boolean => configuration.voters.includes(world.invariants.memberOf(board));
+  if (configuration.votersOutgoing.length > 0 || !part.every((board) => isPinned(board) || isVoter(board)))
+    return false;
+  const members = membersOf(configuration);
+  const expected = part.filter((board) => members.some((member) => boardOf(member) === board.name));
+  for (const board of expected) {
+    const replica = board.replica;
+    if (replica?.raft?.appliedIndex !== raft.appliedIndex || !members.includes(replica.raft.id)) return false;
+  }
+  const state = leader?.machines ? stateOf(leader.machines) : null;
+  for (const board of expected) {
+    if (board.replica?.machines && stateOf(board.replica.machines) === state) continue;
+    world.invariants.report("boards that applied the same log are in the same state", board.name, "its state differs");
+    return false;
+  }
+  return true;
+}
+
+/** Advances time in steps until the condition holds. A check after every event would cost more than the events. */
+function runUntil(world: World, condition: () => boolean, withinUs: number): boolean {
+  const untilUs = world.nowUs + withinUs;
+  while (!condition()) {
+    if (world.nowUs >= untilUs || world.isStopped) return false;
+    world.runUntil(Math.min(untilUs, world.nowUs + stepUs));
+  }
+  return true;
+}
+
+const stepUs = 50_000;
+
+function describe(world: World): string {
+  const boards = world.boards.map((board) => {
+    const { status } = board;
+    if (status === null) return `${board.name} ${board.state}`;
+    return `${status.member} ${board.state} ${status.role} term ${status.term} applied ${status.appliedIndex} of ${status.lastIndex}`;
+  });
+  return boards.join("; ");
+}

@@ -1,0 +1,65 @@
+/**
+ * Checks the member changes that leaders append (§4.1): one at a time, with overlapping majorities, and never against
+ * an operator's decision.
+ */
+
+import { membersOf } from "../../device/raft/configuration.ts";
+import type { Configuration, LogIndex, Raft } from "../../device/raft/index.ts";
+import { boardOf } from "../../device/replica/identity.ts";
+import type { BrokenInvariant } from "./violation.ts";
+
+/** A configuration, and the index of the entry that holds it. */
+export type MemberChange = { readonly index: LogIndex; readonly configuration: Configuration };
+
+/** Checks the change from `before` to `next`, appended by a leader that has committed up to `commitIndex`. */
+export function checkMemberChange(
+  before: MemberChange,
+  next: MemberChange,
+  commitIndex: LogIndex,
+): BrokenInvariant | null {
+  if (before.index > commitIndex) {
+    const detail = `change ${next.index} while ${before.index} is not committed`;
+    return { invariant: "one change of members at a time", detail };
+  }
+  const promoted = promotedAgainstOperator(before.configuration, next.configuration);
+  if (promoted !== undefined) {
+    const detail = `change ${next.index} gives ${promoted} its place back`;
+    return { invariant: "what an operator decided lasts", detail };
+  }
+  const difference = votersReplaced(before.configuration, next.configuration);
+  if (difference > 1) {
+    const detail = `change ${next.index} replaces ${difference} voters in one step`;
+    return { invariant: "configuration safety", detail };
+  }
+  return null;
+}
+
+/** A board that becomes a member or a voter although an operator pinned its role. */
+function promotedAgainstOperator(before: Configuration, next: Configuration): string | undefined {
+  const isMember = (each: Configuration, name: string): boolean => membersOf(each).some((id) => boardOf(id) === name);
+  const isVoting = (each: Configuration, name: string): boolean => each.voters.some((id) => boardOf(id) === name);
+  return before.pinned.find(
+    (name) =>
+      next.pinned.includes(name) &&
+      ((isVoting(next, name) && !isVoting(before, name)) || (isMember(next, name) && !isMember(before, name))),
+  );
+}
+
+/** The number of voters added or removed in one step. A joint configuration may replace any number. */
+function votersReplaced(before: Configuration, next: Configuration): number {
+  if (before.votersOutgoing.length + next.votersOutgoing.length > 0) return 0;
+  const removed = before.voters.filter((voter) => !next.voters.includes(voter));
+  const added = next.voters.filter((voter) => !before.voters.includes(voter));
+  return removed.length + added.length;
+}
+
+/** A board uses the latest configuration in its log (§4.1). `compacted` is the one in force before its first entry. */
+export function checkConfigurationInForce(raft: Raft, compacted: Configuration | undefined): BrokenInvariant | null {
+  let index = raft.lastIndex;
+  while (index > raft.baseIndex && raft.entryAt(index)?.kind !== "configuration") index -= 1;
+  const entry = raft.entryAt(index);
+  const latest = JSON.stringify(entry?.kind === "configuration" ? entry.configuration : compacted);
+  const used = JSON.stringify(raft.configuration);
+  if (used === latest) return null;
+  return { invariant: "a board uses the latest configuration in its log", detail: `it uses ${used}, not ${latest}` };
+}

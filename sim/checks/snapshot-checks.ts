@@ -1,0 +1,55 @@
+/** Checks snapshot transfers: a follower acknowledges only parts that it has, and gets again those that it lost. */
+
+import type { LogIndex, SnapshotPart, SnapshotReply, Term } from "../../device/raft/index.ts";
+import { forgetOldest } from "../kernel/forget-oldest.ts";
+import type { BrokenInvariant } from "./violation.ts";
+
+/** The snapshot that a leader sends to a follower. */
+type Transfer = {
+  readonly term: Term;
+  readonly index: LogIndex;
+  /** Whether the leader was informed that the follower needs the first part. */
+  needsFirst: boolean;
+};
+
+/** More transfers than can begin while a reply waits for a disk. */
+const transfersKept = 4_096;
+
+/** Observes the snapshot transfers of all boards. */
+export class SnapshotChecks {
+  /** By leader and follower. */
+  readonly #transfers = new Map<string, Transfer>();
+  /** By follower, term and snapshot: the most parts that the follower ever held. */
+  readonly #savedParts = new Map<string, number>();
+
+  /** Checks a part that a leader sends. */
+  sent({ from, to, term, snapshotIndex: index, part }: SnapshotPart): BrokenInvariant | null {
+    const key = `${from} ${to}`;
+    const needsFirst = this.#transfers.get(key)?.needsFirst ?? false;
+    this.#transfers.set(key, { term, index, needsFirst: false });
+    if (!needsFirst || part === 0) return null;
+    const detail = `it sent part ${part} to ${to}, which had reported that it holds none`;
+    return { invariant: "a follower gets the parts that it lacks", detail };
+  }
+
+  /** Records a part that a follower saves. */
+  saving({ to, term, snapshotIndex, part }: SnapshotPart): void {
+    const key = `${to} ${term} ${snapshotIndex}`;
+    this.#savedParts.set(key, Math.max(part + 1, this.#savedParts.get(key) ?? 0));
+    forgetOldest(this.#savedParts, transfersKept);
+  }
+
+  /** Checks a reply that a follower sends. */
+  replied({ from, term, snapshotIndex, heldParts }: SnapshotReply): BrokenInvariant | null {
+    const saved = this.#savedParts.get(`${from} ${term} ${snapshotIndex}`) ?? 0;
+    if (heldParts <= saved) return null;
+    const detail = `it acknowledged ${heldParts} parts of the snapshot at ${snapshotIndex}, but has saved ${saved}`;
+    return { invariant: "acknowledged parts are of that snapshot", detail };
+  }
+
+  /** Records a reply that a leader receives. */
+  received({ from, to, term, snapshotIndex, part, heldParts }: SnapshotReply): void {
+    const transfer = this.#transfers.get(`${to} ${from}`);
+    if (transfer?.term === term && transfer.index === snapshotIndex) transfer.needsFirst = heldParts === 0 && part > 0;
+  }
+}

@@ -1,0 +1,20 @@
+/** The history of simulated clients, in the format of `history.jsonl`. */
+
+import type { Json } from "../../device/json.ts";
+
+/** One event of a history (see "Files" in the architecture page). */
+export type HistoryEvent = {
+  readonly process: string;
+  readonly type: "invoke" | "ok" | "fail" | "info";
+  readonly op: "read" | "write" | "cas" | "append" | "add" | "delete";
+  readonly key: string;
+  readonly value?: Json;
+  /** Only for `ok`. */
+  readonly result?: Json;
+  /** The board whose reply completed the operation; absent after a timeout. */
+  readonly board?: string;
+  /** The fencing token of the lock under which the client acted, if any. */
+  readonly token?: number;
+  /** World time in microseconds since the start of the run. */
+  readonly atUs: number;
+};

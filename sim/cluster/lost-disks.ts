@@ -1,0 +1,24 @@
+/** The disks that were lost or damaged, so that faults can leave each configuration a quorum. */
+
+import type { Configuration, MemberId } from "../../device/raft/index.ts";
+import { isQuorum } from "../checks/quorum.ts";
+
+/** The members whose disk was lost or damaged. */
+export class LostDisks {
+  readonly #members = new Set<MemberId>();
+  readonly #configurationsInForce: () => readonly Configuration[];
+
+  constructor(configurationsInForce: () => readonly Configuration[]) {
+    this.#configurationsInForce = configurationsInForce;
+  }
+
+  add(member: MemberId): void {
+    this.#members.add(member);
+  }
+
+  /** Whether a quorum of each configuration in force still has its disk, without these members. */
+  keepsQuorum(without: readonly MemberId[]): boolean {
+    const isAvailable = (member: MemberId): boolean => !without.includes(member) && !this.#members.has(member);
+    return this.#configurationsInForce().every((each) => isQuorum(each, isAvailable));
+  }
+}

@@ -1,0 +1,81 @@
+/** The operator of a simulated cluster: requests leadership transfers and member changes (§3.10, §4). */
+
+import type { Configuration, MemberId, Target } from "../../device/raft/index.ts";
+import { boardOf } from "../../device/replica/identity.ts";
+import type { Administration } from "../../device/transport/protocol.ts";
+import type { Invariants } from "../checks/invariants.ts";
+import type { SimBoard } from "./sim-board.ts";
+
+/** The operator's view of the world. */
+export type Cluster = {
+  readonly leader: SimBoard | null;
+  readonly boards: readonly SimBoard[];
+  readonly invariants: Invariants;
+  board(name: string): SimBoard;
+};
+
+/** Sends requests to the leader and ignores the replies. Without a leader, requests have no effect. */
+export class Operator {
+  readonly #cluster: Cluster;
+  #requests = 0;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Asks the leader to transfer leadership to this board. */
+  transferLeadership(board: string): void {
+    const [to] = this.#membersOf([board]);
+    if (to !== undefined) this.#send((request) => ({ type: "transfer", client: name, request, to }));
+  }
+
+  /** Removes boards from the cluster in one change. */
+  removeMembers(boards: readonly string[]): void {
+    this.#changeMembers(boards, () => ({ voters: [], learners: [] }));
+  }
+
+  /** Adds boards in one change. They become voters when they have caught up. */
+  addMembers(boards: readonly string[]): void {
+    this.#changeMembers(boards, (members) => ({ voters: members, learners: [] }));
+  }
+
+  /** Demotes those boards that are voters to learners, in one change. */
+  demoteMembers(boards: readonly string[]): void {
+    const voters = this.#cluster.leader?.replica?.raft?.configuration.voters.map(boardOf) ?? [];
+    const demoted = boards.filter((board) => voters.includes(board));
+    this.#changeMembers(demoted, (members) => ({ voters: [], learners: members }));
+  }
+
+  /** Changes the roles of these boards. Others keep theirs; learners that are catching up become voters. */
+  #changeMembers(boards: readonly string[], roles: (members: readonly MemberId[]) => Target): void {
+    const changed = roles(this.#membersOf(boards));
+    this.#send((request, { voters, learners, pinned }) => {
+      const others = [...voters, ...learners].filter((member) => !boards.includes(boardOf(member)));
+      const staysLearner = (member: MemberId): boolean => learners.includes(member) && pinned.includes(boardOf(member));
+      return {
+        type: "changeMembers",
+        client: name,
+        request,
+        voters: [...others.filter((member) => !staysLearner(member)), ...changed.voters],
+        learners: [...others.filter(staysLearner), ...changed.learners],
+      };
+    });
+  }
+
+  #send(build: (request: number, configuration: Configuration) => Administration): void {
+    const { leader, boards } = this.#cluster;
+    const raft = leader?.replica?.raft;
+    if (leader === null || raft === undefined || raft === null) return;
+    this.#requests += 1;
+    const request = build(this.#requests, raft.configuration);
+    // The reply goes to the first client, which ignores it.
+    leader.whenAwake(() => leader.request(request, boards.length));
+  }
+
+  #membersOf(boards: readonly string[]): readonly MemberId[] {
+    return boards.map((board) => this.#cluster.invariants.memberOf(this.#cluster.board(board)));
+  }
+}
+
+/** The operator's client name. */
+const name = "operator";

@@ -1,0 +1,14 @@
+/** Observes the messages between boards. It is not part of the fingerprint, so watching does not change a run. */
+
+import type { PeerMessage } from "../../device/transport/protocol.ts";
+import type { LossReason } from "../network/network-types.ts";
+
+/** Callbacks for each message, identified by its object. A message can arrive more than once. */
+export type Watch<Message = PeerMessage> = {
+  readonly sent?: (message: Message) => void;
+  /** The receiver has processed it. */
+  readonly arrived?: (message: Message) => void;
+  /** It stopped at a cut cable. It may still arrive, late. */
+  readonly stopped?: (message: Message) => void;
+  readonly lost?: (message: Message, reason: LossReason) => void;
+};

@@ -1,0 +1,63 @@
+/** The settings of a simulated world, and the events that it reports. */
+
+import type { ReplicaEvent } from "../../device/replica/host.ts";
+import type { ReplicaOptions } from "../../device/replica/options.ts";
+import type { Bench } from "../../hardware/model.ts";
+import type { ApplicationEvent } from "../services/coordination/applications/application.ts";
+import type { CoordinationSettings } from "../services/coordination/coordination.ts";
+import type { SessionEvent, TreeEvent } from "../services/coordination/events.ts";
+import type { Differences } from "./differences.ts";
+import type { DiskTiming } from "../kernel/disk.ts";
+import type { HistoryEvent } from "./history.ts";
+import type { Laws } from "../laws.ts";
+import type { NetworkOptions } from "../network/network-types.ts";
+import type { SimBoard } from "./sim-board.ts";
+import type { BrokenInvariant } from "../checks/violation.ts";
+import type { Watch } from "./watch.ts";
+import type { Workload } from "./workload.ts";
+
+/** The settings of a world. */
+export type WorldSettings = {
+  readonly bench: Bench;
+  readonly seed: string | number;
+  readonly replica: ReplicaOptions;
+  /** Default: all boards are the same. */
+  readonly differences?: Differences;
+  readonly network?: Partial<NetworkOptions>;
+  readonly disk?: DiskTiming;
+  readonly workload: Workload;
+  /** Clients of the boards' ports for ZooKeeper's protocol. Default: boards have no such port. */
+  readonly coordination?: CoordinationSettings;
+  /** The maximum number of pending operations of each client. Default: 1. */
+  readonly pendingPerClientMax?: number;
+  /** The rules of the boards. Default: `lawful`, the correct ones. */
+  readonly laws?: Laws;
+  /** Whether the run ends at the first violation. Default: true. If false, clients can observe the consequences. */
+  readonly stopsAtViolation?: boolean;
+  /** Also sends some linearizable reads to a follower (§6.4). */
+  readonly readsAtFollowers?: boolean;
+  /** Removes the last entries of some appends. */
+  readonly shortensAppends?: boolean;
+  /** Adds a client that sends malformed requests and stale reads. */
+  readonly hasCarelessClient?: boolean;
+  /** The share of disk operations at which a spell of input/output errors begins. Default: 0. */
+  readonly diskErrorPpm?: number;
+  /** How long a board collects inputs to handle them as one batch. Default: 0, it handles each alone. */
+  readonly turnUs?: number;
+  /** An additional check of a board's disk before each start. It must not change the disk. */
+  readonly checkDisk?: (board: SimBoard) => BrokenInvariant | null;
+  /** Called with each event of the history. */
+  readonly record?: (event: HistoryEvent) => void;
+  /** Called with each event. */
+  readonly onEvent?: (event: WorldEvent) => void;
+  /** Observes the messages between boards. */
+  readonly watch?: Watch;
+};
+
+/** An event of a board, the begin or end of a fault, or a change in the coordination service or of a client's lock. */
+export type WorldEvent =
+  | ApplicationEvent
+  | TreeEvent
+  | SessionEvent
+  | { readonly atUs: number; readonly kind: "board"; readonly board: string; readonly event: ReplicaEvent }
+  | { readonly atUs: number; readonly kind: "fault"; readonly what: string; readonly begins: boolean };

@@ -1,0 +1,306 @@
+/**
+ * Learners' nodes in virtual time, on the simulator's queue, cables, clocks and disks.
+ *
+ * Nodes act in turns. A program answers a turn at once, a process later: then the world stands still until it does, and
+ * `runUntil` returns false. Clients and services are beside the nodes, so a cut separates only nodes.
+ */
+
+import { stringifyExact } from "../../device/node/exact-json.ts";
+import type { Body, Message } from "../../device/node/index.ts";
+import { createRandom, type Random } from "../../device/random.ts";
+import type { BoardClock } from "../kernel/clock.ts";
+import { type DiskTiming, SimDisk } from "../kernel/disk.ts";
+import { Fingerprint } from "../kernel/fingerprint.ts";
+import type { CutDirection } from "../network/network-types.ts";
+import type { StartNode } from "./node-host.ts";
+import { EventQueue } from "../kernel/queue.ts";
+import { SimNode } from "./sim-node.ts";
+import { Topology, type Wiring } from "../kernel/topology.ts";
+
+/** The settings of a world. */
+export type NodeWorldSettings = {
+  readonly ids: readonly string[];
+  readonly seed: string | number;
+  readonly start: StartNode;
+  /** Default: a cable between every two nodes (`meshOf`). Its boards must be the nodes. */
+  readonly wiring?: Wiring;
+  /** The time of each message between two nodes, in microseconds. Messages can overtake each other. Default: 1 ms. */
+  readonly latencyUs?: (random: Random) => number;
+  readonly disk?: DiskTiming;
+  /**
+   * Called after each turn with the messages that a node sends to others, which have not moved yet. For searches, which
+   * decide about each message. Default: all travel at once.
+   */
+  readonly onDeparture?: (by: string, flights: readonly Flight[]) => void;
+  readonly onMessage?: MessageLog | undefined;
+  /** Whether `onDeparture` also gets the messages that a node sends to itself. Default: no. */
+  readonly holdsOwnMessages?: boolean;
+};
+
+/** Called when a message is sent, and when it is received. */
+export type MessageLog = (step: "send" | "recv", message: Message, atUs: number) => void;
+
+/** What happened, in order. */
+export type NodeEvent =
+  | Flight
+  | { readonly kind: "starts" | "dies" | "pauses" | "resumes"; readonly atUs: number; readonly node: string }
+  | { readonly kind: "fails"; readonly atUs: number; readonly node: string; readonly error: unknown }
+  /** `direction`: the only one that is cut, if not both. */
+  | { readonly kind: "cut"; readonly atUs: number; readonly cable: string; readonly direction?: CutDirection }
+  | { readonly kind: "heal"; readonly atUs: number; readonly cable: string };
+
+/** A message on its way. */
+export type Flight = {
+  readonly kind: "message";
+  readonly atUs: number;
+  message: Message;
+  /** What the program of a lying node meant to send; missing if it is honest. */
+  meant?: Body;
+  /** The node, client or service that sent it. `src` may differ, if a node forwards a request. */
+  readonly by: string;
+  /** `null` if it is lost or still on its way. */
+  arrivedUs: number | null;
+  lost: "cut" | "noise" | "dead receiver" | "dying sender" | "silent sender" | "unknown receiver" | null;
+};
+
+/** The name of the cable between two nodes of `meshOf`, whose order does not matter. */
+export function cableBetween(one: string, other: string): string {
+  return one < other ? `${one}-${other}` : `${other}-${one}`;
+}
+
+/** A cable between every two nodes. */
+export function meshOf(ids: readonly string[]): Wiring {
+  const cables = ids.flatMap((one, index) =>
+    ids.slice(index + 1).map((other) => ({
+      name: cableBetween(one, other),
+      ends: [{ node: one }, { node: other }] as const,
+    })),
+  );
+  return { boards: ids.map((name) => ({ name })), brokers: [], switches: [], cables, controller: { switches: [] } };
+}
+
+/** A client or a service. */
+type Neighbour = { readonly receive: (message: Message) => void; readonly beside: string | null };
+
+/** One run of learners' nodes. */
+export class NodeWorld {
+  readonly queue = new EventQueue();
+  readonly log: NodeEvent[] = [];
+  readonly #settings: NodeWorldSettings;
+  readonly #topology: Topology;
+  readonly #latency: Random;
+  readonly #nodes: ReadonlyMap<string, SimNode>;
+  readonly #neighbours = new Map<string, Neighbour>();
+  /** Events that will happen soon: everything except timers. */
+  #pending = 0;
+  #isWaiting = false;
+
+  /** Starts all nodes at time 0. */
+  constructor(settings: NodeWorldSettings) {
+    const { ids, seed, wiring = meshOf(ids), disk: timing = instantDisk } = settings;
+    const random = createRandom(seed);
+    this.#settings = settings;
+    this.#topology = new Topology(wiring);
+    this.#latency = random.fork("latency");
+    this.#nodes = new Map(ids.map((id) => [id, this.#createNode(id, random.fork(`disk ${id}`), timing)]));
+    for (const id of ids) this.start(id);
+  }
+
+  get nowUs(): number {
+    return this.queue.nowUs;
+  }
+
+  /** Whether nothing is left to happen except timers: no message is on its way, and no disk is busy. */
+  get isQuiet(): boolean {
+    return this.#pending === 0;
+  }
+
+  /** A hash over the whole run: equal for the same seed on every machine. */
+  get fingerprint(): string {
+    const fingerprint = new Fingerprint();
+    for (const event of this.log) fingerprint.mixText(stringifyExact(event));
+    return fingerprint.digest();
+  }
+
+  /**
+   * Executes all events up to `untilUs`. Returns false if a host has not answered its turn yet: call this again
+   * afterwards.
+   */
+  runUntil(untilUs: number): boolean {
+    while (!this.#isWaiting && this.queue.stepUntil(untilUs));
+    if (!this.#isWaiting) this.queue.runUntil(untilUs);
+    return !this.#isWaiting;
+  }
+
+  /** Executes events until the world is quiet. Returns false like `runUntil`. */
+  runUntilQuiet(): boolean {
+    while (!this.#isWaiting && !this.isQuiet) this.queue.step();
+    return !this.#isWaiting;
+  }
+
+  /** Calls `action` after `delayUs`. The world is not quiet before that. */
+  soon(delayUs: number, action: () => void): void {
+    this.#pending += 1;
+    this.queue.at(this.nowUs + delayUs, () => {
+      this.#pending -= 1;
+      action();
+    });
+  }
+
+  /** The node's answer to a request that only reads (`SimNode.peek`). */
+  peek(id: string, body: Body): Body | null {
+    return this.#node(id).peek(body);
+  }
+
+  // Clients and services
+
+  /** Adds a client or a service. It is beside the node `beside`, or beside every node. */
+  attach(name: string, receive: (message: Message) => void, beside: string | null = null): void {
+    this.#neighbours.set(name, { receive, beside });
+  }
+
+  /** Sends a message from a node, client or service. */
+  carry(message: Message, by: string = message.src): void {
+    this.travel(this.depart(message, by));
+  }
+
+  /** Notes a message that a node, client or service sends. It does not move before `travel`. */
+  depart(message: Message, by: string): Flight {
+    const flight: Flight = { kind: "message", atUs: this.nowUs, message, by, arrivedUs: null, lost: null };
+    this.log.push(flight);
+    this.#settings.onMessage?.("send", message, this.nowUs);
+    return flight;
+  }
+
+  /** Lets a message travel. It is lost if its path is cut now or at its arrival, or if its receiver is dead then. */
+  travel(flight: Flight): void {
+    const { by } = flight;
+    const { dest } = flight.message;
+    if (!this.#nodes.has(dest) && !this.#neighbours.has(dest)) {
+      flight.lost = "unknown receiver";
+      return;
+    }
+    const [from, to] = [this.#boardOf(by), this.#boardOf(dest)];
+    const isLocal = from === null || to === null || from === to;
+    const isWhole = () => isLocal || this.#topology.reaches(this.#topology.indexOf(from), this.#topology.indexOf(to));
+    if (!isWhole()) {
+      flight.lost = "cut";
+      return;
+    }
+    const latencyUs = isLocal && by !== dest ? besideUs : (this.#settings.latencyUs?.(this.#latency) ?? 1_000);
+    this.soon(latencyUs, () => {
+      if (isWhole()) this.#deliver(flight);
+      else flight.lost = "cut";
+    });
+  }
+
+  // Faults. A call that does not change the state of a node has no effect.
+
+  /** Starts a dead node with the state that it saved. */
+  start(id: string): void {
+    if (this.#node(id).start()) this.log.push({ kind: "starts", atUs: this.nowUs, node: id });
+  }
+
+  /** Cuts a node's power. It loses what it had not saved; messages that have left still arrive. */
+  crash(id: string): void {
+    if (this.#node(id).crash()) this.log.push({ kind: "dies", atUs: this.nowUs, node: id });
+  }
+
+  /** Stops a node's process. What it receives waits. */
+  pause(id: string): void {
+    if (this.#node(id).pause()) this.log.push({ kind: "pauses", atUs: this.nowUs, node: id });
+  }
+
+  resume(id: string): void {
+    if (this.#node(id).resume()) this.log.push({ kind: "resumes", atUs: this.nowUs, node: id });
+  }
+
+  cut(cable: string, direction: CutDirection = "both"): void {
+    this.#topology.cut(cable, direction);
+    this.log.push({ kind: "cut", atUs: this.nowUs, cable, ...(direction !== "both" && { direction }) });
+  }
+
+  heal(cable: string): void {
+    this.#topology.heal(cable);
+    this.log.push({ kind: "heal", atUs: this.nowUs, cable });
+  }
+
+  isAlive(id: string): boolean {
+    return this.#node(id).isAlive;
+  }
+
+  hasUnsentTurns(id: string): boolean {
+    return this.#node(id).hasUnsentTurns;
+  }
+
+  /** The clock of a node, for jumps. */
+  clockOf(id: string): BoardClock {
+    return this.#node(id).clock;
+  }
+
+  /** Lets a node's clock run too fast or, below 0, too slow. Its timers follow. */
+  setClockDrift(id: string, driftPpm: number): void {
+    this.#node(id).setClockDrift(driftPpm);
+  }
+
+  /** The disk on which a node's state is saved. */
+  diskOf(id: string): SimDisk {
+    return this.#node(id).disk;
+  }
+
+  #deliver(flight: Flight): void {
+    const { message } = flight;
+    const neighbour = this.#neighbours.get(message.dest);
+    if (neighbour === undefined && !this.isAlive(message.dest)) {
+      flight.lost = "dead receiver";
+      return;
+    }
+    flight.arrivedUs = this.nowUs;
+    this.#settings.onMessage?.("recv", message, this.nowUs);
+    if (neighbour === undefined) this.#node(message.dest).act(message);
+    else neighbour.receive(message);
+  }
+
+  #createNode(id: string, random: Random, timing: DiskTiming): SimNode {
+    const { ids, seed, start } = this.#settings;
+    const schedule = (delayUs: number, completion: () => void) => this.soon(delayUs, completion);
+    return new SimNode({
+      ...{ id, ids, seed, start, queue: this.queue },
+      disk: new SimDisk({ schedule, random, timing }),
+      defer: (action) => this.soon(0, action),
+      onTurn: (isRunning) => {
+        this.#isWaiting = isRunning;
+      },
+      send: (messages) => this.#sendFrom(id, messages),
+      onFailure: (error) => this.log.push({ kind: "fails", atUs: this.nowUs, node: id, error }),
+    });
+  }
+
+  /** Sends the messages of a node's turn. Those to other nodes wait for `onDeparture`, if there is one. */
+  #sendFrom(id: string, messages: readonly Message[]): void {
+    const { onDeparture, holdsOwnMessages = false } = this.#settings;
+    const flights = messages.map((message) => this.depart(message, id));
+    const isHeld = ({ message: { dest } }: Flight) =>
+      onDeparture !== undefined && this.#nodes.has(dest) && (dest !== id || holdsOwnMessages);
+    for (const flight of flights) if (!isHeld(flight)) this.travel(flight);
+    onDeparture?.(id, flights.filter(isHeld));
+  }
+
+  /** The board on which a node, client or service is; `null` if it is beside every node. */
+  #boardOf(name: string): string | null {
+    return this.#nodes.has(name) ? name : (this.#neighbours.get(name)?.beside ?? null);
+  }
+
+  #node(id: string): SimNode {
+    const node = this.#nodes.get(id);
+    if (node === undefined)
+      throw new RangeError(`There is no node ${id}; there are ${[...this.#nodes.keys()].join(", ")}.`);
+    return node;
+  }
+}
+
+/** Flushes take no time: what a node saves is durable when its turn ends. */
+const instantDisk: DiskTiming = { flushUs: [0, 0], changeUs: [0, 0], readUs: [0, 0] };
+
+/** The time of a message between a node and a client or service beside it. */
+const besideUs = 100;

@@ -1,0 +1,383 @@
+/**
+ * The search for the smallest schedule that breaks a promise.
+ *
+ * A small case runs first in the usual order: messages arrive in the order in which they were sent. Then it runs with
+ * one surprise at each possible place, then with two, then with three. So the first failure is also the smallest. No
+ * state is copied: each run is executed again from its list of surprises.
+ */
+
+import type { Body, Message, Program } from "../../device/node/index.ts";
+import { hostOf } from "./node-host.ts";
+import { cableBetween, type Flight, type NodeEvent, NodeWorld } from "./nodes.ts";
+
+/** A few nodes and requests. */
+export type SmallCase = {
+  readonly ids: readonly string[];
+  /** The requests of each client, which sends the next one when the last one is answered. All clients begin at once. */
+  readonly clients: readonly (readonly ClientRequest[])[];
+  /** The kinds of surprises to try. A node that restarts has lost everything that it did not save. */
+  readonly surprises: readonly SurpriseKind[];
+  /**
+   * A request that changes nothing and is answered at once, such as `{ type: "read" }`. Its answer shows what clients of
+   * a node see. Default: views are empty.
+   */
+  readonly view?: Body;
+  /** Messages to which nothing unusual happens, such as acknowledgements. Default: none. */
+  readonly isRoutine?: (message: Message) => boolean;
+  /** Messages that are late in every run, without counting as surprises. Default: none. */
+  readonly isAlwaysLate?: (message: Message) => boolean;
+  /** Whether a node's messages to itself can have surprises too. Default: no. */
+  readonly holdsOwnMessages?: boolean;
+  /** Whether late messages arrive in reverse order. Default: no. */
+  readonly reversesLate?: boolean;
+  /** The nodes that can restart. Default: all. */
+  readonly restarting?: readonly string[];
+  /** How long a cut lasts, while timers run. Must be less than `settleMs`. Default: until nothing else can happen. */
+  readonly cutMs?: number;
+  /** The time for timers at the end, after all surprises are over. Default: 1 s. */
+  readonly settleMs?: number;
+};
+
+/** A client's request to the node beside it. */
+export type ClientRequest = {
+  readonly node: string;
+  readonly body: Body;
+  /** The client waits until its node's answer to `view` satisfies this. */
+  readonly when?: (view: Body) => boolean;
+  /** The client waits for this time after its last answer. */
+  readonly pauseMs?: number;
+};
+
+/**
+ * - `late`: a message waits until nothing else can happen.
+ * - `dies`: a node dies, and the last messages that it sent are lost.
+ * - `restarts`: the same, or after all its messages have left, and the node starts again immediately.
+ * - `cut`: a cable is cut while a message is on it, until nothing else can happen.
+ */
+export type SurpriseKind = "late" | "dies" | "restarts" | "cut";
+
+/** A place in a run at which a surprise is possible, or happened. */
+export type Place =
+  | { readonly kind: "late" | "cut"; readonly flight: Flight }
+  | {
+      readonly kind: "dies" | "restarts";
+      readonly node: string;
+      /** The messages of its last turn that are lost. */
+      readonly lost: readonly Flight[];
+    };
+
+/** A client's request and its answer. */
+export type Call = {
+  readonly node: string;
+  readonly body: Body;
+  /** What clients of the node saw when the request was sent. */
+  readonly view: Body;
+  readonly sentUs: number;
+  answer: Body | null;
+  answeredUs: number | null;
+};
+
+/** One run of a small case. */
+export type SmallRun = {
+  /** The surprises as indexes of `places`, ascending. They determine the run. */
+  readonly surprises: readonly number[];
+  readonly places: readonly Place[];
+  readonly calls: readonly Call[];
+  /** By node: what its clients saw last, before its death or at the end. */
+  readonly views: ReadonlyMap<string, Body>;
+  /** The nodes that died and did not start again. */
+  readonly dead: ReadonlySet<string>;
+  readonly log: readonly NodeEvent[];
+  /** Whether the run was ended because the nodes did not stop sending messages. */
+  readonly isEndless: boolean;
+};
+
+/** What a person would notice in a run: surprises, answers to clients, and changes of what clients of a node see. */
+export type Moment = { readonly atUs: number } & (
+  | { readonly kind: "surprise"; readonly place: Place }
+  | { readonly kind: "answer"; readonly call: Call }
+  | { readonly kind: "view"; readonly node: string; readonly before: Body; readonly now: Body }
+);
+
+/** Returns what is wrong with a run, in one sentence, or `null`. */
+export type Judge = (run: SmallRun) => string | null;
+
+/** The result of a search. */
+export type Search = {
+  readonly runs: number;
+  readonly failure: { readonly run: SmallRun; readonly problem: string } | null;
+};
+
+/** Runs `program` with up to `surprisesMax` surprises, up to the first failure. */
+export function findSmallestFailure(program: Program, small: SmallCase, judge: Judge, surprisesMax = 3): Search {
+  let runs = 0;
+  let lists: (readonly number[])[] = [[]];
+  for (let count = 0; count <= surprisesMax; count += 1) {
+    const longer: (readonly number[])[] = [];
+    for (const surprises of lists) {
+      runs += 1;
+      const run = runWith(program, small, surprises);
+      const problem = problemOf(run, judge);
+      if (problem !== null) return { runs, failure: { run, problem } };
+      if (count === surprisesMax) continue;
+      // Up to its last surprise, a longer run is the same. So it adds a later place.
+      const first = (surprises.at(-1) ?? -1) + 1;
+      for (let place = first; place < run.places.length; place += 1) longer.push([...surprises, place]);
+    }
+    lists = longer;
+  }
+  return { runs, failure: null };
+}
+
+/** Runs a small case with these surprises. */
+export function runWith(program: Program, small: SmallCase, surprises: readonly number[]): SmallRun {
+  return new SurprisingRun(program, small, surprises).execute();
+}
+
+/** Repeats a run and returns its moments, in order. */
+export function momentsOf(program: Program, small: SmallCase, surprises: readonly number[]): readonly Moment[] {
+  const moments: Moment[] = [];
+  new SurprisingRun(program, small, surprises, moments).execute();
+  return moments;
+}
+
+/** What is wrong with a run: a node that stopped with an error, messages without end, or what `judge` finds. */
+export function problemOf(run: SmallRun, judge: Judge): string | null {
+  const end = run.log.find((event) => event.kind === "fails");
+  if (end !== undefined) return `${end.node} stopped with an error: ${end.error}`;
+  if (run.isEndless) return "The nodes never stop sending messages. Does one forward a message that it already had?";
+  return judge(run);
+}
+
+/** A small case that works has far fewer events, apart from those of timers: one more is allowed for each ms. */
+const eventsMax = 5_000;
+
+/** Each node's wall clock is this far ahead of the previous node's, so that no program passes by comparing them. */
+const clockStepUs = 60_000_000;
+
+type Client = {
+  readonly name: string;
+  readonly requests: ClientRequest[];
+  /** The call that waits for its answer. */
+  call: Call | null;
+  /** The end of the pause before the next request. */
+  readyUs: number;
+};
+
+class SurprisingRun {
+  readonly #small: SmallCase;
+  readonly #surprises: ReadonlySet<number>;
+  readonly #world: NodeWorld;
+  readonly #places: Place[] = [];
+  readonly #calls: Call[] = [];
+  readonly #clients: readonly Client[];
+  readonly #views = new Map<string, Body>();
+  readonly #dead = new Set<string>();
+  /** Late messages, and cables that are cut, until nothing else can happen. */
+  #late: Flight[] = [];
+  readonly #cuts = new Set<string>();
+  /** Calls that a node had not answered when it died. */
+  readonly #orphans = new Set<Call>();
+  #isOver = false;
+  /** For `momentsOf`, and what the clients of each node saw at its last moment. */
+  readonly #moments: Moment[] | null;
+  readonly #shown = new Map<string, Body>();
+
+  constructor(program: Program, small: SmallCase, surprises: readonly number[], moments: Moment[] | null = null) {
+    this.#small = small;
+    this.#moments = moments;
+    this.#surprises = new Set(surprises);
+    this.#clients = small.clients.map((requests, index) => {
+      return { name: `c${index + 1}`, requests: [...requests], call: null, readyUs: 0 };
+    });
+    this.#world = new NodeWorld({
+      ids: small.ids,
+      seed: 1,
+      start: hostOf(program),
+      holdsOwnMessages: small.holdsOwnMessages === true,
+      onDeparture: (by, flights) => this.#depart(by, flights),
+    });
+    for (const [place, id] of small.ids.entries()) this.#world.clockOf(id).jumpWall(place * clockStepUs);
+  }
+
+  execute(): SmallRun {
+    const world = this.#world;
+    const settleUs = (this.#small.settleMs ?? 1_000) * 1_000;
+    const isEndless = () => world.log.length > eventsMax + world.nowUs / 1_000;
+    world.runUntil(0);
+    for (const client of this.#clients) this.#prepareNext(client);
+    while (!isEndless()) {
+      const isBusy = this.#sendRequests();
+      if (!world.isQuiet) world.queue.step();
+      else if (this.#abandonOrphans()) continue;
+      else if (this.#late.length > 0 || this.#cuts.size > 0) this.#endSurprises();
+      // Only a timer can help a client that still waits.
+      else if (!isBusy || !world.queue.stepUntil(settleUs)) break;
+    }
+    this.#isOver = true;
+    const endUs = world.nowUs + settleUs;
+    while (!isEndless() && world.queue.stepUntil(endUs));
+    for (const id of this.#small.ids) if (world.isAlive(id)) this.#look(id);
+    return {
+      surprises: [...this.#surprises],
+      places: this.#places,
+      calls: this.#calls,
+      views: this.#views,
+      dead: this.#dead,
+      log: world.log,
+      isEndless: isEndless(),
+    };
+  }
+
+  /** Sends the next request of each client that is ready. Returns whether a client still has something to do. */
+  #sendRequests(): boolean {
+    for (const client of this.#clients) {
+      const [request] = client.requests;
+      if (request === undefined || client.call !== null || this.#world.nowUs < client.readyUs) continue;
+      if (!this.#world.isAlive(request.node)) {
+        client.requests.shift();
+        this.#prepareNext(client);
+      } else if (request.when === undefined || request.when(this.#look(request.node))) {
+        client.requests.shift();
+        client.call = this.#send(client, request);
+      }
+    }
+    return this.#clients.some(({ requests, call }) => requests.length > 0 || call !== null);
+  }
+
+  #send(client: Client, { node, body }: ClientRequest): Call {
+    const world = this.#world;
+    const { name } = client;
+    const view = this.#look(node);
+    const call: Call = { node, body, view, sentUs: world.nowUs, answer: null, answeredUs: null };
+    this.#calls.push(call);
+    const id = this.#calls.length;
+    const receive = (message: Message) => {
+      // A node may answer twice, or after the client has gone on.
+      if (message.body.in_reply_to !== id || call.answer !== null) return;
+      call.answer = message.body;
+      call.answeredUs = world.nowUs;
+      this.#orphans.delete(call);
+      this.#moments?.push({ kind: "answer", atUs: world.nowUs, call });
+      this.#prepareNext(client);
+    };
+    world.attach(name, receive, node);
+    world.carry({ src: name, dest: node, body: { ...body, msg_id: id } });
+    return call;
+  }
+
+  #prepareNext(client: Client): void {
+    const pauseUs = (client.requests[0]?.pauseMs ?? 0) * 1_000;
+    client.call = null;
+    client.readyUs = this.#world.nowUs + pauseUs;
+    // The world is not quiet before the client goes on.
+    if (pauseUs > 0) this.#world.soon(pauseUs, () => undefined);
+  }
+
+  /** Lets clients go on whose node died before it answered. Their calls have no answer. */
+  #abandonOrphans(): boolean {
+    const waiting = this.#clients.filter(({ call }) => call !== null && this.#orphans.has(call));
+    for (const client of waiting) this.#prepareNext(client);
+    return waiting.length > 0;
+  }
+
+  /** Decides about the messages that a node sends at the end of a turn. */
+  #depart(by: string, flights: readonly Flight[]): void {
+    if (this.#moments !== null) this.#noteView(by, this.#moments);
+    if (!this.#isOver) {
+      const notable = flights.filter(({ message }) => this.#small.isRoutine?.(message) !== true);
+      for (const flight of notable) this.#surpriseMessage(flight);
+      this.#surpriseNode(by, flights, notable);
+    }
+    for (const flight of flights) {
+      if (flight.lost === null && !this.#late.includes(flight)) this.#world.travel(flight);
+    }
+  }
+
+  #surpriseMessage(flight: Flight): void {
+    const cable = cableBetween(flight.by, flight.message.dest);
+    if (this.#cuts.has(cable) || !this.#world.isAlive(flight.message.dest)) return;
+    const { isAlwaysLate, cutMs } = this.#small;
+    if (isAlwaysLate?.(flight.message) === true) {
+      this.#moments?.push({ kind: "surprise", atUs: this.#world.nowUs, place: { kind: "late", flight } });
+      this.#late.push(flight);
+    } else if (this.#has("late") && this.#happens({ kind: "late", flight })) {
+      this.#late.push(flight);
+    } else if (this.#has("cut") && this.#happens({ kind: "cut", flight })) {
+      this.#world.cut(cable);
+      if (cutMs === undefined) this.#cuts.add(cable);
+      else this.#world.queue.at(this.#world.nowUs + cutMs * 1_000, () => this.#world.heal(cable));
+    }
+  }
+
+  /**
+   * A node can die before each of its messages. If it sends none, its death matters only if late ones are lost with it.
+   * A restart also matters after each turn, because the node loses what it has not saved.
+   */
+  #surpriseNode(id: string, flights: readonly Flight[], notable: readonly Flight[]): void {
+    // A majority survives.
+    const mayDie = this.#dead.size < Math.floor((this.#small.ids.length - 1) / 2);
+    // A later turn might be saved and never show in the log, so a judge would miss what the node has done.
+    const mayRestart = !this.#world.hasUnsentTurns(id) && (this.#small.restarting?.includes(id) ?? true);
+    const isPossible = { dies: mayDie, restarts: mayRestart };
+    const kinds = (["dies", "restarts"] as const).filter((kind) => this.#has(kind) && isPossible[kind]);
+    if (kinds.length === 0) return;
+    const ends = notable.map((flight) => flights.slice(flights.indexOf(flight)));
+    const mayForget = kinds.includes("restarts") && this.#world.nowUs > 0;
+    if (mayForget || (ends.length === 0 && this.#late.some(({ by }) => by === id))) ends.push([]);
+    for (const lost of ends) {
+      const kind = kinds.find((each) => this.#happens({ kind: each, node: id, lost }));
+      if (kind === undefined) continue;
+      this.#kill(id, lost);
+      if (kind === "restarts") this.#world.start(id);
+      else this.#dead.add(id);
+      return;
+    }
+  }
+
+  /** Ends a node. What it sent last, and its late messages, are lost. */
+  #kill(id: string, lost: readonly Flight[]): void {
+    this.#look(id);
+    for (const call of this.#calls) if (call.node === id && call.answer === null) this.#orphans.add(call);
+    const late = this.#late.filter(({ by }) => by === id);
+    for (const flight of [...lost, ...late]) flight.lost = "dying sender";
+    this.#late = this.#late.filter(({ by }) => by !== id);
+    this.#world.crash(id);
+  }
+
+  #has(kind: SurpriseKind): boolean {
+    return this.#small.surprises.includes(kind);
+  }
+
+  /** Notes a place for a surprise. Returns whether it happens there. */
+  #happens(place: Place): boolean {
+    this.#places.push(place);
+    const happens = this.#surprises.has(this.#places.length - 1);
+    if (happens) this.#moments?.push({ kind: "surprise", atUs: this.#world.nowUs, place });
+    return happens;
+  }
+
+  #endSurprises(): void {
+    const late = this.#small.reversesLate === true ? this.#late.toReversed() : this.#late;
+    this.#late = [];
+    for (const cable of this.#cuts) this.#world.heal(cable);
+    this.#cuts.clear();
+    for (const flight of late) this.#world.travel(flight);
+  }
+
+  /** What clients of a node see now. */
+  #look(id: string): Body {
+    const request = this.#small.view;
+    const view = (request && this.#world.peek(id, request)) ?? {};
+    this.#views.set(id, view);
+    return view;
+  }
+
+  #noteView(id: string, moments: Moment[]): void {
+    const before = this.#shown.get(id) ?? {};
+    const now = this.#look(id);
+    if (JSON.stringify(before) === JSON.stringify(now)) return;
+    this.#shown.set(id, now);
+    moments.push({ kind: "view", atUs: this.#world.nowUs, node: id, before, now });
+  }
+}

@@ -1,0 +1,141 @@
+/** Mutants of the coordination service. Only worlds with the service can catch them. */
+
+import { type GatewayRules, gatewayRules } from "../../../device/gateway/zookeeper/index.ts";
+import { Watches } from "../../../device/gateway/zookeeper/watches.ts";
+import { type TreeRules, treeRules } from "../../../device/machine/tree/index.ts";
+import { type UpkeepRules, upkeepRules } from "../../../device/replica/upkeep.ts";
+import { type Laws, lawful, type Mutant } from "../../laws.ts";
+
+/** Replaces rules of the gateways. */
+function gateway(broken: Partial<GatewayRules>): Laws {
+  return { ...lawful, gatewayRules: { ...gatewayRules, ...broken } };
+}
+
+/** Replaces rules of the tree. */
+function tree(broken: Partial<TreeRules>): Laws {
+  const all = { ...treeRules, ...broken };
+  return { ...lawful, treeRules: () => all };
+}
+
+/** Replaces the leader's rules for expiring sessions. */
+function upkeep(broken: Partial<UpkeepRules>): Laws {
+  return { ...lawful, upkeepRules: { ...upkeepRules, ...broken } };
+}
+
+/** Registers each watch only after the next change. */
+class LateWatches<Watcher> extends Watches<Watcher> {
+  #late: (() => void)[] = [];
+
+  override add(...watch: Parameters<Watches<Watcher>["add"]>): void {
+    this.#late.push(() => super.add(...watch));
+  }
+
+  override fire(...change: Parameters<Watches<Watcher>["fire"]>): void {
+    super.fire(...change);
+    for (const register of this.#late) register();
+    this.#late = [];
+  }
+}
+
+/** Rules of a board that compares a session's timeout with its own clock. */
+function expiresByItsOwnClock(monotonicUs: () => number): TreeRules {
+  const usedUs = new Map<number, number>();
+  return {
+    ...treeRules,
+    mayUse(session, client) {
+      usedUs.set(session.id, monotonicUs());
+      return treeRules.mayUse(session, client);
+    },
+    endsWhenNamed: ({ id, timeoutMs }) => monotonicUs() - (usedUs.get(id) ?? 0) > timeoutMs * 1_000,
+  };
+}
+
+const mutants: readonly Omit<Mutant, "needsCoordination">[] = [
+  {
+    name: "answers-before-the-event",
+    section: "watches",
+    consequence: "A client reads a new value before it receives the event for the change.",
+    laws: gateway({ eventsFirst: () => false }),
+  },
+  {
+    name: "watches-after-reading",
+    section: "watches",
+    consequence: "A change between the two sends no event, and a contender waits for ever.",
+    laws: gateway({ createWatches: () => new LateWatches() }),
+  },
+  {
+    name: "expires-by-its-own-clock",
+    section: "sessions",
+    consequence: "Boards disagree on which sessions are alive.",
+    laws: { ...lawful, treeRules: expiresByItsOwnClock },
+  },
+  {
+    name: "forgets-ephemerals-at-expiry",
+    section: "sessions",
+    consequence: "A client that is gone keeps its lock.",
+    laws: tree({ endingWith: () => [] }),
+  },
+  {
+    name: "counts-silence-over-a-fail-over",
+    section: "sessions",
+    consequence: "A new leader ends every session.",
+    laws: upkeep({ silentSinceUs: (lastReportUs) => lastReportUs ?? 0 }),
+  },
+  {
+    name: "answers-pings-alone",
+    section: "sessions",
+    consequence: "A client of a board that is cut off still believes that it leads, while another client leads.",
+    laws: gateway({ answersPing: () => true, mayServe: () => true }),
+  },
+  {
+    name: "serves-clients-that-are-ahead",
+    section: "order",
+    consequence: "A client sees an older state than before.",
+    laws: gateway({ isAhead: () => false }),
+  },
+  {
+    name: "lets-a-moved-session-write",
+    section: "sessions",
+    consequence: "A late write through the client's previous board overwrites a newer one.",
+    laws: tree({ mayUse: () => true }),
+  },
+  {
+    name: "sends-two-commands-of-a-session",
+    section: "order",
+    consequence: "The second command overtakes the first when the leader changes.",
+    laws: gateway({ waitsForCommand: () => false }),
+  },
+  {
+    name: "numbers-by-child-count",
+    section: "tree",
+    consequence: "A name is assigned twice, and a later contender gets an earlier position.",
+    laws: tree({ nextNumber: (_parent, childCount) => childCount }),
+  },
+  {
+    name: "keeps-half-a-multi",
+    section: "tree",
+    consequence: "A transaction that failed has still changed some of its nodes.",
+    laws: tree({ undoesFailedMulti: () => false }),
+  },
+  {
+    name: "syncs-without-asking",
+    section: "order",
+    consequence: "A read after `sync` on a board that is cut off returns old data.",
+    laws: gateway({ asksLeader: () => false }),
+  },
+  {
+    name: "acts-without-a-token",
+    section: "locks",
+    consequence: "A holder that stood still continues, and overwrites the work of its successor.",
+    laws: { ...lawful, resourceRules: { acceptsToken: () => true } },
+  },
+  {
+    name: "snapshots-without-counters",
+    section: "tree",
+    consequence: "Sequence numbers start again after a restart.",
+    laws: tree({ snapshotCounter: () => 0 }),
+  },
+];
+
+/** The mutants of the gateways, the tree, its sessions, and the resources that locks protect. */
+export const coordinationMutants: readonly Mutant[] = mutants.map((mutant) => ({ ...mutant, needsCoordination: true }));

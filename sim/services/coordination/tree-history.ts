@@ -1,0 +1,33 @@
+/** All changes of the cluster's tree, from the first board that applied each. */
+
+import type { NodeChange } from "../../../device/machine/tree/index.ts";
+import { parentOf } from "../../../device/machine/tree/index.ts";
+
+/** The changes by node. */
+export class TreeHistory {
+  /** The zxid of the last change that any board has applied. */
+  lastZxid = 0;
+  /** The zxids of the changes that fire each kind of watch, by path. */
+  readonly #changes = { data: new Map<string, number[]>(), child: new Map<string, number[]>() };
+
+  add(zxid: number, { kind, path }: NodeChange): void {
+    push(this.#changes.data, path, zxid);
+    if (kind === "changed") return;
+    push(this.#changes.child, parentOf(path), zxid);
+    if (kind === "deleted") push(this.#changes.child, path, zxid);
+  }
+
+  /** The first change after `zxid` that fires such a watch; `null` if there is none. */
+  firstChange(kind: "data" | "child", path: string, zxid: number): number | null {
+    const zxids = this.#changes[kind].get(path) ?? [];
+    let first: number | null = null;
+    for (let place = zxids.length - 1; place >= 0 && (zxids[place] ?? 0) > zxid; place -= 1) first = zxids[place] ?? 0;
+    return first;
+  }
+}
+
+function push(lists: Map<string, number[]>, path: string, zxid: number): void {
+  const list = lists.get(path);
+  if (list === undefined) lists.set(path, [zxid]);
+  else list.push(zxid);
+}

@@ -1,0 +1,80 @@
+/** Records events of the tree and its sessions: what each log entry changes, and the activity that the leader sees. */
+
+import type { Applied, MachineHost } from "../../../device/machine/host.ts";
+import { dataLengthOf, type NodeData, Tree } from "../../../device/machine/tree/index.ts";
+import type { Observer } from "../../../device/replica/host.ts";
+import type { SimBoard } from "../../cluster/sim-board.ts";
+import type { SessionEvent, ShownNode, TreeEvent } from "./events.ts";
+
+/** Longer data is cut off. */
+const dataLengthMax = 60;
+
+/** The events of one cluster. Each entry is recorded when the first board applies it. */
+export class TreeRecorder {
+  readonly #nowUs: () => number;
+  readonly #emit: ((event: TreeEvent | SessionEvent) => void) | undefined;
+  #index = 0;
+
+  /** @param emit If `undefined`, nothing is recorded. */
+  constructor(nowUs: () => number, emit: ((event: TreeEvent | SessionEvent) => void) | undefined) {
+    this.#nowUs = nowUs;
+    this.#emit = emit;
+  }
+
+  /** Lets an observer of a board record these events as well. */
+  extend(observer: Observer, board: () => SimBoard): Observer {
+    if (this.#emit === undefined) return observer;
+    return {
+      ...observer,
+      applied: (entry, applied) => {
+        observer.applied(entry, applied);
+        if (applied !== null) this.applied(board().replica?.machines, entry.index, applied);
+      },
+      sessionActive: (session, silentUs) => this.#session(session, { type: "reported", silentUs }),
+    };
+  }
+
+  /** Call after an entry was applied to these machines. */
+  applied(machines: MachineHost | null | undefined, index: number, { kind }: Applied): void {
+    if (index <= this.#index) return;
+    this.#index = index;
+    const tree = treeOf(machines);
+    if (tree?.latest.index !== index) return;
+    for (const { changes, sessionChange } of tree.latest.steps) {
+      // Only the leader's own entries end a session that its client has not closed.
+      const type = kind === "maintained" ? "expired" : "closed";
+      if (sessionChange?.kind === "ended") this.#session(sessionChange.session, { type });
+      for (const { path } of changes) {
+        this.#emit?.({ atUs: this.#nowUs(), kind: "tree", index, path, node: shownNode(tree, path) });
+      }
+    }
+  }
+
+  #session(session: number, change: SessionEvent["change"]): void {
+    this.#emit?.({ atUs: this.#nowUs(), kind: "session", session, change });
+  }
+}
+
+/** The tree of a board's machines. */
+export function treeOf(machines: MachineHost | null | undefined): Tree | null {
+  const tree = machines?.machines.get("tree");
+  return tree instanceof Tree ? tree : null;
+}
+
+function shownNode(tree: Tree, path: string): ShownNode | null {
+  const node = tree.nodes.get(path);
+  if (node === undefined) return null;
+  const { data, lifetime } = node;
+  const owner = "session" in lifetime ? tree.sessions.get(lifetime.session)?.owner : undefined;
+  return { data: textOf(data), owner: owner === undefined ? null : clientOf(owner) };
+}
+
+/** A board's gateway owns the sessions of ZooKeeper's clients, which have no names. */
+function clientOf(owner: string): string {
+  return owner.replace(/^(.+)\.zookeeper\.\w+$/, "a client of $1");
+}
+
+function textOf(data: NodeData): string {
+  if (data === null) return "";
+  return typeof data === "string" ? data.slice(0, dataLengthMax) : `(${dataLengthOf(data)} bytes)`;
+}
