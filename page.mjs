@@ -94,7 +94,7 @@ const withoutRareParts = {
 const withoutExperiments = {
   name: "without experiments",
   setup({ onLoad }) {
-    onLoad({ filter: fileFilter("controller/labs/experiment-checks.ts") }, () => ({
+    onLoad({ filter: fileFilter("controller/labs/checks/experiment.ts") }, () => ({
       contents: "export const gapCheck = null; export const secondBenchCheck = null;",
     }));
   },

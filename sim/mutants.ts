@@ -6,8 +6,8 @@
 import { type SessionRules, sessionRules } from "../device/machine/sessions.ts";
 import { type LogIndex, type MemberId, type Rules, rules } from "../device/raft/index.ts";
 import { type MemberRules, memberRules } from "../device/replica/members.ts";
-import { coordinationMutants } from "./services/coordination/mutants.ts";
 import { type Laws, lawful, type Mutant } from "./laws.ts";
+import { coordinationMutants } from "./services/coordination/mutants.ts";
 
 /** Replaces rules of consensus. */
 function consensus(broken: Partial<Rules>): Laws {

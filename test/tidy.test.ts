@@ -40,7 +40,7 @@ const directWriters = [
   "controller/cli/client/hold.ts",
   "device/program/serve.ts",
   // Scripts for developers.
-  "controller/check/measure.ts",
+  "test/speed/checker.ts",
   "controller/experiment/write-json-schemas.ts",
 ];
 

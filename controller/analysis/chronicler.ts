@@ -5,8 +5,8 @@ import { type Configuration, simpleConfiguration } from "../../device/raft/index
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import { boardOf } from "../../device/replica/identity.ts";
 import { type Bench, reachability } from "../../hardware/bench.ts";
-import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
 import { isQuorum } from "../../sim/checks/quorum.ts";
+import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
 import type { FaultKind } from "../experiment/model.ts";
 import type { OutageEvent, RunEvent, StepEvent } from "../experiment/run-result.ts";
 import { BoardTracker } from "./board-tracker.ts";

@@ -2,8 +2,8 @@
 
 import type { Bench } from "../../hardware/bench.ts";
 import { judge, type Verdict } from "../check/check.ts";
-import { type Contradiction, firstContradiction } from "../check/contradiction.ts";
-import { type History, historyOf } from "../check/operations.ts";
+import { type History, historyOf } from "../check/history/operations.ts";
+import { type Contradiction, firstContradiction } from "../check/linearizability/contradiction.ts";
 import type { Experiment } from "../experiment/model.ts";
 import type { RunResult } from "../experiment/run-result.ts";
 import type { Chronicle } from "./chronicle.ts";

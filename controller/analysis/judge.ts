@@ -12,9 +12,9 @@
  * Deadlines count from the moment at which a step took effect. If a device failed, only what happened before can break them.
  */
 
-import { formatDurationUs } from "../../sim/kernel/duration.ts";
 import type { LivenessFailure } from "../../sim/checks/liveness.ts";
 import type { Violation } from "../../sim/checks/violation.ts";
+import { formatDurationUs } from "../../sim/kernel/duration.ts";
 import type { Death } from "../bench.ts";
 import type { CheckResult, Verdict, VerdictName } from "../check/check.ts";
 import { type Expectation, expectsWrongAnswer, formatPromise, type Promised } from "../experiment/file/expectations.ts";

@@ -1,6 +1,6 @@
 /** Answers questions about service: when clients got answers, and how long they waited without any. */
 
-import type { Operation } from "../check/operations.ts";
+import type { Operation } from "../check/history/operations.ts";
 
 /** A period in which operations were open and none completed `ok`. */
 export type Stall = {

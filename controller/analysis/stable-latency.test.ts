@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Call } from "../check/calls.ts";
+import type { Call } from "../check/workloads/calls.ts";
 import { stableElements } from "./stable-latency.ts";
 import { quantilesOf } from "./trial-costs.ts";
 

@@ -1,7 +1,7 @@
 /** How long an element of a growing set takes to be visible on all nodes, as Jepsen's checker `set-full` defines it. */
 
-import { type Call, keyOf } from "../check/calls.ts";
-import type { SetHistory } from "../check/sets.ts";
+import { type Call, keyOf } from "../check/workloads/calls.ts";
+import type { SetHistory } from "../check/workloads/sets.ts";
 
 /** An element that all reads returned from some time on. */
 export type StableElement = {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Call } from "../check/calls.ts";
+import type { Call } from "../check/workloads/calls.ts";
 import { echo } from "../workload/identity.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import { judgeTrial } from "./trial.ts";

@@ -2,8 +2,8 @@
 
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Flight } from "../../sim/nodes/nodes.ts";
-import { broken, type Call, type Judged, kept, keyOf } from "../check/calls.ts";
 import type { VerdictName } from "../check/check.ts";
+import { broken, type Call, type Judged, kept, keyOf } from "../check/workloads/calls.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import { extraField, type Workload, type WorkloadSettings } from "../workload/workload.ts";
 

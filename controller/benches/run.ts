@@ -7,8 +7,8 @@
 
 import { messageOf } from "../../device/errors.ts";
 import { createRandom } from "../../device/random.ts";
-import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import type { LivenessFailure } from "../../sim/checks/liveness.ts";
+import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import { dateWaits, type ObservedWait, type Return, recordedBackUs } from "../analysis/date-waits.ts";
 import { flightEvents, mergeEvents } from "../analysis/flight-events.ts";
 import { countElections, isAnnounced, violationIn } from "../analysis/flight-findings.ts";

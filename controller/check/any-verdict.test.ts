@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type AnyVerdict, judgeAny, type Question } from "./any-verdict.ts";
-import { readAnyHistory } from "./formats.ts";
+import { readAnyHistory } from "./history/formats.ts";
 
 async function verdictOn(text: string, question: Question = {}): Promise<AnyVerdict> {
   return judgeAny(await readAnyHistory([Buffer.from(text)], "history"), "history", question, () => 0);

@@ -1,17 +1,17 @@
 /** The verdict of `adrift check` on a history of any format. */
 
-import { Budget, checkLimits } from "./budget.ts";
 import { judge, type Verdict, type VerdictName } from "./check.ts";
-import { concurrentOrder, firstTie, type Moment } from "./equal-times.ts";
-import type { AnyHistory } from "./formats.ts";
-import { HistoryError } from "./history.ts";
+import { concurrentOrder, firstTie, type Moment } from "./history/equal-times.ts";
+import type { AnyHistory } from "./history/formats.ts";
+import { HistoryError } from "./history/history.ts";
+import { type History, historyOf, type Operation } from "./history/operations.ts";
 import { ChoiceError, inferModel, modelNamed, requireConsistencyModels } from "./jepsen/choice.ts";
 import { type JepsenOperation, OperationError } from "./jepsen/event.ts";
 import { withKeys } from "./jepsen/keys.ts";
 import type { Finding, ModelOptions } from "./jepsen/model.ts";
 import type { JepsenHistory } from "./jepsen/pairing.ts";
 import { checkKeys, diagramOfFinding } from "./jepsen/verdict.ts";
-import { type History, historyOf, type Operation } from "./operations.ts";
+import { Budget, checkLimits } from "./linearizability/budget.ts";
 
 /** The options of `adrift check` that affect the verdict. Plain JSON. */
 export type Question = Omit<ModelOptions, "budget"> & {

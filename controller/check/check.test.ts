@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createRandom } from "../../device/random.ts";
-import { isLinearizable } from "./brute-force.ts";
 import { checkHistory } from "./check.ts";
-import type { HistoryEvent } from "./history.ts";
-import { historyOf } from "./operations.ts";
+import { drawn } from "./histories.fixture.ts";
+import type { HistoryEvent } from "./history/history.ts";
+import { historyOf } from "./history/operations.ts";
+import { isLinearizable } from "./linearizability/brute-force.fixture.ts";
 import { progressOf, recoveryAfter } from "./progress.ts";
-import { type RandomHistoryOptions, randomHistory } from "./random-history.ts";
-import { drawn } from "./testing.ts";
+import { type RandomHistoryOptions, randomHistory } from "./random-history.fixture.ts";
 
 const busy: RandomHistoryOptions = {
   clients: 6,

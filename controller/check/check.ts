@@ -1,14 +1,14 @@
 /** The verdict on a history, with the operations that prove it. */
 
-import { Budget, type CheckLimits, checkLimits } from "./budget.ts";
 import { findMiscounts, type Miscount } from "./exactly-once.ts";
 import { countOf, describe, diagramOf } from "./explain.ts";
-import { type HistoryEvent, showName } from "./history.ts";
+import { type HistoryEvent, showName } from "./history/history.ts";
+import { type History, historyOf, type Operation } from "./history/operations.ts";
 import { contradictionBy, findLateWrites, hasTokens, type LateWrite } from "./late-writes.ts";
-import { linearize } from "./linearize.ts";
-import { type History, historyOf, type Operation } from "./operations.ts";
+import { Budget, type CheckLimits, checkLimits } from "./linearizability/budget.ts";
+import { linearize } from "./linearizability/linearize.ts";
+import { shrink } from "./linearizability/shrink.ts";
 import { type Progress, progressOf } from "./progress.ts";
-import { shrink } from "./shrink.ts";
 
 /** `unknown`: the check reached a limit before it had an answer. */
 export type VerdictName = "valid" | "invalid" | "unknown";

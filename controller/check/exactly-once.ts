@@ -4,10 +4,10 @@
  * cheap, gives a clear reason, and still works where the search for an order gives up.
  */
 
-import { show, showName } from "./history.ts";
-import type { History, Operation } from "./operations.ts";
-import { shrink } from "./shrink.ts";
-import { countBelow } from "./sorted.ts";
+import { show, showName } from "./history/history.ts";
+import type { History, Operation } from "./history/operations.ts";
+import { shrink } from "./linearizability/shrink.ts";
+import { countBelow } from "./linearizability/sorted.ts";
 
 /** An add or append that counted twice or was lost, and the operation that observed it. */
 export type Miscount = {

@@ -1,8 +1,8 @@
 /** Text diagrams of operations: which client did what, and which operations overlapped. */
 
 import type { Json } from "../../device/json.ts";
-import { show, showName } from "./history.ts";
-import type { Operation } from "./operations.ts";
+import { show, showName } from "./history/history.ts";
+import type { Operation } from "./history/operations.ts";
 
 /**
  * One line for each operation, in the order of their invocations: the operation on the left, and on the right a bar from its

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { HistoryEvent } from "./history.ts";
+import type { HistoryEvent } from "./history/history.ts";
 import { checkHistory } from "./index.ts";
 
 /** One operation after the other, each a second long: the client, its token, and the numbers of a compare-and-swap. */

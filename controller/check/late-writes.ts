@@ -4,8 +4,8 @@
  */
 
 import { countOf, seconds } from "./explain.ts";
-import { show, showName } from "./history.ts";
-import type { History, Operation } from "./operations.ts";
+import { show, showName } from "./history/history.ts";
+import type { History, Operation } from "./history/operations.ts";
 
 /** A write that came too late, and the writes of later holders before it. */
 export type LateWrite = {

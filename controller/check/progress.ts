@@ -1,6 +1,6 @@
 /** Measures progress: the longest stall, and how soon clients were served again after a moment such as a heal. */
 
-import type { History, Operation } from "./operations.ts";
+import type { History, Operation } from "./history/operations.ts";
 
 /** The progress of a history. Times are microseconds on the history's clock. */
 export type Progress = {

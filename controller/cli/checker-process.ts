@@ -3,8 +3,8 @@
 import { on } from "node:events";
 import { stackOf } from "../../device/errors.ts";
 import { judgeAny } from "../check/any-verdict.ts";
-import { readAnyHistory } from "../check/formats.ts";
-import { HistoryError } from "../check/history.ts";
+import { readAnyHistory } from "../check/history/formats.ts";
+import { HistoryError } from "../check/history/history.ts";
 import { ChoiceError } from "../check/jepsen/choice.ts";
 import type { CheckerMessage, Job } from "./checker.ts";
 

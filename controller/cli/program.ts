@@ -8,7 +8,7 @@ import { stackOf } from "../../device/errors.ts";
 import { KeysError } from "../../device/mqtt/read-keys.ts";
 import { printable } from "../../device/printable.ts";
 import { YamlFileError } from "../../hardware/yaml-file-error.ts";
-import { HistoryError } from "../check/history.ts";
+import { HistoryError } from "../check/history/history.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
 import { version } from "../version.ts";
 import { explainFileError } from "./file-error.ts";

@@ -16,8 +16,8 @@ import {
   type WithholdRequest,
 } from "../../device/transport/withhold-codec.ts";
 import type { Bench, Cable } from "../../hardware/bench.ts";
-import type { CutDirection } from "../../sim/network/network-types.ts";
 import { Topology } from "../../sim/kernel/topology.ts";
+import type { CutDirection } from "../../sim/network/network-types.ts";
 import { adrift } from "../invocation.ts";
 import { type BoardPair, type CircuitState, CutterFailure, type CutterIdentity, type PairCutter } from "./cutter.ts";
 

@@ -2,8 +2,8 @@
 
 import { YamlDocument } from "../../device/spelling/yaml-document.ts";
 import { type Path, type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
-import { parseDurationUs } from "../../sim/kernel/duration.ts";
 import { defaultWorkload } from "../../sim/cluster/workload.ts";
+import { parseDurationUs } from "../../sim/kernel/duration.ts";
 import { type WorkloadName, workloadNames } from "../workload/names.ts";
 import { checkSize, nameFromFile, resolveDuration } from "./experiment.ts";
 import { resolveFaults } from "./file/faults.ts";

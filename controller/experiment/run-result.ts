@@ -1,12 +1,12 @@
 /** The results of a run on any kind of bench: its events, history and figures. */
 
 import type { Happening } from "../../device/board/telemetry/happening.ts";
-import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import type { LivenessFailure } from "../../sim/checks/liveness.ts";
-import type { NetworkCounters } from "../../sim/network/network-types.ts";
 import type { Situation } from "../../sim/checks/situations.ts";
 import type { Violation } from "../../sim/checks/violation.ts";
+import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
+import type { NetworkCounters } from "../../sim/network/network-types.ts";
 import type { Death, RealKind } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { Pair } from "./fault-injector.ts";

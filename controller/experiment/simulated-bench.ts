@@ -1,8 +1,8 @@
 /** Carries out bench actions on a simulated world. */
 
 import { boardOf } from "../../device/replica/identity.ts";
-import type { SimDisk } from "../../sim/kernel/disk.ts";
 import type { World } from "../../sim/cluster/world.ts";
+import type { SimDisk } from "../../sim/kernel/disk.ts";
 import type { ClusterView } from "../bench.ts";
 import type { BenchAction, DiskCondition } from "../bench-action.ts";
 

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
-import { mutants } from "../../sim/mutants.ts";
 import { situations } from "../../sim/checks/situations.ts";
+import { mutants } from "../../sim/mutants.ts";
 import { builtCommand } from "../command.fixture.ts";
 import { faultKinds } from "./random-fault.ts";
 

@@ -1,7 +1,7 @@
 /** The jobs of a campaign's workers, and their answers. */
 
-import type { NetworkCounters } from "../../sim/network/network-types.ts";
 import type { Situation } from "../../sim/checks/situations.ts";
+import type { NetworkCounters } from "../../sim/network/network-types.ts";
 import type { FaultKind } from "../experiment/model.ts";
 import type { MutantReport } from "./hunt.ts";
 import type { Failure } from "./seed-run.ts";

@@ -1,8 +1,8 @@
 /** Runs one seed of a campaign and checks invariants, liveness and the history. */
 
 import { createDiskTrials } from "../../sim/checks/disks/disk-trials.ts";
-import type { Laws } from "../../sim/laws.ts";
 import { demandRepairOfLoss } from "../../sim/cluster/unnoticed-loss.ts";
+import type { Laws } from "../../sim/laws.ts";
 import { checkHistory } from "../check/index.ts";
 import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
 import type { Conditions } from "../experiment/session.ts";

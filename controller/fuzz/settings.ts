@@ -7,9 +7,9 @@ import { defaultRaftOptions, type RaftOptions } from "../../device/raft/index.ts
 import type { Random } from "../../device/random.ts";
 import { defaultReplicaOptions, type ReplicaOptions, raftTimersOf } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/bench.ts";
+import { defaultWorkload, type Mix, type Workload } from "../../sim/cluster/workload.ts";
 import { type DiskTiming, goodDiskTiming } from "../../sim/kernel/disk.ts";
 import { defaultNetworkOptions, type NetworkOptions } from "../../sim/network/network-types.ts";
-import { defaultWorkload, type Mix, type Workload } from "../../sim/cluster/workload.ts";
 import type { RaftSettings } from "../experiment/model.ts";
 import { drawVary, drawWithEnds, type Vary } from "./ranges.ts";
 

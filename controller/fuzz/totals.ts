@@ -1,8 +1,8 @@
 /** Sums the figures of a campaign's seeds. */
 
 import { createHash } from "node:crypto";
-import type { LossReason, NetworkCounters } from "../../sim/network/network-types.ts";
 import type { Situation } from "../../sim/checks/situations.ts";
+import type { LossReason, NetworkCounters } from "../../sim/network/network-types.ts";
 import type { FaultKind } from "../experiment/model.ts";
 import type { SeedSummary } from "./jobs.ts";
 

@@ -1,21 +1,21 @@
 /** All lab checks. `lab.yaml` refers to them by name. */
 
-import { broadcastCheck } from "./broadcast-checks.ts";
 import type { Check } from "./check.ts";
-import { electionCheck, judgeLeaders, judgeWaking } from "./election-checks.ts";
-import { gapCheck, secondBenchCheck } from "./experiment-checks.ts";
-import { fenceCheck } from "./fence-checks.ts";
-import { leaseCheck } from "./lease-checks.ts";
-import { lieCheck } from "./lie-checks.ts";
-import { machineCheck } from "./machine-checks.ts";
-import { mergeCheck } from "./merge-checks.ts";
-import { causalCheck, clockCheck, isLess, isVectorBefore } from "./order-checks.ts";
-import { registerCheck } from "./register-checks.ts";
-import { requestCheck } from "./request-checks.ts";
-import { campaignCheck } from "./rule-checks.ts";
-import { figure8Check } from "./schedule-checks.ts";
-import { allOrdersCheck, nonBlockingCheck } from "./thread-checks.ts";
-import { completeLogElections, singleLeaderElections, voteCheck } from "./vote-checks.ts";
+import { broadcastCheck } from "./checks/broadcast.ts";
+import { electionCheck, judgeLeaders, judgeWaking } from "./checks/election.ts";
+import { gapCheck, secondBenchCheck } from "./checks/experiment.ts";
+import { fenceCheck } from "./checks/fence.ts";
+import { leaseCheck } from "./checks/lease.ts";
+import { lieCheck } from "./checks/lie.ts";
+import { machineCheck } from "./checks/machine.ts";
+import { mergeCheck } from "./checks/merge.ts";
+import { causalCheck, clockCheck, isLess, isVectorBefore } from "./checks/order.ts";
+import { registerCheck } from "./checks/register.ts";
+import { requestCheck } from "./checks/request.ts";
+import { campaignCheck } from "./checks/rule.ts";
+import { figure8Check } from "./checks/schedule.ts";
+import { allOrdersCheck, nonBlockingCheck } from "./checks/thread.ts";
+import { completeLogElections, singleLeaderElections, voteCheck } from "./checks/vote.ts";
 
 /** The checks by name. */
 export const checks = {

@@ -3,7 +3,7 @@
 import type { BoardSpan, Chronicle } from "../analysis/chronicle.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { holdersOf } from "../analysis/holders.ts";
-import type { Operation } from "../check/operations.ts";
+import type { Operation } from "../check/history/operations.ts";
 import { faultLabel } from "./fault-words.ts";
 import type { Colour, Paint } from "./paint.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
-import type { LockChange } from "../../sim/services/coordination/applications/lock-belief.ts";
 import { lawful } from "../../sim/laws.ts";
 import { mutantNamed } from "../../sim/mutants.ts";
+import type { LockChange } from "../../sim/services/coordination/applications/lock-belief.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";
 import { holdersOf } from "../analysis/holders.ts";

@@ -1,7 +1,7 @@
 /** The wording of stories about failed registers. */
 
 import type { Body } from "../../device/node/index.ts";
-import { readValue } from "../check/register-cases.ts";
+import { readValue } from "../check/workloads/register-cases.ts";
 import type { Narrator } from "./surprise-story.ts";
 
 /** Describes what clients read and wrote. */

@@ -8,7 +8,7 @@ import type { ConcludedRun } from "../analysis/conclude.ts";
 import { holdersOf } from "../analysis/holders.ts";
 import type { Stall } from "../analysis/service.ts";
 import type { Verdict } from "../check/check.ts";
-import type { Contradiction } from "../check/contradiction.ts";
+import type { Contradiction } from "../check/linearizability/contradiction.ts";
 import { capitalized, count, listed, seconds } from "../words.ts";
 import { boardStoryOf } from "./board-story.ts";
 import { faultSentence, healSentence } from "./fault-words.ts";

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { asNode, bestEffort, fifo } from "../../device/algorithms/broadcast/index.ts";
 import type { Program } from "../../device/node/index.ts";
 import { findSmallestFailure, momentsOf } from "../../sim/nodes/surprises.ts";
-import { broadcastCase, broadcastJudge } from "../check/broadcast-cases.ts";
-import type { BroadcastPromise } from "../check/orders.ts";
+import { broadcastCase, broadcastJudge } from "../check/workloads/broadcast-cases.ts";
+import type { BroadcastPromise } from "../check/workloads/orders.ts";
 import { broadcastNarrator } from "./broadcast-narrator.ts";
 import { surpriseDrawing } from "./surprise-drawing.ts";
 

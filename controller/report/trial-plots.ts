@@ -1,7 +1,7 @@
 /** Plots the latencies and the rate of a trial's requests over time, with its faults. */
 
 import type { StableElement } from "../analysis/stable-latency.ts";
-import type { Call } from "../check/calls.ts";
+import type { Call } from "../check/workloads/calls.ts";
 import { grouped, seconds } from "../words.ts";
 import type { NodeFault } from "../workload/trial-result.ts";
 import { type Markup, markup } from "./markup.ts";

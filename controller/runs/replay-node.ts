@@ -7,7 +7,7 @@ import { messageIds } from "../benches/programs/message-ids.ts";
 import { type HostTools, ProcessHost } from "../benches/programs/process-host.ts";
 import type { ProgramCommand } from "../benches/programs/program-process.ts";
 import { inVirtualTime } from "../benches/programs/run-trial.ts";
-import { keyOf } from "../check/calls.ts";
+import { keyOf } from "../check/workloads/calls.ts";
 
 /** What to repeat. */
 export type RecordedNode = {

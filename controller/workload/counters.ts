@@ -1,7 +1,7 @@
 /** The workloads `g-counter` and `pn-counter`: in the end, every node reports the sum. */
 
 import { magnitudeOf } from "../../device/node/exact-json.ts";
-import { checkCounter } from "../check/counters.ts";
+import { checkCounter } from "../check/workloads/counters.ts";
 import { answered, readOnce, type Workload } from "./workload.ts";
 
 /** A counter that only grows. */

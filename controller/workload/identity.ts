@@ -1,6 +1,6 @@
 /** The workloads `echo` and `unique-ids`. */
 
-import { broken, type Call, kept, keyOf } from "../check/calls.ts";
+import { broken, type Call, kept, keyOf } from "../check/workloads/calls.ts";
 import { answered, type Workload } from "./workload.ts";
 
 /** A node answers with what it was sent. */

@@ -1,7 +1,7 @@
 /** The workload `lock`: a lock that expires, and a value that only its current holder may write. */
 
 import { type JsonNumber, magnitudeOf } from "../../device/node/exact-json.ts";
-import { checkFencing } from "../check/fencing.ts";
+import { checkFencing } from "../check/workloads/fencing.ts";
 import { answered, readOnce, type Workload } from "./workload.ts";
 
 type Holder = { token: JsonNumber | null; writes: number; lost: JsonNumber[] };

@@ -3,8 +3,8 @@
 import { type JsonNumber, magnitudeOf, numberOf } from "../../device/node/exact-json.ts";
 import type { Body } from "../../device/node/message.ts";
 import type { Random } from "../../device/random.ts";
-import type { Call } from "../check/calls.ts";
-import { checkRecords, type Offset, type OffsetAndRecord, type Offsets } from "../check/records.ts";
+import type { Call } from "../check/workloads/calls.ts";
+import { checkRecords, type Offset, type OffsetAndRecord, type Offsets } from "../check/workloads/records.ts";
 import { answered, type Requests, type Workload, type WorkloadSettings } from "./workload.ts";
 
 /** Clients send records, poll some logs, commit what they got, and now and then choose other logs. */

@@ -3,8 +3,8 @@
 import type { Json } from "../../device/json.ts";
 import { errorCodes } from "../../device/node/message.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
-import { broken, type Call } from "../check/calls.ts";
 import { checkHistory } from "../check/check.ts";
+import { broken, type Call } from "../check/workloads/calls.ts";
 import type { Workload } from "./workload.ts";
 
 /** How many keys clients use at a time, and how many requests each gets before another replaces it. */

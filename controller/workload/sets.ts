@@ -2,9 +2,9 @@
 
 import type { Body } from "../../device/node/message.ts";
 import type { Random } from "../../device/random.ts";
-import { broken, type Call, type Judged, kept, lastFinalCalls } from "../check/calls.ts";
-import { type BroadcastPromise, broadcastPromises, checkDeliveries } from "../check/orders.ts";
-import { checkSet } from "../check/sets.ts";
+import { broken, type Call, type Judged, kept, lastFinalCalls } from "../check/workloads/calls.ts";
+import { type BroadcastPromise, broadcastPromises, checkDeliveries } from "../check/workloads/orders.ts";
+import { checkSet } from "../check/workloads/sets.ts";
 import { neighboursOf } from "./topology.ts";
 import { answered, type Requests, readOnce, type Workload } from "./workload.ts";
 

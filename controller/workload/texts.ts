@@ -1,6 +1,6 @@
 /** The workload `text`: clients write one text on several nodes. */
 
-import { checkText } from "../check/texts.ts";
+import { checkText } from "../check/workloads/texts.ts";
 import { answered, readOnce, type Workload } from "./workload.ts";
 
 /** Each letter is inserted once, so that it can be recognized. */

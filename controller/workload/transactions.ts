@@ -1,7 +1,7 @@
 /** The workloads `txn-list-append` and `txn-rw-register`. */
 
-import type { Call } from "../check/calls.ts";
-import { checkTransactions } from "../check/transactions.ts";
+import type { Call } from "../check/workloads/calls.ts";
+import { checkTransactions } from "../check/workloads/transactions.ts";
 import type { Workload } from "./workload.ts";
 
 /** Transactions that read lists and append to them. */

@@ -1,7 +1,7 @@
 /** What a trial of a learner's nodes recorded. */
 
 import type { NodeEvent } from "../../sim/nodes/nodes.ts";
-import type { Call } from "../check/calls.ts";
+import type { Call } from "../check/workloads/calls.ts";
 
 /** The faults that `--nemesis` accepts. */
 export const nodeFaultKinds = ["partition", "one-way", "noise", "crash", "pause", "lie"] as const;

@@ -3,10 +3,10 @@
 import { ExactNumber, isWhole, stringifyExact } from "../../device/node/exact-json.ts";
 import type { Body } from "../../device/node/message.ts";
 import type { Random } from "../../device/random.ts";
-import type { Call, Judged } from "../check/calls.ts";
 import type { ConsistencyModel } from "../check/isolation/levels.ts";
-import type { BroadcastPromise } from "../check/orders.ts";
-import type { SetHistory } from "../check/sets.ts";
+import type { Call, Judged } from "../check/workloads/calls.ts";
+import type { BroadcastPromise } from "../check/workloads/orders.ts";
+import type { SetHistory } from "../check/workloads/sets.ts";
 import type { TopologyName } from "./topology.ts";
 
 /** A workload. */

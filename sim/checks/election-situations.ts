@@ -1,7 +1,7 @@
 /** Recognizes the rare situations in which an election is won. */
 
-import type { LogChecks } from "./log-checks.ts";
 import type { SimBoard } from "../cluster/sim-board.ts";
+import type { LogChecks } from "./log-checks.ts";
 import type { Situation } from "./situations.ts";
 
 /** The situations in which `winner` has just become leader. */

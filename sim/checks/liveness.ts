@@ -9,10 +9,10 @@
 import { membersOf } from "../../device/raft/index.ts";
 import type { Random } from "../../device/random.ts";
 import { boardOf } from "../../device/replica/identity.ts";
-import type { Participant } from "../services/coordination/participant.ts";
-import { stateOf } from "./machine-state.ts";
 import type { SimBoard } from "../cluster/sim-board.ts";
 import type { World } from "../cluster/world.ts";
+import type { Participant } from "../services/coordination/participant.ts";
+import { stateOf } from "./machine-state.ts";
 
 /** A liveness requirement that was not met. */
 export type LivenessFailure = { readonly demand: string; readonly withinUs: number; readonly detail: string };

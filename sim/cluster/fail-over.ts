@@ -3,8 +3,8 @@
  * scenario. The same seeds give the same times on every machine, so a test may assert them.
  */
 
-import { goodDiskTiming } from "../kernel/disk.ts";
 import { type SimulateOptions, simulate } from "../harness.ts";
+import { goodDiskTiming } from "../kernel/disk.ts";
 import type { SimBoard } from "./sim-board.ts";
 
 /** One way to lose the leader. */

@@ -1,9 +1,9 @@
 /** The verbs that inject faults into a simulated bench, and heal them. */
 
 import { cablesToSplit } from "../../hardware/bench.ts";
-import { type Duration, durationUs } from "./harness-settings.ts";
 import { healPart } from "../checks/liveness.ts";
 import type { BrokerLosses, Noise } from "../network/network-types.ts";
+import { type Duration, durationUs } from "./harness-settings.ts";
 import type { World } from "./world.ts";
 
 /** Message loss, duplication and delay beyond what TCP allows. A missing setting means none. */

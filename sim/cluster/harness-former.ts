@@ -4,8 +4,8 @@ import type { SessionRules } from "../../device/machine/sessions.ts";
 import { rules } from "../../device/raft/index.ts";
 import type { Message, RaftEvent, Rules } from "../../device/raft/published/index.ts";
 import type { JoinRequest } from "../../device/transport/protocol.ts";
-import type { CurrentOptions } from "./harness-settings.ts";
 import { type Laws, lawful } from "../laws.ts";
+import type { CurrentOptions } from "./harness-settings.ts";
 import type { WorldEvent } from "./world-settings.ts";
 
 /** Options for a simulated bench. All are optional. */

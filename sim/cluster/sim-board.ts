@@ -8,8 +8,8 @@ import { Replica } from "../../device/replica/replica.ts";
 import type { Administration, PeerMessage, Request } from "../../device/transport/protocol.ts";
 import type { BoardClock } from "../kernel/clock.ts";
 import type { SimDisk } from "../kernel/disk.ts";
-import type { Laws } from "../laws.ts";
 import { type EventQueue, noTicket, type Ticket } from "../kernel/queue.ts";
+import type { Laws } from "../laws.ts";
 
 /** The settings of a simulated board. */
 export type SimBoardSettings = {

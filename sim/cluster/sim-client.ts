@@ -4,8 +4,8 @@ import { type Call, type CallOutcome, type Client, createClient } from "../../de
 import { type KeyValueOperation, keyValueCall } from "../../device/client/key-value-call.ts";
 import type { Random } from "../../device/random.ts";
 import type { Reply, Request } from "../../device/transport/protocol.ts";
-import type { HistoryEvent } from "./history.ts";
 import { type EventQueue, noTicket, type Ticket } from "../kernel/queue.ts";
+import type { HistoryEvent } from "./history.ts";
 import { OperationSource, type Workload } from "./workload.ts";
 
 /** The settings of a simulated client. */

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
-import { simulate } from "../harness.ts";
 import { demandAgreement, demandLiveness } from "../checks/liveness.ts";
+import { simulate } from "../harness.ts";
 import { loseEntriesUnnoticed } from "./unnoticed-loss.ts";
 
 /** A quiet cluster after some seconds of work, and its events from then on. */

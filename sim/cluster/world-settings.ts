@@ -3,16 +3,16 @@
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/model.ts";
+import type { BrokenInvariant } from "../checks/violation.ts";
+import type { DiskTiming } from "../kernel/disk.ts";
+import type { Laws } from "../laws.ts";
+import type { NetworkOptions } from "../network/network-types.ts";
 import type { ApplicationEvent } from "../services/coordination/applications/application.ts";
 import type { CoordinationSettings } from "../services/coordination/coordination.ts";
 import type { SessionEvent, TreeEvent } from "../services/coordination/events.ts";
 import type { Differences } from "./differences.ts";
-import type { DiskTiming } from "../kernel/disk.ts";
 import type { HistoryEvent } from "./history.ts";
-import type { Laws } from "../laws.ts";
-import type { NetworkOptions } from "../network/network-types.ts";
 import type { SimBoard } from "./sim-board.ts";
-import type { BrokenInvariant } from "../checks/violation.ts";
 import type { Watch } from "./watch.ts";
 import type { Workload } from "./workload.ts";
 

@@ -10,25 +10,29 @@ import type { Observer, ReplicaEvent, Status, Wire } from "../../device/replica/
 import { formatStorage } from "../../device/storage/index.ts";
 import type { Administration, PeerMessage, Reply, Request } from "../../device/transport/protocol.ts";
 import type { Bench } from "../../hardware/model.ts";
-import { Applications, clientNodesOf, createWorkloadClient } from "../services/coordination/applications/applications.ts";
+import { Invariants } from "../checks/invariants.ts";
+import type { Violation } from "../checks/violation.ts";
 import { BoardClock } from "../kernel/clock.ts";
-import { Coordination, type CoordinationSettings } from "../services/coordination/coordination.ts";
-import { TreeRecorder } from "../services/coordination/tree-recorder.ts";
 import { goodDiskTiming, SimDisk } from "../kernel/disk.ts";
 import { Fingerprint } from "../kernel/fingerprint.ts";
-import { Inbound } from "./inbound.ts";
-import { Invariants } from "../checks/invariants.ts";
+import { EventQueue } from "../kernel/queue.ts";
 import { lawful } from "../laws.ts";
-import { LostDisks } from "./lost-disks.ts";
 import { createNetwork } from "../network/network.ts";
 import type { Network } from "../network/network-interface.ts";
 import { defaultNetworkOptions } from "../network/network-types.ts";
+import {
+  Applications,
+  clientNodesOf,
+  createWorkloadClient,
+} from "../services/coordination/applications/applications.ts";
+import { Coordination, type CoordinationSettings } from "../services/coordination/coordination.ts";
+import { TreeRecorder } from "../services/coordination/tree-recorder.ts";
+import { Inbound } from "./inbound.ts";
+import { LostDisks } from "./lost-disks.ts";
 import { Operator } from "./operator.ts";
-import { EventQueue } from "../kernel/queue.ts";
 import { SimBoard } from "./sim-board.ts";
 import { SimClient, type SimClientSettings } from "./sim-client.ts";
 import { Turns } from "./turns.ts";
-import type { Violation } from "../checks/violation.ts";
 import type { WorldSettings } from "./world-settings.ts";
 
 type WorldPayloads = {

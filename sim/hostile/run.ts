@@ -8,9 +8,9 @@
 import { messageOf } from "../../device/errors.ts";
 import type { Rules } from "../../device/raft/index.ts";
 import { createRandom } from "../../device/random.ts";
-import { Fingerprint } from "../kernel/fingerprint.ts";
-import { mixMessage } from "../cluster/message-fingerprint.ts";
 import type { BrokenInvariant } from "../checks/violation.ts";
+import { mixMessage } from "../cluster/message-fingerprint.ts";
+import { Fingerprint } from "../kernel/fingerprint.ts";
 import { Broken } from "./broken.ts";
 import { HostileCluster, type Observer } from "./cluster.ts";
 import { demandRecovery } from "./recovery.ts";

@@ -7,9 +7,9 @@
 
 import type { Random } from "../../device/random.ts";
 import type { Disk, DiskResult, Done } from "../../device/storage/index.ts";
+import type { RangeUs } from "../network/mqtt-timing.ts";
 import { damageFile } from "./disk-damage.ts";
 import { flipBit, SimFile } from "./disk-file.ts";
-import type { RangeUs } from "../network/mqtt-timing.ts";
 
 /** The dependencies of a simulated disk. */
 export type SimDiskOptions = {

@@ -3,12 +3,12 @@
  * process is paused), its timeout is scheduled; when it receives again, the timeout is cancelled.
  */
 
+import type { EventHandler } from "../kernel/queue.ts";
+import { noTicket } from "../kernel/queue.ts";
 import type { Connection } from "./connection.ts";
 import type { ConnectionTimers } from "./connection-timers.ts";
 import { brokerGivesUpUs, endpointGivesUpUs } from "./mqtt-timing.ts";
 import type { Payloads } from "./network-types.ts";
-import type { EventHandler } from "../kernel/queue.ts";
-import { noTicket } from "../kernel/queue.ts";
 
 /** Closes connections after a keep-alive timeout. */
 export class KeepAlive<P extends Payloads> {

@@ -5,6 +5,8 @@
  * packets. This file handles the consequences for both ends of a connection.
  */
 
+import type { EventHandler } from "../kernel/queue.ts";
+import type { Topology } from "../kernel/topology.ts";
 import type { Broker, Connection, Endpoint, Stream } from "./connection.ts";
 import { ConnectionTimers } from "./connection-timers.ts";
 import { Connector } from "./connector.ts";
@@ -15,9 +17,7 @@ import type { BrokerLosses, NetworkCounters, NetworkOptions, Payloads } from "./
 import type { PacketBuffer } from "./packet.ts";
 import { toSubscribers } from "./packet.ts";
 import { Paths } from "./paths.ts";
-import type { EventHandler } from "../kernel/queue.ts";
 import type { Router } from "./router.ts";
-import type { Topology } from "../kernel/topology.ts";
 
 /** Opens and closes all connections of a bench. */
 export class Lifecycle<P extends Payloads> {

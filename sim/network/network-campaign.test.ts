@@ -3,8 +3,8 @@ import { describe, expect, inject, it } from "vitest";
 import type { Random } from "../../device/random.ts";
 import { createRandom } from "../../device/random.ts";
 import { parseBench } from "../../hardware/bench.ts";
-import { NetworkScenario } from "./scenario.fixture.ts";
 import type { NetworkOptions } from "./network-types.ts";
+import { NetworkScenario } from "./scenario.fixture.ts";
 
 const bench = parseBench(
   `switches: [left, right]

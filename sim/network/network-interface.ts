@@ -2,7 +2,9 @@
 
 import type { Random } from "../../device/random.ts";
 import type { Bench, NodeName } from "../../hardware/model.ts";
+import type { Watch } from "../cluster/watch.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
+import type { EventQueue } from "../kernel/queue.ts";
 import type {
   BoardIndex,
   BrokerIndex,
@@ -16,8 +18,6 @@ import type {
   Noise,
   Payloads,
 } from "./network-types.ts";
-import type { EventQueue } from "../kernel/queue.ts";
-import type { Watch } from "../cluster/watch.ts";
 
 /** The settings of a network. Clients connect immediately, except for spare ones; boards have no power until `boardStarted`. */
 export type NetworkSetup<P extends Payloads> = {

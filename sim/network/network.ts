@@ -6,6 +6,7 @@
  */
 
 import type { NodeName } from "../../hardware/model.ts";
+import { Topology } from "../kernel/topology.ts";
 import { Broker, Connection, Endpoint } from "./connection.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import type { Network, NetworkSetup } from "./network-interface.ts";
@@ -24,7 +25,6 @@ import { createNetworkCounters } from "./network-types.ts";
 import type { Packet } from "./packet.ts";
 import { toSubscribers } from "./packet.ts";
 import { Router } from "./router.ts";
-import { Topology } from "../kernel/topology.ts";
 
 /** Creates a network without faults. Boards have no power yet; clients begin to connect. */
 export function createNetwork<P extends Payloads>(setup: NetworkSetup<P>): Network<P> {

@@ -3,14 +3,14 @@
  * TCP's next retransmission. A close of the connection is also noticed only then.
  */
 
+import type { EventHandler } from "../kernel/queue.ts";
+import { noTicket } from "../kernel/queue.ts";
+import type { Topology } from "../kernel/topology.ts";
 import type { Connection, Stream } from "./connection.ts";
 import type { ConnectionTimers } from "./connection-timers.ts";
 import { drainPeriodUs, retransmitUs } from "./mqtt-timing.ts";
 import type { NetworkCounters, Payloads } from "./network-types.ts";
-import type { EventHandler } from "../kernel/queue.ts";
-import { noTicket } from "../kernel/queue.ts";
 import type { Router } from "./router.ts";
-import type { Topology } from "../kernel/topology.ts";
 
 /** Callbacks for changes at the ends of a connection. */
 export type Ends<P extends Payloads> = {

@@ -7,8 +7,10 @@
  */
 
 import type { Random } from "../../device/random.ts";
-import type { Connection, Stream } from "./connection.ts";
+import type { Watch } from "../cluster/watch.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
+import type { EventHandler, EventQueue } from "../kernel/queue.ts";
+import type { Connection, Stream } from "./connection.ts";
 import type { NetworkSetup } from "./network-interface.ts";
 import type {
   BoardIndex,
@@ -22,8 +24,6 @@ import type {
 } from "./network-types.ts";
 import type { Packet, Subscription } from "./packet.ts";
 import { toSubscribers } from "./packet.ts";
-import type { EventHandler, EventQueue } from "../kernel/queue.ts";
-import type { Watch } from "../cluster/watch.ts";
 
 /** Carries packets from endpoint to broker to endpoint. */
 export class Router<P extends Payloads> {

@@ -3,11 +3,11 @@
 import { createRandom } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import { Fingerprint } from "../kernel/fingerprint.ts";
+import { EventQueue } from "../kernel/queue.ts";
 import { createNetwork } from "./network.ts";
 import type { Network } from "./network-interface.ts";
 import type { BoardIndex, BrokerIndex, ClientIndex, EndpointIndex, NetworkOptions } from "./network-types.ts";
 import { defaultNetworkOptions } from "./network-types.ts";
-import { EventQueue } from "../kernel/queue.ts";
 
 type Texts = { readonly raft: string; readonly request: string; readonly reply: string; readonly status: string };
 

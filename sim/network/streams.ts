@@ -7,8 +7,8 @@
 
 import type { Random } from "../../device/random.ts";
 import type { NodeName } from "../../hardware/model.ts";
-import type { EventQueue } from "../kernel/queue.ts";
 import type { SimBoard } from "../cluster/sim-board.ts";
+import type { EventQueue } from "../kernel/queue.ts";
 
 /** The network between clients and boards. */
 export type StreamNetwork = {

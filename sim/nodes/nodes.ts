@@ -11,11 +11,11 @@ import { createRandom, type Random } from "../../device/random.ts";
 import type { BoardClock } from "../kernel/clock.ts";
 import { type DiskTiming, SimDisk } from "../kernel/disk.ts";
 import { Fingerprint } from "../kernel/fingerprint.ts";
+import { EventQueue } from "../kernel/queue.ts";
+import { Topology, type Wiring } from "../kernel/topology.ts";
 import type { CutDirection } from "../network/network-types.ts";
 import type { StartNode } from "./node-host.ts";
-import { EventQueue } from "../kernel/queue.ts";
 import { SimNode } from "./sim-node.ts";
-import { Topology, type Wiring } from "../kernel/topology.ts";
 
 /** The settings of a world. */
 export type NodeWorldSettings = {

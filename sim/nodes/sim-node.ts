@@ -9,8 +9,8 @@ import { asciiBytes, readAscii } from "../../device/storage/ascii.ts";
 import type { Disk } from "../../device/storage/disk.ts";
 import { BoardClock } from "../kernel/clock.ts";
 import type { SimDisk } from "../kernel/disk.ts";
-import type { Host, StartNode, TurnInput } from "./node-host.ts";
 import { type EventQueue, noTicket, type Ticket } from "../kernel/queue.ts";
+import type { Host, StartNode, TurnInput } from "./node-host.ts";
 
 /** The world in which a node runs. */
 export type SimNodeSettings = {

@@ -1,8 +1,8 @@
 import { ClientLibrary } from "../../device/mqtt/client-library.ts";
 import { createRandom } from "../../device/random.ts";
 import type { Reply } from "../../device/transport/protocol.ts";
-import { simulate } from "../../sim/harness.ts";
 import { SimulatedClientPort } from "../../sim/cluster/library-client.fixture.ts";
+import { simulate } from "../../sim/harness.ts";
 import { describeClientLibrary, type LibraryBench } from "./library.suite.ts";
 
 describeClientLibrary("a simulated bench", createSimulatedLibraryBench);

@@ -2,8 +2,8 @@
 
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
-import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { Topology } from "../../../sim/kernel/topology.ts";
+import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { BenchFailure } from "../../bench.ts";
 import { Forwarder } from "./forwarder.ts";
 

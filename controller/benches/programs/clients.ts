@@ -2,9 +2,9 @@
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { type Body, errorCodes, isDefinite, type Message } from "../../../device/node/message.ts";
-import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { noTicket, type Ticket } from "../../../sim/kernel/queue.ts";
-import type { Call } from "../../check/calls.ts";
+import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import type { Call } from "../../check/workloads/calls.ts";
 import { answerProblem, type Workload, withEmptyFields } from "../../workload/workload.ts";
 import { NodeFailure } from "./trial-types.ts";
 

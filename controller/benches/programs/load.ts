@@ -2,7 +2,7 @@
 
 import type { Random } from "../../../device/random.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
-import { type Call, keyOf } from "../../check/calls.ts";
+import { type Call, keyOf } from "../../check/workloads/calls.ts";
 import type { Requests } from "../../workload/workload.ts";
 import type { Clients } from "./clients.ts";
 import type { Liars } from "./liars.ts";

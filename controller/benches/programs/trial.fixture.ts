@@ -3,7 +3,7 @@
 import type { Program } from "../../../device/node/index.ts";
 import { judgeTrial } from "../../analysis/trial.ts";
 import type { ConsistencyModel } from "../../check/isolation/levels.ts";
-import type { BroadcastPromise } from "../../check/orders.ts";
+import type { BroadcastPromise } from "../../check/workloads/orders.ts";
 import { workloads } from "../../workload/index.ts";
 import type { WorkloadName } from "../../workload/names.ts";
 import { type StartHost, TrialDriver } from "./drive.ts";

@@ -6,7 +6,7 @@ import { createRandom, type Random } from "../../../device/random.ts";
 import type { StartNode } from "../../../sim/nodes/node-host.ts";
 import { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { createServices } from "../../../sim/nodes/services.ts";
-import type { Call } from "../../check/calls.ts";
+import type { Call } from "../../check/workloads/calls.ts";
 import type { NodeFault } from "../../workload/trial-result.ts";
 import { Clients } from "./clients.ts";
 import { DrawnFaults } from "./drawn-faults.ts";

@@ -1,6 +1,6 @@
 /** Names and explains a cycle of dependencies. */
 
-import { keyOf } from "../calls.ts";
+import { keyOf } from "../workloads/calls.ts";
 import type { Dependency, Succession } from "./dependencies.ts";
 import type { Anomaly, Transaction } from "./transaction.ts";
 

@@ -3,7 +3,7 @@
  * violated if the graph has a cycle.
  */
 
-import { countBelow } from "../sorted.ts";
+import { countBelow } from "../linearizability/sorted.ts";
 import { Graph, type Path, type Vertex } from "./graph.ts";
 import { isAtLeast, type Level } from "./levels.ts";
 import type { Transaction } from "./transaction.ts";

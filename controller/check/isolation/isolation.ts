@@ -1,8 +1,8 @@
 /** The verdict on transactions, for `adrift test` and `adrift check`. */
 
 import { count, listed } from "../../words.ts";
-import { keyOf } from "../calls.ts";
 import type { VerdictName } from "../check.ts";
+import { keyOf } from "../workloads/calls.ts";
 import { anomalyOfCycle } from "./cycles.ts";
 import { Dependencies } from "./dependencies.ts";
 import { type ConsistencyModel, isAtLeast, type Level, levelOf, weakerLevels } from "./levels.ts";

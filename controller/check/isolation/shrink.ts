@@ -1,6 +1,6 @@
 /** Reduces an anomaly to transactions of which none can be left out. */
 
-import { keyOf } from "../calls.ts";
+import { keyOf } from "../workloads/calls.ts";
 import type { Anomaly, Data, Step, Transaction } from "./transaction.ts";
 import { Versions } from "./versions.ts";
 

@@ -1,6 +1,6 @@
 /** Matches each read with the write that it saw, and finds the anomalies that need no search for a cycle. */
 
-import { keyOf } from "../calls.ts";
+import { keyOf } from "../workloads/calls.ts";
 import type { Level } from "./levels.ts";
 import type { Anomaly, Data, Transaction } from "./transaction.ts";
 

@@ -5,7 +5,7 @@
  * Every inferred order is certain. Not all are found: deciding serializability is NP-complete (Papadimitriou, 1979).
  */
 
-import { countBelow } from "../sorted.ts";
+import { countBelow } from "../linearizability/sorted.ts";
 import { type Dependencies, type Dependency, dependenciesOn, type Span } from "./dependencies.ts";
 import type { Level } from "./levels.ts";
 import type { Transaction } from "./transaction.ts";

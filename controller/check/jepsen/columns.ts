@@ -1,8 +1,8 @@
 /** Reads Jepsen's `history.txt` and its log. Both print an event as columns: process, type, function, value, error. */
 
 import { stripVTControlCharacters } from "node:util";
-import { eventLengthMax, forEachLine } from "../decode.ts";
-import { type Fields, HistoryError, show } from "../history.ts";
+import { eventLengthMax, forEachLine } from "../history/decode.ts";
+import { type Fields, HistoryError, show } from "../history/history.ts";
 import { NotationError, Parser } from "./notation.ts";
 
 const columns = String.raw`(-?\d+|:[\w-]+)\s+:([\w-]+)\s+(\S.*)`;

@@ -4,7 +4,7 @@
  */
 
 import type { Json } from "../../../device/json.ts";
-import type { EventType } from "../history.ts";
+import type { EventType } from "../history/history.ts";
 
 /** One event of a client. The events of the nemesis are left out. */
 export type JepsenEvent = {

@@ -1,8 +1,8 @@
 /** Finds the keys of a history. Operations on different keys are independent, so each key is checked by itself. */
 
 import type { Json } from "../../../device/json.ts";
-import { show } from "../history.ts";
-import { isPair } from "../operations.ts";
+import { show } from "../history/history.ts";
+import { isPair } from "../history/operations.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
 import { nameOf } from "./notation.ts";
 

@@ -3,10 +3,10 @@
 import type { Json } from "../../../device/json.ts";
 import { findMiscounts } from "../exactly-once.ts";
 import { countOf } from "../explain.ts";
-import { show } from "../history.ts";
-import { linearize } from "../linearize.ts";
-import { isPair, type Operation } from "../operations.ts";
-import { shrink } from "../shrink.ts";
+import { show } from "../history/history.ts";
+import { isPair, type Operation } from "../history/operations.ts";
+import { linearize } from "../linearizability/linearize.ts";
+import { shrink } from "../linearizability/shrink.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
 import type { Finding, Model, ModelOptions } from "./model.ts";
 

@@ -1,8 +1,8 @@
 /** Reads files of maps in EDN or JSON: one map after another, or all in one vector, list or array. */
 
 import type { Json } from "../../../device/json.ts";
-import { countLineEnds, eventLengthMax } from "../decode.ts";
-import { type Fields, HistoryError, show } from "../history.ts";
+import { countLineEnds, eventLengthMax } from "../history/decode.ts";
+import { type Fields, HistoryError, show } from "../history/history.ts";
 import { type Notation, NotationError, Parser, UnfinishedError } from "./notation.ts";
 
 /** Receives a map, the line on which it begins, and its text. */

@@ -1,7 +1,7 @@
 /** What a model of Jepsen's histories is. `models.ts` lists them. */
 
-import type { Budget } from "../budget.ts";
 import type { VerdictName } from "../check.ts";
+import type { Budget } from "../linearizability/budget.ts";
 import type { JepsenOperation } from "./event.ts";
 
 /** The meaning of operations, and the check of their promises. */

@@ -1,7 +1,7 @@
 /** The model `mutex`: a lock that is free at first. As in Knossos, any process may release it. */
 
 import { countOf } from "../explain.ts";
-import { countBelow } from "../sorted.ts";
+import { countBelow } from "../linearizability/sorted.ts";
 import type { JepsenOperation } from "./event.ts";
 import { linearizableModel } from "./linearizable.ts";
 import type { Finding, Model } from "./model.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { Json } from "../../../device/json.ts";
-import { depthMax, show } from "../history.ts";
+import { depthMax, show } from "../history/history.ts";
 
 /** The notation of a file. */
 export type Notation = "EDN" | "JSON";

@@ -1,7 +1,7 @@
 /** Pairs Jepsen's events into operations. As in Jepsen, the order of the events is real time. */
 
 import type { Json } from "../../../device/json.ts";
-import { eventTypes, type Fields, HistoryError, misfit, show, showName } from "../history.ts";
+import { eventTypes, type Fields, HistoryError, misfit, show, showName } from "../history/history.ts";
 import type { JepsenEvent, JepsenOperation } from "./event.ts";
 import { nameOf } from "./notation.ts";
 

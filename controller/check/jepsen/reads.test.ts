@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Json } from "../../../device/json.ts";
-import { Budget, checkLimits } from "../budget.ts";
+import { Budget, checkLimits } from "../linearizability/budget.ts";
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
 import type { JepsenOperation } from "./event.ts";

@@ -1,8 +1,8 @@
 /** Jepsen's model `set`: the last read has all acknowledged elements, and only those that a client tried to add. */
 
 import { count } from "../../words.ts";
-import { type Call, keyOf } from "../calls.ts";
-import { checkSet } from "../sets.ts";
+import { type Call, keyOf } from "../workloads/calls.ts";
+import { checkSet } from "../workloads/sets.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
 import type { Finding, Model } from "./model.ts";
 import { answeredReads, certainAt, neverRead } from "./reads.ts";

@@ -3,7 +3,7 @@
 import type { Json } from "../../../device/json.ts";
 import { isEqual } from "../../../device/machine/json-equal.ts";
 import { barsOf, countOf } from "../explain.ts";
-import { show, showName } from "../history.ts";
+import { show, showName } from "../history/history.ts";
 import type { JepsenOperation } from "./event.ts";
 import { byKey } from "./keys.ts";
 import type { Finding, Model, ModelOptions } from "./model.ts";

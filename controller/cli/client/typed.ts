@@ -1,7 +1,7 @@
 /** Parses keys and values. Rejects what would be stored differently than it was typed. */
 
 import type { Json } from "../../../device/json.ts";
-import { largeNumberIn } from "../../check/large-number.ts";
+import { largeNumberIn } from "../../check/history/large-number.ts";
 import { UserError } from "../../shell.ts";
 
 /**

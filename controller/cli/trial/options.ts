@@ -5,7 +5,7 @@ import { findWord, plainWord } from "../../../device/spelling/words.ts";
 import { closest } from "../../../hardware/suggestion.ts";
 import type { LatencyDistribution } from "../../benches/programs/trial-types.ts";
 import { type ConsistencyModel, consistencyModels, isConsistencyModel } from "../../check/isolation/levels.ts";
-import { type BroadcastPromise, broadcastPromises } from "../../check/orders.ts";
+import { type BroadcastPromise, broadcastPromises } from "../../check/workloads/orders.ts";
 import { listed } from "../../words.ts";
 import type { WorkloadName } from "../../workload/names.ts";
 import { type TopologyName, topologyNames } from "../../workload/topology.ts";

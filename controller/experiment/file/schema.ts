@@ -5,8 +5,8 @@
 
 import * as z from "zod";
 import { jsonSchemaText } from "../../../hardware/yaml-file.ts";
-import { applicationKinds } from "../../../sim/services/coordination/applications/settings.ts";
 import { isDuration, parseDurationUs } from "../../../sim/kernel/duration.ts";
+import { applicationKinds } from "../../../sim/services/coordination/applications/settings.ts";
 import { manners } from "../../bench-action.ts";
 import { workloadNames } from "../../workload/names.ts";
 import { isPromise, promisePattern } from "./expectations.ts";

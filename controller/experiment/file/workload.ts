@@ -1,9 +1,12 @@
 /** The workload of an experiment's file: single operations, or an application in which clients depend on each other. */
 
 import type { Problems } from "../../../hardware/yaml-file.ts";
-import { type ApplicationSettings, applicationKinds } from "../../../sim/services/coordination/applications/settings.ts";
-import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import { defaultWorkload } from "../../../sim/cluster/workload.ts";
+import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
+import {
+  type ApplicationSettings,
+  applicationKinds,
+} from "../../../sim/services/coordination/applications/settings.ts";
 import type { ExperimentWorkload } from "../../bench.ts";
 import type { ExperimentFile } from "./schema.ts";
 

@@ -7,7 +7,7 @@ import { Chronicler } from "../../analysis/chronicler.ts";
 import { concludeRun } from "../../analysis/conclude.ts";
 import type { CoordinationEvent } from "../../analysis/coordination.ts";
 import type { BenchAction } from "../../bench-action.ts";
-import { historyOf } from "../../check/operations.ts";
+import { historyOf } from "../../check/history/operations.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { RunEvent, RunResult } from "../../experiment/run-result.ts";
 import { ClientEntries } from "./client-entries.ts";

@@ -3,7 +3,7 @@ import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { judge } from "../../check/check.ts";
-import { historyOf } from "../../check/operations.ts";
+import { historyOf } from "../../check/history/operations.ts";
 import { SharedTexts } from "./shared-texts.ts";
 
 setFlagsFromString("--expose-gc");

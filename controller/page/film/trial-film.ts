@@ -7,7 +7,7 @@ import { reachability } from "../../../hardware/graph.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { lossReasons } from "../../analysis/trial.ts";
-import type { Judged } from "../../check/calls.ts";
+import type { Judged } from "../../check/workloads/calls.ts";
 import type { trialDocument } from "../../report/trial-document.ts";
 import { bodyText } from "../../report/trial-text.ts";
 import { listed } from "../../words.ts";

@@ -1,7 +1,7 @@
 /** Finds out how a run with a broken rule fails, without recording a film. */
 
-import { isContradictory } from "../../check/contradiction.ts";
-import { historyOf } from "../../check/operations.ts";
+import { historyOf } from "../../check/history/operations.ts";
+import { isContradictory } from "../../check/linearizability/contradiction.ts";
 import { Session } from "../../experiment/session.ts";
 import { lawsOf } from "./course.ts";
 import type { FailureKind, RunDescription } from "./protocol.ts";

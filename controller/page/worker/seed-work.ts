@@ -2,7 +2,7 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import { Service } from "../../analysis/service.ts";
-import { historyOf } from "../../check/operations.ts";
+import { historyOf } from "../../check/history/operations.ts";
 import { simulate } from "../../experiment/simulate.ts";
 import { lawsOf } from "./course.ts";
 import { failureKindOf } from "./first-failure.ts";

@@ -1,7 +1,7 @@
 /** For tests: clients that operate without a pause, and their history. */
 
 import { type ConnectedClient, DefiniteError } from "../../../device/mqtt/client.ts";
-import type { HistoryEvent } from "../../check/history.ts";
+import type { HistoryEvent } from "../../check/history/history.ts";
 
 /** Clients under load. */
 export class WorkingClients {

@@ -1,6 +1,14 @@
 import { describe, expect, inject, test } from "vitest";
 import { createRandom } from "../../../device/random.ts";
-import { boot, commands, compact, formattedDisk, openReady, save, voted } from "../../../device/storage/storage.fixture.ts";
+import {
+  boot,
+  commands,
+  compact,
+  formattedDisk,
+  openReady,
+  save,
+  voted,
+} from "../../../device/storage/storage.fixture.ts";
 import type { DiskChange } from "./disk-changes.ts";
 import { tryChangedDisks } from "./disk-trials.ts";
 

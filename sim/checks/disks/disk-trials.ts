@@ -2,10 +2,10 @@
 
 import { createRandom, type Random } from "../../../device/random.ts";
 import { initialHardState, type StorageIdentity } from "../../../device/storage/index.ts";
-import { type DiskChange, diskChanges } from "./disk-changes.ts";
-import { type Contents, DiskCopy, newMember } from "./disk-copy.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
 import type { BrokenInvariant } from "../violation.ts";
+import { type DiskChange, diskChanges } from "./disk-changes.ts";
+import { type Contents, DiskCopy, newMember } from "./disk-copy.ts";
 
 /** Creates a check that tries all changes at some restarts. It takes no virtual time and no random numbers of the run. */
 export function createDiskTrials(seed: number, cluster: string): (board: SimBoard) => BrokenInvariant | null {

@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { defaultReplicaOptions } from "../../../device/replica/options.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import { mutantNamed } from "../../mutants.ts";
 import { defaultWorkload } from "../../cluster/workload.ts";
 import { World } from "../../cluster/world.ts";
 import type { WorldEvent, WorldSettings } from "../../cluster/world-settings.ts";
+import { mutantNamed } from "../../mutants.ts";
 import { type RecipeName, recipeNames } from "./recipes.ts";
 
 const file = new URL("../../../hardware/benches/three-boards.yaml", import.meta.url);

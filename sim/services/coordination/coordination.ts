@@ -4,15 +4,15 @@ import type { Applied } from "../../../device/machine/host.ts";
 import type { Random } from "../../../device/random.ts";
 import type { Reply } from "../../../device/transport/protocol.ts";
 import { controllerNode, type NodeName } from "../../../hardware/model.ts";
+import type { SimBoard } from "../../cluster/sim-board.ts";
 import type { Fingerprint } from "../../kernel/fingerprint.ts";
 import type { Laws } from "../../laws.ts";
-import type { SimBoard } from "../../cluster/sim-board.ts";
+import { type ClientEnd, Stream, type StreamNetwork } from "../../network/streams.ts";
 import { ConnectionChecks, type Report } from "./connection-checks.ts";
 import { Locks } from "./locks.ts";
 import { Participant } from "./participant.ts";
 import type { RecipeName } from "./recipes.ts";
 import { SimGateway } from "./sim-gateway.ts";
-import { type ClientEnd, Stream, type StreamNetwork } from "../../network/streams.ts";
 import { TreeChecks } from "./tree-checks.ts";
 import { TreeHistory } from "./tree-history.ts";
 

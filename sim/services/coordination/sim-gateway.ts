@@ -5,8 +5,8 @@ import type { Applied } from "../../../device/machine/host.ts";
 import { Tree } from "../../../device/machine/tree/index.ts";
 import type { Random } from "../../../device/random.ts";
 import type { Reply } from "../../../device/transport/protocol.ts";
-import type { EventQueue } from "../../kernel/queue.ts";
 import type { BoardGateway, SimBoard } from "../../cluster/sim-board.ts";
+import type { EventQueue } from "../../kernel/queue.ts";
 import type { Port, Stream } from "../../network/streams.ts";
 import { treeOf } from "./tree-recorder.ts";
 

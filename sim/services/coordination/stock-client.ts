@@ -17,10 +17,10 @@ import {
 import { FrameBuffer } from "../../../device/gateway/zookeeper/frames.ts";
 import { pingXid } from "../../../device/gateway/zookeeper/response.ts";
 import type { Random } from "../../../device/random.ts";
-import { type EventQueue, noTicket, type Ticket } from "../../kernel/queue.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
-import type { ConnectionChecks } from "./connection-checks.ts";
+import { type EventQueue, noTicket, type Ticket } from "../../kernel/queue.ts";
 import type { ClientEnd, Stream } from "../../network/streams.ts";
+import type { ConnectionChecks } from "./connection-checks.ts";
 
 /** A response to a request. */
 export type Answer = Extract<Message, { readonly kind: "response" }>;

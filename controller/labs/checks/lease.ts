@@ -1,0 +1,100 @@
+/** Checks for a leader's lease: how long it may answer reads on its own, given that clocks drift. */
+
+import type { Json } from "../../../device/json.ts";
+import { createRandom } from "../../../device/random.ts";
+import { count, ordinal } from "../../words.ts";
+import type { Check, Failure } from "../check.ts";
+import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
+import { beat } from "../pulse.ts";
+
+/** A worst case: the leader's clock runs as slow as `drift` allows, and the other clocks run as fast as it allows. */
+type LeaseCase = {
+  readonly timeoutMs: number;
+  /** The fraction by which a clock may run fast or slow. */
+  readonly drift: number;
+  /** The time until the leader has the others' answers. */
+  readonly answerMs: number;
+};
+
+const cases: readonly LeaseCase[] = [
+  { timeoutMs: 300, drift: 0, answerMs: 0 },
+  { timeoutMs: 300, drift: 0, answerMs: 100 },
+  { timeoutMs: 300, drift: 0.05, answerMs: 0 },
+  { timeoutMs: 300, drift: 0.05, answerMs: 100 },
+];
+
+/** The leader's clock when it asks. */
+const startedAt = 1_000;
+
+/** A lease may be a little shorter than necessary. */
+const leastPart = 0.99;
+
+/** The check that a lease ends before another board can lead or, with `isLongest`, that it does not end too early. */
+export function leaseCheck(isLongest: boolean): Check {
+  const repeat = (learner: Learner, again: Json) => failureOf(learner, again as LeaseCase, isLongest);
+  return {
+    repeat,
+    search(learner) {
+      for (const [place, each] of cases.entries()) {
+        const failure = repeat(learner, each);
+        const found = `in the ${ordinal(place + 1)} of ${count(cases.length, "case")}`;
+        if (failure !== null) return { summary: found, failure: { ...failure, found } };
+      }
+      return { summary: `holds in all ${count(cases.length, "case")}`, failure: null };
+    },
+    trySeed(learner, seed) {
+      const random = createRandom(seed);
+      return repeat(learner, {
+        timeoutMs: random.between(150, 2_000),
+        drift: random.between(0, 51) / 1_000,
+        answerMs: random.between(0, 150),
+      });
+    },
+  };
+}
+
+function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Failure | null {
+  beat();
+  const { timeoutMs, drift, answerMs } = again;
+  const leaseUntil = functionOf<(...given: readonly number[]) => unknown>(learner, "leaseUntil");
+  const until = leaseUntil(startedAt, startedAt + answerMs * (1 - drift), timeoutMs, drift);
+  if (typeof until !== "number" || Number.isNaN(until)) {
+    throw new LearnerMistake(`\`leaseUntil\` returned ${until}. It must be a time on the leader's clock, in ms.`);
+  }
+  const endMs = (until - startedAt) / (1 - drift);
+  const nextLeaderMs = timeoutMs / (1 + drift);
+  const isWrong = isLongest ? endMs < nextLeaderMs * leastPart : endMs > nextLeaderMs + 0.001;
+  if (!isWrong) return null;
+
+  const percent = `${Math.round(drift * 1_000) / 10} %`;
+  const clocks =
+    drift === 0 ? "All clocks are right." : `n1's clock is ${percent} slow, the others' are ${percent} fast.`;
+  const next = `${Math.round(nextLeaderMs)} ms`;
+  const end = Number.isFinite(endMs) ? `ends after ${Math.round(endMs)} ms` : "never ends";
+  const sentences = [
+    clocks,
+    `n1 asks whether it still leads. n2 and n3 agree, and for ${timeoutMs} ms of their clocks they vote for no other board.`,
+    `n1 has their answers after ${answerMs} ms. Its lease ${end}.`,
+    isLongest
+      ? `Until ${next} have passed, no other board can lead.`
+      : `After ${next}, n2 is elected, and a client writes "new". Then a client reads at n1.`,
+  ];
+  return {
+    problem: isLongest
+      ? "The lease ends too early: n1 asks the others before it answers a read, although no other board can lead yet."
+      : 'n1 still has its lease, and answers "old", although "new" has been written.',
+    found: "the same case as before",
+    picture: isLongest
+      ? rowsOf(["n1", "asks"], ["n1", "lease ends"], ["n2", "can lead"])
+      : rowsOf(["n1", "asks"], ["n2", 'leads, writes "new"'], ["n1", 'answers "old"']),
+    story: sentences.map((text) => ({ text, place: null })),
+    again,
+  };
+}
+
+function rowsOf(...events: readonly (readonly [node: string, label: string])[]): readonly string[] {
+  return ["n1", "n2"].map((row) => {
+    const cells = events.map(([node, label]) => (node === row ? `──● ${label} ` : "─".repeat(label.length + 5)));
+    return `${row}  ${cells.join("")}──`;
+  });
+}

@@ -1,0 +1,151 @@
+/** Checks against a node that lies: every lie is tried, the smallest first. */
+
+import { bestEffort } from "../../../device/algorithms/broadcast/index.ts";
+import type { Json } from "../../../device/json.ts";
+import type { Program } from "../../../device/node/index.ts";
+import { createRandom, type Random } from "../../../device/random.ts";
+import { findLie, type HonestViews, type Lie, type LyingCase, viewsAfter } from "../../../sim/nodes/lies.ts";
+import { count } from "../../words.ts";
+import type { Check, Failure } from "../check.ts";
+import { Delivery } from "../delivery.ts";
+import { functionOf, type Learner, withFunctions } from "../learner.ts";
+import { learnersProgram } from "../learners-program.ts";
+import type { Note, Teller } from "../types.ts";
+
+/** One entry per message that the liar may send to a node, listing its two possible contents. */
+function notesOf(kinds: readonly Note["kind"][]): readonly (readonly Json[])[] {
+  return kinds.map((kind) => ["A", "B"].map((message) => ({ kind, message })));
+}
+
+const ids = ["n1", "n2", "n3", "n4"];
+const allKinds: readonly Note["kind"][] = ["message", "echo", "ready"];
+
+/** The sender is honest, and another node lies. */
+function honestSender(message: string, messages: LyingCase["messages"]): LyingCase {
+  return { ids, liar: "n4", messages, request: { node: "n1", body: { type: "broadcast", message } } };
+}
+
+/** What the liar sends all nodes while n1 sends "B": it claims to be the sender, or repeats a note. */
+const boldLies = [["message"], ["echo", "echo", "echo"], ["ready", "ready", "ready"]].map((kinds): Lie => {
+  const notes = kinds.map((kind) => ({ kind, message: "A" }));
+  return new Map(["n1", "n2", "n3"].map((id) => [id, notes]));
+});
+
+/** One run is short, and few lies matter. */
+const liesPerSeed = 10;
+
+/** Checks that honest nodes never deliver different messages and, with `all`, that either all deliver or none. */
+export function lieCheck(all: boolean): Check {
+  // The first promise needs no third kind of note, and is tested twenty times faster without it.
+  const kinds: readonly Note["kind"][] = all ? allKinds : ["message", "echo"];
+  const lyingSender: LyingCase = { ids, liar: "n1", messages: notesOf(kinds) };
+  const judge = ({ request }: LyingCase, views: HonestViews) => {
+    if (request !== undefined) return judgeHonestSender(JSON.stringify(request.body["message"]), views);
+    const repeating = [...views].find(([, { messages = [] }]) => messages.length > 1);
+    if (repeating !== undefined) return `${repeating[0]} delivers more than once.`;
+    const different = new Set(Array.from(views.values(), deliveredIn).filter((messages) => all || messages !== ""));
+    if (different.size < 2) return null;
+    return different.has("")
+      ? "Some honest nodes deliver, and others do not."
+      : "Honest nodes deliver different messages.";
+  };
+  function failureOfLie(learner: Learner, lying: LyingCase, lie: Lie, found: string): Failure | null {
+    const views = viewsAfter(programOf(learner), lying, lie);
+    const problem = judge(lying, views);
+    return problem === null ? null : failureOf(lying, lie, views, problem, found);
+  }
+  return {
+    search(learner) {
+      let lies = boldLies.length;
+      // The second promise adds nothing for an honest sender.
+      for (const lying of all ? [lyingSender] : [honestSender("A", notesOf(["echo", "ready"])), lyingSender]) {
+        const search = findLie(programOf(learner), lying, (views) => judge(lying, views));
+        lies += search.lies;
+        if (search.failure === null) continue;
+        const found = "the smallest lie that does this";
+        return { summary: found, failure: failureOfLie(learner, lying, search.failure.lie, found) };
+      }
+      for (const lie of boldLies) {
+        const failure = failureOfLie(learner, honestSender("B", []), lie, "the same lie to all nodes");
+        if (failure !== null) return { summary: failure.found, failure };
+      }
+      return { summary: `holds against all ${count(lies, "lie")}`, failure: null };
+    },
+    repeat(learner, again) {
+      const { lying, lie } = again as Again;
+      return failureOfLie(learner, lying, new Map(lie), "the same lie as before");
+    },
+    trySeed(learner, seed) {
+      const random = createRandom(seed);
+      for (let tried = 0; tried < liesPerSeed; tried += 1) {
+        const honest = random.chance(1, 5);
+        const lying = { ...(honest ? honestSender("A", []) : lyingSender), latencySeed: seed * liesPerSeed + tried };
+        const lie = new Map(ids.filter((id) => id !== lying.liar).map((id) => [id, drawNotes(random, kinds)]));
+        const failure = failureOfLie(learner, lying, lie, `a random lie, seed ${seed}`);
+        if (failure !== null) return failure;
+      }
+      return null;
+    },
+  };
+}
+
+/** What the liar sends one node: unlike in the search, also notes that contradict or repeat each other. */
+function drawNotes(random: Random, kinds: readonly Note["kind"][]): readonly Json[] {
+  return notesOf(kinds)
+    .flat()
+    .flatMap((note) => Array.from({ length: random.pick([0, 0, 1, 1, 1, 2]) }, () => note));
+}
+
+/** The data needed to replay a lie. */
+type Again = { readonly lying: LyingCase; readonly lie: readonly (readonly [node: string, notes: readonly Json[]])[] };
+
+function programOf(learner: Learner): Program {
+  return learnersProgram(learner, (node) => {
+    const { deliver, read } = new Delivery(learner, false);
+    const all = bestEffort<Note>(node, (note, sender) => teller.receive(note, sender));
+    const teller = functionOf<Teller>(learner, "default")(node, (note) => all.broadcast(note), deliver);
+    withFunctions(teller, ["broadcast", "receive"]);
+    return {
+      ...all.handlers,
+      read,
+      broadcast: ({ message }) => {
+        teller.broadcast(message);
+        return {};
+      },
+    };
+  });
+}
+
+function judgeHonestSender(sent: string, views: HonestViews): string | null {
+  const isWrong = Array.from(views.values(), deliveredIn).some((messages) => messages !== sent);
+  return isWrong ? `n1 is honest and sends ${sent} to all nodes, but not every honest node delivers it once.` : null;
+}
+
+function deliveredIn({ messages = [] }: { readonly [field: string]: Json[] }): string {
+  return messages.map((message) => JSON.stringify(message)).join(", ");
+}
+
+function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: string, found: string): Failure {
+  const { liar, request, latencySeed } = lying;
+  const sent = [...lie].flatMap(([node, notes]) =>
+    notes.map((note) => `${liar} sends ${node} ${textOf(note as Note)}.`),
+  );
+  const story = [
+    `${liar} lies.`,
+    ...(request === undefined ? [] : [`${request.node} sends "${request.body["message"]}" to all nodes.`]),
+    ...(sent.length === 0 ? [`${liar} sends nothing.`] : sent),
+    ...(latencySeed === undefined ? [] : ["Some notes overtake others."]),
+  ];
+  const rows = [...views].map(([node, view]) => `${node}  delivers ${deliveredIn(view) || "nothing"}`);
+  return {
+    problem,
+    found,
+    picture: rows,
+    story: story.map((text) => ({ text, place: null })),
+    again: { lying, lie: [...lie] },
+  };
+}
+
+function textOf({ kind, message }: Note): string {
+  return `${{ message: "the message", echo: "the echo", ready: '"ready" for' }[kind]} "${message}"`;
+}

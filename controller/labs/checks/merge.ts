@@ -1,0 +1,334 @@
+/** Checks of data types whose copies change on both sides of a cut, and merge later. */
+
+import { growOnlyCounter, observedRemoveSet } from "../../../device/algorithms/crdt/index.ts";
+import type { Json } from "../../../device/json.ts";
+import { type Node, startProgram } from "../../../device/node/index.ts";
+import { createRandom } from "../../../device/random.ts";
+import { count, ordinal } from "../../words.ts";
+import type { Check, Failure, Sentence } from "../check.ts";
+import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
+import { beat } from "../pulse.ts";
+import { Rows } from "../rows.ts";
+import type { Counter, List, Mergeable } from "../types.ts";
+
+/** A person calls a method at a node, or `merge` with the name of the node whose copy arrives. */
+type Step = readonly [node: string, method: string, ...given: (string | number)[]];
+
+/** A step without its node. */
+type Action = readonly [method: string, ...given: (string | number)[]];
+
+type Value = number | string | readonly string[];
+type Copy = Mergeable & { readonly value: () => Value };
+
+/** A data type that learners implement, with its reference model. */
+type DataType = {
+  readonly methods: readonly string[];
+  /** Creates a correct copy. It takes the same steps as the learner's, with the node's previous value appended. */
+  readonly create: (id: string) => Copy;
+  /** The actions possible at a node that shows `value`. `number` is the step's number. */
+  readonly actionsAt: (value: Value, number: number) => readonly Action[];
+  readonly describe: (step: Step) => string;
+  /** Cases that `actionsAt` cannot produce. */
+  readonly examples?: readonly (readonly Step[])[];
+};
+
+type TypeName = "counter" | "list" | "text";
+
+const types: Record<TypeName, DataType> = {
+  counter: {
+    methods: ["add"],
+    create(id) {
+      const counter = growOnlyCounter(id);
+      return { ...counter, add: () => counter.add(1) } satisfies Counter;
+    },
+    actionsAt: () => [["add"]],
+    describe: ([node]) => `A person clicks at ${node}`,
+  },
+  list: {
+    methods: ["add", "remove"],
+    create(id) {
+      const set = observedRemoveSet(id);
+      return { ...set, value: () => set.value().map(String) } satisfies List;
+    },
+    actionsAt(value) {
+      const removes = (Array.isArray(value) ? value : []).map((item): Action => ["remove", item]);
+      // A second item makes a difference only beside the first one.
+      return removes.length === 0 ? [["add", "milk"]] : [["add", "milk"], ["add", "tea"], ...removes];
+    },
+    describe: ([node, method, item]) => `A person at ${node} ${method}s ${item}`,
+  },
+  text: {
+    methods: ["insert", "remove"],
+    // The model is a bag of letters: letters that two people type at the same position may end up in either order.
+    create(id) {
+      const letters = observedRemoveSet(id);
+      const present = () => letters.value().map(String);
+      let typed = 0;
+      return {
+        ...letters,
+        value: () => present().map((each) => each.charAt(0)),
+        insert: (_position: number, letter: string) => letters.add(`${letter} ${id} ${typed++}`),
+        remove: (position: number, shown: string) =>
+          letters.remove(present().find((each) => each[0] === shown[position]) ?? ""),
+      };
+    },
+    actionsAt(value, number) {
+      const positions = Array.from(String(value), (_, position) => position);
+      const letter = String.fromCharCode("a".charCodeAt(0) + number);
+      const inserts = [...positions, positions.length].map((position): Action => ["insert", position, letter]);
+      return [...inserts, ...positions.map((position): Action => ["remove", position])];
+    },
+    describe: ([node, method, position, letter]) =>
+      method === "insert"
+        ? `A person at ${node} types "${letter}" at position ${position}`
+        : `A person at ${node} deletes the letter at position ${position}`,
+    examples: [
+      [
+        ["n1", "insert", 0, "a"],
+        ["n1", "insert", 1, "a"],
+        ["n1", "remove", 0],
+      ],
+      [
+        ["n1", "insert", 0, "a"],
+        ["n2", "insert", 0, "a"],
+      ],
+    ],
+  },
+};
+
+const stepsMax = 4;
+const larger = { nodes: 3, steps: 12 };
+
+type Again = { readonly nodes: number; readonly steps: readonly Step[] };
+
+/** Checks that all copies of the data type exported as `name` converge and reflect every edit. */
+export function mergeCheck(name: TypeName): Check {
+  const type = types[name];
+
+  function failureOf(run: Run, again: Again, found: string): Failure | null {
+    const { problem, story, picture } = run;
+    return problem === null ? null : { problem, found, picture, story, again: again as Json };
+  }
+
+  return {
+    search(learner) {
+      let runs = 0;
+      let lists: (readonly Step[])[] = [[]];
+      for (let length = 0; length <= stepsMax; length += 1) {
+        const longer: (readonly Step[])[] = [];
+        for (const steps of lists) {
+          runs += 1;
+          const run = runSteps(learner, name, type, 2, (_, place) => steps[place]);
+          const failure = failureOf(
+            run,
+            { nodes: 2, steps },
+            `${count(length, "step")}, found in the ${ordinal(runs)} run`,
+          );
+          if (failure !== null) return { summary: failure.found, failure };
+          if (length < stepsMax) longer.push(...run.next.map((step) => [...steps, step]));
+        }
+        lists = longer;
+      }
+      for (const steps of type.examples ?? []) {
+        runs += 1;
+        const run = runSteps(learner, name, type, 2, (_, place) => steps[place]);
+        const failure = failureOf(run, { nodes: 2, steps }, `found in the ${ordinal(runs)} run`);
+        if (failure !== null) return { summary: failure.found, failure };
+      }
+      return { summary: `holds in all ${count(runs, "run")} with up to ${stepsMax} steps`, failure: null };
+    },
+    repeat(learner, again) {
+      const { nodes, steps } = again as Again;
+      const run = runSteps(learner, name, type, nodes, (_, place) => steps[place]);
+      return failureOf(run, { nodes, steps }, "the same case as before");
+    },
+    trySeed(learner, seed) {
+      const random = createRandom(seed);
+      const steps: Step[] = [];
+      const run = runSteps(learner, name, type, larger.nodes, (next, place) => {
+        if (place === larger.steps) return undefined;
+        const step = random.pick(next());
+        steps.push(step);
+        return step;
+      });
+      return failureOf(run, { nodes: larger.nodes, steps }, `a random run, seed ${seed}`);
+    },
+  };
+}
+
+type Run = {
+  readonly problem: string | null;
+  readonly story: readonly Sentence[];
+  readonly picture: readonly string[];
+  /** The steps that were possible after the last one. */
+  readonly next: readonly Step[];
+};
+
+/** A node with the learner's copy and a correct one. */
+type Pair = { readonly node: Node; readonly copy: Copy; readonly model: Copy; value: Value };
+
+/**
+ * Takes the steps that `choose` returns, until it returns `undefined`. Then the cables are healed, and each node
+ * receives every other node's copy twice, and then, late, each earlier state of it. Stops at the first step after which a node shows a wrong value.
+ */
+function runSteps(
+  learner: Learner,
+  name: TypeName,
+  type: DataType,
+  nodes: number,
+  choose: (next: () => readonly Step[], place: number) => Step | undefined,
+): Run {
+  beat();
+  const ids = ["n1", "n2", "n3"].slice(0, nodes);
+  const pairs = new Map(ids.map((id) => [id, createPair(learner, name, type, id, ids)]));
+  const rows = new Rows(ids);
+  const story: Sentence[] = [];
+
+  const next = () => {
+    const actions = [...pairs].flatMap(([id, { value }]) =>
+      type.actionsAt(value, story.length).map((action): Step => [id, ...action]),
+    );
+    return story.length === 0 ? actions : [...actions, ...exchanges(ids)];
+  };
+
+  const earlier: Sent[] = [];
+
+  function take(step: Step, late?: Sent): string | null {
+    const [id, method, ...given] = step;
+    const pair = pairs.get(id);
+    if (pair === undefined) throw new RangeError(`There is no node ${id}.`);
+    const before = pair.value;
+    const other = method === "merge" ? pairs.get(String(given[0])) : undefined;
+    const sender = late ?? (other && sentBy(other));
+    if (sender === undefined) {
+      callMethod(pair.copy, method, given);
+      callMethod(pair.model, method, [...given, before]);
+    } else {
+      pair.copy.merge(copyFromLearner(sender.state, "state"));
+      pair.model.merge(sender.modelState);
+    }
+    pair.value = shownBy(pair.copy);
+    if (sender === undefined) earlier.push(sentBy(pair));
+    const shown = textOf(pair.value);
+    rows.add(id, `${sender === undefined ? "●" : "▶"} ${shown}`);
+    const event =
+      sender === undefined
+        ? type.describe(step)
+        : `${id} receives ${late === undefined ? "the" : "an old"} copy of ${sender.from}`;
+    story.push({ text: `${event}. It shows ${shown}.`, place: null });
+    return problemOf(pair, before, sender, step);
+  }
+
+  const end = (problem: string | null, possible: readonly Step[]): Run => {
+    return { problem, story, picture: rows.lines, next: possible };
+  };
+  for (let step = choose(next, 0); step !== undefined; step = choose(next, story.length)) {
+    const problem = take(step);
+    if (problem !== null) return end(problem, []);
+  }
+  const possible = next();
+  const current = story.length === 0 ? [] : exchanges(ids).map((step) => ({ step, late: undefined }));
+  const old = earlier.flatMap((late) =>
+    exchanges(ids)
+      .filter(([, , from]) => from === late.from)
+      .map((step) => ({ step, late })),
+  );
+  for (const { step, late } of [...current, ...current, ...old]) {
+    const problem = take(step, late);
+    if (problem !== null) return end(problem, []);
+  }
+  return end(null, possible);
+}
+
+/** What a node sends to the others, and what it shows at that time. */
+type Sent = { readonly from: string; readonly state: Json; readonly modelState: Json; readonly value: Value };
+
+function sentBy({ node, copy, model, value }: Pair): Sent {
+  const state = copyFromLearner(copy.state(), "state");
+  return { from: node.id, state, modelState: copyFromLearner(model.state(), "state"), value };
+}
+
+/** Each node receives the copy of each other one. */
+function exchanges(ids: readonly string[]): readonly Step[] {
+  return ids.flatMap((from) => ids.filter((id) => id !== from).map((to): Step => [to, "merge", from]));
+}
+
+function createPair(
+  learner: Learner,
+  name: TypeName,
+  { methods, create }: DataType,
+  id: string,
+  ids: readonly string[],
+): Pair {
+  const node = startNode(id, ids);
+  const copy = functionOf<(node: Node) => Copy>(learner, name)(node);
+  withFunctions(copy, [...methods, "value", "state", "merge"], name);
+  return { node, copy, model: create(id), value: shownBy(copy) };
+}
+
+/** A node that receives no messages: its copies are exchanged here. */
+function startNode(id: string, ids: readonly string[]): Node {
+  const started: Node[] = [];
+  const program = (node: Node) => {
+    started.push(node);
+    return {};
+  };
+  startProgram(program, { id, ids, saved: null, seed: id }).turn(0, null);
+  const [node] = started;
+  if (node === undefined) throw new Error("The program has not started.");
+  return node;
+}
+
+function callMethod(copy: Copy, method: string, given: readonly Json[]): void {
+  Reflect.apply(Reflect.get(copy, method), copy, given);
+}
+
+function shownBy(copy: Copy): Value {
+  const value = copy.value();
+  if (typeof value === "number" || typeof value === "string") return value;
+  if (typeof Object(value)[Symbol.iterator] === "function") return [...value];
+  throw new LearnerMistake(`"value" returns ${value}, which people cannot read.`);
+}
+
+/** What is wrong at a node after a step. `before` is its previous value; `sender` sent the copy that it merged. */
+function problemOf(
+  { node: { id }, model, value }: Pair,
+  before: Value,
+  sender: Sent | undefined,
+  step: Step,
+): string | null {
+  const right = model.value();
+  if (contentOf(value) !== contentOf(right)) {
+    if (typeof value !== "string") return `${id} shows ${textOf(value)}, but ${textOf(right)} is right.`;
+    return `${id} shows ${textOf(value)}. It should have ${contentOf(right) === "" ? "no letters" : `these letters: ${textOf(right)}`}.`;
+  }
+  if (typeof value !== "string" || typeof before !== "string") return null;
+  if (sender === undefined) {
+    const letters = [...before];
+    const [, method, position, letter] = step;
+    letters.splice(Number(position), method === "remove" ? 1 : 0, ...(method === "remove" ? [] : [String(letter)]));
+    const expected = letters.join("");
+    return value === expected ? null : `${id} shows ${textOf(value)}, but ${textOf(expected)} is right.`;
+  }
+  if (!isSameOrder(before, value)) return `${id} showed ${textOf(before)}, and now it shows ${textOf(value)}.`;
+  const other = String(sender.value);
+  return isSameOrder(other, value) ? null : `${sender.from} shows ${textOf(other)}, but ${id} shows ${textOf(value)}.`;
+}
+
+/** Whether the letters that both texts have are in the same order. A repeated letter counts once. */
+function isSameOrder(one: string, other: string): boolean {
+  const common = (text: string, within: string) =>
+    [...new Set(text)].filter((letter) => within.includes(letter)).join("");
+  return common(one, other) === common(other, one);
+}
+
+/** A value's contents, ignoring order. */
+function contentOf(value: Value): string {
+  return typeof value === "number" ? String(value) : [...value].sort().join();
+}
+
+function textOf(value: Value): string {
+  if (typeof value === "number") return String(value);
+  if (typeof value === "string") return `"${value}"`;
+  return value.join(", ") || "nothing";
+}

@@ -1,0 +1,118 @@
+/** Checks of a value that clients share without a leader. */
+
+import { createCopies } from "../../../device/algorithms/register/copies.ts";
+import type { Json } from "../../../device/json.ts";
+import type { Handlers, Message, Node } from "../../../device/node/index.ts";
+import type { Random } from "../../../device/random.ts";
+import type { Call, ClientRequest, SmallCase, SmallRun } from "../../../sim/nodes/surprises.ts";
+import { type RegisterPromise, readValue, registerCase, registerJudge } from "../../check/workloads/register-cases.ts";
+import { registerNarrator } from "../../report/register-narrator.ts";
+import type { Check } from "../check.ts";
+import { functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
+import { learnersProgram, withLine } from "../learners-program.ts";
+import { type SearchedCase, surpriseCheck } from "../surprise-check.ts";
+import type { Copies, Copy, Register } from "../types.ts";
+
+const key = "x";
+
+/** The check of one promise. */
+export function registerCheck(promise: RegisterPromise): Check {
+  return surpriseCheck({
+    program: (learner, isShown) => learnersProgram(learner, (node) => startNode(learner, node, isShown)),
+    cases: cases[promise],
+    draw: drawCase,
+    judge: (run) => judge(run, promise),
+    narrator: registerNarrator,
+  });
+}
+
+const write = (node: string, value: string): ClientRequest => ({ node, body: { type: "write", value } });
+const read = (node: string, pauseMs = 0): ClientRequest => ({ node, body: { type: "read" }, pauseMs });
+const isCopy = ({ body }: Message): boolean => Boolean(body["question"]?.copy);
+
+/** A late answer has the same effect as a late question. */
+function caseOf(...clients: SmallCase["clients"]): SmallCase {
+  return { ...registerCase, clients, holdsOwnMessages: true, isRoutine: ({ body }) => body.type === "answer" };
+}
+
+/** One write and two reads. What the reads return does not depend on the writer's own question. */
+const oneWrite: SearchedCase = {
+  ...registerCase,
+  isRoutine: (message) => message.body.type === "answer" || (message.src === "n1" && !isCopy(message)),
+  surprisesMax: 3,
+};
+
+const cases: Record<RegisterPromise, readonly [SearchedCase, ...SearchedCase[]]> = {
+  majority: [
+    { ...oneWrite, surprisesMax: 2 },
+    // Later writes replace earlier ones: at the same node, and at one whose name loses a tie.
+    { ...caseOf([write("n3", "A"), write("n3", "B"), read("n1"), write("n1", "C"), read("n3")]), surprisesMax: 1 },
+    // A write must not end before a majority has it.
+    { ...caseOf([write("n1", "new"), read("n3")]), surprisesMax: 2 },
+  ],
+  atomic: [
+    oneWrite,
+    // Only the writer has the new copy, and the last reader cannot reach it.
+    {
+      ...caseOf([write("n1", "new")], [read("n2", 3), read("n3")]),
+      isAlwaysLate: (message) =>
+        message.src === "n1" ? isCopy(message) && message.dest !== "n1" : message.src === "n3" && message.dest === "n1",
+      surprisesMax: 2,
+    },
+    // Two writes at the same time get the same number.
+    { ...caseOf([write("n1", "A")], [write("n3", "B"), read("n1"), read("n3"), read("n2")]), surprisesMax: 2 },
+  ],
+};
+
+/** Each node has one client, so that it runs one write at a time. */
+function drawCase(random: Random): SmallCase {
+  let writes = 0;
+  const requestAt = (node: string): ClientRequest => ({
+    ...(random.chance(1, 2) ? read(node) : write(node, "ABCDEFGHI".charAt(writes++))),
+    pauseMs: random.between(0, 6),
+  });
+  return caseOf(...registerCase.ids.map((node) => Array.from({ length: random.between(1, 4) }, () => requestAt(node))));
+}
+
+function judge(run: SmallRun, promise: RegisterPromise): string | null {
+  const { calls } = run;
+  const waiting = calls.find(({ answer }) => answer === null);
+  if (waiting !== undefined) return `${waiting.node} never answers a ${waiting.body.type}. Is \`then\` called?`;
+  const writes = calls.filter(({ body }) => body.type === "write");
+  for (const call of calls.filter(({ body }) => body.type === "read")) {
+    const value = readValue(call);
+    const source = writes.find(({ body }) => body["value"] === value);
+    if (source === undefined && value !== null) return `A client read ${JSON.stringify(value)}, which no client wrote.`;
+    const newer = writes.findLast((each) => isBefore(each, call) && (source === undefined || isBefore(source, each)));
+    if (newer === undefined) continue;
+    return `A client read an old value at ${call.node}, although the write of "${newer.body["value"]}" had finished.`;
+  }
+  if (promise === "majority" || registerJudge(promise)(run) === null) return null;
+  return "The value went back in time: a client read a newer value, and a later read found an older one.";
+}
+
+function isBefore({ answeredUs }: Call, { sentUs }: Call): boolean {
+  return answeredUs !== null && answeredUs <= sentUs;
+}
+
+function checked(copy: Copy): Copy {
+  const { number, writer, value }: Partial<Copy> = Object(copy);
+  if (Number.isFinite(number) && typeof writer === "string" && value !== undefined) return copy;
+  throw new LearnerMistake("`store` needs a copy with a `number`, a `writer` and a `value`.");
+}
+
+function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {
+  const { newest, store, handlers } = createCopies(node);
+  const copies: Copies = {
+    newest: (then) => newest(key, (copy) => then(copy as Copy)),
+    store: (copy, then) => store(key, checked(copy), then),
+  };
+  const register = functionOf<(node: Node, copies: Copies) => Register>(learner, "default")(node, copies);
+  withFunctions(register, ["read", "write"]);
+  const answer = (body: { value?: Json }) => (isShown ? withLine(body, learner) : body);
+  return {
+    ...handlers,
+    read: (_body, request) => register.read((value) => node.reply(request, answer({ value }))),
+    write: ({ value }, request) => register.write(value, () => node.reply(request, answer({}))),
+  };
+}

@@ -1,0 +1,134 @@
+/** Checks for the five Raft rules in the learner's file: small scenarios and elections first, then random runs. */
+
+import { type Rules, rules } from "../../../device/raft/index.ts";
+import { count, listed, ordinal } from "../../words.ts";
+import type { Check } from "../check.ts";
+import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
+import { failureOfScene, failureOfSeed, play, Scene } from "../scene.ts";
+import { completeLogElections, singleLeaderElections, voteCheck } from "./vote.ts";
+
+/** The rules that the learner can change. */
+const names = ["isVoteFree", "isLogUpToDate", "majorityOf", "isConsistent", "mayCommitByCounting"] as const;
+
+type Scenario = {
+  readonly logs: readonly (readonly number[])[];
+  /** Returns what is wrong, apart from what `Scene` finds. */
+  readonly play: (scene: Scene) => string | null;
+};
+
+const empty = [[], [], []];
+
+const scenarios: readonly Scenario[] = [
+  {
+    logs: empty,
+    play(scene) {
+      scene.campaign("n1");
+      scene.write("n1", "A");
+      scene.settle();
+      const lacking = scene.ids.filter((id) => !scene.cluster.board(id).state.includes("A"));
+      return lacking.length === 0 ? null : `Nothing is broken, but "A" is never executed on ${listed(lacking)}.`;
+    },
+  },
+  {
+    logs: empty,
+    play(scene) {
+      scene.campaign("n1", "n2");
+      return null;
+    },
+  },
+  {
+    logs: empty,
+    play(scene) {
+      scene.campaign("n1");
+      scene.settle();
+      scene.cut("n3");
+      scene.write("n1", "A");
+      scene.settle();
+      scene.heal();
+      scene.campaign("n3");
+      scene.settle();
+      return null;
+    },
+  },
+  {
+    logs: empty,
+    play(scene) {
+      scene.campaign("n1");
+      scene.settle();
+      scene.cut("n1");
+      scene.write("n1", "A");
+      scene.write("n1", "B");
+      scene.campaign("n2");
+      scene.write("n2", "C");
+      scene.settle();
+      scene.heal();
+      scene.campaign("n3");
+      scene.settle();
+      return null;
+    },
+  },
+  {
+    // Figure 8 of the paper, from its part (b) on.
+    logs: [[1, 2], [1, 2], [1], [1], [1, 3]],
+    play(scene) {
+      const { cluster } = scene;
+      scene.campaign("n1");
+      scene.exchange("n1", "n2", () => false);
+      scene.exchange("n1", "n3", () => cluster.raft("n3").lastIndex === 2);
+      scene.note("n1 sends its entry of term 2 to n3. Now three of five boards have it.");
+      scene.cut("n1");
+      scene.campaign("n5");
+      scene.settle();
+      return null;
+    },
+  },
+];
+
+const elections = [...singleLeaderElections, ...completeLogElections];
+const electionCheck = voteCheck(elections, true);
+
+/** The check that no scenario, no election and no random run breaks a promise of Raft. */
+export const campaignCheck: Check = {
+  search(learner) {
+    for (const place of scenarios.keys()) {
+      const failure = campaignCheck.repeat(learner, place);
+      const found = `in the ${ordinal(place + 1)} of ${count(scenarios.length, "scenario")}`;
+      if (failure !== null) return { summary: found, failure: { ...failure, found } };
+    }
+    const { summary, failure } = electionCheck.search(learner);
+    if (failure !== null) return { summary, failure: { ...failure, again: { election: failure.again } } };
+    const tried = `${count(scenarios.length, "scenario")} and ${count(elections.length, "election")}`;
+    return { summary: `holds in all ${tried}`, failure: null };
+  },
+  repeat(learner, again) {
+    if (typeof again === "string") return failureOfSeed(learner, () => rulesOf(learner), again);
+    if (typeof again === "object") {
+      const failure = electionCheck.repeat(learner, Object(again).election);
+      return failure && { ...failure, again };
+    }
+    const scenario = scenarios[Number(again)];
+    if (scenario === undefined) return null;
+    const scene = new Scene(() => rulesOf(learner), scenario.logs);
+    const problem = play(learner, scene, () => {
+      const own = scenario.play(scene);
+      return scene.problem ?? own;
+    });
+    return failureOfScene(scene, problem, "the same scenario as before", again);
+  },
+  trySeed: (learner, seed) => failureOfSeed(learner, () => rulesOf(learner), `${seed}`),
+};
+
+/** Raft's rules, overridden by the learner's. Boards may overwrite executed entries, so that the damage shows. */
+function rulesOf(learner: Learner): Rules {
+  const own = names.map((name) => {
+    const rule = functionOf<(...given: unknown[]) => unknown>(learner, name);
+    const expected = typeof Reflect.apply(rules[name], null, [1, 1, 1, 1]);
+    const checked = (...given: unknown[]) => {
+      const answer = rule(...given);
+      if (typeof answer === expected) return answer;
+      throw new LearnerMistake(`\`${name}\` returned ${answer}. It must return a ${expected}.`);
+    };
+    return [name, checked];
+  });
+  return { ...rules, mayOverwrite: () => true, ...Object.fromEntries(own) };
+}

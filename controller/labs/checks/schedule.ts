@@ -1,0 +1,84 @@
+/** Checks a schedule of faults: it must make a Raft with a broken rule lose an entry. */
+
+import { type Rules, rules } from "../../../device/raft/index.ts";
+import { count } from "../../words.ts";
+import type { Check } from "../check.ts";
+import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
+import { failureOfScene, play, Scene } from "../scene.ts";
+import type { Bench } from "../types.ts";
+
+const faultsMax = 6;
+
+/** Executed entries may be overwritten, so that the loss can be seen. */
+const correct: Rules = { ...rules, mayOverwrite: () => true };
+const broken: Rules = { ...correct, mayCommitByCounting: () => true };
+
+/** Checks that a schedule exposes the broken rule, and does no damage under the correct rules. */
+export const figure8Check: Check = {
+  search(learner) {
+    const failure = figure8Check.repeat(learner, null);
+    return { summary: failure?.found ?? "the broken Raft loses an entry, and the correct one does not", failure };
+  },
+  repeat(learner) {
+    const { scene, faults, problem: loss } = runSchedule(learner, broken);
+    if (faults > faultsMax) {
+      const problem = `The schedule has ${count(faults, "fault")}. ${faultsMax} are enough.`;
+      return failureOfScene(scene, problem, "too many faults", null);
+    }
+    if (loss === null) {
+      const problem = "The broken Raft passes: no executed entry was replaced.";
+      return failureOfScene(scene, problem, "with the broken rule", null);
+    }
+    const correctRun = runSchedule(learner, correct);
+    return failureOfScene(correctRun.scene, correctRun.problem, "with the correct rules", null);
+  },
+};
+
+type Run = { readonly scene: Scene; readonly faults: number; readonly problem: string | null };
+
+/** Runs the learner's schedule, then heals all cables and delivers all messages. */
+function runSchedule(learner: Learner, tested: Rules): Run {
+  const scene = new Scene(() => tested, [[], [], [], [], []]);
+  const { cluster } = scene;
+  let faults = 0;
+  const needBoard = (id: string) => {
+    if (!scene.ids.includes(id)) throw new LearnerMistake(`There is no board "${id}". The boards are n1 to n5.`);
+  };
+  const needLeader = (id: string) => {
+    needBoard(id);
+    if (cluster.raft(id).role !== "leader") throw new LearnerMistake(`${id} does not lead. Did it get enough votes?`);
+  };
+  const bench: Bench = {
+    lead(id) {
+      needBoard(id);
+      scene.campaign(id);
+    },
+    write(id, value) {
+      needLeader(id);
+      scene.write(id, value);
+    },
+    copy(from, to) {
+      needLeader(from);
+      needBoard(to);
+      const length = cluster.raft(to).lastIndex;
+      scene.exchange(from, to, () => cluster.raft(to).lastIndex > length);
+      scene.note(`${from} sends an entry to ${to}.`);
+    },
+    cut(id) {
+      needBoard(id);
+      faults += 1;
+      scene.cut(id);
+    },
+    heal() {
+      faults += 1;
+      scene.heal();
+    },
+  };
+  const problem = play(learner, scene, () => {
+    functionOf<(bench: Bench) => void>(learner, "default")(bench);
+    cluster.heal();
+    scene.settle();
+    return scene.problem;
+  });
+  return { scene, faults, problem };
+}

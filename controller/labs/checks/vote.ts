@@ -1,0 +1,174 @@
+/** Checks for three voting rules, which replace Raft's own in small elections and in random runs. */
+
+import type { Json } from "../../../device/json.ts";
+import { type Rules, rules, simpleConfiguration } from "../../../device/raft/index.ts";
+import { diskOf } from "../../../device/raft/testing/absent-boards.ts";
+import { Cluster } from "../../../device/raft/testing/cluster.ts";
+import { count, listed, ordinal } from "../../words.ts";
+import type { Check, Failure } from "../check.ts";
+import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
+import { beat } from "../pulse.ts";
+import { boardsOf, failureOfSeed, logText } from "../scene.ts";
+
+/** An election in which some boards become candidates in the same term. */
+export type Election = {
+  /** By board, from n1: the terms of the entries in its log. `null`: the board is dead. */
+  readonly logs: readonly (readonly number[] | null)[];
+  readonly candidates: readonly string[];
+  /** The boards that the last candidate's request reaches first. */
+  readonly reversed?: readonly string[];
+  /** The candidate that must win, or `null` if none may. Default: at most one wins. */
+  readonly winner?: string | null;
+};
+
+/**
+ * The check that these elections end as they must.
+ *
+ * @param isComplete Whether to use the learner's `isLogUpToDate` as well. If so, random runs must pass too.
+ */
+export function voteCheck(elections: readonly Election[], isComplete: boolean): Check {
+  const rulesFor = (learner: Learner) => () => rulesOf(learner, isComplete);
+  function repeat(learner: Learner, again: Json): Failure | null {
+    if (typeof again === "string") return failureOfSeed(learner, rulesFor(learner), again);
+    const election = elections[Number(again)];
+    return election === undefined ? null : failureOf(rulesFor(learner), election, again);
+  }
+  return {
+    repeat,
+    search(learner) {
+      for (const place of elections.keys()) {
+        const failure = repeat(learner, place);
+        const found = `in the ${ordinal(place + 1)} of ${count(elections.length, "election")}`;
+        if (failure !== null) return { summary: found, failure: { ...failure, found } };
+      }
+      return { summary: `right in all ${count(elections.length, "election")}`, failure: null };
+    },
+    ...(isComplete && { trySeed: (learner, seed) => failureOfSeed(learner, rulesFor(learner), `${seed}`) }),
+  };
+}
+
+/** One candidate with as many dead boards as Raft tolerates; and two whose requests arrive in every order. */
+export const singleLeaderElections: readonly Election[] = [3, 4, 5, 6].flatMap((size): Election[] => {
+  const deadMax = Math.ceil(size / 2) - 1;
+  const logs = Array.from({ length: size }, () => []);
+  return [
+    { logs: logs.map((log, place) => (place < size - deadMax ? log : null)), candidates: ["n1"], winner: "n1" },
+    ...subsetsOf(boardsOf(size).slice(2)).map((reversed) => ({ logs, candidates: ["n1", "n2"], reversed })),
+  ];
+});
+
+/** Elections after a majority has stored some entries. A leader that lacks them would overwrite committed data. */
+export const completeLogElections: readonly Election[] = [
+  { logs: [[1, 1], [1, 1], [1]], candidates: ["n3"], winner: null },
+  { logs: [[1, 1], [1, 1], null], candidates: ["n1"], winner: "n1" },
+  { logs: [[1, 1], [1], null], candidates: ["n1"], winner: "n1" },
+  {
+    logs: [
+      [1, 1, 1],
+      [1, 2],
+      [1, 2],
+    ],
+    candidates: ["n1"],
+    winner: null,
+  },
+  { logs: [[1, 1, 1], [1, 2], null], candidates: ["n2"], winner: "n2" },
+  {
+    logs: [
+      [1, 2],
+      [1, 2, 2],
+      [1, 2, 2],
+    ],
+    candidates: ["n1"],
+    winner: null,
+  },
+];
+
+/** Raft's rules, overridden by the learner's. */
+function rulesOf(learner: Learner, isComplete: boolean): Rules {
+  const isVoteFree = functionOf<Rules["isVoteFree"]>(learner, "isVoteFree");
+  const { isLogUpToDate } = isComplete
+    ? { isLogUpToDate: functionOf<Rules["isLogUpToDate"]>(learner, "isLogUpToDate") }
+    : rules;
+  const majorityOf = functionOf<Rules["majorityOf"]>(learner, "majorityOf");
+  return {
+    ...rules,
+    isVoteFree: (...given) => needBoolean("isVoteFree", isVoteFree(...given)),
+    isLogUpToDate: (...given) => needBoolean("isLogUpToDate", isLogUpToDate(...given)),
+    majorityOf(size) {
+      const majority: unknown = majorityOf(size);
+      if (Number.isInteger(majority) && Number(majority) >= 1) return Number(majority);
+      throw new LearnerMistake(
+        `\`majorityOf(${size})\` returned ${majority}. It must be a whole number of at least 1.`,
+      );
+    },
+  };
+}
+
+function needBoolean(name: string, answer: unknown): boolean {
+  if (typeof answer === "boolean") return answer;
+  throw new LearnerMistake(`\`${name}\` returned ${answer}. It must be true or false.`);
+}
+
+function subsetsOf(ids: readonly string[]): readonly (readonly string[])[] {
+  return Array.from({ length: 2 ** ids.length }, (_, subset) => {
+    return ids.filter((_id, place) => Math.floor(subset / 2 ** place) % 2 === 1);
+  });
+}
+
+function failureOf(testedRules: () => Rules, election: Election, again: Json): Failure | null {
+  beat();
+  const { logs, candidates, reversed = [], winner } = election;
+  const ids = boardsOf(logs.length);
+  const alive = ids.filter((_, place) => logs[place] !== null);
+  const lastTerm = Math.max(0, ...logs.flatMap((log) => log ?? []));
+  const cluster = new Cluster({
+    initial: simpleConfiguration(ids),
+    boards: alive,
+    disks: Object.fromEntries(ids.map((id, place) => [id, diskOf(logs[place] ?? [], lastTerm)])),
+    rules: testedRules,
+    recorded: false,
+  });
+  const logsBefore = pictureOf(cluster, ids);
+  for (const id of candidates) {
+    // A `timeoutNow` from the former leader starts an election at once, without a pre-vote.
+    const from = ids.findLast((other) => other !== id) ?? id;
+    cluster.inject({ type: "timeoutNow", from, to: id, term: lastTerm });
+  }
+  for (const id of reversed) cluster.deliver({ type: "vote", from: candidates.at(-1) ?? "", to: id });
+  cluster.settle({ type: "vote" });
+  const votes = cluster.messages({ type: "voteReply" }).filter((reply) => reply.type === "voteReply" && reply.granted);
+  cluster.settle({ type: "voteReply" });
+
+  const leaders = alive.filter((id) => cluster.raft(id).role === "leader");
+  const problem = problemOf(leaders, winner, lastTerm + 1);
+  if (problem === null) return null;
+  const dead = listed(ids.filter((id) => !alive.includes(id)));
+  const story = [
+    ...(dead === "" ? [] : [`${dead} ${dead.includes(" ") ? "are" : "is"} dead.`]),
+    ...candidates.map((id) => `${id} asks all boards for their votes in term ${lastTerm + 1}.`),
+    ...reversed.map((id) => `The request of ${candidates.at(-1)} reaches ${id} first.`),
+    ...votes.map(({ from, to }) => `${from} votes for ${to}.`),
+    ...leaders.map((id) => `${id} becomes leader.`),
+  ].map((text) => ({ text, place: null }));
+  const picture = logsBefore.map((row, place) => (leaders.includes(ids[place] ?? "") ? `${row}  leads` : row));
+  return { problem, found: "the same election as before", picture, story, again };
+}
+
+function problemOf(leaders: readonly string[], winner: string | null | undefined, term: number): string | null {
+  if (leaders.length > 1) return `${listed(leaders)} both lead term ${term}.`;
+  const [leader] = leaders;
+  if (winner === null && leader !== undefined) {
+    return `${leader} leads, but it lacks an entry that a majority has stored. The entry will be overwritten.`;
+  }
+  if (typeof winner !== "string" || leader === winner) return null;
+  return `${winner} does not become leader, although a majority is alive, and no log is more up to date than its own.`;
+}
+
+/** A row for each board: the terms of its entries. */
+function pictureOf(cluster: Cluster, ids: readonly string[]): readonly string[] {
+  return ids.map((id) => {
+    const raft = cluster.boards.get(id)?.raft;
+    if (raft === undefined) return `${id}  ✝`;
+    return `${id}  ${logText(raft) || "no entries"}`;
+  });
+}
