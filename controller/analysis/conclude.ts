@@ -6,13 +6,13 @@ import { type History, historyOf } from "../check/history/operations.ts";
 import { type Contradiction, firstContradiction } from "../check/linearizability/contradiction.ts";
 import type { Experiment } from "../experiment/model.ts";
 import type { RunResult } from "../experiment/run-result.ts";
+import { Availability, type Stall } from "./availability.ts";
 import type { Chronicle } from "./chronicle.ts";
 import type { Chronicler } from "./chronicler.ts";
 import { type CutTimes, cutTimes } from "./cut-times.ts";
 import { type HardwareTimes, hardwareTimes } from "./hardware-times.ts";
 import { type Judgement, judgeRun } from "./judge.ts";
 import { type Recovery, recoveriesOf } from "./recovery.ts";
-import { Service, type Stall } from "./service.ts";
 
 /** A finished run and its judgement. */
 export type ConcludedRun<Run extends RunResult = RunResult> = {
@@ -48,12 +48,12 @@ export function concludeRun<Run extends RunResult>(
   const whole = judge(history);
   const first = firstContradiction(run.history, whole);
   const check = first?.verdict ?? whole;
-  const service = new Service(history.operations, run.durationUs);
+  const availability = new Availability(history.operations, run.durationUs);
   const { violation, liveness, interrupted } = run;
   const evidence = {
     expect: experiment.expect,
     chronicle,
-    service,
+    availability,
     history: check,
     violation,
     liveness,
@@ -70,10 +70,10 @@ export function concludeRun<Run extends RunResult>(
     check,
     contradiction: first?.contradiction ?? null,
     judgement: judgeRun(evidence),
-    stalls: service.stalls(stallUs),
-    longestStall: service.longestStall(),
+    stalls: availability.stalls(stallUs),
+    longestStall: availability.longestStall(),
     cuts: cutTimes(chronicle, run.kind === "simulated"),
-    waits: hardwareTimes(chronicle, service),
-    recoveries: recoveriesOf(chronicle, service),
+    waits: hardwareTimes(chronicle, availability),
+    recoveries: recoveriesOf(chronicle, availability),
   };
 }

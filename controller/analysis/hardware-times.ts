@@ -1,8 +1,8 @@
 /** Separates the hardware's time from Raft's. */
 
+import type { Availability } from "./availability.ts";
 import type { Chronicle, HardwareWait } from "./chronicle.ts";
 import { ledAgainUs } from "./cut-times.ts";
-import type { Service } from "./service.ts";
 
 /** A step for which the schedule waited, and what the cluster did afterwards. */
 export type HardwareTimes = {
@@ -21,7 +21,7 @@ export type HardwareTimes = {
 };
 
 /** The times of all waits of a run. */
-export function hardwareTimes(chronicle: Chronicle, service: Service): readonly HardwareTimes[] {
+export function hardwareTimes(chronicle: Chronicle, availability: Availability): readonly HardwareTimes[] {
   const { waits, endUs } = chronicle;
   return waits.map(({ step, fault, targets, commandedUs, confirmedUs, atUs: readyUs }, at) => {
     const untilUs = Math.max(readyUs, waits[at + 1]?.commandedUs ?? endUs);
@@ -29,7 +29,7 @@ export function hardwareTimes(chronicle: Chronicle, service: Service): readonly 
     return {
       ...{ step, fault: fault.kind, targets, commandedUs, confirmedUs, readyUs },
       ledUs: inTime(ledAgainUs(readyUs, chronicle)),
-      answeredUs: inTime(service.firstAnswerUs(readyUs, step === "begin")),
+      answeredUs: inTime(availability.firstAnswerUs(readyUs, step === "begin")),
     };
   });
 }

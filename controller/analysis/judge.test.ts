@@ -3,10 +3,10 @@ import { parseBench } from "../../hardware/bench.ts";
 import type { HistoryEvent } from "../check/index.ts";
 import { checkHistory, historyOf } from "../check/index.ts";
 import { type Expectation, parsePromise } from "../experiment/file/expectations.ts";
+import { Availability } from "./availability.ts";
 import type { Chronicle, LeaderSpan, NotedMoment } from "./chronicle.ts";
 import { CoordinationState } from "./coordination.ts";
 import { type Evidence, judgeRun } from "./judge.ts";
-import { Service } from "./service.ts";
 
 const bench = parseBench("boards: 3", "three.yaml");
 const endUs = 10_000_000;
@@ -78,14 +78,14 @@ function judged({
     seenCuts: [],
     carriers: [],
   };
-  const service = new Service(historyOf(history).operations, endUs);
+  const availability = new Availability(historyOf(history).operations, endUs);
   const usual = { violation: null, liveness: null, deaths: [], interrupted: false };
   return judgeRun({
     ...usual,
     ...rest,
     expect: written.map(expectation),
     chronicle,
-    service,
+    availability,
     history: checkHistory(history),
   });
 }

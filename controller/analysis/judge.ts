@@ -20,16 +20,16 @@ import type { CheckResult, Verdict, VerdictName } from "../check/check.ts";
 import { type Expectation, expectsWrongAnswer, formatPromise, type Promised } from "../experiment/file/expectations.ts";
 import type { HardwareFailure } from "../experiment/run-result.ts";
 import { count, seconds } from "../words.ts";
+import type { Availability } from "./availability.ts";
 import type { Chronicle, NotedMoment } from "./chronicle.ts";
 import { excusedUs } from "./hardware-times.ts";
 import { findTwoHolders, holdersOf } from "./holders.ts";
-import type { Service } from "./service.ts";
 
 /** The input of the judgement. */
 export type Evidence = {
   readonly expect: readonly Expectation[];
   readonly chronicle: Chronicle;
-  readonly service: Service;
+  readonly availability: Availability;
   /** The checker's verdict on the history. */
   readonly history: Verdict;
   /** For simulated runs: the first broken invariant, and the liveness demand that was not met at the end. */
@@ -204,8 +204,8 @@ function judgeMoments(
  * Finds the first successful operation after a moment. After a fault, the operation must also begin afterwards, since
  * an earlier request may have been answered before the fault took effect.
  */
-function availabilityAfter(moment: NotedMoment, withinUs: number, { service, chronicle }: Evidence): Followed {
-  const firstUs = service.firstAnswerUs(moment.atUs, moment.kind === "fault");
+function availabilityAfter(moment: NotedMoment, withinUs: number, { availability, chronicle }: Evidence): Followed {
+  const firstUs = availability.firstAnswerUs(moment.atUs, moment.kind === "fault");
   return followedAt(firstUs, moment, withinUs, chronicle);
 }
 

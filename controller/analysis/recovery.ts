@@ -1,8 +1,8 @@
 /** How soon the cluster worked again after each fault. */
 
+import type { Availability } from "./availability.ts";
 import type { Chronicle } from "./chronicle.ts";
 import { ledAgainUs } from "./cut-times.ts";
-import type { Service } from "./service.ts";
 
 /** A fault and what followed it. */
 export type Recovery = {
@@ -15,11 +15,11 @@ export type Recovery = {
 };
 
 /** The recoveries of a run in chronological order. Faults that begin together share one. */
-export function recoveriesOf(chronicle: Chronicle, service: Service): readonly Recovery[] {
+export function recoveriesOf(chronicle: Chronicle, availability: Availability): readonly Recovery[] {
   const beginsUs = new Set(chronicle.faults.map(({ fromUs }) => fromUs));
   return [...beginsUs].map((atUs) => ({
     atUs,
     ledAgainUs: ledAgainUs(atUs, chronicle),
-    answeredAgainUs: service.firstAnswerUs(atUs, true),
+    answeredAgainUs: availability.firstAnswerUs(atUs, true),
   }));
 }

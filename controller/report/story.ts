@@ -3,10 +3,10 @@
  * returned and, if a client observed a wrong answer, which board gave it.
  */
 
+import type { Stall } from "../analysis/availability.ts";
 import { type Chronicle, type FaultSpan, openedCables } from "../analysis/chronicle.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { holdersOf } from "../analysis/holders.ts";
-import type { Stall } from "../analysis/service.ts";
 import type { Verdict } from "../check/check.ts";
 import type { Contradiction } from "../check/linearizability/contradiction.ts";
 import { capitalized, count, listed, seconds } from "../words.ts";

@@ -1,9 +1,9 @@
 /** Draws a run as SVG: time runs to the right, with the faults above, a lane for each board and one for each client. */
 
+import type { Stall } from "../analysis/availability.ts";
 import type { BoardSpan, Chronicle, FaultSpan } from "../analysis/chronicle.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { type HolderSpan, holdersOf } from "../analysis/holders.ts";
-import type { Stall } from "../analysis/service.ts";
 import type { Contradiction, Operation } from "../check/index.ts";
 import { count, seconds } from "../words.ts";
 import { faultLabel } from "./fault-words.ts";

@@ -7,7 +7,7 @@ import { explainLast } from "./cause/last.ts";
 import { pickEvent } from "./cause/pick.ts";
 import { Choices } from "./compare/choices.tsx";
 import { Comparison } from "./compare/comparison.tsx";
-import { Service } from "./coordination/panel.tsx";
+import { Panel } from "./coordination/panel.tsx";
 import { Editor } from "./editor.tsx";
 import type { DialogsProps, Extras } from "./extras.ts";
 import { withExposingExperiments } from "./failing-runs.ts";
@@ -35,7 +35,7 @@ function Dialogs(props: DialogsProps) {
 }
 
 const program: Extras = {
-  ...{ Dialogs, BoardMenu, Comparison, Service, withExposingExperiments },
+  ...{ Dialogs, BoardMenu, Comparison, Panel, withExposingExperiments },
   ...{ pickEvent, explain, explainLast, drawExplanation, drawMessageTexts, planSide, followBench },
 };
 Object.assign(globalThis, { adriftExtras: program });

@@ -32,12 +32,12 @@ export type Extras = {
   readonly drawExplanation: typeof drawExplanation;
   readonly drawMessageTexts: typeof drawMessageTexts;
   readonly Comparison: preact.FunctionComponent<ComparisonProps>;
-  readonly Service: preact.FunctionComponent<ServiceProps>;
+  readonly Panel: preact.FunctionComponent<PanelProps>;
 };
 
 export type BoardMenuProps = { readonly player: Player; readonly rows: readonly Row[] };
 
-export type ServiceProps = { readonly player: Player; readonly film: Film };
+export type PanelProps = { readonly player: Player; readonly film: Film };
 
 /** Two runs, the upper one first. */
 export type ComparisonProps = { readonly player: Player; readonly runs: readonly [Branch, Branch] };

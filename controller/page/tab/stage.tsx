@@ -48,10 +48,10 @@ export function Stage({ player, branch }: StageProps) {
   const pointer = useMemo(() => handleStrip(player, shown), [player]);
   const planned = player.ui.planned.value;
   const dragOf = useMemo(() => dragBoards(player), [player]);
-  const { Service, BoardMenu } = extras.value ?? {};
+  const { Panel, BoardMenu } = extras.value ?? {};
   return (
     <>
-      {film.coordination.length > 0 && Service !== undefined && <Service {...{ player, film }} />}
+      {film.coordination.length > 0 && Panel !== undefined && <Panel {...{ player, film }} />}
       <div class="strip" ref={strip} {...pointer}>
         <Canvas
           {...paper}

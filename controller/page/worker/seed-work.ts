@@ -1,7 +1,7 @@
 /** Runs many seeds for the page: searches for a failing one, or measures each. */
 
 import { messageOf } from "../../../device/errors.ts";
-import { Service } from "../../analysis/service.ts";
+import { Availability } from "../../analysis/availability.ts";
 import { historyOf } from "../../check/history/operations.ts";
 import { simulate } from "../../experiment/simulate.ts";
 import { lawsOf } from "./course.ts";
@@ -51,6 +51,6 @@ export class SeedWork {
 
 function measure({ experiment, bench, seed, mutant }: RunDescription): SurveyedRun {
   const { history, durationUs } = simulate(experiment, bench, { seed, ...lawsOf({ mutant }) });
-  const stall = new Service(historyOf(history).operations, durationUs).longestStall();
+  const stall = new Availability(historyOf(history).operations, durationUs).longestStall();
   return { seed, waitedUs: stall === null ? 0 : stall.toUs - stall.fromUs };
 }

@@ -2,21 +2,21 @@
 
 import { useErrorBoundary, useMemo, useState } from "preact/hooks";
 import { messageOf } from "../../../../device/errors.ts";
-import type { ServiceProps } from "../extras.ts";
+import type { PanelProps } from "../extras.ts";
 import { logAt } from "../logs.ts";
 import { Replay } from "./replay.ts";
 import { Sessions } from "./sessions.tsx";
 import { Tree } from "./tree.tsx";
 import { Watches } from "./watches.tsx";
 
-export function Service(props: ServiceProps) {
+export function Panel(props: PanelProps) {
   const [error] = useErrorBoundary();
-  if (error === undefined) return <Panel {...props} />;
+  if (error === undefined) return <Parts {...props} />;
   // A stored run may have been edited. The rest of the page works without this panel.
   return <section class="service">{`The records of sessions and the tree are damaged: ${messageOf(error)}`}</section>;
 }
 
-function Panel({ player, film }: ServiceProps) {
+function Parts({ player, film }: PanelProps) {
   const [isOpen, setOpen] = useState(true);
   const latest = useMemo(() => new Replay(), []);
   const onBoard = useMemo(() => new Replay(), []);

@@ -1,4 +1,4 @@
-/** Answers questions about service: when clients got answers, and how long they waited without any. */
+/** Finds when clients got answers, and how long they waited without any. */
 
 import type { Operation } from "../check/history/operations.ts";
 
@@ -15,7 +15,7 @@ export type Stall = {
 };
 
 /** The operations of a run that ended at `endUs`, in the order of their invocations. */
-export class Service {
+export class Availability {
   readonly #operations: readonly Operation[];
   readonly #endUs: number;
   /** The longest duration of an operation, which limits how far back to look for open ones. */
