@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 
 /** Files that one script bundles. */
 export type Bundle = {
-  /** The script at the root of a checkout. It writes the files into the folder that it is given. */
+  /** The script's path in a checkout. It writes the files into the folder that it is given. */
   readonly script: string;
   readonly files: readonly string[];
   /** The folders with the sources. */

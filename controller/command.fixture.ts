@@ -49,6 +49,6 @@ export async function builtProgram(source: URL): Promise<string> {
 
 /** Builds the package if a source has changed. Returns its folder. */
 function builtPackage(): Promise<string> {
-  const sources = ["bin", "device", "hardware", "sim", "controller"];
-  return findBundle({ script: "build.mjs", files: ["bin/adrift.mjs"], sources, folder: "package" });
+  const sources = ["bin", "scripts", "device", "hardware", "sim", "controller"];
+  return findBundle({ script: "scripts/build.mjs", files: ["bin/adrift.mjs"], sources, folder: "package" });
 }

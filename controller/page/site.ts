@@ -61,7 +61,7 @@ export async function readSite(opened: OpenedRun | null, beside: OpenedRun | nul
 /** Reads the files of the page itself, without those of its labs and its editor. */
 export async function readPage(opened: OpenedRun | null, beside: OpenedRun | null = null): Promise<Site> {
   const folder = await findBundle({
-    script: "page.mjs",
+    script: "scripts/page.mjs",
     files: Object.keys(bundledTypes),
     sources: ["controller", "device", "hardware", "sim"],
     folder: "page",

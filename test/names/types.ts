@@ -26,7 +26,9 @@ export class Types {
   constructor(root: string) {
     this.#root = root;
     this.#api = new API({ cwd: root });
-    const [project] = this.#api.updateSnapshot({ openProjects: [join(root, "tsconfig.build.json")] }).getProjects();
+    const [project] = this.#api
+      .updateSnapshot({ openProjects: [join(root, "scripts/tsconfig.build.json")] })
+      .getProjects();
     if (project === undefined) throw new Error(`The compiler cannot open ${root}.`);
     this.#project = project;
   }

@@ -10,6 +10,6 @@ export type Programs = { readonly board: string; readonly broker: string };
 export async function findPrograms(): Promise<Programs> {
   const files = ["board.mjs", "broker.mjs"] as const;
   const [board, broker] = files;
-  const folder = await findBundle({ script: "bundle.mjs", files, sources: ["device"], folder: "" });
+  const folder = await findBundle({ script: "bundle.mjs", files, sources: ["device", "scripts"], folder: "" });
   return { board: join(folder, board), broker: join(folder, broker) };
 }

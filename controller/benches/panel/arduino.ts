@@ -73,7 +73,9 @@ async function connect(port: SerialConnection, ended: AbortController, signal: A
     }
   });
   const io = new Firmata(line, { reportVersionTimeout: 0 });
-  const board = new Board({ io, repl: false, debug: false, ...{ sigint: false } });
+  // The types of johnny-five lack `sigint`, so they refuse it in a literal argument.
+  const options = { io, repl: false, debug: false, sigint: false };
+  const board = new Board(options);
   await once(io, "ready", { signal });
   // `open` starts a timer in johnny-five that only `ready` clears, so it must come last.
   line.emit("open");

@@ -13,7 +13,7 @@ export type EngineRun = {
   forget(): void;
 };
 
-/** The worker scripts. `whole-worker.js` adds the parts that few runs need (see `page.mjs`). */
+/** The worker scripts. `whole-worker.js` adds the parts that few runs need (see `scripts/page.mjs`). */
 export type WorkerScript = "worker.js" | "whole-worker.js";
 
 export class Engine {

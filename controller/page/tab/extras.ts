@@ -73,7 +73,7 @@ export async function withExtras(player: Player, use?: (loaded: Extras) => void)
   }
 }
 
-// Share these packages with the extras (see `page.mjs`). With its own copies, that script would miss signal changes.
+// Share these packages with the extras (see `scripts/page.mjs`). With its own copies, it would miss signal changes.
 Object.assign(globalThis, {
   adriftPackages: { preact, "preact/hooks": hooks, "@preact/signals-core": signals },
 });

@@ -1,14 +1,14 @@
 // Bundles the page: the program of the tab, the simulator for its worker, the style sheet, and the font with its licence.
-// `node page.mjs [FOLDER]` writes them to `dist/page`, or to another folder.
+// `node scripts/page.mjs [FOLDER]` writes them to `dist/page`, or to another folder.
 import { readFileSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { minifySync } from "oxc-minify";
 import subsetFont from "subset-font";
-import { replace } from "./bundle.mjs";
+import { replace } from "./programs.mjs";
 
-const root = fileURLToPath(new URL(".", import.meta.url));
+const root = fileURLToPath(new URL("..", import.meta.url));
 const font = "node_modules/@fontsource-variable/atkinson-hyperlegible-next";
 /** The scripts that load before the first click. */
 const firstScripts = ["tab.js", "worker.js"];
@@ -184,7 +184,7 @@ function minifyAgain(path, text) {
  * @returns {Promise<Uint8Array>}
  */
 async function reduceFont(earlier) {
-  const changedMs = Math.max(...["package.json", "page.mjs"].map((file) => statSync(join(root, file)).mtimeMs));
+  const changedMs = Math.max(...["package.json", "scripts/page.mjs"].map((file) => statSync(join(root, file)).mtimeMs));
   if ((statSync(earlier, { throwIfNoEntry: false })?.mtimeMs ?? 0) > changedMs) return readFileSync(earlier);
   const whole = readFileSync(join(root, font, "files/atkinson-hyperlegible-next-latin-wght-normal.woff2"));
   const keepFeatures = ["kern", "tnum"];

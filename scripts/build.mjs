@@ -1,20 +1,20 @@
 // Builds the published package: the JavaScript of every room, the files that it reads (benches, experiments, schemas) at their
 // paths in the source, and the bundles of the board, the broker, johnny-five and the web page.
-// `node build.mjs FOLDER` writes the package's files to another folder.
+// `node scripts/build.mjs FOLDER` writes the package's files to another folder.
 import { execFileSync } from "node:child_process";
 import { cpSync, rmSync, statSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { bundleJohnnyFive, bundlePrograms } from "./bundle.mjs";
 import { bundlePage } from "./page.mjs";
+import { bundleJohnnyFive, bundlePrograms } from "./programs.mjs";
 
-const root = fileURLToPath(new URL(".", import.meta.url));
+const root = fileURLToPath(new URL("..", import.meta.url));
 const folder = resolve(process.argv[2] ?? root);
 const dist = join(folder, "dist");
 
 rmSync(dist, { recursive: true, force: true });
 const compiler = join(root, "node_modules/typescript/lib/tsc.js");
-execFileSync(process.execPath, [compiler, "-p", join(root, "tsconfig.build.json"), "--outDir", dist], {
+execFileSync(process.execPath, [compiler, "-p", join(root, "scripts/tsconfig.build.json"), "--outDir", dist], {
   stdio: "inherit",
 });
 for (const room of ["device", "hardware", "sim", "controller"]) {
@@ -31,6 +31,7 @@ if (folder !== resolve(root)) {
 /** @param {string} path a file or folder of a room */
 function isReadAtRunTime(path) {
   if (statSync(path).isDirectory()) return !/page\/(?:tab|labs)$/.test(path);
+  if (basename(path).startsWith("tsconfig")) return false;
   return /\.(yaml|json|mjs|cjs|html|css|svg|hex)$/.test(path) || isOfCard(path);
 }
 
