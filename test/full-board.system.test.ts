@@ -23,7 +23,10 @@ async function startBoard(board: string, port: number, heapMegabytes: number): P
   const data = join(folder, board);
   const electionMinMs = board === "pi-3" ? 300_000 : 2_000;
   const configuration = {
-    ...{ board, cluster: "c", data, interfaces: ["none"] },
+    board,
+    cluster: "c",
+    data,
+    interfaces: ["none"],
     boards: names.map((name) => ({ name, inbox: "broker" })),
     brokers: [{ name: "broker", url: `mqtt://127.0.0.1:${port}` }],
     serves: board === "pi-1" ? { broker: "broker", host: "127.0.0.1", port } : null,

@@ -27,7 +27,12 @@ export function hardwareTimes(chronicle: Chronicle, availability: Availability):
     const untilUs = Math.max(readyUs, waits[at + 1]?.commandedUs ?? endUs);
     const inTime = (atUs: number | null): number | null => (atUs !== null && atUs <= untilUs ? atUs : null);
     return {
-      ...{ step, fault: fault.kind, targets, commandedUs, confirmedUs, readyUs },
+      step,
+      fault: fault.kind,
+      targets,
+      commandedUs,
+      confirmedUs,
+      readyUs,
       ledUs: inTime(ledAgainUs(readyUs, chronicle)),
       answeredUs: inTime(availability.firstAnswerUs(readyUs, step === "begin")),
     };

@@ -210,7 +210,8 @@ class RealTimeRun {
     const { workload } = this.#experiment;
     const { time, seed } = this.#settings;
     this.#clients = await connectClients(this.#bench, workload, {
-      ...{ time, random: createRandom(seed).fork("clients") },
+      time,
+      random: createRandom(seed).fork("clients"),
       record: (event) => {
         const timed = { ...event, atUs: this.#nowUs };
         this.#history.push(timed);

@@ -45,7 +45,10 @@ export function simulateInRealTime(
   }
 
   const world = new World({
-    ...{ bench, seed, workload, onEvent },
+    bench,
+    seed,
+    workload,
+    onEvent,
     replica: replicaOptionsOf({ ...bench, raft, rejoinAfterDamage: true }),
     watch: {
       sent: (message) => sentUs.set(message, world.nowUs),
@@ -70,7 +73,10 @@ export function simulateInRealTime(
   world.powerOn();
   void keepPace();
   return {
-    ...{ kind: "simulated", bench, deaths: [], pulledByHand: [] },
+    kind: "simulated",
+    bench,
+    deaths: [],
+    pulledByHand: [],
     carryOut(action) {
       carryOut(world, action, { sparesQuorum: false });
       if (action.kind === "cut") cut.add(action.cable);

@@ -35,7 +35,11 @@ export class WorkingApplication implements RunClient {
     const { name, board, application, operationsPerSecond, client, random, time, record, note } = settings;
     this.name = name;
     this.application = new Application({
-      ...{ name, board, settings: application, operationsPerSecond, random },
+      name,
+      board,
+      settings: application,
+      operationsPerSecond,
+      random,
       port: {
         nowUs: () => time.nowUs(),
         submit: (call, onOutcome) => void client.submit(call).then(onOutcome),

@@ -43,7 +43,10 @@ function start(...args: readonly string[]) {
   onTestFinished(async () => void (await end()));
   const count = (text: string): number => output.split(text).length - 1;
   return {
-    ...{ status, end, count, output: () => output },
+    status,
+    end,
+    count,
+    output: () => output,
     printed: (text: string) => () => output.includes(text),
     until: (text: string, times = 1) => expect.poll(() => count(text) >= times || output).toBe(true),
   };

@@ -16,9 +16,18 @@ function complaintsAbout(text: string, parse: (text: string, name: string) => un
 
 test("given only a program and a duration, then clients ask a linearizable store, and no fault happens", () => {
   expect(parseProgramExperiment("program: python3 raft.py\nduration: 10s", "raft.yaml")).toEqual({
-    ...{ name: "raft", description: "", bench: null, durationUs: 10_000_000, seed: null, faults: [] },
-    ...{ program: ["python3", "raft.py"], nodeCount: null, workload: "lin-kv" },
-    ...{ clients: null, operationsPerSecond: 20, latencyUs: 0 },
+    name: "raft",
+    description: "",
+    bench: null,
+    durationUs: 10_000_000,
+    seed: null,
+    faults: [],
+    program: ["python3", "raft.py"],
+    nodeCount: null,
+    workload: "lin-kv",
+    clients: null,
+    operationsPerSecond: 20,
+    latencyUs: 0,
   });
 });
 

@@ -90,7 +90,10 @@ export class World {
     this.boards = names.map((name, index) => this.#createBoard(name, index, names, random.fork(`board ${name}`)));
     this.#boardByName = new Map(this.boards.map((board) => [board.name, board]));
     const inbound = new Inbound({
-      ...{ bench, boards: this.boards, invariants: this.invariants, fingerprint: this.#fingerprint },
+      bench,
+      boards: this.boards,
+      invariants: this.invariants,
+      fingerprint: this.#fingerprint,
       appends: settings.shortensAppends === true ? random.fork("appends") : null,
       readsAtFollowers: settings.readsAtFollowers === true,
       hasCarelessClient: settings.hasCarelessClient === true,
@@ -369,13 +372,19 @@ export class World {
       laws: this.#settings.laws ?? lawful,
       report: (invariant, board, detail) => this.invariants.report(invariant, board, detail),
       reaches: (from, to) => this.network.connects(from, to),
-      ...{ queue: this.queue, fingerprint: this.#fingerprint, hopUsMin, hopUsMax },
+      queue: this.queue,
+      fingerprint: this.#fingerprint,
+      hopUsMin,
+      hopUsMax,
     });
   }
 
   #clientSettings(name: string, index: number, random: Random, pendingMax?: number): SimClientSettings {
     return {
-      ...{ name, random, queue: this.queue, workload: this.#settings.workload },
+      name,
+      random,
+      queue: this.queue,
+      workload: this.#settings.workload,
       pendingMax: pendingMax ?? this.#settings.pendingPerClientMax ?? 1,
       publish: (request) => this.network.publishRequest(this.boards.length + index, request),
       record: (event) => this.#settings.record?.(event),

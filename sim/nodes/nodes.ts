@@ -265,7 +265,11 @@ export class NodeWorld {
     const { ids, seed, start } = this.#settings;
     const schedule = (delayUs: number, completion: () => void) => this.soon(delayUs, completion);
     return new SimNode({
-      ...{ id, ids, seed, start, queue: this.queue },
+      id,
+      ids,
+      seed,
+      start,
+      queue: this.queue,
       disk: new SimDisk({ schedule, random, timing }),
       defer: (action) => this.soon(0, action),
       onTurn: (isRunning) => {

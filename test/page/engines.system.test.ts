@@ -29,7 +29,9 @@ const untilUs = 12_000_000;
 const run: RunDescription = {
   bench: parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml"),
   experiment: parseExperiment(readyExperiment("cut-leader")?.text ?? "", "cut-leader.yaml"),
-  ...{ seed: 6, mutant: null, acts: [] },
+  seed: 6,
+  mutant: null,
+  acts: [],
 };
 
 /** A page that runs the worker and reports the fingerprint to this server. */

@@ -69,7 +69,11 @@ class Lesson {
 
   constructor() {
     const watched = {
-      ...{ kind: "local", bench, deaths: [], pulledByHand: [], observeCable: () => null },
+      kind: "local",
+      bench,
+      deaths: [],
+      pulledByHand: [],
+      observeCable: () => null,
       watch: (watcher: Partial<BenchWatcher>) => {
         this.#watcher = watcher;
       },

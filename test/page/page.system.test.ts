@@ -350,7 +350,9 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     const opened = { bench, experiment: readFreeExperiment(), pulledByHand: [], refusal: null, refusals: [] };
     const served = await serveLivePage({
       source: { ...source, act: () => undefined },
-      ...{ person: null, opened, place: 0 },
+      person: null,
+      opened,
+      place: 0,
     });
     toClose.push(() => served.close("The lesson is over."));
     const page = await open(`http://127.0.0.1:${served.port}/#five-boards/cut-leader?seed=6&at=2`);

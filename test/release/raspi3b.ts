@@ -44,7 +44,9 @@ try {
   const bench = await openQemuBench({
     bench: parseBench("name: release\nboards: 3\n", "release.yaml"),
     raft: { leaseReads: false, clockDriftPpmMax: null, snapshotAfterEntries: null, trailingEntries: null },
-    ...{ log, writeCard: writeEmulatedCard, modelOf: (board) => (board === pi ? raspi3b : virt) },
+    log,
+    writeCard: writeEmulatedCard,
+    modelOf: (board) => (board === pi ? raspi3b : virt),
   });
   try {
     await joins(bench);

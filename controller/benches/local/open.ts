@@ -15,7 +15,11 @@ export function openBench({ bench, raft }: BenchSettings): Promise<ExperimentBen
   return startCleanly(async (atEnd) => {
     const deaths: Death[] = [];
     const local = await startLocalBench({
-      ...{ bench, raft, folder: null, forwarders: true, rejoinAfterDamage: true },
+      bench,
+      raft,
+      folder: null,
+      forwarders: true,
+      rejoinAfterDamage: true,
       onEvent: (event) => event.kind === "process" && noteDeath(deaths, event.name, event.change),
     });
     atEnd(local.close);

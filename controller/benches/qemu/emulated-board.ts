@@ -52,8 +52,13 @@ export class EmulatedBoard {
     this.shell = new GuestShell(name, join(folder, machineFiles.shell));
     this.#log = new LogFile(join(folder, "qemu.log"));
     this.#process = new SupervisedProcess({
-      ...{ command: qemuCommand(model, folder, ports), log: this.#log, warden, onChange },
-      ...{ hasChannel: false, initialMessages: () => [], onMessage: () => undefined },
+      command: qemuCommand(model, folder, ports),
+      log: this.#log,
+      warden,
+      onChange,
+      hasChannel: false,
+      initialMessages: () => [],
+      onMessage: () => undefined,
     });
   }
 

@@ -11,7 +11,9 @@ function machinesOf(text: string) {
   const note = async (what: string): Promise<void> => void done.push(what);
   const cabling = new Cabling(bench, () => undefined);
   const machines = new EmulatedMachines({
-    ...{ bench, cabling, brokers: new Map() },
+    bench,
+    cabling,
+    brokers: new Map(),
     boardOf: (name) => ({
       name,
       run: (command) => note(`${name}: ${command.slice(-2).join(" ")}`).then(() => ({ status: 0, out: "", err: "" })),

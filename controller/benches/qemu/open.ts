@@ -89,7 +89,10 @@ export function openQemuBench(given: QemuSettings): Promise<QemuBench> {
     log(`All boards run, after ${Math.round((realTime.nowUs() - startedUs) / 1_000_000)} s.`);
 
     const machines = new EmulatedMachines({
-      ...{ bench, cabling, boardOf, brokers },
+      bench,
+      cabling,
+      boardOf,
+      brokers,
       boot: (board) => untilInterrupted(boardOf(board).powerOn(), settings),
       replaceCard: (board) => writeCard(board, false),
     });
@@ -136,8 +139,14 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
   }
   const writeCard = (board: NodeName, founds: boolean): Promise<void> =>
     settings.writeCard({
-      ...{ bench: asSeenBy(board, bench, addressesFor(board)), board, raft, founds },
-      ...{ image, program: programs.board, benchFolder: folder, boardFolder: folderOf(board) },
+      bench: asSeenBy(board, bench, addressesFor(board)),
+      board,
+      raft,
+      founds,
+      image,
+      program: programs.board,
+      benchFolder: folder,
+      boardFolder: folderOf(board),
     });
 
   const brokers = new Map<NodeName, SupervisedProcess>();
@@ -146,8 +155,13 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
     const broker = createBrokerProcess(
       { ...machineOf(name), command: [process.execPath, programs.broker], log },
       {
-        ...{ name, host: "127.0.0.1", port: portOf(name), webSocketPort: null, keys: readKeys(keys, name) },
-        ...{ cluster: bench.cluster, boards: bench.boards.map((board) => board.name) },
+        name,
+        host: "127.0.0.1",
+        port: portOf(name),
+        webSocketPort: null,
+        keys: readKeys(keys, name),
+        cluster: bench.cluster,
+        boards: bench.boards.map((board) => board.name),
       },
     );
     atEnd(() => broker.kill());

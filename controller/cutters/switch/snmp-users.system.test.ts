@@ -13,8 +13,16 @@ const { signal } = new AbortController();
 const cable = cableTo("port1", "pi-1", "ports");
 const pairs = hashes.flatMap((authentication) => ciphers.map((privacy) => ({ authentication, privacy })));
 const namesOfSnmpd = {
-  ...{ md5: "MD5", sha1: "SHA", sha224: "SHA-224", sha256: "SHA-256", sha384: "SHA-384", sha512: "SHA-512" },
-  ...{ des: "DES", aes: "AES", aes256: "AES-256", "aes256-cisco": "AES-256-C" },
+  md5: "MD5",
+  sha1: "SHA",
+  sha224: "SHA-224",
+  sha256: "SHA-256",
+  sha384: "SHA-384",
+  sha512: "SHA-512",
+  des: "DES",
+  aes: "AES",
+  aes256: "AES-256",
+  "aes256-cisco": "AES-256-C",
 };
 
 describe.skipIf(lacks(...kernelSwitchParts))("the SNMP v3 users of snmpd", () => {

@@ -87,7 +87,10 @@ export class LiveClients {
     this.#working = workers.map(
       ([name, client]) =>
         new WorkingClient({
-          ...{ name, time, workload: experiment.workload, random: random.fork(name) },
+          name,
+          time,
+          workload: experiment.workload,
+          random: random.fork(name),
           client: { ...client, perform: (operation) => client.perform(withSuffix(operation, suffix)) },
           record: (event) => this.#record(withSuffix(event, suffix), true),
         }),

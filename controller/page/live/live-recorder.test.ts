@@ -20,7 +20,10 @@ function createRecorder(limits: FilmLimits = unlimited) {
   const clock = { us: 0 };
   let watcher: Partial<BenchWatcher> = {};
   const bench = {
-    ...{ kind: "local", bench: fiveBoards, deaths: [], pulledByHand: [] },
+    kind: "local",
+    bench: fiveBoards,
+    deaths: [],
+    pulledByHand: [],
     observeCable: () => "whole",
     watch: (given: Partial<BenchWatcher>) => {
       watcher = given;

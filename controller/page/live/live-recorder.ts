@@ -160,7 +160,11 @@ export class LiveRecorder {
       seed: 0,
       durationUs: nowUs,
       history: this.#unchecked.size === 0 ? this.#history : this.#history.filter(isChecked),
-      ...{ violation: null, liveness: null, elections: 0, faults: {}, interrupted: true },
+      violation: null,
+      liveness: null,
+      elections: 0,
+      faults: {},
+      interrupted: true,
       deaths: this.#bench.deaths
         .map((death) => ({ ...death, atUs: Math.max(0, death.atUs - this.#zeroUs) }))
         .filter(({ atUs }) => atUs >= this.film.fromUs),

@@ -32,12 +32,14 @@ export function App({ player, ready, onOpen }: AppProps) {
           <Comparison player={player} runs={[branch, beside]} />
         ) : (
           <>
-            <Head {...{ player, branch, ready, onOpen }} />
+            <Head player={player} branch={branch} ready={ready} onOpen={onOpen} />
             <Verdict player={player} branch={branch} />
             <Stage player={player} branch={branch} />
           </>
         ))}
-      {branch !== null && Dialogs !== undefined && <Dialogs {...{ player, branch, ready, onOpen }} />}
+      {branch !== null && Dialogs !== undefined && (
+        <Dialogs player={player} branch={branch} ready={ready} onOpen={onOpen} />
+      )}
     </main>
   );
 }

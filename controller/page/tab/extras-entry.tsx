@@ -35,7 +35,17 @@ function Dialogs(props: DialogsProps) {
 }
 
 const program: Extras = {
-  ...{ Dialogs, BoardMenu, Comparison, Panel, withExposingExperiments },
-  ...{ pickEvent, explain, explainLast, drawExplanation, drawMessageTexts, planSide, followBench },
+  Dialogs,
+  BoardMenu,
+  Comparison,
+  Panel,
+  withExposingExperiments,
+  pickEvent,
+  explain,
+  explainLast,
+  drawExplanation,
+  drawMessageTexts,
+  planSide,
+  followBench,
 };
 Object.assign(globalThis, { adriftExtras: program });

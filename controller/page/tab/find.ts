@@ -58,7 +58,13 @@ export function findMessages(film: Film, text: string, fromUs: number): readonly
 function parseQuery(text: string, { bench, summary }: Film): Query | string {
   const words: string[] = [];
   const query: { -readonly [Field in keyof Query]: Query[Field] } = {
-    ...{ words, kind: null, isReply: null, isLost: false, term: null, from: null, to: null },
+    words,
+    kind: null,
+    isReply: null,
+    isLost: false,
+    term: null,
+    from: null,
+    to: null,
   };
   for (const word of text
     .trim()

@@ -34,7 +34,12 @@ export function addressOf({ bench, experiment, name, seed, mutant, acts }: RunDe
   const { electionMinMs } = bench.timing;
   const isOwn = ready.benches.some((each) => each.name === bench.name && each.timing.electionMinMs === electionMinMs);
   return {
-    ...{ stored: name ?? null, bench: bench.name, experiment: experiment.name, seed, mutant, acts },
+    stored: name ?? null,
+    bench: bench.name,
+    experiment: experiment.name,
+    seed,
+    mutant,
+    acts,
     electionMs: isOwn ? null : electionMinMs,
   };
 }

@@ -32,7 +32,7 @@ export function Head({ player, branch, ready, onOpen }: HeadProps) {
         ) : run.recordedOn === "program" ? (
           <span>{run.experiment.name}</span>
         ) : (
-          <Choices {...{ player, branch, ready, onOpen }} />
+          <Choices player={player} branch={branch} ready={ready} onOpen={onOpen} />
         )}
         {isServed && <a href="labs.html">labs</a>}
       </nav>

@@ -57,7 +57,7 @@ export function Legend({ player }: { readonly player: Player }) {
         {cables.map(([look, leaseLeft, text]) => (
           <li key={look}>
             <svg class={`cable ${look}`} width={128} height={40} aria-hidden="true">
-              <CableShape {...{ plugs, look, leaseLeft }} />
+              <CableShape plugs={plugs} look={look} leaseLeft={leaseLeft} />
             </svg>{" "}
             {text}
           </li>

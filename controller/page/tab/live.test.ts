@@ -14,7 +14,11 @@ const experiment = parseExperiment("duration: 10s", "free.yaml");
 const opened = { bench, experiment, token: "t", pulledByHand: [], refusal: null, refusals: [] };
 const part: LivePart = {
   part: new Film(bench).since(0, 1),
-  ...{ hasMore: false, fromUs: 0, request: null, notice: null, ended: null },
+  hasMore: false,
+  fromUs: 0,
+  request: null,
+  notice: null,
+  ended: null,
 };
 
 afterEach(() => {

@@ -166,7 +166,7 @@ function draw(): void {
   let isDrawn = false;
   effect(() => {
     if (isDrawn) later(draw);
-    else render(<App {...{ player, ready, onOpen }} />, root);
+    else render(<App player={player} ready={ready} onOpen={onOpen} />, root);
     isDrawn = true;
   });
 }

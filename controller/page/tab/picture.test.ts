@@ -142,12 +142,18 @@ describe("the address", () => {
   test("given a view, then its address opens the same view", () => {
     const view = {
       stored: null,
-      ...{ bench: "two-switches", experiment: "trunk-split", seed: 6, mutant: "answers-before-commit", electionMs: 80 },
+      bench: "two-switches",
+      experiment: "trunk-split",
+      seed: 6,
+      mutant: "answers-before-commit",
+      electionMs: 80,
       acts: [
         { atUs: 4_200_000, name: "cut", target: "pi-3" },
         { atUs: 5_000_001, name: "write", target: "x=a&b c 😀" },
       ],
-      ...{ atUs: 5_250_000, spanUs: 3_200_000, beside: null },
+      atUs: 5_250_000,
+      spanUs: 3_200_000,
+      beside: null,
     } as const;
     expect(parseAddress(formatAddress(view), usual)).toEqual(view);
   });

@@ -41,7 +41,9 @@ function startPlayer() {
 const run: RunDescription = {
   bench: parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml"),
   experiment: parseExperiment("duration: 10s\nworkload: { clients: 2, operationsPerSecond: 8 }", "free.yaml"),
-  ...{ seed: 6, mutant: null, acts: [] },
+  seed: 6,
+  mutant: null,
+  acts: [],
 };
 
 test("given a cut at the present, then the cable is open at once, and the future is another", () => {

@@ -62,7 +62,9 @@ export function Seeds({ player, branch, onOpen }: SeedsProps) {
             role="button"
             tabindex={0}
             aria-label={`Seed ${seed}: ${formatWait(waitedUs)}`}
-            {...{ cx: x, cy: y, r: dotRadius }}
+            cx={x}
+            cy={y}
+            r={dotRadius}
             onClick={() => {
               player.ui.dialog(null);
               onOpen({ seed, electionMs });

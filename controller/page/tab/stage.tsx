@@ -51,7 +51,7 @@ export function Stage({ player, branch }: StageProps) {
   const { Panel, BoardMenu } = extras.value ?? {};
   return (
     <>
-      {film.coordination.length > 0 && Panel !== undefined && <Panel {...{ player, film }} />}
+      {film.coordination.length > 0 && Panel !== undefined && <Panel player={player} film={film} />}
       <div class="strip" ref={strip} {...pointer}>
         <Canvas
           {...paper}
@@ -70,7 +70,9 @@ export function Stage({ player, branch }: StageProps) {
       <div class="side" ref={side}>
         {sideSize.height > 0 && (
           <Table
-            {...{ film, layout, ...sideSize }}
+            film={film}
+            layout={layout}
+            {...sideSize}
             nowUs={nowUs.value}
             cutCables={cutCables.value}
             live={player.live}

@@ -66,7 +66,7 @@ export function Table(props: TableProps) {
         {props.isFixed ? "" : "click a cable to cut it"}
       </text>
       {layout.rows.map((row) => (
-        <Machine key={row.name} {...{ row, place, logs, last }} {...props} />
+        <Machine key={row.name} row={row} place={place} logs={logs} last={last} {...props} />
       ))}
       {layout.switches.map(({ name, top: switchTop, height: switchHeight, ports }) => (
         <g key={name} class="switch">
@@ -92,7 +92,9 @@ export function Table(props: TableProps) {
         return (
           <CableLine
             key={cable.name}
-            {...{ cable, plugs, now }}
+            cable={cable}
+            plugs={plugs}
+            now={now}
             action={actionOn(cable.name, props)}
             isPossible={props.live === null || props.live.refusalOf("cut", cable.name) === null}
             isPlanned={props.planned.includes(cable.name)}

@@ -11,7 +11,9 @@ import { Runs } from "./runs.ts";
 const run: RunDescription = {
   bench: parseBench(readyBench("three-boards")?.text ?? "", "three-boards.yaml"),
   experiment: parseExperiment("duration: 10s\nworkload: { clients: 2, operationsPerSecond: 8 }", "free.yaml"),
-  ...{ seed: 6, mutant: null, acts: [] },
+  seed: 6,
+  mutant: null,
+  acts: [],
 };
 
 /** A worker in this thread. `ask` sends it a message, and returns its last part when it has nothing more to do. */

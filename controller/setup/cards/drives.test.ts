@@ -39,15 +39,13 @@ describe("a drive", () => {
       blockdevices: [
         {
           ...part,
-          ...{
-            path: "/dev/sdb",
-            type: "disk",
-            size: 32e9,
-            vendor: "Generic ",
-            model: "STORAGE DEVICE",
-            tran: "usb",
-            label: null,
-          },
+          path: "/dev/sdb",
+          type: "disk",
+          size: 32e9,
+          vendor: "Generic ",
+          model: "STORAGE DEVICE",
+          tran: "usb",
+          label: null,
           mountpoints: [null],
           children: [
             { ...part, path: "/dev/sdb1", label: "bootfs", mountpoints: ["/media/ada/bootfs"] },

@@ -32,8 +32,12 @@ export async function writeEmulatedCard(settings: EmulatedCard): Promise<void> {
   const founders = bench.boards.map(({ name }) => name);
   const files = boardFiles(await readSystem(boot), {
     card: boardCard(bench, benchFolder, board, founders, { raft, rejoinAfterDamage: true }),
-    ...{ program: readFileSync(settings.program), node: null, founds, sshKey: null },
-    ...{ id: randomBytes(16).toString("hex"), now: new Date() },
+    program: readFileSync(settings.program),
+    node: null,
+    founds,
+    sshKey: null,
+    id: randomBytes(16).toString("hex"),
+    now: new Date(),
   });
   await writeFiles(boot, files);
 }

@@ -27,12 +27,16 @@ describe("a switch that powers a board over the port that it closes", () => {
     const integers = (...numbers: number[]) => numbers.map((number) => ({ number, type: "integer" }) as const);
     const tables: AgentTable[] = [
       {
-        ...{ name: "ports", entryOid: "1.3.6.1.2.1.2.2.1", indexLength: 1 },
+        name: "ports",
+        entryOid: "1.3.6.1.2.1.2.2.1",
+        indexLength: 1,
         columns: [{ number: 2, type: "text" }, ...integers(7, 8)],
         rows: [1, 2].map((port) => [48 + port, `gi${port}`, up, up]),
       },
       {
-        ...{ name: "outlets", entryOid: "1.3.6.1.2.1.105.1.1.1", indexLength: 2 },
+        name: "outlets",
+        entryOid: "1.3.6.1.2.1.105.1.1.1",
+        indexLength: 2,
         columns: integers(3, 6),
         rows: [1, 2].map((port) => [1, 48 + port, 1, port === 1 ? delivering : searching]),
       },

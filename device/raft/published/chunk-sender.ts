@@ -49,8 +49,14 @@ export class ChunkSender {
       const { index, term, configuration, data } = snapshot;
       const end = offset + this.#chunkBytes;
       return {
-        ...{ ...part, snapshotIndex: index, snapshotTerm: term, configuration },
-        ...{ offset, size: data.length, data: data.slice(offset, end), isLast: end >= data.length },
+        ...part,
+        snapshotIndex: index,
+        snapshotTerm: term,
+        configuration,
+        offset,
+        size: data.length,
+        data: data.slice(offset, end),
+        isLast: end >= data.length,
       };
     });
   }

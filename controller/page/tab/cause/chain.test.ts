@@ -169,7 +169,14 @@ describe("a click on the strip", () => {
   const { rows } = layOut(film.bench, 48, size.height);
   const yOf = (name: string): number => rows.find((row) => row.name === name)?.y ?? 0;
   const theme = {
-    ...{ paper: "", table: "", ink: "", "ink-2": "", "ink-3": "", rule: "", grid: "", cut: "" },
+    paper: "",
+    table: "",
+    ink: "",
+    "ink-2": "",
+    "ink-3": "",
+    rule: "",
+    grid: "",
+    cut: "",
     terms: [],
     onTerms: [],
   };

@@ -13,7 +13,9 @@ import { titlesOf } from "./titles.ts";
 const quiet: RunDescription = {
   bench: parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml"),
   experiment: parseExperiment("duration: 6s\nworkload: { clients: 3, operationsPerSecond: 20 }", "quiet.yaml"),
-  ...{ seed: 6, mutant: null, acts: [] },
+  seed: 6,
+  mutant: null,
+  acts: [],
 };
 /** The leader of seed 6 is pi-3. */
 const cutLeader = { ...quiet, acts: [{ atUs: 3_000_000, name: "cut", target: "pi-3" }] } as const;
@@ -35,7 +37,8 @@ function compare(one: RunDescription, other: RunDescription) {
   const [a, b] = [branchOf(one), branchOf(other)];
   const { zeroUs, zeroName, recoveries } = align([a, b]);
   return {
-    ...{ zeroUs, zeroName },
+    zeroUs,
+    zeroName,
     difference: describeDifference([a.film, b.film], recoveries),
     figures: [figuresOf(a.film, recoveries[0]), figuresOf(b.film, recoveries[1])],
   };
@@ -66,7 +69,9 @@ describe("two runs side by side", () => {
 
   test("given no fault, then both begin in the same place", () => {
     expect(compare(quiet, { ...quiet, seed: 7 })).toMatchObject({
-      ...{ zeroUs: [0, 0], zeroName: "start", difference: "Neither run has a fault." },
+      zeroUs: [0, 0],
+      zeroName: "start",
+      difference: "Neither run has a fault.",
     });
   });
 });

@@ -27,7 +27,9 @@ export function Comparison({ player, runs }: ComparisonProps) {
   const view = { theme, nowUs: nowUs.value, spanUs: spanUs.value };
   const explained = player.explained.value;
   const half = (place: 0 | 1) => ({
-    ...{ player, branch: runs[place], title: titles[place] },
+    player,
+    branch: runs[place],
+    title: titles[place],
     view: { ...view, ...slits[place], nowUs: sinceZeroUs + zeroUs[place], zero: { us: zeroUs[place], name: zeroName } },
   });
   return (

@@ -67,7 +67,7 @@ export function Half({ player, name, title, branch, view }: HalfProps) {
         <p>{summary.story.findLast(({ atUs }) => atUs <= view.nowUs)?.text}</p>
         <ul>
           {rows.map(
-            (row) => row.kind === "board" && <BoardNow key={row.name} {...{ film, ...row }} atUs={view.nowUs} />,
+            (row) => row.kind === "board" && <BoardNow key={row.name} film={film} {...row} atUs={view.nowUs} />,
           )}
         </ul>
       </div>

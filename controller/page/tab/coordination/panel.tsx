@@ -32,12 +32,12 @@ function Parts({ player, film }: PanelProps) {
       </button>
       {isOpen && (
         <>
-          <Sessions {...{ state, film, nowUs }} />
+          <Sessions state={state} film={film} nowUs={nowUs} />
           {state.index > 0 && (
-            <Tree {...{ state, nodes: shown.nodes, index: shown.index }} board={place === -1 ? null : board} />
+            <Tree state={state} nodes={shown.nodes} index={shown.index} board={place === -1 ? null : board} />
           )}
           {state.lost !== null && <p>{whyNoTree(state.lost)}</p>}
-          <Watches {...{ state, nowUs }} />
+          <Watches state={state} nowUs={nowUs} />
         </>
       )}
     </section>

@@ -23,7 +23,10 @@ export class ApplicationClient extends SimClient {
     super({ ...settings, pendingMax });
     const { name, board, queue, random, workload, record, note } = settings;
     this.application = new Application({
-      ...{ name, board, settings: settings.application, random: random.fork("application") },
+      name,
+      board,
+      settings: settings.application,
+      random: random.fork("application"),
       operationsPerSecond: workload.operationsPerSecond,
       port: {
         nowUs: () => queue.nowUs,

@@ -164,7 +164,11 @@ export class Application {
   #createContext(): ApplicationContext {
     const { name, settings, operationsPerSecond, random, port } = this.#setup;
     return {
-      ...{ name, settings, random, operations: this.#operations, belief: this.#belief },
+      name,
+      settings,
+      random,
+      operations: this.#operations,
+      belief: this.#belief,
       nowUs: () => port.nowUs(),
       workUs: Math.floor(1_000_000 / operationsPerSecond),
       note: (change) => this.#note(change),
