@@ -1,5 +1,6 @@
 /** Creates and connects the parts of a board's process: data folder, disk, broker, clock, telemetry and indicators. */
 
+import type { ProtocolName } from "../gateway/protocols.ts";
 import type { Keys } from "../mqtt/keys.ts";
 import type { BoardStatus } from "../transport/envelope.ts";
 import { Board } from "./board.ts";
@@ -47,7 +48,7 @@ export class BoardRuntime {
   readonly #closeConsole: () => void;
   readonly #systemd: SystemdNotifier;
   readonly #ownBroker: OwnBroker | null;
-  #zookeeperPort: number | null = null;
+  #ports: ReadonlyMap<ProtocolName, number> = new Map();
   #isUpdateScheduled = false;
 
   /** Opens the data folder, starts the board's broker if there is one, then the board. Rejects if any of them fails. */
@@ -70,7 +71,7 @@ export class BoardRuntime {
     const lights = new Lights(configuration.leds, (reason) => settings.log.warn({ reason }, "an LED does not work"));
     const runtime = new BoardRuntime(settings, { folder, disk, flight, keys, metrics, lights }, ownBroker);
     await metrics.start(runtime.#metricsSource());
-    runtime.#zookeeperPort = await runtime.board.listen();
+    runtime.#ports = await runtime.board.listen();
     return runtime;
   }
 
@@ -104,7 +105,7 @@ export class BoardRuntime {
           this.#scheduleUpdate();
         },
         commitMeasured: metrics.observeCommit,
-        quotaExceeded: (path) => log.warn({ path }, "the quota of this node is exceeded"),
+        warn: (message, details) => log.warn(details, message),
         unreachable: (name, reason) => log.warn({ broker: name, reason }, "a broker cannot be reached"),
         outdated: (peer, reason) => log.warn({ peer, reason }, "another board needs an update"),
         stopped(reason) {
@@ -138,9 +139,9 @@ export class BoardRuntime {
     return this.#ownBroker?.port ?? null;
   }
 
-  /** The port for ZooKeeper's clients, if there is one. */
-  get zookeeperPort(): number | null {
-    return this.#zookeeperPort;
+  /** The port of each protocol that the board serves. */
+  get ports(): ReadonlyMap<ProtocolName, number> {
+    return this.#ports;
   }
 
   /** Executes an order of the parent process. */

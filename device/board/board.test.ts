@@ -136,7 +136,7 @@ test("given a board without LEDs, then a request to blink is refused, and a requ
 });
 
 test("given a board with a port for ZooKeeper's clients, when a script asks whether it is well, then it answers", async () => {
-  const socket = connectTcp(runtimes.get("pi-1")?.zookeeperPort ?? 0, "127.0.0.1");
+  const socket = connectTcp(runtimes.get("pi-1")?.ports.get("zookeeper") ?? 0, "127.0.0.1");
   socket.end("ruok");
   expect(String((await socket.toArray())[0])).toBe("imok");
 });

@@ -6,6 +6,9 @@
  */
 
 import { randomBytes } from "node:crypto";
+import type { GatewayDriver } from "../gateway/driver.ts";
+import type { GatewayHost } from "../gateway/gateway.ts";
+import type { ProtocolName } from "../gateway/protocols.ts";
 import { createMachines } from "../machine/machines.ts";
 import type { Keys } from "../mqtt/keys.ts";
 import { createRandom } from "../random.ts";
@@ -21,7 +24,7 @@ import { decodeRequests } from "../transport/request-codec.ts";
 import type { BoardClock } from "./board-clock.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { replicaOptionsOf } from "./configuration/replica-options.ts";
-import { ZooKeeperService } from "./gateways/zookeeper-service.ts";
+import { Gateways } from "./gateways/gateways.ts";
 import { Links } from "./links/links.ts";
 import type { OwnBroker } from "./links/own-broker.ts";
 import { type RequestPayload, RequestQueue } from "./links/request-queue.ts";
@@ -58,8 +61,8 @@ export type BoardHandlers = {
   unreachable(broker: string, reason: string): void;
   /** Another board's version cannot do what this one needs from it. */
   outdated(board: string, reason: string): void;
-  /** A client has exceeded the quota of this node of the tree. */
-  quotaExceeded(path: string): void;
+  /** A gateway has a warning for the operator. */
+  readonly warn: GatewayHost["warn"];
   /** An invariant was violated or the disk failed: the process must exit. */
   stopped(reason: string): void;
 };
@@ -90,8 +93,7 @@ export class Board {
     (inputs) => this.#process(inputs),
     (untilMs) => this.#serveClients(untilMs),
   );
-  /** `null` if the configuration does not enable it. */
-  readonly #zookeeper: ZooKeeperService | null;
+  readonly #gateways: Gateways;
   readonly #statusTimer: NodeJS.Timeout;
   #wake: NodeJS.Timeout | null = null;
   #wakeAtUs = Number.POSITIVE_INFINITY;
@@ -125,7 +127,16 @@ export class Board {
         outdated: handlers.outdated,
       },
     });
-    this.#zookeeper = configuration.zookeeper === null ? null : this.#createZooKeeper();
+    this.#gateways = new Gateways({
+      configuration,
+      keys,
+      logFolder: settings.logFolder,
+      nowUs: () => clock.monotonicUs(),
+      replica: () => this.#replica,
+      onInput: () => this.#turn.serveClients(),
+      onWake: () => this.#settle(),
+      warn: handlers.warn,
+    });
     this.#replica = this.#createReplica();
     this.#statusTimer = setInterval(() => this.#publishRegularly(), statusEveryMs);
     this.#replica.start();
@@ -158,11 +169,9 @@ export class Board {
     };
   }
 
-  /** Opens the port for ZooKeeper's clients, and returns it; `null`: there is none. Rejects if it cannot be used. */
-  async listen(): Promise<number | null> {
-    const { zookeeper } = this.#settings.configuration;
-    if (zookeeper === null || this.#zookeeper === null) return null;
-    return await this.#zookeeper.listen(zookeeper.host, zookeeper.port);
+  /** Opens the ports for the protocols of other systems, and returns their numbers. Rejects if one cannot be used. */
+  listen(): Promise<ReadonlyMap<ProtocolName, number>> {
+    return this.#gateways.listen();
   }
 
   /** Records an event and publishes it. */
@@ -188,27 +197,13 @@ export class Board {
     this.#isClosed = true;
     clearInterval(this.#statusTimer);
     if (this.#wake !== null) clearTimeout(this.#wake);
-    await this.#zookeeper?.close();
+    await this.#gateways.close();
     await this.#links.close();
-  }
-
-  #createZooKeeper(): ZooKeeperService {
-    const { configuration, clock, keys, logFolder, handlers } = this.#settings;
-    return new ZooKeeperService({
-      board: configuration.board,
-      linearizableReads: configuration.zookeeper?.linearizableReads ?? false,
-      keys,
-      logFolder,
-      nowUs: () => clock.monotonicUs(),
-      replica: () => this.#replica ?? null,
-      onInput: () => this.#turn.serveClients(),
-      onExceeded: handlers.quotaExceeded,
-      onWake: () => this.#settle(),
-    });
   }
 
   #createReplica(): Replica {
     const { configuration, clock, disk } = this.#settings;
+    const { driver } = this.#gateways;
     return new Replica({
       board: configuration.board,
       cluster: configuration.cluster,
@@ -222,9 +217,9 @@ export class Board {
         takeRequests: (wanted) => this.#links.takeRequests(wanted),
         publishStatus: () => {
           this.#links.publishStatus();
-          this.#zookeeper?.leaderChanged();
+          driver.leaderChanged();
         },
-        forwardReply: (reply) => this.#zookeeper?.reply(reply),
+        forwardReply: (reply) => driver.reply(reply),
         whyNotApplicable: (command, members) => this.#links.olderBoards.whyNotApplicable(command, members),
       },
       // Different in each boot, so that late replies to an earlier boot match no request.
@@ -232,13 +227,13 @@ export class Board {
       options: this.#options,
       machines: createMachines,
       ...correctRules,
-      observer: this.#zookeeper === null ? this.#recorder : both(this.#recorder, this.#zookeeper),
+      observer: both(this.#recorder, driver),
     });
   }
 
   /** Serves clients until `untilMs`. Returns the milliseconds until there is more to do. */
   #serveClients(untilMs: number): number {
-    const hasServedAll = this.#zookeeper?.serve(untilMs) ?? true;
+    const hasServedAll = this.#gateways.serve(untilMs);
     const againMs = this.#requests.serve(untilMs);
     return hasServedAll ? againMs : 0;
   }
@@ -323,7 +318,7 @@ export class Board {
   /** Call after each input: sends what follows from it, and schedules the next wake-up. */
   #settle(): void {
     if (this.#isClosed) return;
-    this.#zookeeper?.settle();
+    this.#gateways.settle();
     this.#arm();
   }
 
@@ -376,8 +371,8 @@ export class Board {
   }
 }
 
-/** Passes the events that a gateway needs to both observers. */
-function both(one: Observer, gateway: Pick<Observer, "applied" | "restored">): Observer {
+/** Passes the events that gateways need to their driver too. */
+function both(one: Observer, driver: GatewayDriver): Observer {
   return {
     event: (event) => one.event(event),
     saving: (save) => one.saving(save),
@@ -385,11 +380,11 @@ function both(one: Observer, gateway: Pick<Observer, "applied" | "restored">): O
     compacted: (snapshot) => one.compacted(snapshot),
     restored(snapshot) {
       one.restored(snapshot);
-      gateway.restored(snapshot);
+      driver.restored();
     },
     applied(entry, applied) {
       one.applied(entry, applied);
-      gateway.applied(entry, applied);
+      if (applied !== null) driver.applied(entry.index, applied);
     },
   };
 }

@@ -7,6 +7,7 @@
 
 import { parseArgs } from "node:util";
 import { messageOf, stackOf } from "../errors.ts";
+import { protocols } from "../gateway/protocols.ts";
 import { printableLines } from "../printable.ts";
 import { BoardRuntime } from "./board-runtime.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
@@ -56,8 +57,9 @@ async function main(): Promise<void> {
   });
   shutDownOnSignals(runtime, log);
   if (process.send !== undefined) followParent(runtime, options.orders);
-  const { boot, brokerPort: port, metricsPort, zookeeperPort } = runtime;
-  log.info({ version, boot, port, metricsPort, zookeeperPort }, "started");
+  const { boot, brokerPort: port, metricsPort, ports } = runtime;
+  const protocolPorts = Object.fromEntries(protocols.map(({ name }) => [`${name}Port`, ports.get(name) ?? null]));
+  log.info({ version, boot, port, metricsPort, ...protocolPorts }, "started");
 }
 
 type Options = { readonly config: string; readonly orders: boolean; readonly provision: boolean };

@@ -2,6 +2,7 @@
 
 import { isLoopback } from "../../broker/loopback.ts";
 import type { BoardConfiguration } from "./configuration.ts";
+import { enabledPorts } from "./enabled-ports.ts";
 
 /** A violated rule: the field that violates it, and an error message. */
 export type BrokenRule = { readonly path: readonly (string | number)[]; readonly message: string };
@@ -75,10 +76,13 @@ function insecureBrokers({ brokers, serves, keys }: BoardConfiguration): readonl
 }
 
 /** The protocols of other systems know neither users nor encryption of their own. */
-function insecureGateways({ zookeeper, keys }: BoardConfiguration): readonly BrokenRule[] {
-  if (zookeeper === null || keys !== null || isLoopback(zookeeper.host)) return [];
-  const message = `Without keys, ZooKeeper's clients may connect on loopback only (127.0.0.1), not on ${zookeeper.host}. Create keys with \`adrift init\` and set \`keys\`.`;
-  return [{ path: ["zookeeper", "host"], message }];
+function insecureGateways(configuration: BoardConfiguration): readonly BrokenRule[] {
+  if (configuration.keys !== null) return [];
+  return enabledPorts(configuration).flatMap(({ protocol, settings: { host } }) => {
+    if (isLoopback(host)) return [];
+    const message = `Without keys, ${protocol.title} may connect on loopback only (127.0.0.1), not on ${host}. Create keys with \`adrift init\` and set \`keys\`.`;
+    return [{ path: [protocol.name, "host"], message }];
+  });
 }
 
 /** The positions of names that also occur earlier. */

@@ -40,7 +40,7 @@ export const boardFile = mapping({
   founders: z.optional(list(name, 1, "names of boards")),
   brokers: list(mapping({ name, url: brokerUrl }), 1, "brokers, each with name and url"),
   serves: orNull(mapping({ broker: name, host, port, webSocketPort: orNull(port) })),
-  zookeeper: orNull(mapping({ host, port, linearizableReads: z._default(flag(), false) })),
+  zookeeper: protocolPort({ linearizableReads: z._default(flag(), false) }),
   timing: z._default(
     mapping({
       heartbeatMs: milliseconds,
@@ -83,6 +83,11 @@ export const boardFile = mapping({
 
 /** A parsed `board.yaml`, with defaults. */
 export type BoardFile = z.output<typeof boardFile>;
+
+/** The port for a protocol of `gateway/protocols.ts`, with that protocol's own settings. */
+function protocolPort<Settings extends z.core.$ZodShape>(settings: Settings) {
+  return orNull(mapping({ host, port, ...settings }));
+}
 
 function text(meaning: string, pattern: RegExp) {
   const error = `must be ${meaning}`;

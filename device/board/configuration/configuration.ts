@@ -1,12 +1,13 @@
 /** The type of a board's configuration. */
 
+import type { PortsConfiguration } from "./enabled-ports.ts";
 import type { ReplicaChoices } from "./replica-options.ts";
 
 /** A state that an LED can show. */
 export type LedSignal = "leader" | "follower" | "candidate" | "cutOff" | "broken";
 
 /** A board's configuration, validated and with all defaults. */
-export type BoardConfiguration = {
+export type BoardConfiguration = PortsConfiguration & {
   /** The board's name. */
   readonly board: string;
   readonly cluster: string;
@@ -24,13 +25,6 @@ export type BoardConfiguration = {
     readonly host: string;
     readonly port: number;
     readonly webSocketPort: number | null;
-  } | null;
-  /** Where ZooKeeper's clients can connect; port 0: any free port; `null`: nowhere. Without keys, on loopback only. */
-  readonly zookeeper: {
-    readonly host: string;
-    readonly port: number;
-    /** Whether reads see all that was committed before them. Otherwise they see this board's state. */
-    readonly linearizableReads: boolean;
   } | null;
   readonly timing: ReplicaChoices["timing"];
   readonly raft: ReplicaChoices["raft"];

@@ -6,6 +6,7 @@ import { createMachines } from "../../machine/machines.ts";
 import { Tree } from "../../machine/tree/index.ts";
 import { createRandom } from "../../random.ts";
 import type { Outcome, Request } from "../../transport/protocol.ts";
+import type { PortEffects } from "../gateway.ts";
 import {
   type Asked,
   decodeConnected,
@@ -18,7 +19,7 @@ import {
 import { FrameBuffer } from "./frames.ts";
 import { ZooKeeperGateway } from "./gateway.ts";
 import type { GatewayRules } from "./rules.ts";
-import type { GatewayEffects, GatewaySettings } from "./settings.ts";
+import type { GatewaySettings } from "./settings.ts";
 import { decodeUtf8, encodeUtf8 } from "./text.ts";
 
 type FixtureBoard = {
@@ -47,7 +48,7 @@ export class TestCluster {
   answersQueries = true;
   readonly log: string[] = [];
   /** Executes the effects of the gateway on `a` for clients with sockets. */
-  port: { execute(effects: Pick<GatewayEffects, "send" | "close">): void } | null = null;
+  port: { execute(effects: PortEffects): void } | null = null;
   readonly #boards = new Map<string, FixtureBoard>();
   readonly #clients = new Map<number, TestClient>();
 

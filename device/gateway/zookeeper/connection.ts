@@ -1,13 +1,11 @@
 /** The state of one client's connection. */
 
 import { Queue } from "../../client/queue.ts";
+import type { Peer } from "../gateway.ts";
 import { FrameBuffer } from "./frames.ts";
 import { RecordWriter } from "./records.ts";
 import type { ClientRequest } from "./request.ts";
 import type { Write } from "./writes.ts";
-
-/** The other end of a connection. */
-export type Peer = { readonly address: string; readonly port: number };
 
 /** One connection. */
 export class Connection {

@@ -1,7 +1,7 @@
 /** The connections of a gateway: which session each one has, what is sent to it, and when it is closed. */
 
-import { Connection, type Peer } from "./connection.ts";
-import type { GatewayEffects } from "./settings.ts";
+import type { Peer, PortEffects } from "../gateway.ts";
+import { Connection } from "./connection.ts";
 import { Statistics } from "./statistics.ts";
 
 /** How long a client may take to send its first frame. */
@@ -19,7 +19,7 @@ export class Connections {
   readonly #withOutput = new Set<Connection>();
   /** When the requests arrived that were answered since the last `drain`. */
   #answeredUs: number[] = [];
-  #send: GatewayEffects["send"][number][] = [];
+  #send: PortEffects["send"][number][] = [];
   #close: number[] = [];
 
   /** @param onClosed Called once for each connection, whichever side has closed it. */
@@ -126,7 +126,7 @@ export class Connections {
   }
 
   /** Returns what the host must send and close. The output of a connection is kept while `maySend` returns false. */
-  drain(nowUs: number, maySend: (connection: Connection) => boolean): Pick<GatewayEffects, "send" | "close"> {
+  drain(nowUs: number, maySend: (connection: Connection) => boolean): PortEffects {
     for (const arrivalUs of this.#answeredUs) this.statistics.addResponse(nowUs - arrivalUs);
     this.#answeredUs = [];
     for (const connection of this.#withOutput) {

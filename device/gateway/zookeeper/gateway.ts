@@ -9,8 +9,9 @@ import { type Client, createClient } from "../../client/client.ts";
 import type { Applied } from "../../machine/host.ts";
 import type { AppliedStep } from "../../machine/tree/index.ts";
 import type { Reply, Request } from "../../transport/protocol.ts";
+import type { Gateway, GatewayEffects, Peer } from "../gateway.ts";
 import { Activity } from "./activity.ts";
-import type { Connection, Peer } from "./connection.ts";
+import type { Connection } from "./connection.ts";
 import { Connections } from "./connections.ts";
 import { type Handshake, handshakeOf, writeHandshake } from "./handshake.ts";
 import { RequestProcessor } from "./processor.ts";
@@ -18,13 +19,7 @@ import { isReadable } from "./reads.ts";
 import { type ConnectRequest, decodeConnect, decodeRequest } from "./request.ts";
 import { pingXid, writeEvent, writeResponse } from "./response.ts";
 import { type GatewayRules, gatewayRules } from "./rules.ts";
-import {
-  type GatewayEffects,
-  type GatewayLimits,
-  type GatewaySettings,
-  gatewayLimits,
-  type HostFigures,
-} from "./settings.ts";
+import { type GatewayLimits, type GatewaySettings, gatewayLimits } from "./settings.ts";
 import { isTooLong, sizeOf } from "./steps.ts";
 import { Syncs } from "./syncs.ts";
 import { encodeUtf8 } from "./text.ts";
@@ -33,7 +28,7 @@ import { answerWord } from "./words.ts";
 import { Writes } from "./writes.ts";
 
 /** The endpoint of one board for ZooKeeper's clients, during one boot. */
-export class ZooKeeperGateway {
+export class ZooKeeperGateway implements Gateway {
   readonly #settings: GatewaySettings;
   readonly #limits: GatewayLimits;
   readonly #rules: GatewayRules;
@@ -74,12 +69,10 @@ export class ZooKeeperGateway {
     });
   }
 
-  /** A client has connected. `id` must be new. */
   connected(id: number, peer: Peer, nowUs: number): void {
     this.#connections.add(id, peer, nowUs);
   }
 
-  /** Handles bytes from a client. */
   receive(id: number, bytes: Uint8Array, nowUs: number): void {
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
@@ -100,25 +93,22 @@ export class ZooKeeperGateway {
     }
   }
 
-  /** Whether to read further from a connection: one with many unanswered requests must wait. */
   mayRead(id: number): boolean {
     const connection = this.#connections.get(id);
     return connection === undefined || connection.requests.size + connection.pingsUs.length < this.#limits.requestsMax;
   }
 
-  /** A client has disconnected. Its session continues. */
+  /** The client's session continues. */
   disconnected(id: number): void {
     const connection = this.#connections.get(id);
     if (connection !== undefined) this.#connections.remove(connection);
   }
 
-  /** Handles the leader's reply to a request. */
   reply(reply: Reply, nowUs: number): void {
     (reply.request < readerRequestMin ? this.#writer : this.#reader).receive(reply, nowUs);
     this.#takeClientEffects();
   }
 
-  /** Call after this board has applied the entry at `index`, before it applies another. */
   applied(index: number, applied: Applied): void {
     const { latest } = this.#settings.tree();
     if (latest.index !== index) return;
@@ -137,24 +127,20 @@ export class ZooKeeperGateway {
     }
     for (const connection of touched) this.#processor.resume(connection);
     this.#processor.resumeSynced();
+    this.#warnOfQuotas(latest.steps);
   }
 
-  /**
-   * Call after a snapshot has replaced this board's state. Its clients must reconnect, since the changes in between are
-   * unknown here: only the clients know which watches they still have.
-   */
+  /** Clients must reconnect, since the changes in between are unknown: only they know which watches they still have. */
   restored(): void {
     this.#writes.loseMissed(this.#settings.tree().lastZxid);
     for (const connection of this.#connections.withSession()) this.#connections.close(connection);
   }
 
-  /** There is a new leader: unanswered requests are repeated soon. */
   leaderChanged(nowUs: number): void {
     this.#writer.retrySoon(nowUs);
     this.#reader.retrySoon(nowUs);
   }
 
-  /** Handles expired deadlines. */
   wake(nowUs: number): void {
     this.#writer.tick(nowUs);
     this.#reader.tick(nowUs);
@@ -169,7 +155,6 @@ export class ZooKeeperGateway {
     }
   }
 
-  /** When `wake` must next be called, and then `drain`. */
   nextWakeUs(): number {
     if (this.#processor.canContinue) return 0;
     const { waitingSinceUs, nextAtUs } = this.#activity;
@@ -183,7 +168,6 @@ export class ZooKeeperGateway {
     );
   }
 
-  /** Sends what has collected since the last call, and returns what the host must do. */
   drain(nowUs: number): GatewayEffects {
     this.#processor.flush();
     this.#writes.submit(nowUs);
@@ -295,6 +279,14 @@ export class ZooKeeperGateway {
     for (const change of changes) this.#watches.fire(change, send);
   }
 
+  #warnOfQuotas(steps: readonly AppliedStep[]): void {
+    for (const { operations } of steps) {
+      for (const { exceeded: path } of operations) {
+        if (path !== null) this.#settings.warn?.("the quota of this node is exceeded", { path });
+      }
+    }
+  }
+
   #onWord(connection: Connection, word: string): void {
     const text = answerWord(word, {
       tree: this.#settings.tree(),
@@ -302,7 +294,7 @@ export class ZooKeeperGateway {
       watches: this.#watches,
       address: connection.address,
       statistics: this.#connections.statistics,
-      figures: this.#settings.figures ?? noFigures,
+      figures: () => this.#settings.figures?.() ?? null,
       standing: this.#settings.standing(),
       settings: this.#limits,
     });
@@ -315,8 +307,6 @@ export class ZooKeeperGateway {
     this.#processor.closed(connection);
   }
 }
-
-const noFigures: HostFigures = { monitored: () => ({}), diskBytes: () => 0 };
 
 /** The requests of the second client have numbers from here on, so that a reply shows whose it is. */
 const readerRequestMin = 1_099_511_627_776;

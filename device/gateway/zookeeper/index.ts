@@ -2,11 +2,4 @@
 
 export { ZooKeeperGateway } from "./gateway.ts";
 export { type GatewayRules, gatewayRules } from "./rules.ts";
-export {
-  type GatewayEffects,
-  type GatewayLimits,
-  type GatewaySettings,
-  gatewayLimits,
-  type HostFigures,
-  type Standing,
-} from "./settings.ts";
+export { type GatewayLimits, type GatewaySettings, gatewayLimits } from "./settings.ts";

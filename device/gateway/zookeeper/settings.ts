@@ -1,47 +1,22 @@
-/** The settings, limits and effects of a gateway. */
+/** The settings and limits of a gateway. */
 
 import type { Tree } from "../../machine/tree/index.ts";
-import type { Random } from "../../random.ts";
-import type { Request } from "../../transport/protocol.ts";
+import type { GatewayHost } from "../gateway.ts";
 import type { GatewayRules } from "./rules.ts";
 
-/** A board's role in the cluster, as its clients may see it. */
-export type Standing = "leader" | "follower" | "none";
-
-/** What only the gateway's host can measure, for the commands `mntr` and `dirs`. */
-export type HostFigures = {
-  /** Further lines of `mntr`, by their names without `zk_`. */
-  monitored(): Readonly<Record<string, number>>;
-  /** The size of the log and the snapshots on the disk. */
-  diskBytes(): number;
-};
-
-/** Settings of a gateway. */
-export type GatewaySettings = {
-  /** This gateway's client name in the cluster. It must be different after each start. */
-  readonly name: string;
-  /** The current tree of this board. */
-  readonly tree: () => Tree;
-  readonly random: Random;
-  /** Creates a secret of 32 hexadecimal digits, with which a client can resume its session. */
-  readonly createPassword: () => string;
-  /** This board's role in the cluster, for the commands `srvr` and `mntr`. */
-  readonly standing: () => Standing;
-  /** Whether each read waits until this board has applied all earlier commits. Default: only `sync` does. */
-  readonly linearizableReads?: boolean;
-  /**
-   * Whether a connection would have too much unsent output with `furtherBytes` more. Its requests then wait for a later
-   * `drain`. Default: never.
-   */
-  readonly isCongested?: (connection: number, furtherBytes: number) => boolean;
-  /** Whether the host has time for another read in this turn. If not, reads wait for a later `drain`. Default: always. */
-  readonly hasTime?: () => boolean;
-  /** Default: none. */
-  readonly figures?: HostFigures;
-  readonly limits?: Partial<GatewayLimits>;
-  /** Default: the correct rules. */
-  readonly rules?: GatewayRules;
-};
+/** Settings of a gateway. Without the optional parts of a host, it is never congested and always has time. */
+export type GatewaySettings = Pick<GatewayHost, "name" | "random" | "standing"> &
+  Partial<Pick<GatewayHost, "isCongested" | "hasTime" | "figures" | "warn">> & {
+    /** The current tree of this board. */
+    readonly tree: () => Tree;
+    /** Creates a secret of 32 hexadecimal digits, with which a client can resume its session. */
+    readonly createPassword: () => string;
+    /** Whether each read waits until this board has applied all earlier commits. Default: only `sync` does. */
+    readonly linearizableReads?: boolean;
+    readonly limits?: Partial<GatewayLimits>;
+    /** Default: the correct rules. */
+    readonly rules?: GatewayRules;
+  };
 
 /** The limits of a gateway. */
 export type GatewayLimits = {
@@ -71,14 +46,4 @@ export const gatewayLimits: GatewayLimits = {
   commandBytesMax: 128 * 1_024,
   inFlightBytesMax: 1_024 * 1_024,
   requestsMax: 2_000,
-};
-
-/** What the gateway's host must do. */
-export type GatewayEffects = {
-  /** Bytes to send to clients, in this order. */
-  readonly send: readonly { readonly connection: number; readonly bytes: Uint8Array }[];
-  /** Connections to close after that. */
-  readonly close: readonly number[];
-  /** Requests to the leader. */
-  readonly requests: readonly Request[];
 };

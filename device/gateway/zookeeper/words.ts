@@ -1,8 +1,8 @@
 /** The four-letter commands that people, scripts and monitoring tools send instead of a frame. */
 
 import { childOf, isPermitted, permission, type Tree } from "../../machine/tree/index.ts";
+import type { BoardFigures, Standing } from "../gateway.ts";
 import type { Connection } from "./connection.ts";
-import type { HostFigures, Standing } from "./settings.ts";
 import type { Statistics } from "./statistics.ts";
 import type { Watches } from "./watches.ts";
 
@@ -17,7 +17,7 @@ export type WordContext = {
   /** The address of the client that asks: its only identity. */
   readonly address: string;
   readonly statistics: Statistics;
-  readonly figures: HostFigures;
+  readonly figures: () => BoardFigures | null;
   readonly standing: Standing;
   /** The settings that `conf` prints. */
   readonly settings: Readonly<Record<string, string | number>>;
@@ -57,7 +57,7 @@ export function answerWord(word: string, context: WordContext): string {
       return groupsOf(watchesOf(context).map(([session, path]) => [path, session]));
     case "dirs": {
       // A real server reports the same size twice, too, if its log and its snapshots share a folder.
-      const bytes = context.figures.diskBytes();
+      const bytes = context.figures()?.diskBytes ?? 0;
       return linesOf([`datadir_size: ${bytes}`, `logdir_size: ${bytes}`]);
     }
     case "srst":
@@ -95,6 +95,7 @@ function serverLines({ tree, connections, statistics, standing }: WordContext): 
 
 function monitorLines({ tree, connections, watches, statistics, standing, figures }: WordContext): readonly string[] {
   const { latency } = statistics;
+  const board = figures();
   const values = {
     version,
     server_state: standing,
@@ -111,9 +112,17 @@ function monitorLines({ tree, connections, watches, statistics, standing, figure
     approximate_data_size: tree.nodes.contentBytes,
     global_sessions: tree.sessions.size,
     local_sessions: 0,
-    ...figures.monitored(),
+    uptime: board?.uptimeMs,
+    open_file_descriptor_count: board?.openFiles,
+    max_file_descriptor_count: board?.openFilesMax,
+    quorum_size: board?.members?.voters,
+    // ZooKeeper calls all servers that follow a leader learners.
+    learners: board?.members?.connected,
+    synced_followers: board?.members?.synced,
   };
-  return Object.entries(values).map(([name, value]) => `zk_${name}\t${value}`);
+  // A real server also omits the figures that it does not have.
+  const known = Object.entries(values).filter(([, value]) => value !== null && value !== undefined);
+  return known.map(([name, value]) => `zk_${name}\t${value}`);
 }
 
 /** The number of requests without a response. */

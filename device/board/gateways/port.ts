@@ -1,15 +1,16 @@
-/** The TCP port for ZooKeeper's clients. The gateway decides what they get; this file only moves bytes. */
+/** The TCP port for the clients of any protocol. Its gateway decides what they get; this file only moves bytes. */
 
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { tlsOptions } from "../../broker/tls-options.ts";
-import type { GatewayEffects, ZooKeeperGateway } from "../../gateway/zookeeper/index.ts";
+import type { Gateway, PortEffects, Protocol } from "../../gateway/gateway.ts";
 import type { Keys } from "../../mqtt/keys.ts";
 import { resetSocket } from "../../mqtt/reset-socket.ts";
 
 /** Settings of a port. */
-export type ZooKeeperPortSettings = {
-  readonly gateway: ZooKeeperGateway;
+export type GatewayPortSettings = {
+  readonly protocol: Pick<Protocol, "name" | "title">;
+  readonly gateway: Gateway;
   /** Microseconds on the board's monotonic clock. */
   readonly nowUs: () => number;
   /** With keys, clients need a certificate of the bench's authority. */
@@ -27,9 +28,9 @@ const waitingBytesMax = 64 * 1_024;
 /** A connection with more unsent bytes is closed. Events arrive without a request, so they could collect without end. */
 const waitingBytesLimit = 8 * 1_024 * 1_024;
 
-/** The sockets of ZooKeeper's clients. */
-export class ZooKeeperPort {
-  readonly #settings: ZooKeeperPortSettings;
+/** The sockets of one gateway's clients. */
+export class GatewayPort {
+  readonly #settings: GatewayPortSettings;
   readonly #server: Server;
   /** All TCP connections, also those whose TLS handshake is not complete. */
   readonly #connections = new Set<Socket>();
@@ -40,7 +41,7 @@ export class ZooKeeperPort {
   readonly #waiting = new Set<number>();
   #nextId = 1;
 
-  constructor(settings: ZooKeeperPortSettings) {
+  constructor(settings: GatewayPortSettings) {
     const { keys } = settings;
     this.#settings = settings;
     const accept = (socket: Socket): void => this.#accept(socket);
@@ -56,8 +57,9 @@ export class ZooKeeperPort {
   async listen(host: string, port: number): Promise<number> {
     await new Promise<void>((resolve, reject) => {
       this.#server.once("error", ({ message }) => {
+        const { name, title } = this.#settings.protocol;
         const place = `${host}:${port} (${message})`;
-        reject(new Error(`ZooKeeper's clients cannot be served on ${place}: set another port under \`zookeeper\`.`));
+        reject(new Error(`${title} cannot be served on ${place}: set another port under \`${name}\`.`));
       });
       this.#server.listen({ host, port }, resolve);
     });
@@ -86,7 +88,7 @@ export class ZooKeeperPort {
   }
 
   /** Sends the gateway's output. */
-  execute({ send, close }: Pick<GatewayEffects, "send" | "close">): void {
+  execute({ send, close }: PortEffects): void {
     for (const { connection, bytes } of send) {
       const socket = this.#sockets.get(connection);
       socket?.write(bytes);

@@ -4,14 +4,15 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { type Asked, encodeConnect, encodeRequest } from "../../gateway/zookeeper/client-codec.ts";
 import { TestCluster } from "../../gateway/zookeeper/cluster.fixture.ts";
 import { FrameBuffer } from "../../gateway/zookeeper/frames.ts";
+import { zookeeper } from "../../gateway/zookeeper/protocol.ts";
 import { createTestAuthority } from "../../mqtt/certificates.fixture.ts";
 import { usePatientClock } from "../../mqtt/patient-clock.fixture.ts";
-import { ZooKeeperPort } from "./zookeeper-port.ts";
+import { GatewayPort } from "./port.ts";
 
 usePatientClock();
 
 /** A port of a cluster that answers at once. It serves clients in turns, as a board does. */
-let port: ZooKeeperPort;
+let port: GatewayPort;
 let inputs: number;
 let socket: Socket;
 /** The number of frames that the client has received: the first one is the answer to its first. */
@@ -32,7 +33,8 @@ beforeEach(async () => {
     cluster.settle();
     if (cluster.gateway().nextWakeUs() <= cluster.nowUs) serveSoon();
   };
-  port = new ZooKeeperPort({
+  port = new GatewayPort({
+    protocol: zookeeper,
     gateway: cluster.gateway(),
     nowUs: () => cluster.nowUs,
     keys: null,
@@ -105,7 +107,8 @@ test("given small requests that arrived one by one while their client was conges
 
 test("given a port that another program uses, then the error says where to set another", async () => {
   const { remotePort = 0 } = socket;
-  const second = new ZooKeeperPort({
+  const second = new GatewayPort({
+    protocol: zookeeper,
     gateway: new TestCluster().gateway(),
     nowUs: () => 0,
     keys: null,
@@ -118,7 +121,8 @@ test("given a port that another program uses, then the error says where to set a
 
 test("given a port with keys and a client that does not begin to speak TLS, when the port closes, then it closes at once", async () => {
   const keys = createTestAuthority().keysFor("pi-1");
-  const secure = new ZooKeeperPort({
+  const secure = new GatewayPort({
+    protocol: zookeeper,
     gateway: new TestCluster().gateway(),
     nowUs: () => 0,
     keys,

@@ -1,0 +1,148 @@
+/** The gateways of a board's process: connects each enabled protocol with a TCP port, the replica and the clock. */
+
+import { randomBytes } from "node:crypto";
+import { type DrivenGateway, GatewayDriver } from "../../gateway/driver.ts";
+import type { GatewayHost, Standing } from "../../gateway/gateway.ts";
+import type { ProtocolName } from "../../gateway/protocols.ts";
+import type { Keys } from "../../mqtt/keys.ts";
+import { createRandom } from "../../random.ts";
+import type { Replica } from "../../replica/replica.ts";
+import type { Request } from "../../transport/protocol.ts";
+import type { BoardConfiguration } from "../configuration/configuration.ts";
+import { type EnabledPort, enabledPorts } from "../configuration/enabled-ports.ts";
+import { measureBoard } from "./figures.ts";
+import { GatewayPort } from "./port.ts";
+
+/** Settings of a board's gateways. */
+export type GatewaysSettings = {
+  readonly configuration: BoardConfiguration;
+  readonly keys: Keys | null;
+  /** The folder of the log and the snapshots. */
+  readonly logFolder: string;
+  /** Microseconds on the board's monotonic clock. */
+  readonly nowUs: () => number;
+  /** The board's replica. Not called before the constructor has returned. */
+  readonly replica: () => Replica;
+  /** Called when clients have sent something. Must call `serve` soon. */
+  readonly onInput: () => void;
+  /** Called when a gateway has something to do because time has passed. Must call `settle` soon. */
+  readonly onWake: () => void;
+  readonly warn: GatewayHost["warn"];
+};
+
+type OpenGateway = DrivenGateway & { readonly port: GatewayPort; readonly enabled: EnabledPort };
+
+const warnEveryUs = 10_000_000;
+
+/** The time for work that has waited, after each input of the board. Heartbeats must not wait for many slow reads. */
+const workMsMax = 4;
+
+/** The gateways of one board; possibly none. */
+export class Gateways {
+  /** Receives the replica's events. */
+  readonly driver: GatewayDriver;
+  readonly #settings: GatewaysSettings;
+  /** In the order in which they are served. The one that used up a turn's time comes last in the next. */
+  readonly #open: OpenGateway[];
+  /** When each message was last logged. */
+  readonly #warnedAtUs = new Map<string, number>();
+  /** Work waits from this time on, until the next `serve` or `settle`. */
+  #workUntilMs = 0;
+  #timer: NodeJS.Timeout | undefined;
+  #timerAtUs = Number.POSITIVE_INFINITY;
+
+  constructor(settings: GatewaysSettings) {
+    this.#settings = settings;
+    this.#open = enabledPorts(settings.configuration).map((enabled) => this.#create(enabled));
+    this.driver = new GatewayDriver([...this.#open], {
+      nowUs: settings.nowUs,
+      forward: (requests) => this.#forward(requests),
+    });
+  }
+
+  /** Opens the ports and returns their numbers. Rejects if one cannot be used. */
+  async listen(): Promise<ReadonlyMap<ProtocolName, number>> {
+    const numbers = new Map<ProtocolName, number>();
+    for (const { port, enabled } of [...this.#open]) {
+      numbers.set(enabled.protocol.name, await port.listen(enabled.settings.host, enabled.settings.port));
+    }
+    return numbers;
+  }
+
+  /** Handles what clients have sent, until `untilMs`. Returns whether all was handled. */
+  serve(untilMs: number): boolean {
+    this.#workUntilMs = untilMs;
+    const busy = this.#open.findIndex(({ port }) => !port.serve(untilMs));
+    if (busy !== -1) this.#open.push(...this.#open.splice(0, busy + 1));
+    return busy === -1;
+  }
+
+  /** Sends all output of the gateways. Call after each input of the board. */
+  settle(): void {
+    if (this.#open.length === 0) return;
+    this.#workUntilMs = performance.now() + workMsMax;
+    this.driver.settle();
+    this.#arm();
+  }
+
+  async close(): Promise<void> {
+    clearTimeout(this.#timer);
+    await Promise.all(this.#open.map(({ port }) => port.close()));
+  }
+
+  #create(enabled: EnabledPort): OpenGateway {
+    const { configuration, keys, logFolder, nowUs, replica, onInput } = this.#settings;
+    const { protocol, settings } = enabled;
+    const name = `${configuration.board}.${protocol.name}.${randomBytes(6).toString("hex")}`;
+    const createSecret = (): string => randomBytes(16).toString("hex");
+    const host: GatewayHost = {
+      name,
+      machine: (machine) => replica().machines?.machines.get(machine),
+      standing: () => standingOf(replica()),
+      random: createRandom(createSecret()),
+      createSecret,
+      isCongested: (connection, furtherBytes) => port.isCongested(connection, furtherBytes),
+      hasTime: () => performance.now() < this.#workUntilMs,
+      figures: () => measureBoard(replica(), nowUs(), logFolder),
+      warn: (message, details) => this.#warn(message, details),
+    };
+    const gateway = protocol.create(host, settings);
+    const port: GatewayPort = new GatewayPort({ protocol, gateway, nowUs, keys, onInput });
+    return { name, gateway, port, enabled };
+  }
+
+  #forward(requests: readonly Request[]): void {
+    if (requests.length === 0) return;
+    const replica = this.#settings.replica();
+    replica.batch(() => {
+      for (const request of requests) replica.forward(request);
+    });
+  }
+
+  #warn(message: string, details: Readonly<Record<string, string>>): void {
+    const nowUs = this.#settings.nowUs();
+    if (nowUs - (this.#warnedAtUs.get(message) ?? Number.NEGATIVE_INFINITY) < warnEveryUs) return;
+    this.#warnedAtUs.set(message, nowUs);
+    this.#settings.warn(message, details);
+  }
+
+  /** Schedules the next wake-up, unless an earlier one is scheduled: each request moves the deadline. */
+  #arm(): void {
+    const nextUs = this.driver.nextWakeUs();
+    if (nextUs >= this.#timerAtUs) return;
+    clearTimeout(this.#timer);
+    this.#timerAtUs = nextUs;
+    const inMs = Math.ceil((nextUs - this.#settings.nowUs()) / 1_000);
+    this.#timer = setTimeout(this.#onTimer, Math.max(0, inMs));
+  }
+
+  readonly #onTimer = (): void => {
+    this.#timerAtUs = Number.POSITIVE_INFINITY;
+    this.#settings.onWake();
+  };
+}
+
+function standingOf({ status }: Replica): Standing {
+  if (status.leader === null) return "none";
+  return status.role === "leader" ? "leader" : "follower";
+}

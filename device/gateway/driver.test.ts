@@ -1,0 +1,73 @@
+import { expect, test } from "vitest";
+import type { Reply, Request } from "../transport/protocol.ts";
+import { type DrivenGateway, GatewayDriver } from "./driver.ts";
+
+/** A gateway that logs its inputs and its port's, and sends one byte after each reply. */
+function logging(name: string, log: string[], wakeAtUs = Number.POSITIVE_INFINITY) {
+  const requests: Request[] = [];
+  let replies = 0;
+  const ignore = () => undefined;
+  const driven: DrivenGateway = {
+    name,
+    port: { execute: ({ send }) => log.push(...send.map(() => `${name} sends`)) },
+    gateway: {
+      connected: ignore,
+      mayRead: () => true,
+      receive: ignore,
+      disconnected: ignore,
+      reply() {
+        replies += 1;
+      },
+      applied: (index) => log.push(`${name} applied ${index}`),
+      restored: () => log.push(`${name} restored`),
+      leaderChanged: (nowUs) => log.push(`${name} has a new leader at ${nowUs}`),
+      nextWakeUs: () => wakeAtUs,
+      wake: () => log.push(`${name} wakes`),
+      drain() {
+        const send = Array.from({ length: replies }, () => ({ connection: 1, bytes: Uint8Array.of(1) }));
+        replies = 0;
+        return { send, close: [], requests: requests.splice(0) };
+      },
+    },
+  };
+  return { ...driven, ask: () => requests.push({ type: "register", client: name, request: 1 }) };
+}
+
+const replyTo = (client: string): Reply => ({ client, request: 1, outcome: { kind: "ok", value: 1 } });
+
+test("given two gateways and a leader that answers at once, then only the one that asked sends, in the same settle", () => {
+  const log: string[] = [];
+  const [one, other] = [logging("one", log), logging("other", log)];
+  const driver: GatewayDriver = new GatewayDriver([one, other], {
+    nowUs: () => 0,
+    forward(requests) {
+      for (const { client } of requests) driver.reply(replyTo(client));
+    },
+  });
+  other.ask();
+  driver.reply(replyTo("one.of-an-earlier-boot"));
+  driver.settle();
+  expect(log).toEqual(["other sends"]);
+});
+
+test("given gateways with different deadlines, then the earliest counts, and only those that are due wake", () => {
+  const log: string[] = [];
+  const gateways = [logging("late", log, 20), logging("early", log, 10)];
+  const driver = new GatewayDriver(gateways, { nowUs: () => 10, forward: () => undefined });
+  expect(driver.nextWakeUs()).toBe(10);
+  driver.settle();
+  expect(log).toEqual(["early wakes"]);
+});
+
+test("given two gateways, then both receive the replica's events", () => {
+  const log: string[] = [];
+  const driver = new GatewayDriver([logging("a", log), logging("b", log)], {
+    nowUs: () => 5,
+    forward: () => undefined,
+  });
+  driver.applied(7, { kind: "maintained", outcome: { kind: "ok", value: null } });
+  driver.restored();
+  driver.leaderChanged();
+  const events = ["applied 7", "restored", "has a new leader at 5"];
+  expect(log).toEqual(events.flatMap((event) => [`a ${event}`, `b ${event}`]));
+});

@@ -1,0 +1,79 @@
+/** Connects the gateways of one board with their ports and its replica. Real and simulated boards use the same loop. */
+
+import type { Applied } from "../machine/host.ts";
+import type { Reply, Request } from "../transport/protocol.ts";
+import type { Gateway, PortEffects } from "./gateway.ts";
+
+/** A gateway with its client name in the cluster, and the port that executes its output. */
+export type DrivenGateway = {
+  readonly name: string;
+  readonly gateway: Gateway;
+  readonly port: { execute(effects: PortEffects): void };
+};
+
+/** What the driver needs from its board. */
+export type DriverHost = {
+  /** Microseconds on the board's monotonic clock. */
+  nowUs(): number;
+  /** Passes requests to the leader, after each round of drains; there may be none. May call the driver, except `settle`. */
+  forward(requests: readonly Request[]): void;
+};
+
+/** The gateways of one board, during one boot. */
+export class GatewayDriver {
+  readonly #gateways: readonly DrivenGateway[];
+  readonly #host: DriverHost;
+
+  constructor(gateways: readonly DrivenGateway[], host: DriverHost) {
+    this.#gateways = gateways;
+    this.#host = host;
+  }
+
+  /** Handles expired deadlines and executes all effects. Call after each input of the board or of a port. */
+  settle(): void {
+    if (this.#gateways.length === 0) return;
+    const nowUs = this.#host.nowUs();
+    for (const { gateway } of this.#gateways) if (nowUs >= gateway.nextWakeUs()) gateway.wake(nowUs);
+    // A leader may answer at once, and the answer may have further effects in any gateway.
+    for (let hasRequests = true; hasRequests; ) {
+      const requests = this.#drain();
+      hasRequests = requests.length > 0;
+      this.#host.forward(requests);
+    }
+  }
+
+  /** When `settle` must next be called. */
+  nextWakeUs(): number {
+    let nextUs = Number.POSITIVE_INFINITY;
+    for (const { gateway } of this.#gateways) nextUs = Math.min(nextUs, gateway.nextWakeUs());
+    return nextUs;
+  }
+
+  /** Passes a reply to the gateway that sent the request. Drops replies to the gateways of an earlier boot. */
+  reply(reply: Reply): void {
+    this.#gateways.find(({ name }) => name === reply.client)?.gateway.reply(reply, this.#host.nowUs());
+  }
+
+  applied(index: number, applied: Applied): void {
+    for (const { gateway } of this.#gateways) gateway.applied(index, applied);
+  }
+
+  restored(): void {
+    for (const { gateway } of this.#gateways) gateway.restored();
+  }
+
+  leaderChanged(): void {
+    for (const { gateway } of this.#gateways) gateway.leaderChanged(this.#host.nowUs());
+  }
+
+  /** Executes the output of all gateways, and returns their requests. */
+  #drain(): readonly Request[] {
+    const requests: Request[] = [];
+    for (const { gateway, port } of this.#gateways) {
+      const effects = gateway.drain(this.#host.nowUs());
+      port.execute(effects);
+      for (const request of effects.requests) requests.push(request);
+    }
+    return requests;
+  }
+}

@@ -1,0 +1,102 @@
+/** The interfaces between a board and its endpoints for the clients of other systems. */
+
+import type { Applied } from "../machine/host.ts";
+import type { Machine } from "../machine/machine.ts";
+import type { Random } from "../random.ts";
+import type { Reply, Request } from "../transport/protocol.ts";
+
+/** The protocol of another system, which boards can serve on a TCP port. `protocols.ts` lists them all. */
+export type Protocol<Settings extends ProtocolSettings = ProtocolSettings, Name extends string = string> = {
+  /** Its key in `board.yaml`, `bench.yaml` and `up.json`. */
+  readonly name: Name;
+  /** Its clients in a sentence, such as "ZooKeeper's clients". */
+  readonly title: string;
+  /** The port at which its clients expect a server. */
+  readonly port: number;
+  readonly defaults: Settings;
+  create(host: GatewayHost, settings: Settings): Gateway;
+};
+
+/** A protocol's own settings. Benches pass them to `board.yaml` without reading them. */
+export type ProtocolSettings = Readonly<Record<string, unknown>>;
+
+/**
+ * A board's endpoint for one protocol during one boot, as a state machine: bytes in, bytes out. Times are microseconds
+ * on the board's monotonic clock.
+ */
+export interface Gateway {
+  /** A client has connected. `id` must be new. */
+  connected(id: number, peer: Peer, nowUs: number): void;
+  /** Whether to read further from a connection: one with many unanswered requests must wait. */
+  mayRead(id: number): boolean;
+  /** Handles bytes from a client. */
+  receive(id: number, bytes: Uint8Array, nowUs: number): void;
+  disconnected(id: number): void;
+
+  /** Handles the leader's reply to one of this gateway's requests. */
+  reply(reply: Reply, nowUs: number): void;
+  /** Called after this board has applied the command at `index`, before it applies another. */
+  applied(index: number, applied: Applied): void;
+  /** Called after a snapshot has replaced this board's state. */
+  restored(): void;
+  /** There may be a new leader, so unanswered requests should be repeated soon. */
+  leaderChanged(nowUs: number): void;
+
+  /** When `wake` must next be called, and then `drain`. */
+  nextWakeUs(): number;
+  /** Handles expired deadlines. */
+  wake(nowUs: number): void;
+  /** Returns the effects since the last call. */
+  drain(nowUs: number): GatewayEffects;
+}
+
+/** The other end of a connection. */
+export type Peer = { readonly address: string; readonly port: number };
+
+/** What a gateway's port must do. */
+export type PortEffects = {
+  /** Bytes to send to clients, in this order. */
+  readonly send: readonly { readonly connection: number; readonly bytes: Uint8Array }[];
+  /** Connections to close after that. */
+  readonly close: readonly number[];
+};
+
+/** What a gateway's board must do. */
+export type GatewayEffects = PortEffects & {
+  /** Requests to the leader, under the gateway's client name. */
+  readonly requests: readonly Request[];
+};
+
+/** What a board provides to a gateway. */
+export type GatewayHost = {
+  /** The gateway's client name in the cluster. It is different after each start. */
+  readonly name: string;
+  /** This board's current state machine of that name; `undefined` while its disk is being read. */
+  readonly machine: (name: string) => Machine | undefined;
+  readonly standing: () => Standing;
+  readonly random: Random;
+  /** Creates 32 hexadecimal digits that clients cannot predict. */
+  readonly createSecret: () => string;
+  /** Whether a connection would have too much unsent output with `furtherBytes` more. */
+  readonly isCongested: (connection: number, furtherBytes: number) => boolean;
+  /** Whether the board has time for more work in this turn. If not, the work must wait for a later `drain`. */
+  readonly hasTime: () => boolean;
+  /** Measures the board's process and disk. Too slow to call for each request. */
+  readonly figures: () => BoardFigures;
+  /** Logs a warning. The same message is logged at most every ten seconds. */
+  readonly warn: (message: string, details: Readonly<Record<string, string>>) => void;
+};
+
+/** A board's role in the cluster, as its clients may see it. */
+export type Standing = "leader" | "follower" | "none";
+
+/** What monitoring tools ask of a server. `null`: the operating system does not provide it. */
+export type BoardFigures = {
+  readonly uptimeMs: number;
+  readonly openFiles: number | null;
+  readonly openFilesMax: number | null;
+  /** The size of the log and the snapshots. */
+  readonly diskBytes: number;
+  /** The number of voters, of followers that reply, and of those that vote and keep up. `null` unless this board leads. */
+  readonly members: { readonly voters: number; readonly connected: number; readonly synced: number } | null;
+};
