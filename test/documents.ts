@@ -212,8 +212,7 @@ export function labTable(): string {
 export function mutantTable(): string {
   const rows = mutants.map(({ name, section, consequence }) => {
     const damage = damageOf(name);
-    const seen =
-      damage === null ? "No ready experiment shows a wrong answer." : `${damage.observed} (\`${damage.experiment}\`)`;
+    const seen = damage === null ? "" : `${damage.observed} (\`${damage.experiment}\`)`;
     return `| \`${name}\` | ${section} | ${consequence} | ${seen} |`;
   });
   const head = ["| mutant | breaks | what goes wrong | what a client observes |", "| --- | --- | --- | --- |"];
