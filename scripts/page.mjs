@@ -59,10 +59,10 @@ const withoutRareParts = {
     onLoad({ filter: fileFilter("sim/services/coordination/tree-recorder.ts") }, () => {
       return { contents: "export class TreeRecorder { extend(observer) { return observer; } }" };
     });
-    onLoad({ filter: fileFilter("controller/analysis/coordination.ts") }, () => {
+    onLoad({ filter: fileFilter("controller/services/coordination/state.ts") }, () => {
       return { contents: "export class CoordinationState {} export const withoutPast = () => [];" };
     });
-    onLoad({ filter: fileFilter("controller/analysis/holders.ts") }, () => {
+    onLoad({ filter: fileFilter("controller/services/coordination/holders.ts") }, () => {
       return { contents: "export const holdersOf = () => []; export const findTwoHolders = () => null;" };
     });
     onLoad({ filter: fileFilter("device/gateway/zookeeper/watches.ts") }, () => ({
@@ -80,7 +80,7 @@ const withoutRareParts = {
     onLoad({ filter: fileFilter("controller/report/hardware-story.ts") }, () => ({
       contents: "export const hardwareStoryOf = () => [];",
     }));
-    onLoad({ filter: fileFilter("controller/report/lock-story.ts") }, () => ({
+    onLoad({ filter: fileFilter("controller/services/coordination/lock-story.ts") }, () => ({
       contents: "export const lockStoryOf = () => [];",
     }));
   },

@@ -9,7 +9,7 @@ import type { Pair } from "../experiment/fault-injector.ts";
 import type { Moment } from "../experiment/file/expectations.ts";
 import type { Fault } from "../experiment/model.ts";
 import type { FailedEvent, OutageEvent, WaitedEvent } from "../experiment/run-result.ts";
-import type { CoordinationState } from "./coordination.ts";
+import type { CoordinationState } from "../services/coordination/state.ts";
 
 /** A run as time spans. Times are microseconds since its start. */
 export type Chronicle = {

@@ -9,6 +9,7 @@ import { isQuorum } from "../../sim/checks/quorum.ts";
 import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
 import type { FaultKind } from "../experiment/model.ts";
 import type { OutageEvent, RunEvent, StepEvent } from "../experiment/run-result.ts";
+import { CoordinationState, withoutPast } from "../services/coordination/state.ts";
 import { BoardTracker } from "./board-tracker.ts";
 import type {
   BoardEvent,
@@ -22,7 +23,6 @@ import type {
   SeenCut,
 } from "./chronicle.ts";
 import { cutsCables, openedCables, pairName } from "./chronicle.ts";
-import { CoordinationState, withoutPast } from "./coordination.ts";
 import { type Draft, removeWhere } from "./draft.ts";
 import { type ManualChange, ManualCutDetector } from "./manual-cuts.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import type { Fault } from "../experiment/model.ts";
+import { CoordinationState } from "../services/coordination/state.ts";
 import type { Chronicle } from "./chronicle.ts";
-import { CoordinationState } from "./coordination.ts";
 import { cutTimes } from "./cut-times.ts";
 
 const cut: Fault = { kind: "cut", target: { kind: "leader" } };

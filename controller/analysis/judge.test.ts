@@ -3,9 +3,9 @@ import { parseBench } from "../../hardware/bench.ts";
 import type { HistoryEvent } from "../check/index.ts";
 import { checkHistory, historyOf } from "../check/index.ts";
 import { type Expectation, parsePromise } from "../experiment/file/expectations.ts";
+import { CoordinationState } from "../services/coordination/state.ts";
 import { Availability } from "./availability.ts";
 import type { Chronicle, LeaderSpan, NotedMoment } from "./chronicle.ts";
-import { CoordinationState } from "./coordination.ts";
 import { type Evidence, judgeRun } from "./judge.ts";
 
 const bench = parseBench("boards: 3", "three.yaml");

@@ -19,11 +19,11 @@ import type { Death } from "../bench.ts";
 import type { CheckResult, Verdict, VerdictName } from "../check/check.ts";
 import { type Expectation, expectsWrongAnswer, formatPromise, type Promised } from "../experiment/file/expectations.ts";
 import type { HardwareFailure } from "../experiment/run-result.ts";
+import { findTwoHolders, holdersOf } from "../services/coordination/holders.ts";
 import { count, seconds } from "../words.ts";
 import type { Availability } from "./availability.ts";
 import type { Chronicle, NotedMoment } from "./chronicle.ts";
 import { excusedUs } from "./hardware-times.ts";
-import { findTwoHolders, holdersOf } from "./holders.ts";
 
 /** The input of the judgement. */
 export type Evidence = {

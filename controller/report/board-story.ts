@@ -7,8 +7,8 @@ import { type Configuration, simpleConfiguration } from "../../device/raft/index
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import { boardOf } from "../../device/replica/identity.ts";
 import type { BoardEvent, Chronicle } from "../analysis/chronicle.ts";
+import { type StoryLine, votesText } from "../story-line.ts";
 import { listed, seconds } from "../words.ts";
-import { type StoryLine, votesText } from "./story-line.ts";
 
 type EventOf<Type extends ReplicaEvent["type"]> = Extract<ReplicaEvent, { readonly type: Type }>;
 

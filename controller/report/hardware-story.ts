@@ -2,8 +2,8 @@
 
 import type { Chronicle } from "../analysis/chronicle.ts";
 import type { CommandedEvent } from "../experiment/run-result.ts";
+import type { StoryLine } from "../story-line.ts";
 import { listed, seconds } from "../words.ts";
-import type { StoryLine } from "./story-line.ts";
 
 /** A shorter wait needs no explanation. */
 const toldFromUs = 1_000_000;

@@ -2,8 +2,8 @@
 
 import type { BoardSpan, Chronicle } from "../analysis/chronicle.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
-import { holdersOf } from "../analysis/holders.ts";
 import type { Operation } from "../check/history/operations.ts";
+import { holdersOf } from "../services/coordination/holders.ts";
 import { faultLabel } from "./fault-words.ts";
 import type { Colour, Paint } from "./paint.ts";
 

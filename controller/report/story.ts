@@ -6,15 +6,15 @@
 import type { Stall } from "../analysis/availability.ts";
 import { type Chronicle, type FaultSpan, openedCables } from "../analysis/chronicle.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
-import { holdersOf } from "../analysis/holders.ts";
 import type { Verdict } from "../check/check.ts";
 import type { Contradiction } from "../check/linearizability/contradiction.ts";
+import { holdersOf } from "../services/coordination/holders.ts";
+import { lockStoryOf } from "../services/coordination/lock-story.ts";
+import type { StoryLine } from "../story-line.ts";
 import { capitalized, count, listed, seconds } from "../words.ts";
 import { boardStoryOf } from "./board-story.ts";
 import { faultSentence, healSentence } from "./fault-words.ts";
 import { hardwareStoryOf } from "./hardware-story.ts";
-import { lockStoryOf } from "./lock-story.ts";
-import type { StoryLine } from "./story-line.ts";
 
 /** The whole story, in the order of time. */
 export function storyOf(concluded: ConcludedRun): readonly StoryLine[] {

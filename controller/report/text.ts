@@ -3,6 +3,7 @@
 import { printable } from "../../device/printable.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { JudgedExpectation } from "../analysis/judge.ts";
+import type { StoryLine } from "../story-line.ts";
 import { count, grouped, seconds } from "../words.ts";
 import { caveats } from "./caveats.ts";
 import { cutTable, type Table } from "./cut-table.ts";
@@ -10,7 +11,6 @@ import { hardwareSentence, hardwareTable } from "./hardware-table.ts";
 import { drawLanes } from "./lanes.ts";
 import type { Colour, Paint } from "./paint.ts";
 import { storyOf } from "./story.ts";
-import type { StoryLine } from "./story-line.ts";
 
 /** The layout of a report. */
 export type Layout = {

@@ -3,8 +3,8 @@
 import type { Stall } from "../analysis/availability.ts";
 import type { BoardSpan, Chronicle, FaultSpan } from "../analysis/chronicle.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
-import { type HolderSpan, holdersOf } from "../analysis/holders.ts";
 import type { Contradiction, Operation } from "../check/index.ts";
+import { type HolderSpan, holdersOf } from "../services/coordination/holders.ts";
 import { count, seconds } from "../words.ts";
 import { faultLabel } from "./fault-words.ts";
 import { type Markup, markup } from "./markup.ts";

@@ -6,9 +6,9 @@
  */
 
 import type { Bench } from "../../../hardware/model.ts";
-import { type CoordinationEvent, withoutPast } from "../../analysis/coordination.ts";
 import type { Recovery } from "../../analysis/recovery.ts";
-import type { StoryLine } from "../../report/story-line.ts";
+import { type CoordinationEvent, withoutPast } from "../../services/coordination/state.ts";
+import type { StoryLine } from "../../story-line.ts";
 import { Columns, type Rows } from "./columns.ts";
 import { type FilmOperation, OperationList } from "./operation-list.ts";
 

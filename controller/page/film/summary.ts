@@ -2,11 +2,11 @@
 
 import type { BoardSpan, Chronicle } from "../../analysis/chronicle.ts";
 import type { ConcludedRun } from "../../analysis/conclude.ts";
-import { holdersOf } from "../../analysis/holders.ts";
 import type { Finding } from "../../analysis/judge.ts";
 import { describeTogether } from "../../check/explain.ts";
 import type { Operation } from "../../check/history/operations.ts";
 import { storyOf } from "../../report/story.ts";
+import { holdersOf } from "../../services/coordination/holders.ts";
 import type { ClientEntries } from "./client-entries.ts";
 import type { FilmContradiction, FilmFailure, FilmOutage, FilmSpan, FilmSummary } from "./film.ts";
 import type { FilmOperation } from "./operation-list.ts";

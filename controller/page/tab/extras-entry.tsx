@@ -7,7 +7,6 @@ import { explainLast } from "./cause/last.ts";
 import { pickEvent } from "./cause/pick.ts";
 import { Choices } from "./compare/choices.tsx";
 import { Comparison } from "./compare/comparison.tsx";
-import { Panel } from "./coordination/panel.tsx";
 import { Editor } from "./editor.tsx";
 import type { DialogsProps, Extras } from "./extras.ts";
 import { withExposingExperiments } from "./failing-runs.ts";
@@ -17,6 +16,7 @@ import { drawMessageTexts } from "./message-texts.ts";
 import { Rules } from "./rules.tsx";
 import { Search } from "./search.tsx";
 import { Seeds } from "./seeds.tsx";
+import { Panel } from "./services/coordination/panel.tsx";
 import { planSide } from "./sides.ts";
 import { Write } from "./write.tsx";
 

@@ -3,7 +3,7 @@
  * never what the rules imply: under a mutant, an acknowledged entry need not be saved.
  */
 
-import { votesText } from "../../../report/story-line.ts";
+import { votesText } from "../../../story-line.ts";
 import { count, listed, seconds } from "../../../words.ts";
 import type { Film, FilmSentence } from "../../film/film.ts";
 import { type FilmMessage, hasAllMessages } from "../../film/film-message.ts";

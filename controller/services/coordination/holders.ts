@@ -1,7 +1,7 @@
 /** Which clients relied on a lock, and when. */
 
-import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
-import { seconds } from "../words.ts";
+import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
+import { seconds } from "../../words.ts";
 
 /** A period in which a client relied on a lock. */
 export type HolderSpan = Pick<LockEvent, "lock" | "client" | "board"> & {

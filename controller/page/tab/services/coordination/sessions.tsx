@@ -1,8 +1,13 @@
 /** The sessions, each from two points of view: how long the leader still waits, and what the client believes. */
 
-import { beliefAt, type CoordinationState, type SessionNow, timeLeftAt } from "../../../analysis/coordination.ts";
-import type { Film } from "../../film/film.ts";
-import { spanAt } from "../board-state.ts";
+import {
+  beliefAt,
+  type CoordinationState,
+  type SessionNow,
+  timeLeftAt,
+} from "../../../../services/coordination/state.ts";
+import type { Film } from "../../../film/film.ts";
+import { spanAt } from "../../board-state.ts";
 
 type SessionsProps = { readonly state: CoordinationState; readonly film: Film; readonly nowUs: number };
 

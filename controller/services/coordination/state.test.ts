@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { LockChange } from "../../sim/services/coordination/applications/lock-belief.ts";
-import type { SessionChange } from "../../sim/services/coordination/events.ts";
-import { beliefAt, type CoordinationEvent, CoordinationState, withoutPast } from "./coordination.ts";
+import type { LockChange } from "../../../sim/services/coordination/applications/lock-belief.ts";
+import type { SessionChange } from "../../../sim/services/coordination/events.ts";
+import { beliefAt, type CoordinationEvent, CoordinationState, withoutPast } from "./state.ts";
 
 const second = 1_000_000;
 const node = "/locks/till/0000000001";

@@ -1,8 +1,8 @@
 /** The story of sessions: those that the leader expired, and clients that received a watch event late. */
 
-import type { CoordinationState } from "../analysis/coordination.ts";
-import { count, seconds } from "../words.ts";
-import type { StoryLine } from "./story-line.ts";
+import type { StoryLine } from "../../story-line.ts";
+import { count, seconds } from "../../words.ts";
+import type { CoordinationState } from "./state.ts";
 
 /** The delay from which a watch event counts as late. Clients poll their watches every 0.1 s. */
 const lateUs = 500_000;

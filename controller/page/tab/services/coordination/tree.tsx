@@ -1,9 +1,9 @@
 /** The nodes of the tree, with the client that owns each ephemeral node and the clients that watch it. */
 
 import { useMemo } from "preact/hooks";
-import type { ShownNode } from "../../../../sim/services/coordination/events.ts";
-import type { CoordinationState } from "../../../analysis/coordination.ts";
-import { count } from "../../../words.ts";
+import type { ShownNode } from "../../../../../sim/services/coordination/events.ts";
+import type { CoordinationState } from "../../../../services/coordination/state.ts";
+import { count } from "../../../../words.ts";
 import { treeRows } from "./tree-rows.ts";
 
 type TreeProps = {

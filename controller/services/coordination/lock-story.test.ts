@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { parseBench } from "../../hardware/bench.ts";
-import { lawful } from "../../sim/laws.ts";
-import { mutantNamed } from "../../sim/mutants.ts";
-import type { LockChange } from "../../sim/services/coordination/applications/lock-belief.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";
-import { holdersOf } from "../analysis/holders.ts";
-import { parseExperiment } from "../experiment/experiment.ts";
-import { simulate } from "../experiment/simulate.ts";
-import { readyBench, readyExperiment } from "../ready.ts";
-import { coordinationSection } from "./coordination-section.ts";
+import { parseBench } from "../../../hardware/bench.ts";
+import { lawful } from "../../../sim/laws.ts";
+import { mutantNamed } from "../../../sim/mutants.ts";
+import type { LockChange } from "../../../sim/services/coordination/applications/lock-belief.ts";
+import { Chronicler } from "../../analysis/chronicler.ts";
+import { type ConcludedRun, concludeRun } from "../../analysis/conclude.ts";
+import { parseExperiment } from "../../experiment/experiment.ts";
+import { simulate } from "../../experiment/simulate.ts";
+import { readyBench, readyExperiment } from "../../ready.ts";
+import { storyOf } from "../../report/story.ts";
+import { holdersOf } from "./holders.ts";
 import { lockStoryOf } from "./lock-story.ts";
-import { storyOf } from "./story.ts";
+import { coordinationSection } from "./sessions-section.ts";
 
 function run(text: string, seed: number, laws = lawful): ConcludedRun {
   const experiment = parseExperiment(text, "tried.yaml");

@@ -1,9 +1,9 @@
 /** The table of a lock's holders: their tokens, and their nodes in the tree. */
 
-import type { Chronicle } from "../analysis/chronicle.ts";
-import { type HolderSpan, holdersOf } from "../analysis/holders.ts";
-import { count, seconds } from "../words.ts";
-import { type Markup, markup } from "./markup.ts";
+import type { Chronicle } from "../../analysis/chronicle.ts";
+import { type Markup, markup } from "../../report/markup.ts";
+import { count, seconds } from "../../words.ts";
+import { type HolderSpan, holdersOf } from "./holders.ts";
 
 /** Enough to see the order of the holders; `events.jsonl` has all. */
 const rowsMax = 60;

@@ -1,9 +1,9 @@
 /** The coordination service at the shown moment, to the left of the strip: its sessions, its tree, and the watches that fired. */
 
 import { useErrorBoundary, useMemo, useState } from "preact/hooks";
-import { messageOf } from "../../../../device/errors.ts";
-import type { PanelProps } from "../extras.ts";
-import { logAt } from "../logs.ts";
+import { messageOf } from "../../../../../device/errors.ts";
+import type { PanelProps } from "../../extras.ts";
+import { logAt } from "../../logs.ts";
 import { Replay } from "./replay.ts";
 import { Sessions } from "./sessions.tsx";
 import { Tree } from "./tree.tsx";

@@ -1,9 +1,9 @@
 /** The state of the coordination service at one moment: its tree, sessions, lock holders and watches. */
 
-import { type SessionState, sessionStateOf } from "../../device/client/coordination/session.ts";
-import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
-import type { SessionChange, SessionEvent, ShownNode, TreeEvent } from "../../sim/services/coordination/events.ts";
-import type { TreeLostEvent } from "../experiment/run-result.ts";
+import { type SessionState, sessionStateOf } from "../../../device/client/coordination/session.ts";
+import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
+import type { SessionChange, SessionEvent, ShownNode, TreeEvent } from "../../../sim/services/coordination/events.ts";
+import type { TreeLostEvent } from "../../experiment/run-result.ts";
 
 export type CoordinationEvent = TreeEvent | TreeLostEvent | SessionEvent | LockEvent;
 

@@ -1,9 +1,9 @@
 /** The sessions, the watches that fired, and the tree, as text for a report. */
 
-import type { Chronicle } from "../analysis/chronicle.ts";
-import type { CoordinationState, SessionNow } from "../analysis/coordination.ts";
-import { count, seconds } from "../words.ts";
-import { type Markup, markup } from "./markup.ts";
+import type { Chronicle } from "../../analysis/chronicle.ts";
+import { type Markup, markup } from "../../report/markup.ts";
+import { count, seconds } from "../../words.ts";
+import type { CoordinationState, SessionNow } from "./state.ts";
 
 /** A queue can be long. */
 const nodesMax = 20;

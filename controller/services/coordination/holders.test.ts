@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
-import type { LockChange } from "../../sim/services/coordination/applications/lock-belief.ts";
+import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
+import type { LockChange } from "../../../sim/services/coordination/applications/lock-belief.ts";
 import { findTwoHolders, holdersOf } from "./holders.ts";
 
 const second = 1_000_000;

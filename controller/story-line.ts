@@ -1,4 +1,4 @@
-import type { Tally } from "../../device/raft/index.ts";
+import type { Tally } from "../device/raft/index.ts";
 
 /** A line of a run's story: one sentence or a few. */
 export type StoryLine = {

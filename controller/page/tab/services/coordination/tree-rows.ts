@@ -1,6 +1,6 @@
 /** Arranges the nodes of a tree in rows. */
 
-import type { ShownNode } from "../../../../sim/services/coordination/events.ts";
+import type { ShownNode } from "../../../../../sim/services/coordination/events.ts";
 
 export type TreeRow = ShownNode & {
   readonly path: string;

@@ -3,11 +3,11 @@
  * clients woke up when it was free. Clients that only take turns share a line.
  */
 
-import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
-import type { Chronicle } from "../analysis/chronicle.ts";
-import { count, listed } from "../words.ts";
+import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
+import type { Chronicle } from "../../analysis/chronicle.ts";
+import type { StoryLine } from "../../story-line.ts";
+import { count, listed } from "../../words.ts";
 import { sessionStoryOf } from "./session-story.ts";
-import type { StoryLine } from "./story-line.ts";
 
 /** The story lines for all locks, and for the sessions that they depend on. */
 export function lockStoryOf({ lockEvents, coordination }: Chronicle): readonly StoryLine[] {
