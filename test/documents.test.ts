@@ -27,7 +27,7 @@ const folder = makeFolder();
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("the documents agree with the code", () => {
-  test("the run in README.md is the demo's output (otherwise: npx tsx test/write-documents.ts)", async () => {
+  test("the run in README.md is from the demo's output (otherwise: npx tsx test/write-documents.ts)", async () => {
     const { out } = await runCommand("npx adrift demo", folder);
     expect(generatedPart(readDocument("README.md"), "demo")).toBe(demoPicture(out));
   });

@@ -192,12 +192,12 @@ export function generatedPart({ path, text }: Document, name: string): string {
   return part;
 }
 
-/** The run in README.md: the demo's output without the first and the last part. */
+/** The run in README.md: the demo's timeline and verdict. */
 export function demoPicture(printed: string): string {
-  const parts = printed.split("\n\n");
-  const end = parts.findIndex((part) => part.startsWith("Stored in "));
-  if (end === -1) throw new Error(`The demo's output does not end with "Stored in":\n${printed}`);
-  return `\`\`\`text\n${parts.slice(1, end).join("\n\n")}\n\`\`\`\n`;
+  const [, timeline, ...rest] = printed.split("\n\n");
+  const verdict = rest.find((part) => part.startsWith("VALID "));
+  if (verdict === undefined) throw new Error(`The demo's output has no line with "VALID":\n${printed}`);
+  return `\`\`\`text\n${timeline}\n\n${verdict}\n\`\`\`\n`;
 }
 
 /** The table of labs in docs/labs/README.md. */
