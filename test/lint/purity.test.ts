@@ -1,94 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, posix, relative, sep } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, test } from "vitest";
-
-/** The rooms of controller from top to bottom. Each may import the rooms after it. */
-const controllerRooms = [
-  "cli",
-  "runs",
-  "page",
-  "labs",
-  "setup",
-  "benches",
-  "cutters",
-  "keys",
-  "cluster",
-  "report",
-  "analysis",
-  "fuzz",
-  "experiment",
-  "workload",
-  "planner",
-  "check",
-].map((room) => `controller/${room}`);
-
-/**
- * The allowed imports of each room, in addition to itself and the leaves of device. The linter must enforce every line.
- * A test in device may import all of device, and a test in controller everything.
- */
-const layers: Record<string, readonly string[]> = {
-  "device/raft": [],
-  "device/machine": [],
-  "device/transport": ["device/raft/types.ts"],
-  "device/storage": ["device/raft/types.ts"],
-  "device/client": ["device/transport"],
-  "device/replica": ["device/raft", "device/storage", "device/machine", "device/transport"],
-  "device/gateway": ["device/machine", "device/client", "device/transport"],
-  "device/node": [],
-  "device/algorithms": ["device/node"],
-  "device/program": ["device/node"],
-  "device/mqtt": ["device/transport", "device/client"],
-  "device/broker": ["device/transport", "device/mqtt"],
-  "device/board": ["device"],
-  "device/spelling": [],
-  hardware: ["device/spelling"],
-  sim: [
-    "hardware",
-    "device/spelling",
-    "device/raft",
-    "device/machine",
-    "device/transport",
-    "device/storage",
-    "device/client",
-    "device/replica",
-    "device/gateway",
-    "device/node",
-    "device/algorithms",
-  ],
-  ...Object.fromEntries(
-    controllerRooms.map((room, place) => [room, ["sim", "hardware", "device", ...controllerRooms.slice(place + 1)]]),
-  ),
-};
-
-const leaves = ["device/json.ts", "device/random.ts", "device/crc32c.ts", "device/errors.ts", "device/printable.ts"];
-
-/** Rooms that may not import the leaves of device. */
-const roomsWithoutLeaves = ["hardware"];
-
-const targets = [
-  ...leaves,
-  "device/raft/types.ts",
-  "device/raft/log.ts",
-  "device/machine/machine.ts",
-  "device/transport/protocol.ts",
-  "device/storage/disk.ts",
-  "device/client/client.ts",
-  "device/replica/replica.ts",
-  "device/gateway/zookeeper/gateway.ts",
-  "device/node/node.ts",
-  "device/algorithms/broadcast/link.ts",
-  "device/program/serve.ts",
-  "device/mqtt/connection.ts",
-  "device/broker/broker.ts",
-  "device/board/board.ts",
-  "device/spelling/words.ts",
-  "hardware/bench.ts",
-  "sim/cluster/world.ts",
-  ...controllerRooms.map((room) => `${room}/any.ts`),
-];
 
 const pureFiles = [
   "device/leaf.ts",
@@ -147,16 +62,13 @@ const pure: Record<string, string> = {
   Uint8Array: "export const bytes = new Uint8Array(4);",
 };
 
-const root = fileURLToPath(new URL("..", import.meta.url));
+const root = fileURLToPath(new URL("../..", import.meta.url));
 const snippets = new Map<string, string>();
 let complaints: Complaint[] = [];
 
-type Complaint = { file: string; line: number; rule: string };
+type Complaint = { file: string; rule: string };
 
 beforeAll(() => {
-  for (const room of Object.keys(layers)) {
-    for (const file of importers(room)) snippets.set(file, targets.map((target) => importsOf(file, target)).join(""));
-  }
   for (const file of pureFiles) snippets.set(file, "export const now = Date.now();\n");
   for (const [name, code] of Object.entries({ ...impure, ...pure })) {
     snippets.set(snippetFile(name), `${code}\n`);
@@ -169,31 +81,10 @@ beforeAll(() => {
   complaints = lint(snippets);
 });
 
-describe("the linter and the layers", () => {
-  test.each(Object.keys(layers))("given a file in %s, then it may import only the allowed rooms", (room) => {
-    for (const file of importers(room)) {
-      const expected = targets.filter((target) => !mayImport(room, file, target));
-      const refused = complaintsAbout(file, "lint/style/noRestrictedImports").map((complaint) =>
-        targetAt(complaint.line),
-      );
-      expect(refused, file).toEqual(expected.flatMap((target) => [target, target]));
-    }
-  });
-
-  test("given the folders of this project, then each has import rules", () => {
-    const folders = foldersOf(".").filter((folder) => ["device", "hardware", "sim", "controller"].includes(folder));
-    const isSplit = (folder: string): boolean => folder === "device" || folder === "controller";
-    const rooms = folders.flatMap((folder) =>
-      isSplit(folder) ? foldersOf(folder).map((room) => `${folder}/${room}`) : [folder],
-    );
-    expect(Object.keys(layers)).toEqual(expect.arrayContaining(rooms));
-  });
-
-  test("given two files that import each other, then the linter rejects both", () => {
-    for (const file of ["sim/hen.ts", "sim/egg.ts"]) {
-      expect(complaintsAbout(file, "lint/suspicious/noImportCycles"), file).toHaveLength(1);
-    }
-  });
+test("given two files that import each other, then the linter rejects both", () => {
+  for (const file of ["sim/hen.ts", "sim/egg.ts"]) {
+    expect(complaintsAbout(file, "lint/suspicious/noImportCycles"), file).toHaveLength(1);
+  }
 });
 
 describe("the linter and the pure rooms", () => {
@@ -221,36 +112,8 @@ describe("the linter and the pure rooms", () => {
   });
 });
 
-/** A file of each kind in a room. */
-function importers(room: string): string[] {
-  return [`${room}/importer.ts`, `${room}/deeper/importer.ts`, `${room}/importer.test.ts`, `${room}/importer.suite.ts`];
-}
-
-function importsOf(file: string, target: string): string {
-  const path = posix.relative(dirname(file), target);
-  const specifier = path.startsWith(".") ? path : `./${path}`;
-  return `import "${specifier}";\nimport type {} from "${specifier}";\n`;
-}
-
-function targetAt(line: number): string | undefined {
-  return targets[Math.floor((line - 1) / 2)];
-}
-
-function mayImport(room: string, file: string, target: string): boolean {
-  if (leaves.includes(target)) return !roomsWithoutLeaves.includes(room);
-  const isTest = /\.(?:test|suite)\.ts$/.test(file);
-  if (isTest && room.startsWith("controller/")) return true;
-  const allowed = isTest && room.startsWith("device/") ? ["device"] : [room, ...(layers[room] ?? [])];
-  return allowed.some((part) => target === part || target.startsWith(`${part}/`));
-}
-
 function snippetFile(name: string): string {
   return `sim/${name.replaceAll(/\W+/g, "-")}.ts`;
-}
-
-function foldersOf(path: string): string[] {
-  const entries = readdirSync(join(root, path), { withFileTypes: true });
-  return entries.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
 }
 
 function complaintsAbout(file: string, rule: string): Complaint[] {
@@ -263,7 +126,7 @@ function purityComplaintsAbout(file: string): Complaint[] {
 
 /** Lints files with this project's configuration, in a temporary folder. */
 function lint(files: ReadonlyMap<string, string>): Complaint[] {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-layers-")));
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-purity-")));
   try {
     for (const part of ["biome.json", "lint", "package.json"]) {
       cpSync(join(root, part), join(folder, part), { recursive: true });
@@ -282,10 +145,9 @@ function lintFolder(folder: string): Complaint[] {
   const biome = join(root, "node_modules/@biomejs/biome/bin/biome");
   const options = ["lint", "--vcs-enabled=false", "--reporter=github", "--max-diagnostics=none"];
   const { stdout } = spawnSync(process.execPath, [biome, ...options], { cwd: folder, encoding: "utf8" });
-  const found = stdout.matchAll(/^::\w+ title=(?<rule>[^,]+),file=(?<file>[^,]+),line=(?<line>\d+)/gm);
+  const found = stdout.matchAll(/^::\w+ title=(?<rule>[^,]+),file=(?<file>[^,]+),/gm);
   return Array.from(found, ({ groups }) => ({
     rule: groups?.["rule"] ?? "",
     file: relative(folder, groups?.["file"] ?? "").replaceAll(sep, "/"),
-    line: Number(groups?.["line"]),
-  })).sort((a, b) => a.line - b.line);
+  }));
 }

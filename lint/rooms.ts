@@ -1,0 +1,86 @@
+/** The import rules. A room is a source folder; `npm run lint` checks every import against this table. */
+
+/** The files directly in `device`. */
+const leaves = "device/*";
+
+/** The rooms of `controller`, from top to bottom. Each may import the rooms after it. */
+const controllerRooms = [
+  "cli",
+  "runs",
+  "page",
+  "labs",
+  "setup",
+  "benches",
+  "cutters",
+  "keys",
+  "cluster",
+  "report",
+  "analysis",
+  "fuzz",
+  "experiment",
+  "services",
+  "workload",
+  "planner",
+  "check",
+  "*",
+].map((room) => `controller/${room}`);
+
+/** What each room may import besides itself: files, folders, or with `/*` the files directly in a folder. */
+const rooms: Readonly<Record<string, readonly string[]>> = {
+  [leaves]: [],
+  "device/raft": [leaves],
+  "device/machine": [leaves],
+  "device/transport": [leaves, "device/raft/types.ts"],
+  "device/storage": [leaves, "device/raft/types.ts"],
+  "device/client": [leaves, "device/transport"],
+  "device/replica": [leaves, "device/raft", "device/storage", "device/machine", "device/transport"],
+  "device/gateway": [leaves, "device/machine", "device/client", "device/transport"],
+  "device/node": [leaves],
+  "device/algorithms": [leaves, "device/node"],
+  "device/program": [leaves, "device/node"],
+  "device/spelling": [leaves],
+  "device/mqtt": [leaves, "device/transport", "device/client"],
+  "device/broker": [leaves, "device/transport", "device/mqtt"],
+  "device/board": ["device"],
+  hardware: ["device/spelling"],
+  sim: [
+    leaves,
+    "hardware",
+    "device/raft",
+    "device/machine",
+    "device/transport",
+    "device/storage",
+    "device/client",
+    "device/replica",
+    "device/gateway",
+    "device/node",
+    "device/algorithms",
+    "device/spelling",
+  ],
+  ...Object.fromEntries(
+    controllerRooms.map((room, place) => [room, ["sim", "hardware", "device", ...controllerRooms.slice(place + 1)]]),
+  ),
+};
+
+/** The folders that the rules apply to. */
+export const sourceFolders = ["device", "hardware", "sim", "controller"];
+
+/** Returns why `file` may not import `target`, or `null` if it may. Both paths are relative to the checkout. */
+export function importProblem(file: string, target: string): string | null {
+  const found = Object.entries(rooms).find(([room]) => contains(room, file));
+  if (found === undefined) return "This folder has no import rules. Add it to lint/rooms.ts.";
+  const [room, others] = found;
+  if (isForTests(target) && !isForTests(file)) return "Source may not import tests or their fixtures.";
+  // A test may also import the rest of its top folder, and the fixtures in `test`.
+  const allowed = new Set([room, ...others, ...(isForTests(file) ? [room.replace(/\/.*/, ""), "test"] : [])]);
+  if ([...allowed].some((part) => contains(part, target))) return null;
+  return `${room} may import only ${[...allowed].join(", ")}. Move the code, or see lint/rooms.ts.`;
+}
+
+function contains(part: string, path: string): boolean {
+  return path === part || path.startsWith(`${part}/`) || path.replace(/[^/]+$/, "*") === part;
+}
+
+function isForTests(path: string): boolean {
+  return /^test\/|\.(?:test|suite|fixture)\.\w+$/.test(path);
+}

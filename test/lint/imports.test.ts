@@ -1,0 +1,62 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, onTestFinished, test } from "vitest";
+import { importProblem, sourceFolders } from "../../lint/rooms.ts";
+
+test.each([
+  ["device/raft/raft.ts", "device/raft/deeper/log.ts"],
+  ["device/raft/raft.ts", "device/json.ts"],
+  ["device/storage/log.ts", "device/raft/types.ts"],
+  ["device/raft/raft.test.ts", "device/board/board.ts"],
+  ["sim/harness.ts", "sim/cluster/world.ts"],
+  ["controller/experiment/session.ts", "controller/services/services.ts"],
+  ["controller/check/check.ts", "controller/words.ts"],
+  ["controller/check/check.test.ts", "controller/shell.fixture.ts"],
+  ["controller/check/any.fixture.ts", "controller/cli/main.ts"],
+  ["sim/any.test.ts", "test/parts.fixture.ts"],
+])("%s may import %s", (file, target) => {
+  expect(importProblem(file, target)).toBeNull();
+});
+
+test.each([
+  ["device/storage/log.ts", "device/raft/log.ts", "device/storage may import only"],
+  ["device/json.ts", "device/raft/types.ts", "device/* may import only"],
+  ["device/board/board.test.ts", "sim/harness.ts", "device/board may import only"],
+  ["hardware/bench.ts", "device/json.ts", "hardware may import only"],
+  ["sim/any.test.ts", "device/board/board.ts", "sim may import only"],
+  ["controller/services/services.ts", "controller/experiment/session.ts", "controller/services may import only"],
+  ["controller/words.ts", "controller/check/check.ts", "controller/* may import only"],
+  ["controller/cli/main.ts", "controller/shell.fixture.ts", "may not import tests"],
+  ["sim/harness.ts", "test/names/tree.ts", "may not import tests"],
+  ["device/raft-two/raft.ts", "device/json.ts", "Add it to lint/rooms.ts"],
+])("%s may not import %s", (file, target, reason) => {
+  expect(importProblem(file, target)).toContain(reason);
+});
+
+test("the command fails with the line of each forbidden import, in any form", () => {
+  const cwd = mkdtempSync(join(tmpdir(), "adrift-imports-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  for (const folder of sourceFolders) mkdirSync(join(cwd, folder));
+  const forbidden = [
+    'import "../sim/a.ts";',
+    'import type { A } from "../sim/a.ts";',
+    'export * from "../sim/a.ts";',
+    'export { a } from "../sim/a.ts";',
+    'await import("../sim/a.ts");',
+    'type B = import("../sim/a.ts").B;',
+  ];
+  const allowed = ['import "./b.ts";', 'import "zod";', '// import "../sim/a.ts";'];
+  writeFileSync(join(cwd, "hardware/any.ts"), [...forbidden, ...allowed].join("\n"));
+
+  const command = fileURLToPath(new URL("../../lint/imports.ts", import.meta.url));
+  const tsx = new URL("../../node_modules/tsx/dist/loader.mjs", import.meta.url).href;
+  const { status, stderr } = spawnSync(process.execPath, ["--import", tsx, command], { cwd, encoding: "utf8" });
+
+  expect(stderr.match(/^.* imports \S+/gm)).toEqual(
+    forbidden.map((_, place) => `hardware/any.ts:${place + 1}: imports sim/a.ts.`),
+  );
+  expect(status).toBe(1);
+});
