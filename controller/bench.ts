@@ -124,8 +124,15 @@ export class BenchFailure extends UserError {
   override readonly kind = "failed";
 }
 
-/** The clients' workload, and how long a client waits before it repeats a request. */
-export type ExperimentWorkload = Workload & { readonly retryAfterUs: number };
+/** The clients' workload. Plain data. */
+export type ExperimentWorkload<Settings = unknown> = Workload & {
+  /** The `kind` of a service's workload. Missing: single operations with our own client. */
+  readonly kind?: string;
+  /** Whether each client runs beside a board and shares its cables. Otherwise all run on the controller. */
+  readonly besideBoards?: boolean;
+  /** The settings of clients that use the service's port. Missing: they use our own client. */
+  readonly settings?: Settings;
+};
 
 /** The part of the cluster's state that resolves fault targets. */
 export type ClusterView = {

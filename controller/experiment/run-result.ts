@@ -9,6 +9,7 @@ import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
 import type { NetworkCounters } from "../../sim/network/network-types.ts";
 import type { Death, RealKind } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
+import type { TreeLostEvent } from "../services/coordination/seen-tree.ts";
 import type { Pair } from "./fault-injector.ts";
 import type { Fault, FaultKind } from "./model.ts";
 import type { Step } from "./schedule.ts";
@@ -98,12 +99,6 @@ export type HardwareFailure = {
   /** Whole sentences, for people. */
   readonly detail: string;
 };
-
-/**
- * The controller of a real bench derives the tree from the entries in the boards' messages. It has missed the entry `index`, or
- * has recorded as much as it may, so what this entry and later ones changed is unknown.
- */
-export type TreeLostEvent = { readonly atUs: number; readonly kind: "treeLost"; readonly index: number };
 
 /** A fault of the experiment begins or ends. `isWhole`: no fault is active now. */
 export type StepEvent = {

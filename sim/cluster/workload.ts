@@ -98,5 +98,10 @@ export class OperationSource {
   }
 }
 
+/** All keys that the operations of a workload can have. */
+export function keysOf({ keys }: Workload): readonly string[] {
+  return kinds.flatMap((kind) => Array.from({ length: keys }, (_, number) => `${kind}${number}`));
+}
+
 const kinds = ["register", "number", "text"] as const;
 const operations = ["read", "write", "cas", "append", "add", "delete"] as const;

@@ -3,7 +3,7 @@
 import { type SessionState, sessionStateOf } from "../../../device/client/coordination/session.ts";
 import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
 import type { SessionChange, SessionEvent, ShownNode, TreeEvent } from "../../../sim/services/coordination/events.ts";
-import type { TreeLostEvent } from "../../experiment/run-result.ts";
+import type { TreeLostEvent } from "./seen-tree.ts";
 
 export type CoordinationEvent = TreeEvent | TreeLostEvent | SessionEvent | LockEvent;
 

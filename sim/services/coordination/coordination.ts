@@ -145,14 +145,16 @@ export class Coordination {
       client: {
         timeoutMs: this.#settings.timeoutMs,
         seenZxid: own.chance(1, 6) ? zxidOfAnotherCluster : 0,
-        boards: [...boards.slice(first), ...boards.slice(0, first)],
+        boards: [...boards.slice(first), ...boards.slice(0, first)].map((board) => board.name),
         open: (board, end) => this.#open(place, board, end),
         checks: new ConnectionChecks(name, this.#history, report),
       },
     });
   }
 
-  #open(from: NodeName, board: SimBoard, client: ClientEnd): Stream {
+  #open(from: NodeName, name: NodeName, client: ClientEnd): Stream {
+    const board = this.#world.boards.find((each) => each.name === name);
+    if (board === undefined) throw new RangeError(`There is no board ${name}.`);
     this.#streams += 1;
     const portOf = (each: SimBoard): SimGateway | null => this.#gateways.get(each) ?? null;
     return new Stream(this.#streams, { from, board }, this.#network, { client, portOf });

@@ -17,9 +17,10 @@ import {
 import { FrameBuffer } from "../../../device/gateway/zookeeper/frames.ts";
 import { pingXid } from "../../../device/gateway/zookeeper/response.ts";
 import type { Random } from "../../../device/random.ts";
-import type { SimBoard } from "../../cluster/sim-board.ts";
+import type { NodeName } from "../../../hardware/model.ts";
 import { type EventQueue, noTicket, type Ticket } from "../../kernel/queue.ts";
-import type { ClientEnd, Stream } from "../../network/streams.ts";
+import type { ClientEnd } from "../../network/streams.ts";
+import type { ClientConnection } from "../client.ts";
 import type { ConnectionChecks } from "./connection-checks.ts";
 
 /** A response to a request. */
@@ -33,9 +34,10 @@ export type StockClientSettings = {
   /** The last change that the client has seen: 0, or a high number of another cluster. */
   readonly seenZxid: number;
   /** The boards that the client tries, one after the other. */
-  readonly boards: readonly SimBoard[];
-  readonly open: (board: SimBoard, end: ClientEnd) => Stream;
-  readonly checks: ConnectionChecks;
+  readonly boards: readonly NodeName[];
+  readonly open: (board: NodeName, end: ClientEnd) => ClientConnection;
+  /** Only where the history of the tree is known. */
+  readonly checks?: ConnectionChecks;
   /** The client has a session, and can send requests. */
   readonly onConnected: () => void;
   readonly onEvent: () => void;
@@ -55,7 +57,7 @@ export class StockClient {
   #board = "";
   #xid = 0;
   #phase: "apart" | "greeting" | "connected" = "apart";
-  #stream: Stream | null = null;
+  #stream: ClientConnection | null = null;
   #end: ClientEnd | null = null;
   #frames = new FrameBuffer(frameBytesMax);
   #pending: Pending[] = [];
@@ -99,7 +101,7 @@ export class StockClient {
   /** Sends a request. It gets no answer if the connection is lost. */
   ask(asked: Asked, onAnswer: (answer: Answer) => void): void {
     this.#xid += 1;
-    if (asked.type === "sync") this.#settings.checks.syncs(this.#xid);
+    if (asked.type === "sync") this.#settings.checks?.syncs(this.#xid);
     this.#pending.push({ xid: this.#xid, asked, onAnswer });
     this.#send(encodeRequest(this.#xid, asked));
   }
@@ -141,12 +143,12 @@ export class StockClient {
     this.#phase = "greeting";
     this.#frames = new FrameBuffer(frameBytesMax);
     this.#receivedUs = queue.nowUs;
-    this.#board = board.name;
+    this.#board = board;
     this.#end = this.#createEnd();
     this.#stream = open(board, this.#end);
     // Models an operator who restarts a client from another cluster because it cannot connect.
     if (this.#attempts === foreignAttempts && this.#lastZxid === seenZxid) this.#lastZxid = 0;
-    this.#settings.checks.connects(board.name, this.#lastZxid);
+    this.#settings.checks?.connects(board, this.#lastZxid);
     this.#send(encodeConnect({ ...this.#session, timeoutMs: this.#settings.timeoutMs, lastZxid: this.#lastZxid }));
     this.#arm();
   }
@@ -182,15 +184,15 @@ export class StockClient {
   #onMessage(message: Message): void {
     const { checks, onEvent } = this.#settings;
     if (message.kind === "event") {
-      checks.event(message);
+      checks?.event(message);
       onEvent();
       return;
     }
-    checks.response(message);
+    checks?.response(message);
     this.#lastZxid = Math.max(this.#lastZxid, message.zxid);
     if (message.xid === pingXid) return;
     const pending = this.#pending.shift();
-    checks.answered(message, pending);
+    checks?.answered(message, pending);
     pending?.onAnswer(message);
   }
 

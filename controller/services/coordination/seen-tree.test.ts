@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import type { Entry } from "../../device/raft/types.ts";
-import type { PeerMessage } from "../../device/transport/protocol.ts";
-import { parseBench } from "../../hardware/bench.ts";
-import { parseExperiment } from "../experiment/experiment.ts";
-import type { RunEvent } from "../experiment/run-result.ts";
-import { Session } from "../experiment/session.ts";
+import type { Entry } from "../../../device/raft/types.ts";
+import type { PeerMessage } from "../../../device/transport/protocol.ts";
+import { parseBench } from "../../../hardware/bench.ts";
+import { parseExperiment } from "../../experiment/experiment.ts";
+import type { RunEvent } from "../../experiment/run-result.ts";
+import { Session } from "../../experiment/session.ts";
 import { SeenTree } from "./seen-tree.ts";
 
 /** A change of the tree, without its time: messages show it a little later. */

@@ -1,12 +1,17 @@
 /** Derives the tree from the messages between boards: it applies the entries in them as the boards do. */
 
-import { createMachineHost } from "../../device/machine/host.ts";
-import { createMachines } from "../../device/machine/machines.ts";
-import type { Entry } from "../../device/raft/types.ts";
-import type { PeerMessage } from "../../device/transport/protocol.ts";
-import type { SessionEvent, TreeEvent } from "../../sim/services/coordination/events.ts";
-import { TreeRecorder } from "../../sim/services/coordination/tree-recorder.ts";
-import type { TreeLostEvent } from "../experiment/run-result.ts";
+import { createMachineHost } from "../../../device/machine/host.ts";
+import { createMachines } from "../../../device/machine/machines.ts";
+import type { Entry } from "../../../device/raft/types.ts";
+import type { PeerMessage } from "../../../device/transport/protocol.ts";
+import type { SessionEvent, TreeEvent } from "../../../sim/services/coordination/events.ts";
+import { TreeRecorder } from "../../../sim/services/coordination/tree-recorder.ts";
+
+/**
+ * The controller of a real bench derives the tree from the entries in the boards' messages. It has missed the entry `index`, or
+ * has recorded as much as it may, so what this entry and later ones changed is unknown.
+ */
+export type TreeLostEvent = { readonly atUs: number; readonly kind: "treeLost"; readonly index: number };
 
 export type SeenTreeSettings = {
   readonly nowUs: () => number;

@@ -1,0 +1,37 @@
+/** The coordination service: locks, elections and queues on the tree, and ZooKeeper's port. */
+
+import { KeyClient } from "../../../sim/services/coordination/key-client.ts";
+import type { Service } from "../service.ts";
+import { SeenTree } from "./seen-tree.ts";
+import type { CoordinationEvent } from "./state.ts";
+import { type Settings, type Written, workloadKeys, workloads } from "./workloads.ts";
+
+/** The tree's part of `events.jsonl`, in characters: an hour of five busy clients. */
+const treeLengthMax = 5_000_000;
+
+export const coordination = {
+  name: "coordination",
+  protocol: "zookeeper",
+  portKeys: ({ flag }) => ({
+    linearizableReads: flag.optional().describe("Whether each read waits as after `sync`. false by default"),
+  }),
+  workloadKeys,
+  workloads,
+  promises: ["one-holder", "no-late-writes"],
+  targets: {
+    /** The board beside which the client with the lock runs or, while the lock is free, the latest one. */
+    holder: {
+      needs: "clients with a lock",
+      condition: (board) => `if the client beside ${board} has the lock`,
+      sighting: (event) =>
+        event.kind === "lock" && event.change.type === "holds"
+          ? { board: event.board, rank: event.change.token }
+          : null,
+    },
+  },
+  createClient: (workload, place) => new KeyClient(workload, workload.settings.sessionUs, place),
+  watch(nowUs, emit) {
+    const tree = new SeenTree({ nowUs, emit, lengthMax: treeLengthMax });
+    return (message) => tree.add(message);
+  },
+} as const satisfies Service<Written, Settings, CoordinationEvent>;

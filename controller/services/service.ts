@@ -1,0 +1,82 @@
+/** What the controller needs of a service: its words in experiments, and its clients. `services.ts` lists the services. */
+
+import type { ZodType } from "zod";
+import type { PeerMessage } from "../../device/transport/protocol.ts";
+import type { NodeName } from "../../hardware/model.ts";
+import type { Problems } from "../../hardware/yaml-file.ts";
+import type { ClientPlace, ServiceClient } from "../../sim/services/client.ts";
+import type { ExperimentWorkload } from "../bench.ts";
+
+/** Any event in `events.jsonl`. */
+type AnyEvent = { readonly atUs: number; readonly kind: string };
+
+/**
+ * A service. `Written` has its own keys under `workload`, `Settings` is what its clients make of them, and `Event` is
+ * what it adds to `events.jsonl`.
+ */
+export type Service<Written = object, Settings = unknown, Event extends AnyEvent = AnyEvent> = {
+  readonly name: string;
+  /** The name of its port in `board.yaml`. An experiment has the port's settings under the same key. */
+  readonly protocol: string;
+  /** The schema of those settings. */
+  portKeys(fields: Fields): Readonly<Record<string, ZodType>>;
+  /** The schema of its own keys under `workload`. No two services may have the same key. */
+  workloadKeys(fields: Fields): { readonly [Key in keyof Written]-?: ZodType<Written[Key]> };
+  /** Its workloads, by `kind`. */
+  readonly workloads: Readonly<Record<string, WorkloadKind<Written, Settings>>>;
+  /** Its promises of safety, for `expect`. */
+  readonly promises: readonly string[];
+  /** Its targets for faults, by their word. */
+  readonly targets: Readonly<Record<string, Role<Event>>>;
+  /** Creates a client of a workload that uses the port. */
+  createClient(workload: PortWorkload<Settings>, place: ClientPlace<Event>): ServiceClient;
+  /** Derives events from the messages between real boards. In the simulator, the `SimService` emits them. */
+  watch(nowUs: () => number, emit: (event: Event) => void): (message: PeerMessage) => void;
+};
+
+/** One `kind` of workload. */
+export type WorkloadKind<Written = object, Settings = unknown> = {
+  /** What its clients do, for editors. */
+  readonly summary: string;
+  /** The keys that apply besides `kind`, `clients` and `operationsPerSecond`: the service's own, and common ones. */
+  readonly keys: readonly string[];
+  /** The default of `operationsPerSecond`. */
+  readonly operationsPerSecond: number;
+  /** The promises that a run must keep unless the experiment has `expect`. */
+  readonly expect: readonly string[];
+  /** The service's targets that exist with this workload. */
+  readonly targets: readonly string[];
+  /** Completes `common`, which has the values of the common keys. Adds what does not fit together to `problems`. */
+  resolve(written: Written, common: ExperimentWorkload, problems: Problems): ExperimentWorkload<Settings>;
+  /** The service's own keys, as `resolve` reads them. */
+  format(workload: ExperimentWorkload<Settings>): Written;
+};
+
+/** A workload whose clients use a service's port. */
+export type PortWorkload<Settings = unknown> = ExperimentWorkload & { readonly settings: Settings };
+
+/** A board with a role in a service. The board of the sighting with the highest rank has the role. */
+export type Role<Event = AnyEvent> = {
+  /** Completes "The target needs ...". */
+  readonly needs: string;
+  /** The condition under which a fault hits this board, for dry runs: "if ...". */
+  condition(board: NodeName): string;
+  /** What an event shows of the role; `null` for most events. */
+  sighting(event: Event): { readonly board: NodeName; readonly rank: number } | null;
+};
+
+/** The schemas of single values. A service receives them, so that its code does not add the parser to the page. */
+export type Fields = {
+  readonly duration: ZodType<string>;
+  readonly flag: ZodType<boolean>;
+  wholeNumber(min: number, max: number): ZodType<number>;
+  oneOf<const Word extends string>(words: readonly Word[]): ZodType<Word>;
+};
+
+/** The service with the workload's `kind`; `undefined` for single operations with our own client. */
+export function serviceOf<Each extends Pick<Service, "workloads">>(
+  services: readonly Each[],
+  { kind }: { readonly kind?: string | undefined },
+): Each | undefined {
+  return kind === undefined ? undefined : services.find(({ workloads }) => Object.hasOwn(workloads, kind));
+}
