@@ -39,9 +39,6 @@ const directWriters = [
   // The user's own command keeps the terminal, and a node's output is its protocol.
   "controller/cli/client/hold.ts",
   "device/program/serve.ts",
-  // Scripts for developers.
-  "test/speed/checker.ts",
-  "controller/experiment/write-json-schemas.ts",
 ];
 
 const root = fileURLToPath(new URL("..", import.meta.url));

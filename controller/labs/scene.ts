@@ -3,8 +3,8 @@
 import { messageOf } from "../../device/errors.ts";
 import type { Json } from "../../device/json.ts";
 import { InvariantViolation, type Raft, type Rules, simpleConfiguration } from "../../device/raft/index.ts";
-import { diskOf } from "../../device/raft/testing/absent-boards.ts";
-import { Cluster } from "../../device/raft/testing/cluster.ts";
+import { diskOf } from "../../device/raft/scripted/absent-boards.ts";
+import { Cluster } from "../../device/raft/scripted/cluster.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import type { Failure, Sentence } from "./check.ts";
 import { type Learner, LearnerMistake } from "./learner.ts";

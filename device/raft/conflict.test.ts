@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
-import { diskOf, electA } from "./testing/absent-boards.ts";
-import { Cluster } from "./testing/cluster.ts";
+import { diskOf, electA } from "./scripted/absent-boards.ts";
+import { Cluster } from "./scripted/cluster.ts";
 import type { Append, Term } from "./types.ts";
 
 /** Replicates the log of leader a to follower b and returns the `prevIndex` of each append. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
-import { accepted, aLeads } from "./testing/absent-boards.ts";
-import { Cluster } from "./testing/cluster.ts";
+import { accepted, aLeads } from "./scripted/absent-boards.ts";
+import { Cluster } from "./scripted/cluster.ts";
 
 /** Creates a cluster that a leads. `others` exist but are not members. */
 function ledByA(voters: readonly string[], others: readonly string[] = [], learners: readonly string[] = []): Cluster {

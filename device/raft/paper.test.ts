@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { createRandom } from "../random.ts";
 import { simpleConfiguration } from "./configuration.ts";
-import { accepted, aLeads, diskOf, electA, onlyA } from "./testing/absent-boards.ts";
-import { Cluster } from "./testing/cluster.ts";
+import { accepted, aLeads, diskOf, electA, onlyA } from "./scripted/absent-boards.ts";
+import { Cluster } from "./scripted/cluster.ts";
 import type { RoleName } from "./types.ts";
 
 const three = ["a", "b", "c"];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
-import { Cluster } from "./testing/cluster.ts";
+import { Cluster } from "./scripted/cluster.ts";
 
 /** A cluster that has just committed a command of this size. */
 function afterCommand(bytes: number): Cluster {

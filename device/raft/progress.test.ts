@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { beginProbe, beginReplicate, createProgress, updateMatch } from "./progress.ts";
-import { accepted, aLeads } from "./testing/absent-boards.ts";
-import type { Cluster } from "./testing/cluster.ts";
+import { accepted, aLeads } from "./scripted/absent-boards.ts";
+import type { Cluster } from "./scripted/cluster.ts";
 import type { Append } from "./types.ts";
 
 const three = ["a", "b", "c"];

@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { createRandom } from "../random.ts";
 import { simpleConfiguration } from "./configuration.ts";
 import { rules } from "./rules.ts";
-import { accepted, aLeads } from "./testing/absent-boards.ts";
-import { Cluster } from "./testing/cluster.ts";
+import { accepted, aLeads } from "./scripted/absent-boards.ts";
+import { Cluster } from "./scripted/cluster.ts";
 import type { Heartbeat } from "./types.ts";
 
 const three = ["a", "b", "c"];

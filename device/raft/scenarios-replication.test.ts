@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
-import { Cluster } from "./testing/cluster.ts";
+import { Cluster } from "./scripted/cluster.ts";
 import type { Append, Entry, HardState, MemberId } from "./types.ts";
 
 const three = simpleConfiguration(["a", "b", "c"]);

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
 import type { RaftOptions } from "./options.ts";
-import { accepted, aLeads, diskOf, onlyA } from "./testing/absent-boards.ts";
-import { Cluster } from "./testing/cluster.ts";
+import { accepted, aLeads, diskOf, onlyA } from "./scripted/absent-boards.ts";
+import { Cluster } from "./scripted/cluster.ts";
 import type { Append, Configuration, SnapshotPart } from "./types.ts";
 
 const three = ["a", "b", "c"];

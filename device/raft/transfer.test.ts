@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
-import { accepted } from "./testing/absent-boards.ts";
-import { Cluster } from "./testing/cluster.ts";
+import { accepted } from "./scripted/absent-boards.ts";
+import { Cluster } from "./scripted/cluster.ts";
 
 const three = ["a", "b", "c"];
 

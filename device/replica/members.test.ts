@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { simpleConfiguration } from "../raft/index.ts";
-import { Cluster } from "../raft/testing/cluster.ts";
+import { Cluster } from "../raft/scripted/cluster.ts";
 import { answerJoin, memberRules, promoteLearners } from "./members.ts";
 
 test("given a learner, when it has caught up and not before, then the leader promotes it to a voter", () => {

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { createMachineHost } from "../machine/host.ts";
 import { createKeyValue } from "../machine/key-value.ts";
 import { simpleConfiguration } from "../raft/index.ts";
-import { Cluster } from "../raft/testing/cluster.ts";
+import { Cluster } from "../raft/scripted/cluster.ts";
 import { startBoard } from "./board.fixture.ts";
 import { defaultReplicaOptions } from "./options.ts";
 import { Quota } from "./quota.ts";

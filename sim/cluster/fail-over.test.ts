@@ -1,5 +1,5 @@
 import { describe, expect, inject, it } from "vitest";
-import { failOverScenarios, measureFailOvers } from "./fail-over.ts";
+import { failOverScenarios, measureFailOvers } from "./fail-over.fixture.ts";
 
 /** Limits for the 95th percentile of the fail-over time, in milliseconds. */
 const p95Ms: Readonly<Record<string, number>> = {

@@ -4,7 +4,7 @@
  */
 
 import { parseArgs } from "node:util";
-import { failOverScenarios, measureFailOvers } from "../../sim/cluster/fail-over.ts";
+import { failOverScenarios, measureFailOvers } from "../../sim/cluster/fail-over.fixture.ts";
 
 const { values } = parseArgs({
   options: { seeds: { type: "string", default: "300" }, only: { type: "string", default: "" } },

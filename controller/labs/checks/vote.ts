@@ -2,8 +2,8 @@
 
 import type { Json } from "../../../device/json.ts";
 import { type Rules, rules, simpleConfiguration } from "../../../device/raft/index.ts";
-import { diskOf } from "../../../device/raft/testing/absent-boards.ts";
-import { Cluster } from "../../../device/raft/testing/cluster.ts";
+import { diskOf } from "../../../device/raft/scripted/absent-boards.ts";
+import { Cluster } from "../../../device/raft/scripted/cluster.ts";
 import { count, listed, ordinal } from "../../words.ts";
 import type { Check, Failure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";

@@ -4,12 +4,12 @@
  */
 
 import { readFileSync, writeFileSync } from "node:fs";
-import { benchJsonSchema } from "../../hardware/schema.ts";
-import { experimentJsonSchema } from "./file/schema.ts";
+import { experimentJsonSchema } from "../controller/experiment/file/schema.ts";
+import { benchJsonSchema } from "../hardware/schema.ts";
 
 const schemas = [
-  { file: new URL("../../hardware/bench.schema.json", import.meta.url), text: benchJsonSchema() },
-  { file: new URL("experiment.schema.json", import.meta.url), text: experimentJsonSchema() },
+  { file: new URL("../hardware/bench.schema.json", import.meta.url), text: benchJsonSchema() },
+  { file: new URL("../controller/experiment/experiment.schema.json", import.meta.url), text: experimentJsonSchema() },
 ];
 
 if (process.argv.includes("--check")) {
