@@ -2,6 +2,8 @@
 
 import type { Call, CallOutcome } from "../device/client/client.ts";
 import type { KeyValueOperation } from "../device/client/key-value-call.ts";
+import type { ProtocolName } from "../device/gateway/protocols.ts";
+import type { Keys } from "../device/mqtt/keys.ts";
 import type { BoardStatus, BoardTime, FlightRecord } from "../device/transport/envelope.ts";
 import type { PeerMessage } from "../device/transport/protocol.ts";
 import type { Bench } from "../hardware/bench.ts";
@@ -40,6 +42,13 @@ export type ExperimentBench = {
    * controller.
    */
   readonly connectBeside?: (board: string, name: string, workload: ExperimentWorkload) => Promise<CallingClient>;
+  /**
+   * How a client reaches each board's port for a protocol, through the cables: from beside a board, or by default from
+   * the controller.
+   *
+   * @throws {BenchFailure} if the bench was opened without that protocol, or no client can be beside a board.
+   */
+  accessTo(protocol: ProtocolName, beside?: string): Promise<PortAccess>;
   /** The current status of each board. Boards that do not answer in time are missing. */
   statuses(): Promise<ReadonlyMap<string, BoardStatus>>;
   /**
@@ -77,8 +86,14 @@ export type ExperimentBench = {
 /** What the page and the control panel need of a bench that runs now. The simulator can provide it too. */
 export type ShownBench = { readonly kind: BenchKind } & Omit<
   ExperimentBench,
-  "kind" | "statuses" | "flightRecords" | "close"
+  "kind" | "accessTo" | "statuses" | "flightRecords" | "close"
 >;
+
+/** The addresses of all boards, in the order of `bench.yaml`, and the client's keys for TLS; `null`: plain TCP. */
+export type PortAccess = { readonly addresses: readonly BoardAddress[]; readonly keys: Keys | null };
+
+/** Where a client connects to reach a board's port. */
+export type BoardAddress = { readonly board: string; readonly host: string; readonly port: number };
 
 /** Receives what happens on the boards. Records and messages may be missing while a cable is cut. */
 export type BenchWatcher = {

@@ -21,6 +21,8 @@ export type Bench = {
   readonly delays?: Delays | undefined;
   /** The size beyond which the state may not grow. Missing: what the smallest board's memory allows. */
   readonly quotaMegabytes?: number | undefined;
+  /** The protocols of other systems that boards serve, by name; `null`: closed. Missing: the kind of bench decides. */
+  readonly protocols?: Readonly<Record<string, ProtocolChoice | null>> | undefined;
   readonly boards: readonly Board[];
   readonly brokers: readonly Broker[];
   readonly switches: readonly Switch[];
@@ -33,6 +35,9 @@ export type Bench = {
   /** Missing: the default for an Uno. */
   readonly panel?: Panel | undefined;
 };
+
+/** An enabled protocol, as written: the protocol itself has the defaults. */
+export type ProtocolChoice = { readonly port: number | null; readonly settings: Readonly<Record<string, unknown>> };
 
 /** The control panel: an Arduino with StandardFirmata. A part is missing if it has no pin. */
 export type Panel = {

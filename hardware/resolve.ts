@@ -9,6 +9,7 @@ import type { Bench, Board, Broker, Delays, Timing } from "./model.ts";
 import { controllerNode } from "./model.ts";
 import { resolvePanel } from "./panel.ts";
 import { outletOf, resolvePowerSources } from "./power.ts";
+import { resolveProtocols } from "./protocols.ts";
 import type { BenchFile } from "./schema.ts";
 import { unknownName } from "./suggestion.ts";
 import type { Problems } from "./yaml-file.ts";
@@ -65,7 +66,18 @@ export function resolveBench(file: BenchFile, fileName: string, problems: Proble
   const plainCables = cables.map(({ entry }) => entry);
   const parts = { boards, brokers, switches, cables: plainCables, cutters, powerSources };
   const quota = file.quotaMegabytes === undefined ? {} : { quotaMegabytes: file.quotaMegabytes };
-  const bench = { name, cluster, timing, ...resolveDelays(file), ...quota, ...parts, ...panel, controller };
+  const protocols = file.protocols === undefined ? {} : { protocols: resolveProtocols(file.protocols) };
+  const bench = {
+    name,
+    cluster,
+    timing,
+    ...resolveDelays(file),
+    ...quota,
+    ...protocols,
+    ...parts,
+    ...panel,
+    controller,
+  };
   checkConnections(bench, boardEntries, problems);
   problems.throwIfAny();
   return bench;

@@ -2,6 +2,7 @@
 
 import * as z from "zod";
 import { panelParts } from "./panel.ts";
+import { protocolsEntry } from "./protocols.ts";
 import { jsonSchemaText } from "./yaml-file.ts";
 
 const aName = "a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters)";
@@ -228,6 +229,7 @@ export const benchFile = z
     quotaMegabytes: count(1, 1_000_000, "of megabytes")
       .optional()
       .describe("The size beyond which the state may not grow; by default what the smallest board's memory allows"),
+    protocols: protocolsEntry.optional(),
     boards: z
       .union([count(1, 32, "of boards"), z.array(board).min(1).max(32)], {
         error: "a whole number of boards, 1 to 32, or a list of boards",

@@ -3,9 +3,9 @@
  * two, and a function that starts them.
  */
 
-import { type Bench, type Cable, cablesPulledByHand } from "../../hardware/bench.ts";
+import { type Bench, type Cable, cablesPulledByHand, controllerNode, type NodeName } from "../../hardware/bench.ts";
 import type { CutDirection } from "../../sim/network/network-types.ts";
-import type { Death, ExperimentBench, RealKind } from "../bench.ts";
+import { BenchFailure, type BoardAddress, type Death, type ExperimentBench, type RealKind } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { RackAccess } from "../cluster/access.ts";
 import { ClusterObserver } from "../cluster/observer.ts";
@@ -14,6 +14,7 @@ import type { CircuitState } from "../cutters/cutter.ts";
 import type { Person } from "../cutters/cutter-context.ts";
 import type { RaftSettings } from "../experiment/model.ts";
 import type { Circuits } from "./circuits.ts";
+import { type NeededProtocols, type ServedProtocol, servedProtocols } from "./protocol-ports.ts";
 import type { AtEnd } from "./start-cleanly.ts";
 
 /** The boards and brokers of a bench. A call whose effect already holds changes nothing. */
@@ -52,6 +53,8 @@ export type BenchSettings = {
   /** The folder of the bench's file, to which its relative paths refer. It contains the keys of a rack. */
   readonly folder: string;
   readonly raft: RaftSettings;
+  /** The ports that the run needs. A rack must have them already; other benches open them. Default: none. */
+  readonly protocols?: NeededProtocols;
   /** Pulls the cables whose cutter is `hand`. */
   readonly person: Person;
   /** A name that is unique among the cluster's runs. */
@@ -71,6 +74,10 @@ export type BenchParts = {
   readonly cluster: ClusterObserver;
   /** The brokers' addresses for clients beside a board; `null` if no client can be there. */
   readonly brokersBeside: ((board: string) => Promise<RackAccess["brokers"]>) | null;
+  /** The addresses of the boards' ports for a client on a board or on the controller. */
+  readonly addressesFor: (protocol: ServedProtocol, from: NodeName) => Promise<readonly BoardAddress[]>;
+  /** The keys of the controller and its clients. */
+  readonly keys: RackAccess["keys"];
   /** Observes cables that a person pulls; `null` if the bench cuts all cables itself. */
   readonly circuits: Circuits | null;
   /** The observed state of a cable; `null` if nothing shows it at the moment. */
@@ -115,6 +122,11 @@ export function createRealBench(parts: BenchParts): Omit<ExperimentBench, "close
           connectBeside: async (board, name, workload) =>
             cluster.connectCalling(name, workload, await brokersBeside(board)),
         }),
+    async accessTo(name, beside = controllerNode) {
+      const protocol = servedProtocols(bench).find((each) => each.name === name);
+      if (protocol === undefined) throw new BenchFailure(`The boards of ${bench.name} have no port for ${name}.`);
+      return { addresses: await parts.addressesFor(protocol, beside), keys: parts.keys };
+    },
     statuses: () => cluster.statuses(),
     watch: (watcher) => cluster.watch(watcher),
     flightRecords: () => cluster.flightRecords(),

@@ -95,6 +95,7 @@ export function createStandIn(
             }),
           close: () => Promise.resolve(),
         }),
+      accessTo: () => Promise.reject(new Error("A stand-in has no sockets.")),
       statuses: () => Promise.resolve(new Map(world.boards.flatMap(statusOf))),
       // As on real benches, records can be duplicated and out of order.
       flightRecords: () => Promise.resolve([...records.slice(0, 20), ...records.toReversed()]),

@@ -3,14 +3,15 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
-import { parseBench } from "../../hardware/bench.ts";
+import { zookeeper } from "../../device/gateway/zookeeper/protocol.ts";
+import { controllerNode, parseBench } from "../../hardware/bench.ts";
 import { askWord, lacksKazoo } from "./programs.fixture.ts";
 
 test.skipIf(lacksKazoo())(
   "given kazoo on three boards, when cables are cut and boards killed, then locks, writes and sessions keep their promises",
   async () => {
-    const bench = parseBench("boards: 3\ntiming: sd-card", "bench.yaml");
-    const local = await startLocalBench({ bench, folder: null, forwarders: true, firstZooKeeperPort: 22_181 });
+    const bench = parseBench("boards: 3\ntiming: sd-card\nprotocols: { zookeeper: true }", "bench.yaml");
+    const local = await startLocalBench({ bench, folder: null, forwarders: true });
     try {
       expect(await direct(local, fileURLToPath(new URL("clients/faults.py", import.meta.url)))).toEqual([
         "the node is there: True",
@@ -28,7 +29,9 @@ test.skipIf(lacksKazoo())(
 
 /** Runs a script that orders faults. Returns its other lines. */
 async function direct(local: LocalBench, script: string): Promise<readonly string[]> {
-  const addresses = local.zookeeper.map(({ address }) => address).join();
+  const addresses = (await local.addressesFor(zookeeper, controllerNode))
+    .map(({ host, port }) => `${host}:${port}`)
+    .join();
   const environment = { ...process.env, ["ZOOKEEPER"]: addresses };
   const child = spawn("/usr/bin/python3", [script], { env: environment, stdio: ["pipe", "pipe", "inherit"] });
   const lines: string[] = [];
@@ -47,9 +50,9 @@ async function direct(local: LocalBench, script: string): Promise<readonly strin
 }
 
 /** The board that says that it leads. */
-async function leaderOf({ zookeeper }: LocalBench): Promise<string> {
+async function leaderOf(local: LocalBench): Promise<string> {
   for (;;) {
-    for (const { board, address } of zookeeper)
-      if ((await askWord(address, "srvr")).includes("Mode: leader")) return board;
+    for (const { board, host, port } of await local.addressesFor(zookeeper, controllerNode))
+      if ((await askWord(`${host}:${port}`, "srvr")).includes("Mode: leader")) return board;
   }
 }

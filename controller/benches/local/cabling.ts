@@ -44,7 +44,7 @@ export class Cabling {
   }
 
   /**
-   * Opens a forwarder from a machine to a broker.
+   * Opens a forwarder from a machine to a broker, or to another port. Cuts that are in place apply to it.
    *
    * @param from a board, or the controller
    * @param to the machine on which the broker runs
@@ -55,6 +55,7 @@ export class Cabling {
   async addPath(from: NodeName, to: NodeName, brokerPort: number, port: number): Promise<number> {
     const forwarder = await Forwarder.open({ port, brokerPort: () => brokerPort });
     this.#paths.push({ from, to, forwarder });
+    this.#updateForwarders();
     return forwarder.port;
   }
 

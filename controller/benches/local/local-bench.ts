@@ -8,24 +8,22 @@ import { resolve } from "node:path";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import { startCleanly } from "../start-cleanly.ts";
 import { type CableEvent, Cabling } from "./cabling.ts";
+import { type ForwardedPorts, type ForwardedPortsSettings, placePorts } from "./forwarded-ports.ts";
 import { type ProcessMachines, startMachines } from "./machines.ts";
-import { portsFrom, reservePort } from "./ports.ts";
+import { portsFrom } from "./ports.ts";
 import type { HostLayout, MachineEvent, MachineSettings } from "./processes.ts";
 import { createRunFolder } from "./stale-benches.ts";
 import { Warden } from "./warden.ts";
 
 /** The settings of a local bench. */
-export type LocalBenchSettings = Omit<MachineSettings, "onEvent"> & {
-  /** The folder for the boards' data and logs; `null` for a temporary one. */
-  readonly folder: string | null;
-  /** Whether cables can be cut. Without forwarders, boards and clients connect to the brokers directly. */
-  readonly forwarders: boolean;
-  /** The first of the brokers' ports for the controller; `null` for random ones. */
-  readonly firstPort?: number | null;
-  /** The first of the boards' ports for ZooKeeper's clients; `null` for none. */
-  readonly firstZooKeeperPort?: number | null;
-  readonly onEvent?: (event: LocalBenchEvent) => void;
-};
+export type LocalBenchSettings = Omit<MachineSettings, "onEvent"> &
+  ForwardedPortsSettings & {
+    /** The folder for the boards' data and logs; `null` for a temporary one. */
+    readonly folder: string | null;
+    /** The first of the brokers' ports for the controller; `null` for random ones. */
+    readonly firstPort?: number | null;
+    readonly onEvent?: (event: LocalBenchEvent) => void;
+  };
 
 /** An event on the bench. */
 export type LocalBenchEvent = CableEvent | MachineEvent;
@@ -37,8 +35,8 @@ export type LocalBench = {
   readonly brokers: readonly BrokerAddress[];
   /** The same for a board and for clients beside it. */
   brokersFor(board: NodeName): readonly BrokerAddress[];
-  /** The boards' addresses for ZooKeeper's clients, each behind the board's cables. */
-  readonly zookeeper: readonly { readonly board: NodeName; readonly address: string }[];
+  /** The addresses of the boards' ports for a protocol that the bench enables, each behind the board's cables. */
+  readonly addressesFor: ForwardedPorts["addressesFor"];
   readonly machines: ProcessMachines;
   readonly cabling: Cabling;
   /** The folder of the boards' data and logs. */
@@ -67,7 +65,7 @@ export function startLocalBench(settings: LocalBenchSettings): Promise<LocalBenc
     const cabling = new Cabling(bench, onEvent);
     atEnd(() => cabling.close());
     const { portOf, addressesFor } = await placeBrokers(settings, cabling);
-    const zookeeper = await placeZooKeeperPorts(settings, cabling);
+    const ports = await placePorts(settings, cabling);
     const folder = settings.folder === null ? runFolder : resolve(settings.folder);
     const layout: HostLayout = {
       folder,
@@ -75,7 +73,7 @@ export function startLocalBench(settings: LocalBenchSettings): Promise<LocalBenc
       warden,
       endpointOf: ({ name }) => ({ host: "127.0.0.1", port: portOf(name), webSocketPort: null }),
       brokersFor: addressesFor,
-      zookeeperOf: (board) => zookeeper.find(({ name }) => name === board)?.endpoint ?? null,
+      listenAddressOf: (protocol, board) => ({ host: "127.0.0.1", port: ports.portOf(protocol, board) }),
       interfacesOf: () => noInterfaces,
       commandOn: () => [],
       setPower: async (node, on) => cabling.setPower(node, on),
@@ -86,7 +84,7 @@ export function startLocalBench(settings: LocalBenchSettings): Promise<LocalBenc
       bench,
       brokers: addressesFor(controllerNode),
       brokersFor: addressesFor,
-      zookeeper: zookeeper.map(({ name: board, address }) => ({ board, address })),
+      addressesFor: ports.addressesFor,
       machines,
       cabling,
       folder,
@@ -94,28 +92,6 @@ export function startLocalBench(settings: LocalBenchSettings): Promise<LocalBenc
       removeAtEnd,
     };
   });
-}
-
-type Endpoint = { readonly host: string; readonly port: number; readonly linearizableReads: boolean };
-
-/** Chooses the boards' ports for ZooKeeper's clients, and opens the forwarders in front of them. */
-async function placeZooKeeperPorts(
-  { bench, forwarders, firstZooKeeperPort = null }: LocalBenchSettings,
-  cabling: Cabling,
-) {
-  if (firstZooKeeperPort === null) return [];
-  const nextForwarder = portsFrom(firstZooKeeperPort);
-  const placed: { readonly name: NodeName; readonly endpoint: Endpoint; readonly address: string }[] = [];
-  for (const { name } of bench.boards) {
-    const port = forwarders ? await reservePort() : await nextForwarder();
-    const forwarder = forwarders ? await cabling.addPath(controllerNode, name, port, await nextForwarder()) : port;
-    placed.push({
-      name,
-      endpoint: { host: "127.0.0.1", port, linearizableReads: false },
-      address: `127.0.0.1:${forwarder}`,
-    });
-  }
-  return placed;
 }
 
 /** Chooses the brokers' ports, and opens the forwarders through which the controller and the boards reach them. */

@@ -5,17 +5,18 @@ import type { Keys } from "../../../device/mqtt/keys.ts";
 import type { Cable } from "../../../hardware/bench.ts";
 import type { Death, ExperimentBench } from "../../bench.ts";
 import { openBrokerCutter } from "../../cutters/broker.ts";
+import { withProtocols } from "../protocol-ports.ts";
 import { type BenchSettings, type Cables, connectCluster, createRealBench } from "../real-bench.ts";
 import { type AtEnd, startCleanly } from "../start-cleanly.ts";
 import { type LocalBench, startLocalBench } from "./local-bench.ts";
 import { noteDeath } from "./machines.ts";
 
 /** Starts boards and brokers as processes of this machine. @throws {BenchFailure} if they do not start. */
-export function openBench({ bench, raft }: BenchSettings): Promise<ExperimentBench> {
+export function openBench({ bench, raft, protocols }: BenchSettings): Promise<ExperimentBench> {
   return startCleanly(async (atEnd) => {
     const deaths: Death[] = [];
     const local = await startLocalBench({
-      bench,
+      bench: withProtocols(bench, protocols),
       raft,
       folder: null,
       forwarders: true,
@@ -29,7 +30,7 @@ export function openBench({ bench, raft }: BenchSettings): Promise<ExperimentBen
 
 /** Connects to a local bench that runs, so that experiments and the page can use it. */
 export async function connectLocalBench(
-  { bench, brokers, brokersFor, machines, cabling }: LocalBench,
+  { bench, brokers, brokersFor, addressesFor, machines, cabling }: LocalBench,
   { keys, deaths }: { readonly keys: Keys | null; readonly deaths: readonly Death[] },
   atEnd: AtEnd,
 ): Promise<Omit<ExperimentBench, "close">> {
@@ -47,5 +48,6 @@ export async function connectLocalBench(
   const brokersBeside = async (board: string) => brokersFor(board);
   const stateOf = ({ name }: Cable) => cabling.cuts.find(({ cable }) => cable === name)?.direction ?? "whole";
   const observed = { cluster, circuits: null, stateOf };
-  return createRealBench({ kind: "local", bench, machines, cables, ...observed, brokersBeside, deaths });
+  const forClients = { brokersBeside, addressesFor, keys };
+  return createRealBench({ kind: "local", bench, machines, cables, ...observed, ...forClients, deaths });
 }

@@ -7,12 +7,14 @@ import { accessSync, constants, existsSync, mkdirSync, readdirSync, writeFileSyn
 import { totalmem } from "node:os";
 import { join, resolve } from "node:path";
 import type { BoardConfiguration } from "../../../device/board/configuration/configuration.ts";
+import type { ListenAddress } from "../../../device/board/configuration/enabled-ports.ts";
 import { folderError } from "../../../device/board/disk/data-folder-error.ts";
 import { makeFolder } from "../../../device/board/disk/folder.ts";
 import { type FolderLock, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
 import { keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import type { Bench, Board, Broker, NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
+import { configurePorts, type ServedProtocol } from "../protocol-ports.ts";
 import { writeConfiguration } from "./board-files.ts";
 import { BoardProcess } from "./board-process.ts";
 import { createBrokerProcess } from "./broker-process.ts";
@@ -56,8 +58,8 @@ export type HostLayout = {
   endpointOf(broker: Broker): Endpoint;
   /** The brokers' addresses for a board. */
   brokersFor(board: NodeName): BoardConfiguration["brokers"];
-  /** Where a board accepts ZooKeeper's clients; `null`: nowhere. */
-  zookeeperOf(board: NodeName): BoardConfiguration["zookeeper"];
+  /** Where a board listens for the clients of a protocol. */
+  listenAddressOf(protocol: ServedProtocol, board: NodeName): ListenAddress;
   /** The network interfaces that a board watches; empty for all that have a cable. */
   interfacesOf(board: NodeName): readonly string[];
   /** A prefix of the command line, such as one that enters a machine's network namespace. */
@@ -206,7 +208,7 @@ function configurationOf(
     logLevel: settings.logLevel ?? "info",
     leds: [],
     console: null,
-    zookeeper: layout.zookeeperOf(name),
+    ...configurePorts(bench, (protocol) => layout.listenAddressOf(protocol, name)),
     interfaces: layout.interfacesOf(name),
   };
 }

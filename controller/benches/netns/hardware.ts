@@ -11,6 +11,7 @@ import type { Endpoint, HostLayout, MachineEvent } from "../local/processes.ts";
 import { createRunFolder } from "../local/stale-benches.ts";
 import type { ProcessChange } from "../local/supervised-process.ts";
 import type { Warden } from "../local/warden.ts";
+import { onAllInterfaces } from "../protocol-ports.ts";
 import type { BenchSettings, Machines } from "../real-bench.ts";
 import type { AtEnd } from "../start-cleanly.ts";
 import { SlowMachines } from "./delays.ts";
@@ -49,8 +50,6 @@ export type Hardware = {
 
 /** The port of every broker. Each has its own address. */
 const brokerPort = 8883;
-/** The port of every board for ZooKeeper's clients, at each of its addresses, and so behind each of its cables. */
-const zookeeperPort = 2_181;
 const keyDays = 2;
 
 /** Resolves when all processes run. The bench's delays apply from then on. @throws {BenchFailure} if they do not start */
@@ -78,7 +77,7 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
     warden,
     endpointOf: ({ node }) => endpointAt(node, plan),
     brokersFor: () => brokers,
-    zookeeperOf: () => ({ host: "0.0.0.0", port: zookeeperPort, linearizableReads: false }),
+    listenAddressOf: onAllInterfaces,
     interfacesOf: (board) => interfacesOf(board, plan),
     commandOn: (machine) => ["ip", "netns", "exec", network.namespaceOf(machine)],
     setPower: (node, on) => power.set(node, on),

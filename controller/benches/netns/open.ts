@@ -11,6 +11,7 @@ import { createHosts } from "../../cutters/hosts/command-host.ts";
 import { type CuttersSettings, openCutters } from "../../cutters/leases/cutters.ts";
 import { Circuits } from "../circuits.ts";
 import { Warden } from "../local/warden.ts";
+import { type ServedProtocol, withAllProtocols, withProtocols } from "../protocol-ports.ts";
 import { type BenchSettings, type Cables, connectCluster, createRealBench } from "../real-bench.ts";
 import { startCleanly } from "../start-cleanly.ts";
 import { switchSlowly } from "./delays.ts";
@@ -27,13 +28,14 @@ import { Relays } from "./relays.ts";
  * @throws {BenchFailure} if they do not start
  */
 export function openBench(settings: BenchSettings): Promise<ExperimentBench> {
-  const { bench, raft } = settings;
+  const { raft } = settings;
+  const bench = withProtocols(withAllProtocols(settings.bench), settings.protocols);
   const run = ownRun();
   return startCleanly(async (atEnd, leftovers) => {
     const warden = new Warden();
     atEnd(() => warden.release());
     const hardware = await startHardware({ bench, raft, run, warden }, atEnd);
-    const { folder, network, power, machines, brokers, deaths } = hardware;
+    const { folder, plan, network, power, machines, brokers, deaths } = hardware;
     const access = { brokers, keys: readKeys(join(folder, "keys"), controllerName) };
     const cluster = await connectCluster(bench, access, atEnd);
 
@@ -51,11 +53,15 @@ export function openBench(settings: BenchSettings): Promise<ExperimentBench> {
       withhold: (from, to) => cutters.withhold(from, to),
       deliver: (from, to) => cutters.deliver(from, to),
     };
-    const relays = new Relays({ brokers, warden, namespaceOf: (board) => network.namespaceOf(board) });
+    const relays = new Relays({ brokers, plan, warden, namespaceOf: (board) => network.namespaceOf(board) });
     atEnd(async () => relays.close());
-    const brokersBeside = (board: NodeName) => relays.brokersFor(board);
+    const forClients = {
+      brokersBeside: (board: NodeName) => relays.brokersFor(board),
+      addressesFor: ({ port }: ServedProtocol, from: NodeName) => relays.addressesFor(bench.boards, port, from),
+      keys: access.keys,
+    };
     const observed = { cluster, circuits, stateOf: circuits.stateOf };
-    return createRealBench({ kind: "netns", bench, machines, cables, ...observed, brokersBeside, deaths });
+    return createRealBench({ kind: "netns", bench, machines, cables, ...observed, ...forClients, deaths });
   });
 }
 

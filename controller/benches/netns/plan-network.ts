@@ -91,6 +91,15 @@ export function planNetwork(bench: Bench): NetworkPlan {
   return { machines, switches, cables, uplinks: uplinksOf(bench, switches), hasRing: hasRing(bench) };
 }
 
+/** The address at which a machine reaches a board: that of its brokers, which works over any cable, or of an interface. */
+export function addressOf({ machines }: NetworkPlan, board: NodeName, from: NodeName): string {
+  if (from === board) return "127.0.0.1";
+  const { brokerAddress = null, interfaces = [] } = machines.find(({ node }) => node === board) ?? {};
+  const routes = machines.find(({ node }) => node === from)?.routes ?? [];
+  const routed = interfaces.find(({ address }) => routes.some(({ to }) => to === address)) ?? interfaces[0];
+  return brokerAddress ?? routed?.address ?? "";
+}
+
 const controllerPortName = "controller";
 
 /** All boards, brokers' own machines, and the controller. */

@@ -18,7 +18,7 @@ export type EmulatedBoardSettings = Pick<ProcessSettings, "warden" | "onChange">
   readonly model: Model;
   /** The folder of its `machineFiles`. */
   readonly folder: string;
-  /** The ports of the brokers on it. */
+  /** The ports of the brokers and gateways on it. */
   readonly ports: readonly number[];
 };
 

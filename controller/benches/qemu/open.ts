@@ -17,6 +17,7 @@ import { UserError } from "../../shell.ts";
 import { count } from "../../words.ts";
 import { createBrokerProcess } from "../local/broker-process.ts";
 import { Cabling } from "../local/cabling.ts";
+import { type ForwardedPorts, placePorts } from "../local/forwarded-ports.ts";
 import { type BrokerAddress, placeBrokers } from "../local/local-bench.ts";
 import { LogFile } from "../local/log-file.ts";
 import { noteDeath } from "../local/machines.ts";
@@ -24,6 +25,7 @@ import { findPrograms } from "../local/programs.ts";
 import { createRunFolder } from "../local/stale-benches.ts";
 import type { ProcessChange, SupervisedProcess } from "../local/supervised-process.ts";
 import { Warden } from "../local/warden.ts";
+import { servedProtocols, withProtocols } from "../protocol-ports.ts";
 import { type BenchSettings, type Cables, connectCluster, createRealBench } from "../real-bench.ts";
 import { type AtEnd, startCleanly } from "../start-cleanly.ts";
 import { realTime, waitUntil } from "../time.ts";
@@ -51,7 +53,7 @@ export type EmulatedCard = {
 };
 
 /** The settings of a qemu bench. */
-export type QemuSettings = Pick<BenchSettings, "bench" | "raft" | "log" | "isInterrupted"> & {
+export type QemuSettings = Pick<BenchSettings, "bench" | "raft" | "protocols" | "log" | "isInterrupted"> & {
   /** Writes a card with the code of `adrift flash`, which this room may not import. */
   readonly writeCard: (card: EmulatedCard) => Promise<void>;
   /** The machine that QEMU emulates for a board. Default: `virt`. */
@@ -71,10 +73,10 @@ const keyDays = 2;
 /** Boots all boards. Resolves when their programs are ready. @throws {BenchFailure} if something is missing or does not start */
 export function openQemuBench(given: QemuSettings): Promise<QemuBench> {
   checkRequirements();
-  const settings = { ...given, bench: emulatedBench(given.bench) };
+  const settings = { ...given, bench: emulatedBench(withProtocols(given.bench, given.protocols)) };
   const { bench, log } = settings;
   return startCleanly(async (atEnd) => {
-    const { cabling, access, deaths, boardOf, brokers, writeCard } = await createParts(settings, atEnd);
+    const { cabling, ports, access, deaths, boardOf, brokers, writeCard } = await createParts(settings, atEnd);
     for (const [name, broker] of brokers) {
       if (!(await broker.start())) throw new BenchFailure(`The broker ${name} did not start.`);
     }
@@ -107,8 +109,9 @@ export function openQemuBench(given: QemuSettings): Promise<QemuBench> {
     const cluster = await connectCluster(bench, access, atEnd, realTime.nowUs);
     const stateOf = ({ name }: Cable) => cabling.cuts.find(({ cable }) => cable === name)?.direction ?? "whole";
     const observed = { cluster, circuits: null, stateOf };
+    const forClients = { brokersBeside: null, addressesFor: ports.addressesFor, keys: access.keys };
     return {
-      ...createRealBench({ kind: "qemu", bench, machines, cables, ...observed, brokersBeside: null, deaths }),
+      ...createRealBench({ kind: "qemu", bench, machines, cables, ...observed, ...forClients, deaths }),
       place: (board, moment) => cluster.place(board, moment),
       boardOf,
     };
@@ -130,6 +133,7 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
   const cabling = new Cabling(bench, () => undefined);
   atEnd(() => cabling.close());
   const { portOf, addressesFor } = await placeBrokers({ bench, forwarders: true, keys }, cabling);
+  const ports = await placePorts({ bench, forwarders: true }, cabling);
 
   const deaths: Death[] = [];
   const folderOf = (name: NodeName): string => join(folder, "machines", name);
@@ -139,7 +143,7 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
   }
   const writeCard = (board: NodeName, founds: boolean): Promise<void> =>
     settings.writeCard({
-      bench: asSeenBy(board, bench, addressesFor(board)),
+      bench: asSeenBy(board, bench, addressesFor(board), ports),
       board,
       raft,
       founds,
@@ -169,8 +173,16 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
   }
   const boards = new Map<NodeName, EmulatedBoard>();
   for (const { name } of bench.boards) {
-    const ports = bench.brokers.filter(({ node }) => node === name).map((broker) => portOf(broker.name));
-    const board = new EmulatedBoard({ ...machineOf(name), model: modelOf(name), folder: folderOf(name), ports });
+    const served = [
+      ...bench.brokers.filter(({ node }) => node === name).map((broker) => portOf(broker.name)),
+      ...servedProtocols(bench).map((protocol) => ports.portOf(protocol, name)),
+    ];
+    const board = new EmulatedBoard({
+      ...machineOf(name),
+      model: modelOf(name),
+      folder: folderOf(name),
+      ports: served,
+    });
     atEnd(() => board.powerOff());
     boards.set(name, board);
     await writeCard(name, true);
@@ -181,17 +193,20 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
     throw new BenchFailure(`There is no board ${name} on this bench.`);
   }
   const access = { brokers: addressesFor(controllerNode), keys: readKeys(keys, controllerNode) };
-  return { cabling, access, deaths, boardOf, brokers, writeCard };
+  return { cabling, ports, access, deaths, boardOf, brokers, writeCard };
 }
 
 /** The bench as a rack that one board is part of. `forwarders` lead from that board to the brokers. */
-function asSeenBy(board: NodeName, bench: Bench, forwarders: readonly BrokerAddress[]): Bench {
+function asSeenBy(board: NodeName, bench: Bench, forwarders: readonly BrokerAddress[], ports: ForwardedPorts): Bench {
   const brokers = forwarders.map(({ name, url }) => {
     const node = bench.brokers.find((broker) => broker.name === name)?.node ?? name;
     return { name, node, address: `${node === board ? "127.0.0.1" : guestNetwork.host}:${new URL(url).port}` };
   });
   const boards = bench.boards.map((each) => ({ ...each, address: guestNetwork.board, console: null }));
-  return { ...bench, boards, brokers };
+  const protocols = servedProtocols(bench).map((protocol) => {
+    return [protocol.name, { port: ports.portOf(protocol, board), settings: protocol.settings }] as const;
+  });
+  return { ...bench, boards, brokers, protocols: Object.fromEntries(protocols) };
 }
 
 /** Waits for work that takes minutes, or for Ctrl-C. Closing the bench ends the work. */

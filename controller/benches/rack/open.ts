@@ -17,6 +17,7 @@ import { startCleanly } from "../start-cleanly.ts";
 import { realTime } from "../time.ts";
 import { BrokerWatch } from "./broker-watch.ts";
 import { RackMachines } from "./machines.ts";
+import { rackAddresses, requireProtocols } from "./ports.ts";
 import { RunKeys } from "./run-keys.ts";
 import { addVoterAdvice, RunMembers } from "./run-members.ts";
 import { uncutCables } from "./uncut.ts";
@@ -24,6 +25,7 @@ import { uncutCables } from "./uncut.ts";
 /** Connects to the boards, and opens the cutters, which heals all cables. @throws {BenchFailure} with what to do */
 export function openBench(settings: Omit<BenchSettings, "raft">): Promise<ExperimentBench> {
   const { bench, folder, person, run, log } = settings;
+  requireProtocols(bench, settings.protocols);
   const access = rackAccess(bench, folder);
   return startCleanly(async (atEnd, leftovers) => {
     const cluster = await connectCluster(bench, access, atEnd, realTime.nowUs).catch((error: unknown) => {
@@ -58,6 +60,8 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
       cables: cutters,
       ...observed,
       brokersBeside: null,
+      addressesFor: async (protocol, from) => rackAddresses(bench, protocol, from),
+      keys: access.keys,
       deaths: [],
     });
     return {

@@ -3,10 +3,10 @@
 import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
 import { boardOf } from "../../../device/replica/identity.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
-import { parseBench } from "../../../hardware/bench.ts";
+import { controllerNode, parseBench } from "../../../hardware/bench.ts";
 import { askStatus } from "../../cluster/questions.ts";
 import { type LocalBench, startLocalBench } from "../local/local-bench.ts";
-import { reservePort } from "../local/ports.ts";
+import { servedProtocols, withProtocols } from "../protocol-ports.ts";
 import type { Layout } from "./choices.ts";
 import { type Contestant, type Fault, type FaultName, until } from "./contestant.ts";
 import type { LoadTarget } from "./load/load-client.ts";
@@ -37,11 +37,10 @@ brokers: [{ name: inbox-1, board: pi-1 }, { name: inbox-2, board: pi-2 }, { name
 export async function startAdrift(settings: AdriftSettings): Promise<Contestant> {
   const bench = parseBench(`name: speed\ntiming: lan\n${benches[settings.layout]}\n`, `${settings.layout}.yaml`);
   const local = await startLocalBench({
-    bench,
+    bench: withProtocols(bench, settings.protocol === "mqtt" ? {} : { [settings.protocol]: {} }),
     folder: null,
     forwarders: settings.cables,
     firstPort: null,
-    firstZooKeeperPort: settings.protocol === "zookeeper" ? await reservePort() : null,
     logLevel: "error",
   });
   let watch: StatusWatch | null = null;
@@ -56,7 +55,7 @@ export async function startAdrift(settings: AdriftSettings): Promise<Contestant>
   try {
     const boards = await StatusWatch.begin(local);
     watch = boards;
-    const target = targetOf(local, await boards.leader(), settings);
+    const target = await targetOf(local, await boards.leader(), settings);
     load = await LoadProcess.start(target, settings.historyFile);
     return {
       name: `adrift ${settings.version}, ${settings.layout}`,
@@ -76,18 +75,19 @@ export async function startAdrift(settings: AdriftSettings): Promise<Contestant>
 }
 
 /** Over ZooKeeper's protocol, clients begin with a follower, as they do at ZooKeeper. */
-function targetOf(
-  { bench, brokers, zookeeper }: LocalBench,
+async function targetOf(
+  { bench, brokers, addressesFor }: LocalBench,
   leader: string,
   { protocol, inFlightMax }: AdriftSettings,
-): LoadTarget {
-  if (protocol === "mqtt") {
+): Promise<LoadTarget> {
+  const served = servedProtocols(bench).find(({ name }) => name === protocol);
+  if (served === undefined) {
     return { kind: "adrift", cluster: bench.cluster, brokers: brokers.map(({ url }) => url), inFlightMax };
   }
-  const followersFirst = zookeeper.toSorted(
+  const followersFirst = (await addressesFor(served, controllerNode)).toSorted(
     (one, other) => Number(one.board === leader) - Number(other.board === leader),
   );
-  return { kind: "zookeeper", endpoints: followersFirst.map(({ address }) => address) };
+  return { kind: "zookeeper", endpoints: followersFirst.map(({ host, port }) => `${host}:${port}`) };
 }
 
 function pidsOf(local: LocalBench): ReadonlyMap<string, number> {

@@ -22,6 +22,11 @@ export type UpFile = {
   readonly control: string;
 };
 
+/** The whole file. Only other programs read the addresses of the boards' ports, by protocol. */
+export type WrittenUpFile = UpFile & {
+  readonly protocols: Readonly<Record<string, readonly { readonly board: string; readonly address: string }[]>>;
+};
+
 /** The path of the file for commands in this folder. */
 export function upFilePath(folder: string): string {
   return join(folder, ".adrift", "up.json");
@@ -59,7 +64,7 @@ function parseUpFile(json: string): UpFile | null {
  *
  * @throws {UserError} if another bench runs in the folder, or the file cannot be written.
  */
-export async function writeUpFile(folder: string, content: UpFile): Promise<void> {
+export async function writeUpFile(folder: string, content: WrittenUpFile): Promise<void> {
   const path = upFilePath(folder);
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });

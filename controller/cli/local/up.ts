@@ -3,7 +3,7 @@
 import { join, resolve } from "node:path";
 import { keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
-import { type Bench, parseBench } from "../../../hardware/bench.ts";
+import { type Bench, controllerNode, parseBench } from "../../../hardware/bench.ts";
 import { BenchFailure, type ExperimentBench } from "../../bench.ts";
 import { carryOutRequest } from "../../benches/local/control.ts";
 import { ControlServer, controlAddress } from "../../benches/local/control-server.ts";
@@ -11,6 +11,7 @@ import { type LocalBench, type LocalBenchEvent, startLocalBench } from "../../be
 import { connectLocalBench } from "../../benches/local/open.ts";
 import { portsFrom } from "../../benches/local/ports.ts";
 import { offerBench } from "../../benches/panel/offer.ts";
+import { servedProtocols, withAllProtocols } from "../../benches/protocol-ports.ts";
 import { commandText } from "../../command-text.ts";
 import { adrift } from "../../invocation.ts";
 import { type BenchPage, serveBenchPage } from "../../page/live/live-page.ts";
@@ -22,7 +23,7 @@ import { untilInterrupted } from "../interruption.ts";
 import { pagePort } from "../options.ts";
 import { clientWithKeys, defaultKeyName } from "./client-with-keys.ts";
 import { Ticker } from "./ticker.ts";
-import { removeUpFile, requireNoneRunning, upFilePath, writeUpFile } from "./up-file.ts";
+import { removeUpFile, requireNoneRunning, upFilePath, type WrittenUpFile, writeUpFile } from "./up-file.ts";
 
 /** The options of `adrift up`. */
 export type UpOptions = {
@@ -34,15 +35,12 @@ export type UpOptions = {
   readonly quota?: number;
 };
 
-/** ZooKeeper's own port, for the first board. */
-const zookeeperPort = 2_181;
-
 /** Runs a bench until Ctrl-C, and prints what happens on it. */
 export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> {
   const interruption = shell.noteInterruption();
   const { name, text } = findBenchHere(options.bench, shell.folder);
   const bench = {
-    ...parseBench(text, name),
+    ...withAllProtocols(parseBench(text, name)),
     ...(options.quota === undefined ? {} : { quotaMegabytes: options.quota }),
   };
   await requireNoneRunning(shell.folder);
@@ -65,7 +63,8 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
     const controlled = { bench, cabling, machines, view: () => connected?.view() ?? null };
     const server = await ControlServer.open(control, (request) => carryOutRequest(controlled, request));
     toClose.push(() => server.close());
-    await writeUpFileOf(local, shell.folder, keys);
+    const ports = await portsOf(local);
+    await writeUpFileOf(local, ports, shell.folder, keys);
     const identity = keys === null ? null : readKeys(keys, controllerName);
     const running = await connectLocalBench(local, { keys: identity, deaths: [] }, (close) => toClose.unshift(close));
     connected = running;
@@ -75,7 +74,7 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
     const offer = await offerBench(shell.folder, "local");
     offer.serve(page.panel);
     toClose.unshift(offer.close);
-    printInstructions(shell, local, { ...options, keys, pagePort: page.port });
+    printInstructions(shell, local, { ...options, keys, ports, pagePort: page.port });
     ticker.begin();
     running.watch({ status: (_, status) => status.role === "leader" && ticker.addLeader(status) });
     await untilInterrupted(interruption);
@@ -108,7 +107,7 @@ async function start(
       folder: data === undefined ? null : resolve(base, data),
       forwarders: true,
       firstPort: port,
-      firstZooKeeperPort: zookeeperPort,
+      usualPorts: true,
       keys,
       onEvent,
     });
@@ -117,7 +116,23 @@ async function start(
   }
 }
 
-async function writeUpFileOf(local: LocalBench, folder: string, keys: string | null): Promise<void> {
+/** The boards' addresses for the clients of one protocol. */
+type Ports = { readonly name: string; readonly title: string; readonly boards: WrittenUpFile["protocols"][string] };
+
+function portsOf({ bench, addressesFor }: LocalBench): Promise<readonly Ports[]> {
+  const ports = servedProtocols(bench).map(async (protocol) => {
+    const addresses = await addressesFor(protocol, controllerNode);
+    return { ...protocol, boards: addresses.map(({ board, host, port }) => ({ board, address: `${host}:${port}` })) };
+  });
+  return Promise.all(ports);
+}
+
+async function writeUpFileOf(
+  local: LocalBench,
+  ports: readonly Ports[],
+  folder: string,
+  keys: string | null,
+): Promise<void> {
   local.removeAtEnd(upFilePath(folder));
   await writeUpFile(folder, {
     format: 1,
@@ -125,17 +140,23 @@ async function writeUpFileOf(local: LocalBench, folder: string, keys: string | n
     bench: local.bench.name,
     cluster: local.bench.cluster,
     brokers: local.brokers.map(({ name, url }) => ({ name, url })),
+    protocols: Object.fromEntries(ports.map(({ name, boards }) => [name, boards])),
     keys,
     control: controlAddress(local.runFolder),
   });
 }
 
-type BenchOptions = { readonly keys: string | null; readonly data?: string; readonly pagePort: number };
+type BenchOptions = {
+  readonly keys: string | null;
+  readonly data?: string;
+  readonly ports: readonly Ports[];
+  readonly pagePort: number;
+};
 
 function printInstructions(
   { out }: Shell,
-  { bench, brokers, zookeeper }: LocalBench,
-  { keys, data, pagePort: port }: BenchOptions,
+  { bench, brokers }: LocalBench,
+  { keys, data, ports, pagePort: port }: BenchOptions,
 ): void {
   const paint = painter(out.isColoured);
   const width = Math.max(...brokers.map(({ name }) => name.length));
@@ -148,9 +169,11 @@ function printInstructions(
     "",
     ...brokers.map(({ name, url }) => `  ${name.padEnd(width)}  ${paint("cyan", url)}`),
     "",
-    "The boards also serve ZooKeeper's clients, each behind its own cable:",
-    `  ${paint("cyan", zookeeper.map(({ address }) => address).join(","))}`,
-    "",
+    ...ports.flatMap(({ title, boards }) => [
+      `The boards also serve ${title}, each behind its own cable:`,
+      `  ${paint("cyan", boards.map(({ address }) => address).join(","))}`,
+      "",
+    ]),
     `Watch it and cut its cables in a browser: ${paint("cyan", `http://127.0.0.1:${port}/`)}`,
     "",
     "In another terminal, in this folder:",

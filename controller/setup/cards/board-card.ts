@@ -8,6 +8,7 @@ import type { BoardConfiguration } from "../../../device/board/configuration/con
 import { formatBoardConfiguration } from "../../../device/board/configuration/format-configuration.ts";
 import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, type Board, isOpenedByRelays, type NodeName, relaySpeedMbpsMax } from "../../../hardware/bench.ts";
+import { configurePorts, onAllInterfaces } from "../../benches/protocol-ports.ts";
 import { rackAccess } from "../../cluster/access.ts";
 import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
@@ -88,7 +89,7 @@ function configurationOf(
     rejoinAfterDamage: false,
     keys: keyFiles(keysOnBoard, name),
     metricsPort: null,
-    zookeeper: null,
+    ...configurePorts(bench, onAllInterfaces),
     logLevel: "info",
     leds: [{ name: "ACT", shows: null }],
     console: console === null ? null : "/dev/serial0",
