@@ -134,13 +134,12 @@ describe("documents", () => {
 
   test("every test in docs/parity.md exists", () => {
     const parity = documents.find(({ path }) => path === "docs/parity.md")?.text ?? "";
-    const missing = Array.from(
-      parity.matchAll(/`([^`]+\.test\.ts)`(?: › `([^`]+)`)?/g),
-      ([, path = "", name = ""]) => ({
-        path,
-        name,
-      }),
-    ).filter(({ path, name }) => !files.some((file) => file.path === path && sourceHasName(file, name)));
+    const missing = parity.split(/^In (?=`)/m).flatMap((table) => {
+      const [, usualPath = ""] = /^`([^`]+)`/.exec(table) ?? [];
+      return Array.from(table.matchAll(/(?:`([^`]+\.test\.ts)` )?› `([^`]+)`/g))
+        .map(([, path = usualPath, name = ""]) => ({ path, name }))
+        .filter(({ path, name }) => !files.some((file) => file.path === path && sourceHasName(file, name)));
+    });
     expect(missing).toEqual([]);
   });
 

@@ -2,10 +2,10 @@
  * Settings for V8's garbage collector.
  *
  * A board allocates much and keeps little. With V8's defaults, garbage grows to several times the size of the live
- * objects. With early collections, a board under load needs about half the memory, for a few per cent of its time.
+ * objects. With early collections, a board under load needs much less memory, for a small share of its time.
  *
- * But each collection of new objects also visits every page of the heap, which takes 4 ms or more at 1 GB. With a large
- * state, frequent collections would take most of the board's time and delay its heartbeats.
+ * But each collection of new objects also visits every page of the heap, so with a large state frequent
+ * collections would take most of the board's time and delay its heartbeats.
  */
 
 import { getHeapStatistics, setFlagsFromString } from "node:v8";

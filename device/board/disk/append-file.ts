@@ -6,15 +6,7 @@
  * drive's cache). O_DSYNC covers only the bytes of the same write, so bytes that were written without it are written
  * again with the next durable write.
  *
- * Milliseconds on ext4 over a virtual disk, appending one piece after the other, 4,000 pieces of 400 bytes and 600 of
- * 100 kB:
- *
- *                          400 B p50   p99      100 kB p50   p99
- *     write, fdatasync         0.24    0.53           0.44   3.6
- *     write, fsync             0.25    0.50           0.40   2.0
- *     O_DSYNC                  0.22    0.45           0.38   2.4
- *
- * Overwriting existing bytes is faster (0.15 and 0.21), because the file's size does not change and the file system
+ * Overwriting existing bytes is faster than appending, because the file's size does not change and the file system
  * needs no journal entry. So a small write at the end of the file also writes a block of zeros, which the next writes
  * overwrite. The zeros are truncated when the file is closed; after a crash they remain (see `Disk.read`).
  */
