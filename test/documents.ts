@@ -113,8 +113,6 @@ export const realTimeCommands: ReadonlySet<string> = new Set([
 
 /** Commands that need hardware. Other tests run them with stand-ins. */
 export const hardwareCommands: ReadonlySet<string> = new Set([
-  "npx adrift flash pi-1 --drive /dev/sdb",
-  "npx adrift identify pi-3 --bench bench.yaml",
   "npx adrift doctor",
   "npx adrift doctor --try-cut",
   "npx adrift panel",

@@ -199,8 +199,9 @@ function hasSection(path: string, section: string): boolean {
   return headings.some((heading) => heading.replaceAll(/[^\p{L}\p{N} _-]/gu, "").replaceAll(" ", "-") === section);
 }
 
+/** Whether a test's title begins with this text. */
 function sourceHasName(file: File, name: string): boolean {
-  return file.text.includes(name) || file.text.includes(name.replaceAll('"', '\\"'));
+  return file.text.includes(`"${name.replaceAll('"', '\\"')}`);
 }
 
 /** The rows of a document's tables, without their heads. */
