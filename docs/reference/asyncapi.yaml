@@ -1,4 +1,4 @@
-# All MQTT topics and payloads of a cluster, from the point of view of a board. A test compares this file with the code that
+# All MQTT topics and payloads that a board sends or receives. A test compares this file with the code that
 # encodes and decodes the payloads. docs/reference/mqtt.md shows examples with mosquitto_pub and mosquitto_sub.
 asyncapi: 3.0.0
 
