@@ -45,10 +45,8 @@ describe("the documents agree with the code", () => {
     const pattern = /"([^"\n]+)",\s*(?:\(\) =>|detail\))/g;
     const checked = ["device/raft", "device/replica"].flatMap((folder) => namesIn(folder, pattern));
     expect(firstCells(onBoards, "invariant")).toEqual(checked.sort());
-    const inWorld = namesIn("sim", /(?:report\(\s*|invariant: )"([^"]+)"/g);
-    const ofClients = namesIn("sim/services/coordination", /(?:report|wrong)\(\s*"([^"]+)"/g);
-    const ofCores = namesIn("sim/hostile", /report\(\s*"([^"]+)"/g);
-    expect(firstCells(inTheWorld, "invariant")).toEqual([...new Set([...inWorld, ...ofClients, ...ofCores])].sort());
+    const simulated = namesIn("sim", /(?:(?:report|wrong)\(\s*|invariant: )"([^"]+)"/g);
+    expect(firstCells(inTheWorld, "invariant")).toEqual(simulated);
     expect(firstCells(inTheWorld, "demand")).toEqual(namesIn("sim", /demand: "([^"]+)"/g));
   });
 
@@ -139,9 +137,10 @@ function optionsOf(name: string, section: string): readonly string[] {
 
 // Schemas, sources
 
-/** All different matches of a pattern in a folder's sources without tests, sorted. */
+/** All different matches of a pattern in the sources below a folder, without tests, sorted. */
 function namesIn(path: string, pattern: RegExp): readonly string[] {
-  const sources = readdirSync(join(root, path)).filter((file) => /^[^.]+\.ts$/.test(file));
+  const all = readdirSync(join(root, path), { recursive: true, encoding: "utf8" });
+  const sources = all.filter((file) => /^[^.]+\.ts$/.test(file));
   const texts = sources.map((file) => readFileSync(join(root, path, file), "utf8"));
   return [...new Set(texts.flatMap((text) => Array.from(text.matchAll(pattern), ([, name = ""]) => name)))].sort();
 }
