@@ -4,16 +4,18 @@
 
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
 import type { Pair } from "../experiment/fault-injector.ts";
 import type { Moment } from "../experiment/file/expectations.ts";
 import type { Fault } from "../experiment/model.ts";
 import type { FailedEvent, OutageEvent, WaitedEvent } from "../experiment/run-result.ts";
-import type { CoordinationState } from "../services/coordination/state.ts";
+import type { Service } from "../services/service.ts";
+import type { AnyEvent } from "../services/findings.ts";
 
 /** A run as time spans. Times are microseconds since its start. */
 export type Chronicle = {
   readonly bench: Bench;
+  /** What ended before this time is forgotten. Always 0, except on a live bench. */
+  readonly fromUs: number;
   readonly endUs: number;
   /** The states of each board, in the order of the bench, without gaps from start to end. */
   readonly lanes: ReadonlyMap<string, readonly BoardSpan[]>;
@@ -22,10 +24,8 @@ export type Chronicle = {
   readonly leaderSpans: readonly LeaderSpan[];
   readonly catchUps: readonly CatchUp[];
   readonly boardEvents: readonly BoardEvent[];
-  /** What clients believed about their locks. */
-  readonly lockEvents: readonly LockEvent[];
-  /** The coordination service at the end, and which watches have fired. */
-  readonly coordination: CoordinationState;
+  /** The events of each service, in the order of time. */
+  readonly serviceEvents: ReadonlyMap<Service, readonly AnyEvent[]>;
   /** Cables that cutters of a real bench reported open. Empty for simulated benches, where cuts are immediate. */
   readonly seenCuts: readonly SeenCut[];
   /** Link changes of the boards' network interfaces, as reported by the boards. */

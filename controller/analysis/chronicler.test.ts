@@ -1,3 +1,4 @@
+import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
@@ -41,7 +42,7 @@ function step(
 }
 
 function chronicleOf(bench: Bench, endUs: number, ...events: readonly (RunEvent | readonly RunEvent[])[]) {
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   for (const event of events.flat()) chronicler.add(event);
   return chronicler.finish(endUs);
 }

@@ -1,15 +1,16 @@
-/** Builds the chronicle of a run from its events as they arrive, so that the events need not be stored. */
+/** Builds the chronicle of a run from its events as they arrive, so that the boards' events need not be stored. */
 
+import type { ServiceEvent } from "../services/services.ts";
 import { isEqual } from "../../device/machine/json-equal.ts";
 import { type Configuration, simpleConfiguration } from "../../device/raft/index.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import { boardOf } from "../../device/replica/identity.ts";
 import { type Bench, reachability } from "../../hardware/bench.ts";
 import { isQuorum } from "../../sim/checks/quorum.ts";
-import type { LockEvent } from "../../sim/services/coordination/applications/application.ts";
 import type { FaultKind } from "../experiment/model.ts";
 import type { OutageEvent, RunEvent, StepEvent } from "../experiment/run-result.ts";
-import { CoordinationState, withoutPast } from "../services/coordination/state.ts";
+import type { Service } from "../services/service.ts";
+import type { AnyEvent } from "../services/findings.ts";
 import { BoardTracker } from "./board-tracker.ts";
 import type {
   BoardEvent,
@@ -36,8 +37,7 @@ export class Chronicler {
   readonly #leaderSpans: Draft<LeaderSpan>[] = [];
   readonly #catchUps: CatchUp[] = [];
   readonly #boardEvents: BoardEvent[] = [];
-  #lockEvents: LockEvent[] = [];
-  readonly #coordination = new CoordinationState();
+  readonly #serviceEvents: Map<Service, AnyEvent[]>;
   readonly #seenCuts: SeenCut[] = [];
   readonly #carriers: CarrierChange[] = [];
   readonly #waits: HardwareWait[] = [];
@@ -49,12 +49,14 @@ export class Chronicler {
   #leaderSpan: Draft<LeaderSpan> | null = null;
   #configuration: Configuration;
   #configurationIndex = 0;
+  #fromUs = 0;
 
-  constructor(bench: Bench) {
+  constructor(bench: Bench, services: readonly Service[]) {
     const names = bench.boards.map((board) => board.name);
     this.#bench = bench;
     this.#boards = new Map(names.map((name) => [name, new BoardTracker(name)]));
     this.#configuration = simpleConfiguration(names);
+    this.#serviceEvents = new Map(services.map((service) => [service, []]));
     this.#manualCuts = new ManualCutDetector(bench);
   }
 
@@ -108,20 +110,13 @@ export class Chronicler {
       case "failed":
         this.#failure ??= event;
         return;
-      case "lock":
-        this.#lockEvents.push(event);
-        this.#coordination.add(event);
-        return;
-      case "tree":
-      case "treeLost":
-      case "session":
-        this.#coordination.add(event);
-        return;
       case "fault":
         // The `step` events carry the same information.
         return;
       default:
-        event satisfies never;
+        for (const [{ eventKinds }, events] of this.#serviceEvents) {
+          if (eventKinds.includes(event.kind)) events.push(event satisfies ServiceEvent);
+        }
     }
   }
 
@@ -130,6 +125,7 @@ export class Chronicler {
     if (this.#leaderSpan !== null) this.#leaderSpan.toUs = endUs;
     return {
       bench: this.#bench,
+      fromUs: this.#fromUs,
       endUs,
       lanes: new Map([...this.#boards].map(([name, board]) => [name, board.finish(endUs)])),
       faults: this.#faults,
@@ -137,8 +133,7 @@ export class Chronicler {
       leaderSpans: this.#leaderSpans,
       catchUps: this.#catchUps,
       boardEvents: this.#boardEvents,
-      lockEvents: this.#lockEvents,
-      coordination: this.#coordination,
+      serviceEvents: this.#serviceEvents,
       seenCuts: this.#seenCuts,
       carriers: this.#carriers,
       waits: this.#waits,
@@ -159,8 +154,10 @@ export class Chronicler {
     for (const moments of [this.#moments, this.#boardEvents, this.#seenCuts, this.#carriers, this.#waits]) {
       removeWhere<{ readonly atUs: number }>(moments, (moment) => moment.atUs < atUs);
     }
-    this.#lockEvents = withoutPast(this.#lockEvents, atUs);
-    this.#coordination.forgetBefore(atUs);
+    for (const [service, events] of this.#serviceEvents) {
+      this.#serviceEvents.set(service, service.withoutPast(events, atUs));
+    }
+    this.#fromUs = atUs;
   }
 
   #onBoardEvent(atUs: number, board: BoardTracker, event: ReplicaEvent): void {

@@ -1,5 +1,7 @@
 /** Concludes a run: combines its records into the judgement and the data for reports. */
 
+import { serviceOf } from "../services/service.ts";
+import type { Findings } from "../services/findings.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import { judge, type Verdict } from "../check/check.ts";
 import { type History, historyOf } from "../check/history/operations.ts";
@@ -24,6 +26,7 @@ export type ConcludedRun<Run extends RunResult = RunResult> = {
   readonly check: Verdict;
   /** The first wrong answer that a client observed, if any. */
   readonly contradiction: Contradiction | null;
+  readonly services: readonly ServiceFindings[];
   readonly judgement: Judgement;
   /** The stalls long enough for a person to notice, and the longest stall of any length. */
   readonly stalls: readonly Stall[];
@@ -32,6 +35,9 @@ export type ConcludedRun<Run extends RunResult = RunResult> = {
   readonly waits: readonly HardwareTimes[];
   readonly recoveries: readonly Recovery[];
 };
+
+/** What the service of this name has found. */
+export type ServiceFindings = Findings & { readonly name: string };
 
 /** How many heartbeats a stall must last to be reported. */
 const stallHeartbeats = 4;
@@ -45,6 +51,7 @@ export function concludeRun<Run extends RunResult>(
 ): ConcludedRun<Run> {
   const chronicle = chronicler.finish(run.durationUs);
   const history = historyOf(run.history);
+  const services = analyseServices(experiment, chronicle, history);
   const whole = judge(history);
   const first = firstContradiction(run.history, whole);
   const check = first?.verdict ?? whole;
@@ -55,6 +62,7 @@ export function concludeRun<Run extends RunResult>(
     chronicle,
     availability,
     history: check,
+    services,
     violation,
     liveness,
     deaths: run.kind === "simulated" ? [] : run.deaths,
@@ -69,6 +77,7 @@ export function concludeRun<Run extends RunResult>(
     history,
     check,
     contradiction: first?.contradiction ?? null,
+    services,
     judgement: judgeRun(evidence),
     stalls: availability.stalls(stallUs),
     longestStall: availability.longestStall(),
@@ -76,4 +85,13 @@ export function concludeRun<Run extends RunResult>(
     waits: hardwareTimes(chronicle, availability),
     recoveries: recoveriesOf(chronicle, availability),
   };
+}
+
+function analyseServices(experiment: Experiment, chronicle: Chronicle, history: History): readonly ServiceFindings[] {
+  const { fromUs, endUs, waits, serviceEvents } = chronicle;
+  const scheduleEndUs = waits.reduce((us, { atUs, commandedUs }) => us + atUs - commandedUs, experiment.durationUs);
+  return [...serviceEvents].map(([service, events]) => {
+    const workload = serviceOf([service], experiment.workload) === undefined ? null : experiment.workload;
+    return { name: service.name, ...service.analyse(events, { workload, history, fromUs, scheduleEndUs, endUs }) };
+  });
 }

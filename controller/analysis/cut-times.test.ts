@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import type { Fault } from "../experiment/model.ts";
-import { CoordinationState } from "../services/coordination/state.ts";
 import type { Chronicle } from "./chronicle.ts";
 import { cutTimes } from "./cut-times.ts";
 
@@ -17,8 +16,8 @@ function chronicle(parts: Partial<Chronicle>): Chronicle {
     leaderSpans: [],
     catchUps: [],
     boardEvents: [],
-    lockEvents: [],
-    coordination: new CoordinationState(),
+    fromUs: 0,
+    serviceEvents: new Map(),
     seenCuts: [],
     carriers: [],
     waits: [],

@@ -3,7 +3,6 @@ import { parseBench } from "../../hardware/bench.ts";
 import type { HistoryEvent } from "../check/index.ts";
 import { checkHistory, historyOf } from "../check/index.ts";
 import { type Expectation, parsePromise } from "../experiment/file/expectations.ts";
-import { CoordinationState } from "../services/coordination/state.ts";
 import { Availability } from "./availability.ts";
 import type { Chronicle, LeaderSpan, NotedMoment } from "./chronicle.ts";
 import { type Evidence, judgeRun } from "./judge.ts";
@@ -73,8 +72,8 @@ function judged({
     leaderSpans,
     catchUps: [],
     boardEvents: [],
-    lockEvents: [],
-    coordination: new CoordinationState(),
+    fromUs: 0,
+    serviceEvents: new Map(),
     seenCuts: [],
     carriers: [],
   };
@@ -86,6 +85,7 @@ function judged({
     expect: written.map(expectation),
     chronicle,
     availability,
+    services: [],
     history: checkHistory(history),
   });
 }

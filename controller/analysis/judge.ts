@@ -1,8 +1,8 @@
 /**
  * Judges a run against the experiment's expectations.
  *
- * There are three sources: the checker's verdict on the clients' history, the times of answers and leaders relative to
- * faults and heals and, for simulated benches only, broken invariants of Raft and a cluster that did not recover.
+ * There are four sources: the checker's verdict on the clients' history, the services, the times of answers and leaders
+ * relative to faults and heals and, for simulated benches only, broken invariants of Raft and a cluster that did not recover.
  *
  * The verdict is `invalid` if any expectation is not met, `unknown` if any could not be decided, and `valid` otherwise. Only
  * the history decides the promises of safety, since an invariant may break without any client observing a wrong answer. A
@@ -19,8 +19,8 @@ import type { Death } from "../bench.ts";
 import type { CheckResult, Verdict, VerdictName } from "../check/check.ts";
 import { type Expectation, expectsWrongAnswer, formatPromise, type Promised } from "../experiment/file/expectations.ts";
 import type { HardwareFailure } from "../experiment/run-result.ts";
-import { findTwoHolders, holdersOf } from "../services/coordination/holders.ts";
-import { count, seconds } from "../words.ts";
+import type { Findings, Judged } from "../services/findings.ts";
+import { seconds } from "../words.ts";
 import type { Availability } from "./availability.ts";
 import type { Chronicle, NotedMoment } from "./chronicle.ts";
 import { excusedUs } from "./hardware-times.ts";
@@ -32,6 +32,7 @@ export type Evidence = {
   readonly availability: Availability;
   /** The checker's verdict on the history. */
   readonly history: Verdict;
+  readonly services: readonly Pick<Findings, "promises">[];
   /** For simulated runs: the first broken invariant, and the liveness demand that was not met at the end. */
   readonly violation: Violation | null;
   readonly liveness: LivenessFailure | null;
@@ -41,14 +42,11 @@ export type Evidence = {
   readonly interrupted: boolean;
 };
 
-/** The result for a promise. */
-export type PromiseOutcome = "kept" | "broken" | "undecided";
-
 /** An expectation and its result. */
 export type JudgedExpectation = {
   /** As in the experiment's file: `available within 3s of heal`, `fails: linearizable`. */
   readonly expects: string;
-  readonly outcome: PromiseOutcome;
+  readonly outcome: Judged["outcome"];
   /** Whether the outcome is the expected one; `null` if undecided. */
   readonly met: boolean | null;
   /** Whole sentences, for people. */
@@ -56,13 +54,13 @@ export type JudgedExpectation = {
 };
 
 /** A failure that is independent of the expectations. */
-export type Finding = { readonly by: string; readonly detail: string; readonly atUs: number | null };
+export type RunFailure = { readonly by: string; readonly detail: string; readonly atUs: number | null };
 
 /** The verdict on a run, and its reasons. */
 export type Judgement = {
   readonly verdict: VerdictName;
   readonly expectations: readonly JudgedExpectation[];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly RunFailure[];
   /** Only if a device ended the run: the verdict is then `unknown` at best. */
   readonly hardwareFailure?: HardwareFailure;
 };
@@ -70,7 +68,7 @@ export type Judgement = {
 /** Judges a run. */
 export function judgeRun(evidence: Evidence): Judgement {
   const expectations = evidence.expect.map((expectation) => judgeExpectation(expectation, evidence));
-  const findings = findingsOf(evidence);
+  const findings = failuresOf(evidence);
   const isWrong = expectations.some(({ met }) => met === false) || findings.length > 0;
   const { failure } = evidence.chronicle;
   const isOpen = expectations.some(({ met }) => met === null) || evidence.interrupted || failure !== null;
@@ -92,33 +90,21 @@ function judgeExpectation({ promise, outcome: expected }: Expectation, evidence:
   };
 }
 
-type Judged = { readonly outcome: PromiseOutcome; readonly detail: string };
-
 function judgePromise(promise: Promised, evidence: Evidence): Judged {
+  const [byService] = evidence.services.flatMap(({ promises }) => promises[promise.kind] ?? []);
+  if (byService !== undefined) return byService;
   switch (promise.kind) {
     case "linearizable":
     case "exactly-once":
     case "no-late-writes":
       return judgeSafety(promise.kind, evidence);
-    case "one-holder":
-      return judgeHolders(evidence.chronicle);
     case "available":
       return judgeMoments(promise, evidence, availabilityAfter);
     case "leader":
       return judgeMoments(promise, evidence, leadershipAfter);
     default:
-      return promise satisfies never;
+      throw new RangeError(`No service has judged the promise "${promise.kind}".`);
   }
-}
-
-function judgeHolders({ lockEvents, endUs }: Chronicle): Judged {
-  const spans = holdersOf(lockEvents, endUs);
-  if (spans.length === 0) return { outcome: "undecided", detail: "Not decided: no client had a lock." };
-  const two = findTwoHolders(spans);
-  if (two !== null) return { outcome: "broken", detail: two };
-  const tokens = new Set(spans.map(({ token }) => token)).size;
-  const detail = `${count(tokens, "holder")} one after the other; no client relied on the lock after the next one had it.`;
-  return { outcome: "kept", detail };
 }
 
 function judgeSafety(kind: CheckResult["name"], { history, violation, expect }: Evidence): Judged {
@@ -275,9 +261,9 @@ function followedAt(firstUs: number | null, moment: NotedMoment, withinUs: numbe
   return (chronicle.failure?.commandedUs ?? chronicle.endUs) < deadlineUs ? "undecided" : "late";
 }
 
-function findingsOf({ expect, violation, liveness, deaths }: Evidence): readonly Finding[] {
+function failuresOf({ expect, violation, liveness, deaths }: Evidence): readonly RunFailure[] {
   const mayNotRecover = expect.some(({ promise, outcome }) => outcome === "broken" && "withinUs" in promise);
-  const findings: Finding[] = [];
+  const findings: RunFailure[] = [];
   if (violation !== null && !expectsWrongAnswer(expect)) {
     const { invariant, board, detail, atUs } = violation;
     findings.push({ by: invariant, detail: `${board}: ${detail}`, atUs });

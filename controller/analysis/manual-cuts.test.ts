@@ -1,3 +1,4 @@
+import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import type { Fault } from "../experiment/model.ts";
@@ -18,7 +19,7 @@ function step(atUs: number, kind: "begin" | "end", fault: Fault, targets: readon
 }
 
 function chronicleOf(...events: readonly RunEvent[]) {
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   for (const event of events) chronicler.add(event);
   const { faults, moments } = chronicler.finish(60 * second);
   const spans = faults.map(({ fault, targets, fromUs, toUs }) => [fault.kind, targets[0], fromUs, toUs]);

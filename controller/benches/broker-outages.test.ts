@@ -1,3 +1,4 @@
+import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
@@ -37,7 +38,7 @@ async function runWithOutage(fromUs: number | null, forUs = Number.POSITIVE_INFI
   const rack = { ...standIn, brokerOutages: () => outages };
   const settings = { seed: 1, time, isInterrupted: () => false, openJournal };
   const { run, events } = await passUntilSettled(runInRealTime(experiment, rack, settings));
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   for (const event of events) chronicler.add(event);
   return concludeRun(experiment, bench, run, chronicler);
 }

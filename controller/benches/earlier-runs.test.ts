@@ -1,3 +1,4 @@
+import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../device/json.ts";
 import { simpleConfiguration } from "../../device/raft/index.ts";
@@ -33,7 +34,7 @@ async function runAfter(happenings: readonly Json[], isOverwritten = false) {
   ];
   const settings = { seed: 1, time, isInterrupted: () => false, openJournal };
   const { run, events } = await passUntilSettled(runInRealTime(experiment, { ...standIn, flightRecords }, settings));
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   for (const event of events) chronicler.add(event);
   const { judgement, chronicle } = concludeRun(experiment, bench, run, chronicler);
   return {

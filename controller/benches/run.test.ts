@@ -1,3 +1,6 @@
+import { coordination } from "../services/coordination/service.ts";
+import { type CoordinationEvent, stateAfter } from "../services/coordination/state.ts";
+import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
@@ -31,7 +34,7 @@ async function run(text: string, around: Around = {}) {
   return { ...outcome, standIn, concluded: conclude(outcome) };
 
   function conclude({ run: result, events }: RealOutcome) {
-    const chronicler = new Chronicler(bench);
+    const chronicler = new Chronicler(bench, services);
     for (const event of events) chronicler.add(event);
     return concludeRun(experiment, bench, result, chronicler);
   }
@@ -52,9 +55,10 @@ workload: { kind: lock, clients: 3, session: 1s }
 faults: [{ fault: pause, target: holder, at: 3s, for: 4s }]
 `);
     expect(concluded.judgement.expectations.filter(({ met }) => met !== true)).toEqual([]);
-    const changes = concluded.chronicle.lockEvents.map(({ change }) => change.type);
+    const events = concluded.chronicle.serviceEvents.get(coordination) as readonly CoordinationEvent[];
+    const changes = events.flatMap((event) => (event.kind === "lock" ? [event.change.type] : []));
     expect(changes).toEqual(expect.arrayContaining(["sleeps", "loses", "refused"]));
-    const { nodes, sessions, fired, lost } = concluded.chronicle.coordination;
+    const { nodes, sessions, fired, lost } = stateAfter(events);
     expect([...nodes.keys()]).toEqual(expect.arrayContaining(["/locks", "/locks/till"]));
     expect([...sessions.values()].map(({ end }) => end?.type)).toContain("expired");
     expect(fired.filter(({ firedUs }) => firedUs !== null).length).toBeGreaterThan(2);

@@ -1,3 +1,4 @@
+import { services } from "../services/services.ts";
 import { describe, expect, inject, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
@@ -71,7 +72,7 @@ async function run(faults: string, expects: string, { takes = {}, timesOut, reco
   const outcome = await passUntilSettled(
     runInRealTime(experiment, rack, { seed: 1, time, isInterrupted: () => false }),
   );
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   for (const event of outcome.events) chronicler.add(event);
   const { judgement, waits, chronicle } = concludeRun(experiment, bench, outcome.run, chronicler);
   const waited = waits.map(

@@ -1,5 +1,6 @@
 /** The results of a run on any kind of bench: its events, history and figures. */
 
+import type { ServiceEvent } from "../services/services.ts";
 import type { Happening } from "../../device/board/telemetry/happening.ts";
 import type { LivenessFailure } from "../../sim/checks/liveness.ts";
 import type { Situation } from "../../sim/checks/situations.ts";
@@ -9,7 +10,6 @@ import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
 import type { NetworkCounters } from "../../sim/network/network-types.ts";
 import type { Death, RealKind } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
-import type { TreeLostEvent } from "../services/coordination/seen-tree.ts";
 import type { Pair } from "./fault-injector.ts";
 import type { Fault, FaultKind } from "./model.ts";
 import type { Step } from "./schedule.ts";
@@ -28,7 +28,7 @@ export type RunEvent =
   | LinkEvent
   | AskedEvent
   | HardwareEvent
-  | TreeLostEvent
+  | ServiceEvent
   /** A process of a real board or broker ended unexpectedly. */
   | ({ readonly kind: "died" } & Death)
   /** An event that a real board recorded about its process, its connections or its network interfaces. */

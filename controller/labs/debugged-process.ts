@@ -5,7 +5,7 @@ import { open, Session, waitForDebugger } from "node:inspector";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
-import { checks } from "./checks.ts";
+import { allChecks } from "./checks.ts";
 import type { DebuggedCase } from "./debugged-run.ts";
 import { type Learner, loadLearner } from "./learner.ts";
 import { type Position, positionOf, scriptName } from "./places.ts";
@@ -21,7 +21,7 @@ process.once("message", ({ bundle, folder, failure, places }: DebuggedCase) => {
   open(undefined, "127.0.0.1");
   process.send?.("ready");
   waitForDebugger();
-  const { repeat, runAgain = repeat } = checks[failure.check];
+  const { repeat, runAgain = repeat } = allChecks[failure.check];
   try {
     runAgain(learner, failure.again);
   } finally {

@@ -1,3 +1,4 @@
+import { allChecks } from "./checks.ts";
 import { expect, test } from "vitest";
 import { grade, trySeeds } from "./grade.ts";
 
@@ -7,7 +8,7 @@ test.each([
   ['throw "oops";', "The file cannot be loaded: oops"],
   ['exports.leaseUntil = () => { throw "oops"; };', 'The program throws "oops"'],
 ])("given %s, which throws no error, then it is the learner's mistake, not a fault of Adrift", (code, problem) => {
-  expect(grade({ code, map }, ["lease-ends"], null)).toEqual({
+  expect(grade(allChecks, { code, map }, ["lease-ends"], null)).toEqual({
     problem: expect.stringContaining(problem),
     place: null,
   });
@@ -20,7 +21,7 @@ test("given threads with more orders of steps than are tried, then the result do
     yield store("counter", yield add(yield load("counter"), 1));
     yield unlock();
   };`;
-  expect(grade({ code, map }, ["all-orders"], null)).toMatchObject({
+  expect(grade(allChecks, { code, map }, ["all-orders"], null)).toMatchObject({
     failure: null,
     results: [{ summary: expect.stringMatching(/^right in [\d,]+ orders/) }],
   });
@@ -32,8 +33,8 @@ test("given code that fails only in a larger random case, then its mistake is re
     return startedAt + (electionTimeout * (1 - drift)) / (1 + drift);
   };`;
   const bundle = { code, map };
-  expect(grade(bundle, ["lease-ends"], null)).toMatchObject({ failure: null });
-  expect(trySeeds(bundle, ["lease-ends"], 1, (seeds) => seeds < 10)).toEqual({
+  expect(grade(allChecks, bundle, ["lease-ends"], null)).toMatchObject({ failure: null });
+  expect(trySeeds(allChecks, bundle, ["lease-ends"], 1, (seeds) => seeds < 10)).toEqual({
     problem: expect.stringContaining("`leaseUntil` returned soon"),
     place: null,
   });
@@ -48,13 +49,13 @@ test.each([
     write(value, then) { ${variable} = value; then(); },
     read: (then) => then(${variable} ?? null),
   });`;
-  expect(grade({ code, map }, ["majority"], null)).toMatchObject({
+  expect(grade(allChecks, { code, map }, ["majority"], null)).toMatchObject({
     failure: { problem: expect.stringMatching(/old value|shared is not defined/) },
   });
 });
 
 test("given a clock without its functions, then it is the learner's mistake, not a fault of Adrift", () => {
-  expect(grade({ code: "exports.lamport = () => ({});", map }, ["lamport"], null)).toEqual({
+  expect(grade(allChecks, { code: "exports.lamport = () => ({});", map }, ["lamport"], null)).toEqual({
     problem: 'The function "tick" is missing in what "lamport" returns.',
     place: null,
   });

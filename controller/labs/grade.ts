@@ -1,8 +1,8 @@
 /** Runs the checks of a lab, up to the first that fails. */
 
 import type { Json } from "../../device/json.ts";
-import type { Failure, Outcome } from "./check.ts";
-import { type CheckName, checks } from "./checks.ts";
+import type { Check, Failure, Outcome } from "./check.ts";
+import type { CheckName } from "./checks.ts";
 import { type Bundle, type Learner, LearnerMistake, loadLearner, type Mistake } from "./learner.ts";
 import { createPlaceFinder, placeOfError } from "./places.ts";
 import { beat } from "./pulse.ts";
@@ -33,9 +33,12 @@ export type LabFailure = Failure & {
 /** A failure of an earlier version of the code. */
 export type EarlierFailure = { readonly check: CheckName; readonly again: Json };
 
+/** The checks that a judge has. */
+export type Checks = { readonly [Name in CheckName]?: Check };
+
 /** Grades code. Replays `earlier` first: if it still fails, as is likely, its check can skip the search. */
-export function grade(bundle: Bundle, names: readonly CheckName[], earlier: EarlierFailure | null): Grade | Mistake {
-  return withLearner(bundle, (learner) => runChecks(learner, names, earlier));
+export function grade(checks: Checks, bundle: Bundle, names: readonly CheckName[], earlier: EarlierFailure | null): Grade | Mistake {
+  return withLearner(bundle, (learner) => runChecks(checks, learner, names, earlier));
 }
 
 /** Loads code and runs it. Returns the learner's mistake if there is one. */
@@ -59,24 +62,24 @@ function problemOf(error: unknown): string {
   return `The program throws "${String(error)}", which is not an error. Throw \`new Error("…")\`: then you also see the line.`;
 }
 
-function runChecks(learner: Learner, names: readonly CheckName[], earlier: EarlierFailure | null): Grade {
+function runChecks(checks: Checks, learner: Learner, names: readonly CheckName[], earlier: EarlierFailure | null): Grade {
   const repeated =
-    earlier && names.includes(earlier.check) ? checks[earlier.check].repeat(learner, earlier.again) : null;
+    earlier && names.includes(earlier.check) ? checkOf(checks, earlier.check).repeat(learner, earlier.again) : null;
   const results: CheckResult[] = [];
   for (const check of names) {
     const { failure, ...found }: Outcome =
       repeated !== null && check === earlier?.check
         ? { summary: repeated.found, failure: repeated }
-        : checks[check].search(learner);
+        : checkOf(checks, check).search(learner);
     results.push({ check, isPassed: failure === null, ...found });
-    if (failure !== null) return { results, failure: labFailureOf(learner, check, failure) };
+    if (failure !== null) return { results, failure: labFailureOf(checks, learner, check, failure) };
   }
   return { results, failure: null };
 }
 
 /** The console output so far is from all runs of the search, so the failing case runs once more by itself. */
-function labFailureOf(learner: Learner, check: CheckName, failure: Failure): LabFailure {
-  const { repeat, runAgain = repeat } = checks[check];
+function labFailureOf(checks: Checks, learner: Learner, check: CheckName, failure: Failure): LabFailure {
+  const { repeat, runAgain = repeat } = checkOf(checks, check);
   if (learner.prints.length > 0) {
     learner.prints.length = 0;
     runAgain(learner, failure.again);
@@ -89,6 +92,7 @@ export type Trials = { readonly seeds: number; readonly failure: LabFailure | nu
 
 /** Tries the larger random cases of all checks, while `shouldContinue` returns true. */
 export function trySeeds(
+  checks: Checks,
   bundle: Bundle,
   names: readonly CheckName[],
   fromSeed: number,
@@ -99,11 +103,17 @@ export function trySeeds(
     while (shouldContinue(seeds)) {
       for (const check of names) {
         beat();
-        const failure = checks[check].trySeed?.(learner, fromSeed + seeds) ?? null;
-        if (failure !== null) return { seeds: seeds + 1, failure: labFailureOf(learner, check, failure) };
+        const failure = checkOf(checks, check).trySeed?.(learner, fromSeed + seeds) ?? null;
+        if (failure !== null) return { seeds: seeds + 1, failure: labFailureOf(checks, learner, check, failure) };
       }
       seeds += 1;
     }
     return { seeds, failure: null };
   });
+}
+
+function checkOf(checks: Checks, name: CheckName): Check {
+  const check = checks[name];
+  if (check === undefined) throw new RangeError(`The check "${name}" runs only in a terminal.`);
+  return check;
 }

@@ -1,5 +1,6 @@
 /** The process that runs learners' code: it can be ended at any time. */
 
+import { allChecks } from "./checks.ts";
 import { Worker } from "node:worker_threads";
 import { answerTo } from "./answer.ts";
 import type { Job, JudgeMessage } from "./jobs.ts";
@@ -17,7 +18,7 @@ process.on("disconnect", () => process.exit());
 // Ignore rejections in the learner's code: a handler that returns a promise is reported as a mistake.
 process.on("unhandledRejection", () => undefined);
 process.on("message", (job: Job) => {
-  const answer = answerTo(job);
+  const answer = answerTo(job, allChecks);
   Atomics.store(pulse, 0, 0);
   send(answer);
 });

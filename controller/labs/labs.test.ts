@@ -1,5 +1,6 @@
 /** Tests every lab with right answers and with common mistakes, as mutants test Raft. The quick tests try only the model answer. */
 
+import { allChecks } from "./checks.ts";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, test } from "vitest";
@@ -47,7 +48,7 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
       const answer = await bundled(lab, file);
       const tried = checks.filter((check) => isThorough || isQuick(check));
       expect(gradeOf(tried, answer).failure).toBeNull();
-      expect(withoutMistake(trySeeds(answer, checks, 1, (seeds) => seeds < seedsOfAnswer)).failure).toBeNull();
+      expect(withoutMistake(trySeeds(allChecks, answer, checks, 1, (seeds) => seeds < seedsOfAnswer)).failure).toBeNull();
     },
   );
 
@@ -63,7 +64,7 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
       const began = process.cpuUsage();
       const failure: LabFailure | null =
         (needsLargerCase ? null : gradeOf(checks, code).failure) ??
-        withoutMistake(trySeeds(code, checks, 1, (seeds) => seeds < 1_000)).failure;
+        withoutMistake(trySeeds(allChecks, code, checks, 1, (seeds) => seeds < 1_000)).failure;
       const { user, system } = process.cpuUsage(began);
       expect(failure?.check).toBe(check);
       expect(failure && hintsFor(lab, failure, source)[0]?.name, failure?.problem).toBe(hint);
@@ -104,7 +105,7 @@ async function bundled(lab: Lab, file: string): Promise<Bundle> {
 }
 
 function gradeOf(checks: readonly CheckName[], code: Bundle): Grade {
-  return withoutMistake(grade(code, checks, null));
+  return withoutMistake(grade(allChecks, code, checks, null));
 }
 
 function withoutMistake<Result extends object>(result: Result | Mistake): Result {

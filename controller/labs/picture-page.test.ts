@@ -1,3 +1,4 @@
+import { allChecks } from "./checks.ts";
 import { expect, test } from "vitest";
 import { grade } from "./grade.ts";
 import { readLabs } from "./lab-folders.ts";
@@ -6,7 +7,7 @@ import { picturePage } from "./picture-page.ts";
 test("given code that delivers markup, then the picture's page shows it as text", () => {
   const code = `exports.default = (node, deliver) => ({ broadcast() { deliver("<img src=x>"); } });`;
   const bundle = { code, map: '{"version":3,"sources":["tell.ts"],"names":[],"mappings":"AAAA"}' };
-  const result = grade(bundle, ["best-effort"], null);
+  const result = grade(allChecks, bundle, ["best-effort"], null);
   const lab = readLabs().find(({ number }) => number === 14);
   if (lab === undefined || "problem" in result || result.failure === null) return expect.unreachable();
   const page = picturePage(lab, result.failure, () => "deliver(…)");

@@ -6,8 +6,8 @@ import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { JudgedExpectation } from "../analysis/judge.ts";
 import type { RunRecord, SimulatedRun } from "../experiment/run-result.ts";
 import { adrift, asCalled } from "../invocation.ts";
-import { holdersSection } from "../services/coordination/holders-section.ts";
-import { coordinationSection } from "../services/coordination/sessions-section.ts";
+import { sectionHtml } from "./section-html.ts";
+import type { Block, Column } from "../services/findings.ts";
 import { count, grouped, seconds } from "../words.ts";
 import { caveats } from "./caveats.ts";
 import { contradictionSection } from "./contradiction.ts";
@@ -46,8 +46,7 @@ ${contradictionSection(run)}
 ${trusted(framePlace)}
 <section class="still"><h2>Timeline</h2><div class="scrolled">${timelineSvg(run)}</div>${timelineLegend()}</section>
 ${cuts(run)}${hardware(run)}
-${holdersSection(run.chronicle)}
-${coordinationSection(run.chronicle)}
+${run.services.flatMap(({ sections }) => sections).map(sectionHtml)}
 <div class="columns">
 <section class="wide"><h2>What happened</h2>${story(run)}</section>
 <div>
@@ -154,25 +153,18 @@ function networkFigures({ network }: SimulatedRun): readonly Row[] {
 }
 
 function cuts({ cuts }: ConcludedRun): Markup | null {
-  return cuts.length === 0 ? null : markup`<section><h2>Cuts</h2>${table(cutTable(cuts))}</section>`;
+  return cuts.length === 0 ? null : sectionHtml({ title: "Cuts", blocks: [table(cutTable(cuts))] });
 }
 
 function hardware({ waits }: ConcludedRun): Markup | null {
   if (waits.length === 0) return null;
-  return markup`<section><h2>The hardware's time and Raft's</h2><p>${hardwareSentence(waits)}</p>${table(hardwareTable(waits))}</section>`;
+  const blocks: readonly Block[] = [{ kind: "text", text: hardwareSentence(waits) }, table(hardwareTable(waits))];
+  return sectionHtml({ title: "The hardware's time and Raft's", blocks });
 }
 
-function table({ headings, rows }: Table): Markup {
-  const head = headings.map((heading, at) =>
-    at === 0 ? markup`<th>what</th>` : markup`<th class="number">${heading}</th>`,
-  );
-  const body = rows.map((row) => {
-    const cells = row.map((cell, at) =>
-      at === 0 ? markup`<td>${cell}</td>` : markup`<td class="number">${cell}</td>`,
-    );
-    return markup`<tr>${cells}</tr>`;
-  });
-  return markup`<div class="scrolled"><table><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table></div>`;
+function table({ headings, rows }: Table): Block {
+  const columns = headings.map((heading, at): Column => (at === 0 ? { heading: "what" } : { heading, style: "number" }));
+  return { kind: "table", columns, rows };
 }
 
 function again(record: RunRecord, folder: string): Markup {

@@ -3,7 +3,7 @@
 import type { BoardSpan, Chronicle } from "../analysis/chronicle.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { Operation } from "../check/history/operations.ts";
-import { holdersOf } from "../services/coordination/holders.ts";
+import type { LaneSpan } from "../services/findings.ts";
 import { faultLabel } from "./fault-words.ts";
 import type { Colour, Paint } from "./paint.ts";
 
@@ -37,12 +37,13 @@ const precedence: readonly MarkName[] = [
 const answerSigns = " ▁▂▃▄▅▆▇█";
 
 /** The parts of a run that are drawn. */
-export type Drawn = Pick<ConcludedRun, "chronicle" | "history" | "contradiction">;
+export type Drawn = Pick<ConcludedRun, "chronicle" | "history" | "contradiction" | "services">;
 
 /** Draws the lanes in at most `columns` columns. */
 export function drawLanes(run: Drawn, columns: number, paint: Paint): readonly string[] {
   const { chronicle, contradiction } = run;
-  const names = [...chronicle.lanes.keys()];
+  const serviceLanes = run.services.flatMap(({ lanes }) => lanes);
+  const names = [...chronicle.lanes.keys(), ...serviceLanes.map(({ name }) => name)];
   const labelWidth = Math.max("answers".length, ...names.map((name) => name.length)) + 2;
   const cells = Math.max(20, Math.min(columns - labelWidth - 1, cellsMax));
   const cellUs = Math.max(1, Math.ceil(chronicle.endUs / cells));
@@ -62,7 +63,7 @@ export function drawLanes(run: Drawn, columns: number, paint: Paint): readonly s
   return [
     ...faultRows(chronicle, cells, cellUs).map((row) => line("", paint("red", row))),
     ...lanes,
-    ...holderRow(chronicle, cells, cellUs).map((row) => line("lock", paint("cyan", row))),
+    ...serviceLanes.map(({ name, spans }) => line(name, paint("cyan", serviceRow(spans, cells, cellUs)))),
     line("answers", paint("cyan", answersOf(run.history.operations, cells, cellUs))),
     line("", paint("dim", axisOf(cells, cellUs))),
     ...legendRows(legend, cells, paint).map((row) => line("", row)),
@@ -151,17 +152,15 @@ function answersOf(operations: readonly Operation[], cells: number, cellUs: numb
   return counts.map((count) => answerSigns[Math.ceil((count / most) * (answerSigns.length - 1))] ?? " ").join("");
 }
 
-/** The row of lock holders, each drawn from when it gets the lock. Omitted if the run has no lock. */
-function holderRow({ lockEvents, endUs }: Chronicle, cells: number, cellUs: number): readonly string[] {
-  const spans = holdersOf(lockEvents, endUs);
-  if (spans.length === 0) return [];
+/** The lane of a service: each span begins with its label. */
+function serviceRow(spans: readonly LaneSpan[], cells: number, cellUs: number): string {
   const row = new Array<string>(cells).fill(" ");
-  for (const { client, fromUs, toUs } of spans) {
+  for (const { label, fromUs, toUs } of spans) {
     const start = Math.floor(fromUs / cellUs);
     const width = Math.max(1, Math.min(Math.ceil(toUs / cellUs), cells) - start);
-    row.splice(start, width, ...client.padEnd(width, "─").slice(0, width));
+    row.splice(start, width, ...label.padEnd(width, "─").slice(0, width));
   }
-  return [row.join("")];
+  return row.join("");
 }
 
 /** The faults above the lanes: a labelled bracket over the time in which each is active. */

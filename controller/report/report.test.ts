@@ -1,3 +1,4 @@
+import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { lawful } from "../../sim/laws.ts";
@@ -26,7 +27,7 @@ function concluded(
   more: Pick<SimulationSettings, "laws" | "showsDamage"> = {},
 ): ConcludedRun {
   const experiment = parseExperiment(text, "tried.yaml");
-  const chronicler = new Chronicler(parseBench(bench, "bench.yaml"));
+  const chronicler = new Chronicler(parseBench(bench, "bench.yaml"), services);
   const parsed = parseBench(bench, "bench.yaml");
   const run = simulate(experiment, parsed, { seed: 1, onEvent: (event) => chronicler.add(event), ...more });
   return concludeRun(experiment, parsed, run, chronicler);

@@ -8,8 +8,7 @@ import { type Chronicle, type FaultSpan, openedCables } from "../analysis/chroni
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { Verdict } from "../check/check.ts";
 import type { Contradiction } from "../check/linearizability/contradiction.ts";
-import { holdersOf } from "../services/coordination/holders.ts";
-import { lockStoryOf } from "../services/coordination/lock-story.ts";
+import type { LaneSpan } from "../services/findings.ts";
 import type { StoryLine } from "../story-line.ts";
 import { capitalized, count, listed, seconds } from "../words.ts";
 import { boardStoryOf } from "./board-story.ts";
@@ -18,15 +17,15 @@ import { hardwareStoryOf } from "./hardware-story.ts";
 
 /** The whole story, in the order of time. */
 export function storyOf(concluded: ConcludedRun): readonly StoryLine[] {
-  const { chronicle, stalls, run, contradiction, check } = concluded;
+  const { chronicle, stalls, run, contradiction, check, services } = concluded;
+  const roles = services.flatMap(({ lanes }) => lanes).flatMap(({ spans }) => spans);
   const elections = [...chronicle.lanes.values()].flatMap((lane) => lane.find(({ state }) => state === "leader") ?? []);
   const firstLeaderUs = Math.min(chronicle.endUs, ...elections.map(({ fromUs }) => fromUs));
   const lines = [
-    ...chronicle.faults.flatMap((fault) => faultLines(fault, chronicle)),
+    ...chronicle.faults.flatMap((fault) => faultLines(fault, chronicle, roles)),
     ...hardwareStoryOf(chronicle),
     ...boardStoryOf(chronicle),
-    ...lockStoryOf(chronicle),
-    ...lastTurnsLine(concluded),
+    ...services.flatMap(({ story }) => story),
     ...catchUpLines(chronicle),
     ...withoutAftermath(stalls).map((stall) => stallLine(stall, firstLeaderUs)),
     ...failureLines(run),
@@ -37,20 +36,7 @@ export function storyOf(concluded: ConcludedRun): readonly StoryLine[] {
     .map((line): StoryLine => ({ ...line, text: capitalized(line.text) }));
 }
 
-/** After the experiment, applications continue until every client has had its turn. */
-function lastTurnsLine({ experiment, chronicle }: ConcludedRun): readonly StoryLine[] {
-  const { application } = experiment.workload;
-  const durationUs = chronicle.waits.reduce(
-    (us, { atUs, commandedUs }) => us + atUs - commandedUs,
-    experiment.durationUs,
-  );
-  if (application === undefined || application.kind === "queue" || chronicle.endUs <= durationUs) return [];
-  const text =
-    "the experiment is over. Each client must now get the lock once more, which shows that no client waits forever.";
-  return [{ atUs: durationUs, kind: "clients", text }];
-}
-
-function faultLines(span: FaultSpan, chronicle: Chronicle): readonly StoryLine[] {
+function faultLines(span: FaultSpan, chronicle: Chronicle, roles: readonly LaneSpan[]): readonly StoryLine[] {
   const { fault, targets, fromUs, toUs } = span;
   const leader = chronicle.leaderSpans.findLast((span) => span.fromUs < fromUs && span.toUs >= fromUs)?.board ?? null;
   const isByBrokers = span.withholds !== undefined && openedCables(span).length === 0 && fault.kind !== "split";
@@ -60,7 +46,7 @@ function faultLines(span: FaultSpan, chronicle: Chronicle): readonly StoryLine[]
   const hitsLeader = leader !== null && targets.length === 1 && isAtBoard(chronicle, targets[0] ?? "", leader);
   const about = [
     ...(hitsLeader && fault.kind !== "transfer-leadership" ? [`${leader} is the leader.`] : []),
-    ...holdersAt(span, chronicle).map((client) => `${client}, which has the lock, runs beside it.`),
+    ...rolesCutBy(span, chronicle, roles).map(({ whenCut }) => whenCut),
   ];
   const text = [sentence, ...about].join(" ");
   const begins: StoryLine = { atUs: fromUs, kind: "fault", text };
@@ -70,13 +56,12 @@ function faultLines(span: FaultSpan, chronicle: Chronicle): readonly StoryLine[]
     : [begins, { atUs: toUs, kind: "heal", text: healSentence(fault, targets) }];
 }
 
-/** The clients that a cut separates from their lock. */
-function holdersAt({ fault, targets, fromUs }: FaultSpan, chronicle: Chronicle): readonly string[] {
+/** The roles in services that a cut separates from the other boards. */
+function rolesCutBy({ fault, targets, fromUs }: FaultSpan, chronicle: Chronicle, roles: readonly LaneSpan[]): readonly LaneSpan[] {
   if (fault.kind !== "cut" || targets.length !== 1) return [];
-  return holdersOf(chronicle.lockEvents, chronicle.endUs)
-    .filter((holder) => holder.fromUs <= fromUs && holder.toUs > fromUs)
-    .filter(({ board }) => isAtBoard(chronicle, targets[0] ?? "", board))
-    .map(({ client }) => client);
+  return roles
+    .filter((role) => role.fromUs <= fromUs && role.toUs > fromUs)
+    .filter(({ board }) => isAtBoard(chronicle, targets[0] ?? "", board));
 }
 
 /** Whether a target is this board, or a cable that ends at no other board. */

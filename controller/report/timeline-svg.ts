@@ -4,7 +4,7 @@ import type { Stall } from "../analysis/availability.ts";
 import type { BoardSpan, Chronicle, FaultSpan } from "../analysis/chronicle.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { Contradiction, Operation } from "../check/index.ts";
-import { type HolderSpan, holdersOf } from "../services/coordination/holders.ts";
+import type { Lane } from "../services/findings.ts";
 import { count, seconds } from "../words.ts";
 import { faultLabel } from "./fault-words.ts";
 import { type Markup, markup } from "./markup.ts";
@@ -16,7 +16,7 @@ const gutter = 84;
 const right = 14;
 const faultRow = 20;
 const boardLane = 24;
-const lockLane = 16;
+const serviceLane = 16;
 const clientLane = 13;
 const gap = 5;
 const axisHeight = 26;
@@ -32,16 +32,16 @@ export function timelineSvg(run: ConcludedRun): Markup {
   const rowCount = Math.min(faultRowsMax, Math.max(0, ...rows.map(({ row }) => row + 1)));
   const clients = clientsOf(history.operations);
   const boardsTop = rowCount * faultRow + gap * 2;
-  const holders = holdersOf(chronicle.lockEvents, chronicle.endUs);
-  const lockTop = boardsTop + chronicle.lanes.size * (boardLane + gap) + gap;
-  const clientsTop = lockTop + (holders.length === 0 ? 0 : lockLane + gap) + gap * 2;
+  const serviceLanes = run.services.flatMap(({ lanes }) => lanes);
+  const servicesTop = boardsTop + chronicle.lanes.size * (boardLane + gap) + gap;
+  const clientsTop = servicesTop + serviceLanes.length * (serviceLane + gap) + gap * 2;
   const bottom = clientsTop + clients.length * clientLane + gap;
   return markup`<svg class="timeline" viewBox="0 0 ${width} ${bottom + axisHeight}" role="img" aria-label="Timeline of the run">
 ${patterns}
 ${axis(scale, boardsTop - gap, bottom)}
 ${rows.filter(({ row }) => row < faultRowsMax).map((fault) => faultMark(fault, scale, bottom))}
 ${[...chronicle.lanes].map(([name, spans], at) => boardLaneOf(name, spans, boardsTop + at * (boardLane + gap), scale))}
-${holders.length === 0 ? null : lockLaneOf(holders, lockTop, scale)}
+${serviceLanes.map((lane, at) => serviceLaneOf(lane, servicesTop + at * (serviceLane + gap), scale))}
 ${stalls.map((stall) => stallMark(stall, clientsTop - gap, bottom, scale))}
 ${clients.map(([name, operations], at) => clientLaneOf(name, operations, clientsTop + at * clientLane, scale))}
 ${contradiction === null ? null : wrongMark(contradiction, { boards: [...chronicle.lanes.keys()], boardsTop, bottom }, scale)}
@@ -121,16 +121,14 @@ function stateInWords({ state, term, isCutOff }: BoardSpan): string {
   }
 }
 
-/** The clients that relied on the lock. */
-function lockLaneOf(holders: readonly HolderSpan[], top: number, { x }: Scale): Markup {
-  const drawn = holders.map(({ client, token, fromUs, toUs }) => {
+function serviceLaneOf({ name, spans }: Lane, top: number, { x }: Scale): Markup {
+  const drawn = spans.map(({ label, tooltip, fromUs, toUs }) => {
     const from = x(fromUs);
     const wide = Math.max(1.5, rounded(x(toUs) - from - 1));
-    const title = `${client} relies on the lock, ${seconds(fromUs)} to ${seconds(toUs)}, with the token ${token}`;
-    const label = wide > 20 ? markup`<text x="${from + 4}" y="${top + 12}">${client}</text>` : null;
-    return markup`<g><title>${title}</title><rect x="${from}" y="${top}" width="${wide}" height="${lockLane}" rx="2"/>${label}</g>`;
+    const text = wide > 20 ? markup`<text x="${from + 4}" y="${top + 12}">${label}</text>` : null;
+    return markup`<g><title>${tooltip}</title><rect x="${from}" y="${top}" width="${wide}" height="${serviceLane}" rx="2"/>${text}</g>`;
   });
-  return markup`<g class="lock"><text class="name" x="${gutter - 10}" y="${top + 12}">lock</text>${drawn}</g>`;
+  return markup`<g class="service"><text class="name" x="${gutter - 10}" y="${top + 12}">${name}</text>${drawn}</g>`;
 }
 
 function stallMark({ fromUs, toUs, operations }: Stall, top: number, bottom: number, { x }: Scale): Markup {

@@ -1,5 +1,6 @@
-/** The events of runs in format 1, which lack two fields. */
+/** The events of runs in format 1, which may lack two fields and the tree. */
 
+import type { Experiment } from "../experiment/model.ts";
 import type { RoleCause } from "../../device/raft/effects.ts";
 import type { RunEvent } from "../experiment/run-result.ts";
 
@@ -9,8 +10,14 @@ const causes: readonly (readonly [reason: RegExp, cause: RoleCause])[] = [
   [/^the leader hands over/, "transfer"],
 ];
 
-/** Adds what an event of format 1 lacks. Returns other events as they are. */
-export function completeEvent(stored: RunEvent): RunEvent {
+/** Adds what the events of a run in format 1 lack. Returns other events as they are. */
+export function completeEvents(stored: readonly RunEvent[], { workload }: Experiment): readonly RunEvent[] {
+  const events = stored.map(completeEvent);
+  const lacksTree = workload.application !== undefined && !events.some(({ kind }) => kind.startsWith("tree"));
+  return lacksTree ? [{ atUs: 0, kind: "treeLost", index: 0 }, ...events] : events;
+}
+
+function completeEvent(stored: RunEvent): RunEvent {
   if (stored.kind !== "board") return stored;
   const { event } = stored;
   if (event.type === "configuration") {

@@ -1,3 +1,4 @@
+import type { CoordinationEvent } from "../services/coordination/state.ts";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -62,7 +63,8 @@ describe("a stored run for the page", () => {
       const opened = openedRunOf(readRunFolder(path, folder));
       return opened.kind === "recorded" ? opened.film : expect.unreachable();
     };
-    const { coordination, logs } = filmOf();
+    const { serviceEvents, logs } = filmOf();
+    const coordination = serviceEvents.coordination as readonly CoordinationEvent[];
     const changes = coordination.flatMap((event) => (event.kind === "tree" ? [event.index] : []));
     expect(changes.length).toBeGreaterThan(10);
     expect(coordination.map(({ kind }) => kind)).not.toContain("treeLost");
@@ -72,7 +74,7 @@ describe("a stored run for the page", () => {
     const events = join(path, "events.jsonl");
     const lines = readFileSync(events, "utf8").split("\n");
     writeFileSync(events, lines.filter((line) => !line.includes('"kind":"tree"')).join("\n"));
-    expect(filmOf().coordination[0]).toEqual({ atUs: 0, kind: "treeLost", index: 0 });
+    expect(filmOf().serviceEvents.coordination?.[0]).toEqual({ atUs: 0, kind: "treeLost", index: 0 });
   });
 
   it("given a run that was killed, then the error says what can still be done", async () => {

@@ -1,5 +1,6 @@
 /** Prepares stored runs for the page: it repeats simulated ones, and shows a film of those on real benches. */
 
+import { services } from "../services/services.ts";
 import { realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
@@ -22,7 +23,7 @@ import type { FilmSummary } from "../page/film/film.ts";
 import type { OpenedRun } from "../page/film/opened.ts";
 import { failureOf } from "../page/film/summary.ts";
 import { UserError } from "../shell.ts";
-import { completeEvent } from "./format-1.ts";
+import { completeEvents } from "./format-1.ts";
 import { type KeptRun, noOutcome, parseLines, runFiles } from "./run-folder.ts";
 import { actionsOfStep } from "./step-actions.ts";
 
@@ -71,12 +72,8 @@ function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readon
     );
   }
   const { experiment, bench } = inputsOf(kept);
-  const events = parseLines<RunEvent>(kept, "events").map(completeEvent);
-  const film = new FilmBuilder(experiment, bench);
-  const hasTree = events.some(({ kind }) => kind === "tree" || kind === "treeLost");
-  // Earlier versions recorded no tree on real benches.
-  if (experiment.workload.application !== undefined && !hasTree) film.addEvent({ atUs: 0, kind: "treeLost", index: 0 });
-  for (const event of events) {
+  const film = new FilmBuilder(experiment, bench, services);
+  for (const event of completeEvents(parseLines<RunEvent>(kept, "events"), experiment)) {
     film.addEvent(event);
     if (event.kind === "board" && event.event.type === "committed") {
       film.readLog(event.board, { ...unknownLog, commitIndex: event.event.index }, event.atUs);
@@ -100,7 +97,7 @@ function judgementIn({ verdict }: KeptRun, { durationUs }: RunResult): Pick<Film
   };
 }
 
-/** Runs store only the commit index of a board's log. That is enough to derive the board's copy of the tree. */
+/** Runs store only the commit index of a board's log. That is enough to derive the board's copy of a service's state. */
 const unknownLog = { lastIndex: 0, lastTerm: 0, snapshotIndex: 0, termAt: () => null };
 
 function historyIn(kept: KeptRun): readonly HistoryEvent[] {

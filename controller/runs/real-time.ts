@@ -1,5 +1,6 @@
 /** Runs an experiment in real time, prints each step as it happens, and stops on Ctrl-C. */
 
+import { services } from "../services/services.ts";
 import { randomBytes } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import type { ListeningPlace } from "../../device/broker/loopback-server.ts";
@@ -60,7 +61,7 @@ export async function runAndKeep(
     kept.folder = openRunFolder(prepared, startedAt, shell);
     return kept.folder && openJournal(kept.folder, { ...prepared, files: prepared, startedAt, shell });
   }).finally(offer.close);
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   for (const event of events) chronicler.add(event);
   const concluded = concludeRun(experiment, bench, run, chronicler);
   const { folder } = kept;

@@ -1,5 +1,6 @@
 /** Runs an experiment on a simulated bench, shows its progress, and stops on Ctrl-C. */
 
+import { services } from "../services/services.ts";
 import type { Mutant } from "../../sim/laws.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
@@ -59,7 +60,7 @@ export async function simulateAndKeep(simulation: Simulation, shell: Shell): Pro
   const startedAt = new Date();
   const { experiment, bench, settings, mutant } = simulation;
   const folder = openRunFolder(simulation, startedAt, shell);
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   const run = await simulateWithProgress(simulation, shell, (event) => {
     chronicler.add(event);
     folder?.addEvent(event);

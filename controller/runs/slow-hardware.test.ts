@@ -1,3 +1,4 @@
+import { services } from "../services/services.ts";
 import { readFileSync } from "node:fs";
 import { describe, expect, inject, it } from "vitest";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
@@ -23,7 +24,7 @@ function ready(name: string): Experiment {
 }
 
 function run(experiment: Experiment, bench: Bench, seed = 1) {
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   const result = simulate(experiment, bench, { seed, onEvent: (event) => chronicler.add(event) });
   return concludeRun(experiment, bench, result, chronicler);
 }

@@ -1,5 +1,6 @@
 /** Stores a run of a bench that behaves like a real one, in virtual time. */
 
+import { services } from "../services/services.ts";
 import { join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
@@ -17,7 +18,7 @@ export async function storeStandInRun({ benchFile, experimentFile }: RunInputs, 
   const { time, passUntilSettled, bench: running } = createStandIn(experiment, bench);
   const settings = { seed: 1, time, isInterrupted: () => false };
   const { run, events } = await passUntilSettled(runInRealTime(experiment, running, settings));
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   const startedAt = new Date("2026-03-04T05:06:07Z");
   const files = { bench: benchFile, experiment: experimentFile };
   const runFolder = new RunFolder({ runs: join(folder, "runs"), name: experiment.name, startedAt, ...files });

@@ -1,4 +1,4 @@
-/** What the controller needs of a service: its words in experiments, and its clients. `services.ts` lists the services. */
+/** What the controller needs of a service: its words in experiments, its clients and its analysis. `services.ts` lists them. */
 
 import type { ZodType } from "zod";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
@@ -6,15 +6,13 @@ import type { NodeName } from "../../hardware/model.ts";
 import type { Problems } from "../../hardware/yaml-file.ts";
 import type { ClientPlace, ServiceClient } from "../../sim/services/client.ts";
 import type { ExperimentWorkload } from "../bench.ts";
-
-/** Any event in `events.jsonl`. */
-type AnyEvent = { readonly atUs: number; readonly kind: string };
+import type { Analyst, AnyEvent } from "./findings.ts";
 
 /**
  * A service. `Written` has its own keys under `workload`, `Settings` is what its clients make of them, and `Event` is
  * what it adds to `events.jsonl`.
  */
-export type Service<Written = object, Settings = unknown, Event extends AnyEvent = AnyEvent> = {
+export type Service<Written = object, Settings = unknown, Event extends AnyEvent = AnyEvent> = Analyst<Settings, Event> & {
   readonly name: string;
   /** The name of its port in `board.yaml`. An experiment has the port's settings under the same key. */
   readonly protocol: string;
@@ -30,8 +28,12 @@ export type Service<Written = object, Settings = unknown, Event extends AnyEvent
   readonly targets: Readonly<Record<string, Role<Event>>>;
   /** Creates a client of a workload that uses the port. */
   createClient(workload: PortWorkload<Settings>, place: ClientPlace<Event>): ServiceClient;
-  /** Derives events from the messages between real boards. In the simulator, the `SimService` emits them. */
-  watch(nowUs: () => number, emit: (event: Event) => void): (message: PeerMessage) => void;
+  /**
+   * Derives events from the messages between real boards. In the simulator, the `SimService` emits them.
+   *
+   * @param lengthMax The limit of all its events, in characters. Default: its share of `events.jsonl`.
+   */
+  watch(nowUs: () => number, emit: (event: Event) => void, lengthMax?: number): (message: PeerMessage) => void;
 };
 
 /** One `kind` of workload. */

@@ -11,6 +11,9 @@ export const services: readonly Service[] = listed;
 type Listed = (typeof listed)[number];
 type KeyOfEach<Each> = Each extends unknown ? keyof Each : never;
 
+/** An event of any service. */
+export type ServiceEvent = Parameters<Listed["analyse"]>[0][number];
+
 /** The word of a service's promise. */
 export type ServicePromise = Listed["promises"][number];
 

@@ -1,5 +1,6 @@
 /** `npm run labs:mutation`: changes the model answers mechanically, and lists the changes that still pass. */
 
+import { allChecks } from "../../controller/labs/checks.ts";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -69,9 +70,9 @@ function outcomeOf(lab: Lab, text: string): "caught" | "caught only by a seed" |
   if ("problem" in code) return "caught";
   // A changed experiment has no run on a real bench, so this check would catch every change.
   const checks = lab.checks.map(({ check }) => check).filter((check) => check !== "second-bench");
-  const result = grade(code, checks, null);
+  const result = grade(allChecks, code, checks, null);
   if ("problem" in result || result.failure !== null) return "caught";
-  const trials = trySeeds(code, checks, 1, (tried) => tried < seeds);
+  const trials = trySeeds(allChecks, code, checks, 1, (tried) => tried < seeds);
   return "problem" in trials || trials.failure !== null ? "caught only by a seed" : "survived";
 }
 

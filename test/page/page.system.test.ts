@@ -220,7 +220,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await page.getByRole("region", { name: "Coordination service" }).getByText(hostile).first().waitFor();
     edit("events.jsonl", (text) => text.replaceAll(/"path":"[^"]*","node"/g, '"path":7,"node"'));
     const damaged = await openLatest();
-    await damaged.getByText("The records of sessions and the tree are damaged").waitFor();
+    await damaged.getByText("The records of sessions and tree are damaged").waitFor();
     await button(damaged, "Play").click();
     await button(damaged, "Pause").waitFor();
   });

@@ -1,3 +1,4 @@
+import { services } from "../../services/services.ts";
 import { describe, expect, it } from "vitest";
 import { messageOf } from "../../../device/errors.ts";
 import { parseBench } from "../../../hardware/bench.ts";
@@ -35,7 +36,7 @@ expect: [linearizable, available within 2s of heal]`,
   };
   const settings = { seed: 1, time, isInterrupted: () => false, openJournal, endOtherFaults: () => panel.end() };
   const { run, events } = await standIn.passUntilSettled(runInRealTime(experiment, panel.bench, settings));
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   for (const event of events) chronicler.add(event);
   const concluded = concludeRun(experiment, bench, run, chronicler);
   const story = storyOf(concluded).map(({ text }) => text);

@@ -1,3 +1,4 @@
+import { services } from "../../services/services.ts";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -87,7 +88,7 @@ describe("a rack", () => {
     });
     const closing = await rack.close();
 
-    const chronicler = new Chronicler(bench);
+    const chronicler = new Chronicler(bench, services);
     for (const event of events) chronicler.add(event);
     const { judgement, cuts } = concludeRun(experiment, bench, run, chronicler);
     expect({ verdict: judgement.verdict, ...closing }).toEqual({ verdict: "valid", leftovers: [] });
@@ -173,7 +174,7 @@ describe("a rack", () => {
     const { run, events } = await runInRealTime(experiment, rack, settings);
     process.kill(pid, "SIGCONT");
     await rack.close();
-    const chronicler = new Chronicler(bench);
+    const chronicler = new Chronicler(bench, services);
     for (const event of events) chronicler.add(event);
     const { judgement } = concludeRun(experiment, bench, run, chronicler);
     expect(judgement).toMatchObject({ verdict: "unknown", findings: [], hardwareFailure: { device: "broker" } });

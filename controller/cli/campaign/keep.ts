@@ -1,5 +1,6 @@
 /** Stores the run of a seed in its own folder, like any other run, so that it can be inspected and repeated. */
 
+import { services } from "../../services/services.ts";
 import { transcribe } from "../../../sim/hostile/transcript.ts";
 import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
@@ -37,7 +38,7 @@ export async function keepSeed(
   };
   const folder = openRunFolder({ experiment, ...files }, startedAt, shell);
   if (folder === null) return null;
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   const { run } = runSeed(seed, {
     onlyFaults,
     laws,

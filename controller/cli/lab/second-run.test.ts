@@ -1,3 +1,4 @@
+import { allChecks } from "../../labs/checks.ts";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -21,7 +22,7 @@ test("given runs of a lab's experiment, then only one on a real bench, of the fi
     noteRuns();
     const code = await workspace.bundle();
     if ("problem" in code) throw new Error(code.problem);
-    const result = grade(code, ["second-bench"], null);
+    const result = grade(allChecks, code, ["second-bench"], null);
     return "results" in result && result.failure === null ? (result.results[0]?.picture ?? null) : null;
   };
   expect(await comparison()).toBeNull();

@@ -1,5 +1,6 @@
 /** Detects runs of a lab's experiment on a real bench, so that the lab can compare them. */
 
+import { services } from "../../services/services.ts";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { parseBench } from "../../../hardware/bench.ts";
@@ -41,7 +42,7 @@ function keepGap(workspace: Workspace, folder: string): void {
   // A run in real time counts as interrupted until it has ended.
   if (record.kind === "simulated" || record.interrupted || file.text !== workspace.source) return;
   const bench = parseBench(kept.bench.text, kept.bench.name);
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   for (const event of parseLines<RunEvent>(kept, "events")) chronicler.add(event);
   const run = { ...record, history: parseLines<HistoryEvent>(kept, "history") };
   const gap = gapOf(concludeRun(parseExperiment(file.text, file.name), bench, run, chronicler));

@@ -1,5 +1,6 @@
 /** Checks a learner's experiment: it must show how long no board answers, in the simulator and on a real bench. */
 
+import { services } from "../../services/services.ts";
 import type { Json } from "../../../device/json.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { FaultSpan } from "../../analysis/chronicle.ts";
@@ -78,7 +79,7 @@ function experimentOf(learner: Learner): LearnersExperiment {
 
 function runExperiment(learner: Learner, seed: number): ConcludedRun {
   const { experiment, bench } = experimentOf(learner);
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   const shouldContinue = (): boolean => {
     beat();
     return true;

@@ -9,7 +9,8 @@ import type { BenchAction } from "../../bench-action.ts";
 import { historyOf } from "../../check/history/operations.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { RunEvent, RunResult } from "../../experiment/run-result.ts";
-import type { CoordinationEvent } from "../../services/coordination/state.ts";
+import type { AnyEvent } from "../../services/findings.ts";
+import type { Service } from "../../services/service.ts";
 import { ClientEntries } from "./client-entries.ts";
 import { Columns } from "./columns.ts";
 import { type Fate, type FilmPart, fates, type MessageKind, messageColumns, messageKinds } from "./film.ts";
@@ -28,7 +29,8 @@ export class FilmBuilder {
   readonly #messages = new Columns(messageColumns);
   readonly #logs: readonly LogRecorder[];
   readonly #entries = new ClientEntries();
-  #coordination: CoordinationEvent[] = [];
+  readonly #services: readonly Service[];
+  #serviceEvents: Record<string, AnyEvent[]> = {};
   readonly #places: ReadonlyMap<string, number>;
   /** The start of the next part. The page already has everything before it. */
   #sinceUs = 0;
@@ -36,10 +38,11 @@ export class FilmBuilder {
   #operationsBefore = 0;
   #operations = 0;
 
-  constructor(experiment: Experiment, bench: Bench) {
+  constructor(experiment: Experiment, bench: Bench, services: readonly Service[]) {
     this.#experiment = experiment;
     this.#bench = bench;
-    this.#chronicler = new Chronicler(bench);
+    this.#chronicler = new Chronicler(bench, services);
+    this.#services = services;
     this.#logs = bench.boards.map(() => new LogRecorder());
     this.#places = new Map(bench.boards.map(({ name }, place) => [name, place]));
   }
@@ -51,8 +54,11 @@ export class FilmBuilder {
 
   addEvent(event: RunEvent): void {
     this.#chronicler.add(event);
-    const { kind } = event;
-    if (kind === "tree" || kind === "treeLost" || kind === "session" || kind === "lock") this.#coordination.push(event);
+    for (const { name, eventKinds } of this.#services) {
+      if (!eventKinds.includes(event.kind)) continue;
+      this.#serviceEvents[name] ??= [];
+      this.#serviceEvents[name].push(event);
+    }
   }
 
   /** @param leaseEndsUs When a cut expires; `null` if it does not. */
@@ -94,7 +100,7 @@ export class FilmBuilder {
   beginPart(atUs: number): void {
     this.#messages.take();
     for (const { rows } of this.#logs) rows.take();
-    this.#coordination = [];
+    this.#serviceEvents = {};
     // Older entries cannot belong to an operation that is still open.
     this.#entries.forgetBefore(atUs - this.#experiment.workload.timeoutUs);
     this.#sinceUs = atUs;
@@ -118,7 +124,7 @@ export class FilmBuilder {
       logs: this.#logs.map(({ rows }) => rows.take()),
       firstOperation: this.#operationsBefore + first,
       operations: filmOperations(operations.slice(first), this.#entries),
-      coordination: this.#coordination,
+      serviceEvents: this.#serviceEvents,
     };
     this.beginPart(run.durationUs);
     return part;

@@ -7,7 +7,7 @@
 
 import type { Bench } from "../../../hardware/model.ts";
 import type { Recovery } from "../../analysis/recovery.ts";
-import { type CoordinationEvent, withoutPast } from "../../services/coordination/state.ts";
+import type { AnyEvent, LaneSpan, Section } from "../../services/findings.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { Columns, type Rows } from "./columns.ts";
 import { type FilmOperation, OperationList } from "./operation-list.ts";
@@ -95,8 +95,11 @@ export const silentAfterUs = 3_000_000;
 /** A sentence of the story. */
 export type FilmSentence = StoryLine;
 
-/** A period in which a client relied on the lock that the clients share. */
-export type FilmHolder = { readonly client: string; readonly fromUs: number; readonly toUs: number };
+/** A period in which a client or a board had a role in a service. */
+export type FilmRole = Pick<LaneSpan, "fromUs" | "toUs" | "status">;
+
+/** Lists by the name of their service. */
+export type ByService<Item> = Readonly<Record<string, readonly Item[]>>;
 
 /** The answers that contradict each other. */
 export type FilmContradiction = {
@@ -131,7 +134,9 @@ export type FilmSummary = {
   readonly outages: readonly FilmOutage[];
   /** In chronological order. Empty for simulated and stored runs. */
   readonly cables: readonly FilmCable[];
-  readonly holders: readonly FilmHolder[];
+  readonly roles: readonly FilmRole[];
+  /** What the page shows of a service that has no panel. */
+  readonly sections: ByService<Section>;
   readonly story: readonly FilmSentence[];
   /** What followed each fault. */
   readonly recoveries: readonly Recovery[];
@@ -152,8 +157,14 @@ export type FilmPart = {
   /** The operations from number `firstOperation` on; some of them may replace earlier, open ones. */
   readonly firstOperation: number;
   readonly operations: readonly FilmOperation[];
-  /** The events of the coordination service, in chronological order. */
-  readonly coordination: readonly CoordinationEvent[];
+  /** In chronological order. */
+  readonly serviceEvents: ByService<AnyEvent>;
+};
+
+/** A service, as far as a film needs it to forget the past. */
+export type Forgetting<Event extends AnyEvent = AnyEvent> = {
+  readonly name: string;
+  withoutPast(events: readonly Event[], atUs: number): Event[];
 };
 
 const noSummary: FilmSummary = {
@@ -161,7 +172,8 @@ const noSummary: FilmSummary = {
   boards: [],
   outages: [],
   cables: [],
-  holders: [],
+  roles: [],
+  sections: {},
   story: [],
   recoveries: [],
   contradiction: null,
@@ -178,8 +190,8 @@ export class Film {
   /** By board. */
   readonly logs: readonly Columns<typeof logColumns>[];
   readonly operations = new OperationList();
-  /** Replaying these up to a moment gives the service's state. Append-only: removing events replaces the array. */
-  coordination: CoordinationEvent[] = [];
+  /** Replaying a service's events up to a moment gives its state. Append-only: removing events replaces the array. */
+  serviceEvents: Record<string, AnyEvent[]> = {};
   summary = noSummary;
 
   constructor(bench: Bench) {
@@ -187,20 +199,30 @@ export class Film {
     this.logs = bench.boards.map(() => new Columns(logColumns));
   }
 
+  /** The names of the services of which there is something to show. */
+  get services(): readonly string[] {
+    const { serviceEvents, summary } = this;
+    const names = Object.keys({ ...summary.sections, ...serviceEvents });
+    return names.filter((name) => serviceEvents[name]?.length || summary.sections[name]?.length);
+  }
+
   /** Removes what happened from `atUs` on. The next part begins there, and replaces the summary and the operations. */
   cut(atUs: number): void {
     for (const rows of [this.messages, ...this.logs]) rows.cut(atUs);
-    this.coordination = this.coordination.filter((event) => event.atUs < atUs);
+    this.serviceEvents = this.#serviceEventsWhere((event) => event.atUs < atUs);
   }
 
-  append({ summary, messages, logs, firstOperation, operations, coordination }: FilmPart): void {
+  append({ summary, messages, logs, firstOperation, operations, serviceEvents }: FilmPart): void {
     this.messages.appendRows(messages);
     for (const [board, log] of this.logs.entries()) {
       const rows = logs[board];
       if (rows !== undefined) log.appendRows(rows);
     }
     this.operations.replaceFrom(firstOperation, operations);
-    for (const event of coordination) this.coordination.push(event);
+    for (const [service, events] of Object.entries(serviceEvents)) {
+      this.serviceEvents[service] ??= [];
+      for (const event of events) this.serviceEvents[service].push(event);
+    }
     this.summary = summary;
   }
 
@@ -222,18 +244,29 @@ export class Film {
       firstOperation,
       operations: operations.filter(({ fromUs }) => fromUs <= endUs),
       // A copy that lacks the start of the film also needs the events that describe the state at that point.
-      coordination: this.coordination.filter(({ atUs }) => (atUs > afterUs || afterUs < this.fromUs) && atUs <= endUs),
+      serviceEvents: this.#serviceEventsWhere(({ atUs }) => (atUs > afterUs || afterUs < this.fromUs) && atUs <= endUs),
     };
   }
 
-  /** Forgets messages, logs, operations and other events from before `atUs`. The next summary should omit that time, too. */
-  forgetBefore(atUs: number): void {
+  /**
+   * Forgets messages, logs, operations and other events from before `atUs`. The next summary should omit that time, too.
+   *
+   * @param services Each keeps the earlier events that it still needs.
+   */
+  forgetBefore(atUs: number, services: readonly Forgetting[]): void {
     if (atUs <= this.fromUs) return;
     this.fromUs = atUs;
     this.messages.forget(this.messages.countBefore(atUs));
     // Keep the last earlier row: it describes the log at `atUs`.
     for (const log of this.logs) log.forget(Math.max(0, log.countBefore(atUs) - 1));
     this.operations.forgetBefore(atUs);
-    this.coordination = withoutPast(this.coordination, atUs);
+    for (const [name, events] of Object.entries(this.serviceEvents)) {
+      const service = services.find((each) => each.name === name);
+      this.serviceEvents[name] = service?.withoutPast(events, atUs) ?? events.filter((event) => event.atUs >= atUs);
+    }
+  }
+
+  #serviceEventsWhere(isKept: (event: AnyEvent) => boolean): Record<string, AnyEvent[]> {
+    return Object.fromEntries(Object.entries(this.serviceEvents).map(([name, events]) => [name, events.filter(isKept)]));
   }
 }

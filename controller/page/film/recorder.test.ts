@@ -32,8 +32,8 @@ test("given a film in several parts, then it is the same as in one", () => {
 test("given clients with a lock, then their film in several parts is the same, and observing them does not change the run", () => {
   const whole = record("lock-holder-cut", [5_000_000]);
   const parts = record("lock-holder-cut", [2_000_000, 3_400_000, 5_000_000]).film;
-  expect(parts.coordination).toEqual(whole.film.coordination);
-  expect(new Set(parts.coordination.map(({ kind }) => kind))).toEqual(new Set(["tree", "session", "lock"]));
+  expect(parts.serviceEvents).toEqual(whole.film.serviceEvents);
+  expect(new Set(parts.serviceEvents.coordination?.map(({ kind }) => kind))).toEqual(new Set(["tree", "session", "lock"]));
   const experiment = parseExperiment(readyExperiment("lock-holder-cut")?.text ?? "", "lock-holder-cut.yaml");
   const unobserved = new Session(experiment, bench, { seed: 6 });
   unobserved.to(5_000_000);

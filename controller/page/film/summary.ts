@@ -2,28 +2,26 @@
 
 import type { BoardSpan, Chronicle } from "../../analysis/chronicle.ts";
 import type { ConcludedRun } from "../../analysis/conclude.ts";
-import type { Finding } from "../../analysis/judge.ts";
+import type { RunFailure } from "../../analysis/judge.ts";
 import { describeTogether } from "../../check/explain.ts";
 import type { Operation } from "../../check/history/operations.ts";
 import { storyOf } from "../../report/story.ts";
-import { holdersOf } from "../../services/coordination/holders.ts";
 import type { ClientEntries } from "./client-entries.ts";
 import type { FilmContradiction, FilmFailure, FilmOutage, FilmSpan, FilmSummary } from "./film.ts";
 import type { FilmOperation } from "./operation-list.ts";
 
 /** @param isOver Whether the experiment has ended, so that its expectations are decided. */
 export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[], isOver: boolean): FilmSummary {
-  const { bench, run, chronicle, recoveries, judgement } = concluded;
+  const { bench, run, chronicle, recoveries, judgement, services } = concluded;
   return {
     endUs: run.durationUs,
     boards: bench.boards.map(({ name }) => spansOf(chronicle.lanes.get(name) ?? [], run.durationUs)),
     outages: [...outages, ...pulledCables(chronicle)],
     cables: [],
-    holders: holdersOf(chronicle.lockEvents, run.durationUs).map(({ client, fromUs, toUs }) => ({
-      client,
-      fromUs,
-      toUs,
-    })),
+    roles: services
+      .flatMap(({ lanes }) => lanes)
+      .flatMap(({ spans }) => spans.map(({ fromUs, toUs, status }) => ({ fromUs, toUs, status }))),
+    sections: Object.fromEntries(services.map(({ name, sections }) => [name, sections])),
     story: storyOf(concluded),
     recoveries,
     contradiction: contradictionOf(concluded),
@@ -33,7 +31,7 @@ export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[
 }
 
 /** The first failure that is independent of the clients. One without a time was found at the end. */
-export function failureOf([finding]: readonly Finding[], endUs: number): FilmFailure | null {
+export function failureOf([finding]: readonly RunFailure[], endUs: number): FilmFailure | null {
   if (finding === undefined) return null;
   return { atUs: finding.atUs ?? endUs, text: `Broken: “${finding.by}”. ${finding.detail}` };
 }

@@ -79,7 +79,8 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
       boards: spansOf(recording),
       outages: outagesOf(events),
       cables: [],
-      holders: [],
+      roles: [],
+      sections: {},
       story: storyOf(recording, contradiction, all.length - shown.length, lastUs),
       recoveries: verdict.faults.map(({ fromUs }) => {
         const answers = operations.filter((each) => each.outcome === "ok" && each.fromUs >= fromUs);
@@ -99,7 +100,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
     logs: bench.boards.map(() => new Columns(logColumns).take()),
     firstOperation: 0,
     operations,
-    coordination: [],
+    serviceEvents: {},
   };
 }
 

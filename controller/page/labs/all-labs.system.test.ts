@@ -1,3 +1,4 @@
+import { allChecks } from "../../labs/checks.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { grade } from "../../labs/grade.ts";
 import { readTabLabs } from "../lab-files.ts";
@@ -14,7 +15,7 @@ test.each(labs)("lab $number works as the tab translates it: its question, and i
   const checks = lab.checks.map(({ check }) => check);
   const failing = (file: string, source: string, names = checks) => {
     const bundle = translate(file, source);
-    const result = "problem" in bundle ? bundle : grade(bundle, names, null);
+    const result = "problem" in bundle ? bundle : grade(allChecks, bundle, names, null);
     if ("problem" in result) throw new Error(`${result.place}: ${result.problem}`);
     return result.failure?.check ?? null;
   };

@@ -3,6 +3,7 @@
  * script may use, and forbids loading anything. The page terminates the worker if the code hangs.
  */
 
+import { browserChecks } from "../../labs/browser-checks.ts";
 import { answerTo } from "../../labs/answer.ts";
 import type { Job } from "../../labs/jobs.ts";
 import { createPlaceFinder, placeOfError } from "../../labs/places.ts";
@@ -42,7 +43,7 @@ Object.assign(globalThis, {
 addEventListener("unhandledrejection", (event) => event.preventDefault());
 addEventListener("message", ({ data }: MessageEvent<Job>) => {
   ({ map } = data.bundle);
-  send(answerTo(data));
+  send(answerTo(data, browserChecks));
 });
 
 function send(message: FromJudge): void {

@@ -1,3 +1,4 @@
+import { services } from "../../services/services.ts";
 import { expect, test } from "vitest";
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import { parseBench } from "../../../hardware/bench.ts";
@@ -46,7 +47,7 @@ function heartbeats(round: number): readonly PeerMessage[] {
 function follow(page: Film, { film }: LiveRecorder): Film {
   const copy = page.summary.endUs < film.fromUs ? new Film(fiveBoards) : page;
   while (copy.summary.endUs < film.summary.endUs) copy.append(film.since(copy.summary.endUs, 50_000));
-  copy.forgetBefore(film.fromUs);
+  copy.forgetBefore(film.fromUs, services);
   return copy;
 }
 
@@ -99,7 +100,7 @@ test.each([
     expect(film.messages.length).toBeLessThanOrEqual(limits.messages);
     expect(film.summary.story.length).toBeLessThanOrEqual(limits.sentences + 1);
     // Of the forgotten past, only the nodes are known that existed at its end.
-    const past = film.coordination.filter(({ atUs }) => atUs < film.fromUs);
+    const past = (film.serviceEvents.coordination ?? []).filter(({ atUs }) => atUs < film.fromUs);
     expect(past[0]).toMatchObject({ path: "/old" });
     expect(past.length).toBeLessThanOrEqual(2);
     for (const copy of [page, follow(asleep, recorder), follow(new Film(fiveBoards), recorder)]) {
@@ -107,7 +108,7 @@ test.each([
       expect(copy.messages.length).toBe(film.messages.length);
       expect(copy.logs.map((log) => log.length)).toEqual(film.logs.map((log) => log.length));
       expect([...copy.operations]).toEqual([...film.operations]);
-      expect(copy.coordination).toEqual(film.coordination);
+      expect(copy.serviceEvents).toEqual(film.serviceEvents);
     }
   },
 );

@@ -5,6 +5,9 @@
  * short histories that are checked separately: see `beginHistory`.
  */
 
+import type { PeerMessage } from "../../../device/transport/protocol.ts";
+import type { AnyEvent } from "../../services/findings.ts";
+import { services } from "../../services/services.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { readHappening } from "../../analysis/flight-events.ts";
 import type { BenchWatcher, ShownBench } from "../../bench.ts";
@@ -12,7 +15,7 @@ import type { BenchAction } from "../../bench-action.ts";
 import type { Time } from "../../benches/time.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { RealRun, RunEvent } from "../../experiment/run-result.ts";
-import { SeenTree } from "../../services/coordination/seen-tree.ts";
+import { serviceOf } from "../../services/service.ts";
 import { FilmBuilder } from "../film/builder.ts";
 import { Film, type FilmContradiction, type FilmSentence, type FilmSummary } from "../film/film.ts";
 import { BoardFollower } from "./board-follower.ts";
@@ -45,8 +48,8 @@ export class LiveRecorder {
   readonly #builder: FilmBuilder;
   readonly #boards: BoardFollower;
   readonly #logs: SeenLogs;
-  /** `null` for an experiment whose clients use the tree: it records the tree itself. */
-  readonly #tree: SeenTree | null;
+  /** Derive the events of services from messages. An experiment records those of its own service itself. */
+  readonly #watchers: readonly ((message: PeerMessage) => void)[];
   readonly #unseen = new Unseen();
   #history: HistoryEvent[] = [];
   /** The processes whose answers are not checked. */
@@ -66,14 +69,14 @@ export class LiveRecorder {
     this.#time = time;
     this.#limits = limits;
     this.#zeroUs = time.nowUs();
-    this.#builder = new FilmBuilder(experiment, bench.bench);
+    this.#builder = new FilmBuilder(experiment, bench.bench, services);
     this.#boards = new BoardFollower((event) => this.#builder.addEvent(event));
     this.#logs = new SeenLogs(this.#builder);
-    const emit = (event: RunEvent): void => this.#builder.addEvent(event);
-    const hasOwnRecord = experiment.workload.application !== undefined;
-    // The film is limited by time.
-    const lengthMax = Number.POSITIVE_INFINITY;
-    this.#tree = hasOwnRecord ? null : new SeenTree({ nowUs: () => this.nowUs, emit, lengthMax });
+    const emit = (event: AnyEvent): void => this.#builder.addEvent(event as RunEvent);
+    this.#watchers = services
+      .filter((service) => service !== serviceOf(services, experiment.workload))
+      // The film is limited by time.
+      .map((service) => service.watch(() => this.nowUs, emit, Number.POSITIVE_INFINITY));
     bench.watch({
       record: (board, { happening }) => {
         this.#unseen.saw(board, this.nowUs);
@@ -204,7 +207,8 @@ export class LiveRecorder {
   #forget(): void {
     const atUs = this.#keptFromUs();
     if (atUs <= this.film.fromUs) return;
-    for (const each of [this.film, this.#builder, this.cables, this.#unseen]) each.forgetBefore(atUs);
+    this.film.forgetBefore(atUs, services);
+    for (const each of [this.#builder, this.cables, this.#unseen]) each.forgetBefore(atUs);
     this.#storyBefore = this.#storyBefore.filter((sentence) => sentence.atUs >= atUs);
   }
 
@@ -225,6 +229,6 @@ export class LiveRecorder {
     this.#builder.addMessage(message, { sentUs: nowUs - flightUs, endUs: nowUs, fate });
     if (fate === "lost") return;
     this.#logs.add(message, nowUs);
-    this.#tree?.add(message);
+    for (const watch of this.#watchers) watch(message);
   }
 }

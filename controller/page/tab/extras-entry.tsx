@@ -16,7 +16,7 @@ import { drawMessageTexts } from "./message-texts.ts";
 import { Rules } from "./rules.tsx";
 import { Search } from "./search.tsx";
 import { Seeds } from "./seeds.tsx";
-import { Panel } from "./services/coordination/panel.tsx";
+import { Panel } from "./services/panel.tsx";
 import { planSide } from "./sides.ts";
 import { Write } from "./write.tsx";
 

@@ -1,5 +1,6 @@
 /** The page's connection to a live bench. The server observes the bench, and forwards the user's acts to it. */
 
+import { panels } from "./services/panels.ts";
 import { signal } from "@preact/signals-core";
 import type { ActName } from "../../experiment/acts.ts";
 import { Film } from "../film/film.ts";
@@ -94,7 +95,7 @@ export class LiveBench {
   #add({ part, fromUs, request, notice, ended }: LivePart): void {
     if (fromUs > this.film.summary.endUs) this.film = new Film(this.opened.bench);
     this.film.append(part);
-    this.film.forgetBefore(fromUs);
+    this.film.forgetBefore(fromUs, panels);
     // Compare by value: each response contains a new object, even for the same request.
     if (JSON.stringify(request) !== JSON.stringify(this.request.value)) this.request.value = request;
     this.#hasEnded = ended !== null;

@@ -81,7 +81,7 @@ effect(() => {
   // Subscribe to `revision`: the film is mutated in place as it grows.
   void player.revision.value;
   const { run, film } = player.branch.value ?? {};
-  const hasPanel = film !== undefined && film.coordination.length > 0;
+  const hasPanel = film !== undefined && film.services.length > 0;
   const isNeeded = hasPanel || run?.recordedOn === "program" || player.beside.value !== null;
   const isAskedFor = player.ui.shownDialog.value !== null || player.ui.selected.value !== null;
   if (isNeeded || isAskedFor) void withExtras(player);

@@ -51,7 +51,7 @@ export function Stage({ player, branch }: StageProps) {
   const { Panel, BoardMenu } = extras.value ?? {};
   return (
     <>
-      {film.coordination.length > 0 && Panel !== undefined && <Panel player={player} film={film} />}
+      {film.services.length > 0 && Panel !== undefined && <Panel player={player} film={film} />}
       <div class="strip" ref={strip} {...pointer}>
         <Canvas
           {...paper}

@@ -131,13 +131,13 @@ function Machine(props: MachineProps) {
     return <Board {...props} board={film.bench.boards.findIndex(({ name }) => name === row.name)} />;
   if (row.kind === "clients") {
     const clients = film.operations.clients.length;
-    const holder = film.summary.holders.findLast(({ fromUs, toUs }) => fromUs <= nowUs && toUs > nowUs);
+    const role = film.summary.roles.findLast(({ fromUs, toUs }) => fromUs <= nowUs && toUs > nowUs);
     return (
       <text class="name" x={place.text} y={row.y + 6}>
         {clients === 0 ? "" : count(clients, "client")}
-        {holder !== undefined && (
+        {role !== undefined && (
           <tspan class="state" x={place.text} dy={18}>
-            {`${holder.client} has the lock`}
+            {role.status}
           </tspan>
         )}
       </text>

@@ -1,9 +1,8 @@
 /** The table of a lock's holders: their tokens, and their nodes in the tree. */
 
-import type { Chronicle } from "../../analysis/chronicle.ts";
-import { type Markup, markup } from "../../report/markup.ts";
+import type { Block, Column, Section } from "../findings.ts";
 import { count, seconds } from "../../words.ts";
-import { type HolderSpan, holdersOf } from "./holders.ts";
+import type { HolderSpan } from "./holders.ts";
 
 /** Enough to see the order of the holders; `events.jsonl` has all. */
 const rowsMax = 60;
@@ -16,18 +15,25 @@ const ends: { readonly [End in NonNullable<HolderSpan["end"]>]: string } = {
   dies: "died",
 };
 
+const columns: readonly Column[] = [
+  { heading: "from", style: "number" },
+  { heading: "to", style: "number" },
+  { heading: "client" },
+  { heading: "beside" },
+  { heading: "token", style: "number" },
+  { heading: "then" },
+  { heading: "node", style: "code" },
+];
+
 /** The section of the report; `null` if no client had a lock. */
-export function holdersSection({ lockEvents, endUs }: Chronicle): Markup | null {
-  const spans = holdersOf(lockEvents, endUs);
+export function holdersSection(spans: readonly HolderSpan[]): Section | null {
   if (spans.length === 0) return null;
+  const blocks: Block[] = [{ kind: "table", columns, rows: spans.slice(0, rowsMax).map(row) }];
   const rest = spans.length - rowsMax;
-  const more = rest > 0 ? markup`<p>... and ${count(rest, "more row")}; events.jsonl has everything.</p>` : null;
-  return markup`<section><h2>Who had the lock</h2><div class="scrolled"><table><thead><tr><th class="number">from</th><th class="number">to</th><th>client</th><th>beside</th><th class="number">token</th><th>then</th><th>node</th></tr></thead><tbody>${spans
-    .slice(0, rowsMax)
-    .map(row)}</tbody></table></div>${more}</section>`;
+  if (rest > 0) blocks.push({ kind: "text", text: `... and ${count(rest, "more row")}; events.jsonl has everything.` });
+  return { title: "Who had the lock", blocks };
 }
 
-function row({ fromUs, toUs, client, board, token, end, path }: HolderSpan): Markup {
-  const then = end === null ? "" : ends[end];
-  return markup`<tr><td class="number">${seconds(fromUs)}</td><td class="number">${seconds(toUs)}</td><td>${client}</td><td>${board}</td><td class="number">${token}</td><td>${then}</td><td><code>${path}</code></td></tr>`;
+function row({ fromUs, toUs, client, board, token, end, path }: HolderSpan): readonly string[] {
+  return [seconds(fromUs), seconds(toUs), client, board, String(token), end === null ? "" : ends[end], path];
 }

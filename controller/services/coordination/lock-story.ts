@@ -4,18 +4,14 @@
  */
 
 import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
-import type { Chronicle } from "../../analysis/chronicle.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { count, listed } from "../../words.ts";
-import { sessionStoryOf } from "./session-story.ts";
 
-/** The story lines for all locks, and for the sessions that they depend on. */
-export function lockStoryOf({ lockEvents, coordination }: Chronicle): readonly StoryLine[] {
+/** The story lines for all locks. */
+export function lockStoryOf(events: readonly LockEvent[]): readonly StoryLine[] {
   const story = new LockStory();
-  for (const event of lockEvents) story.add(event);
-  // Events before `fromUs` are incomplete, and only serve to identify the holder.
-  const lines = story.finish().filter(({ atUs }) => atUs >= coordination.fromUs);
-  return [...lines, ...sessionStoryOf(coordination)];
+  for (const event of events) story.add(event);
+  return story.finish();
 }
 
 /** The latest holder, and whether it has released the lock. */

@@ -3,7 +3,8 @@
 import { KeyClient } from "../../../sim/services/coordination/key-client.ts";
 import type { Service } from "../service.ts";
 import { SeenTree } from "./seen-tree.ts";
-import type { CoordinationEvent } from "./state.ts";
+import { analyse } from "./analyse.ts";
+import { type CoordinationEvent, withoutPast } from "./state.ts";
 import { type Settings, type Written, workloadKeys, workloads } from "./workloads.ts";
 
 /** The tree's part of `events.jsonl`, in characters: an hour of five busy clients. */
@@ -30,8 +31,11 @@ export const coordination = {
     },
   },
   createClient: (workload, place) => new KeyClient(workload, workload.settings.sessionUs, place),
-  watch(nowUs, emit) {
-    const tree = new SeenTree({ nowUs, emit, lengthMax: treeLengthMax });
+  watch(nowUs, emit, lengthMax = treeLengthMax) {
+    const tree = new SeenTree({ nowUs, emit, lengthMax });
     return (message) => tree.add(message);
   },
+  eventKinds: ["tree", "treeLost", "session", "lock"],
+  analyse,
+  withoutPast,
 } as const satisfies Service<Written, Settings, CoordinationEvent>;

@@ -45,9 +45,7 @@ export class CoordinationState {
   /** The clients that have died with their machines. */
   readonly dead = new Set<string>();
   /** In the order of time. */
-  fired: FiredWatch[] = [];
-  /** The state before this time is incomplete. */
-  fromUs = 0;
+  readonly fired: FiredWatch[] = [];
   /** The time of the last event, and the last log entry that changed the tree (0 if none, or the tree is unknown). */
   atUs = 0;
   index = 0;
@@ -73,13 +71,6 @@ export class CoordinationState {
       default:
         event satisfies never;
     }
-  }
-
-  /** Forgets the sessions that ended before `atUs`, and the watches that fired. */
-  forgetBefore(atUs: number): void {
-    this.fromUs = atUs;
-    for (const [id, { end }] of this.sessions) if (end !== null && end.atUs < atUs) this.sessions.delete(id);
-    this.fired = this.fired.filter(({ noticedUs }) => noticedUs >= atUs);
   }
 
   #onTree({ atUs, index, path, node }: TreeEvent): void {
@@ -171,6 +162,13 @@ export class CoordinationState {
   }
 }
 
+/** The state after all of these events. */
+export function stateAfter(events: readonly CoordinationEvent[]): CoordinationState {
+  const state = new CoordinationState();
+  for (const event of events) state.add(event);
+  return state;
+}
+
 /** The session's state as its client would judge it at `nowUs`. */
 export function beliefAt({ confirmedUs, timeoutUs }: SessionNow, nowUs: number): SessionState {
   return sessionStateOf(nowUs - confirmedUs, timeoutUs);
@@ -182,8 +180,8 @@ export function timeLeftAt({ activeUs, confirmedUs, timeoutUs }: SessionNow, now
 }
 
 /** Omits the events before `atUs`, except those that show what still exists then. */
-export function withoutPast<Event extends CoordinationEvent>(events: readonly Event[], atUs: number): Event[] {
-  const last = new Map<string, Event>();
+export function withoutPast(events: readonly CoordinationEvent[], atUs: number): CoordinationEvent[] {
+  const last = new Map<string, CoordinationEvent>();
   for (const event of events) if (event.atUs < atUs) last.set(subjectOf(event), event);
   const isOver = (event: CoordinationEvent): boolean =>
     event.kind === "tree"

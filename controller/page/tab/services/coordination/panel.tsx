@@ -1,36 +1,31 @@
-/** The coordination service at the shown moment, to the left of the strip: its sessions, its tree, and the watches that fired. */
+/** The coordination service at the shown moment: its sessions, its tree, and the watches that fired. */
 
-import { useErrorBoundary, useMemo, useState } from "preact/hooks";
-import { messageOf } from "../../../../../device/errors.ts";
-import type { PanelProps } from "../../extras.ts";
+import { useMemo } from "preact/hooks";
+import { type CoordinationEvent, withoutPast } from "../../../../services/coordination/state.ts";
+import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { logAt } from "../../logs.ts";
 import { Replay } from "./replay.ts";
 import { Sessions } from "./sessions.tsx";
 import { Tree } from "./tree.tsx";
 import { Watches } from "./watches.tsx";
 
-export function Panel(props: PanelProps) {
-  const [error] = useErrorBoundary();
-  if (error === undefined) return <Parts {...props} />;
-  // A stored run may have been edited. The rest of the page works without this panel.
-  return <section class="service">{`The records of sessions and the tree are damaged: ${messageOf(error)}`}</section>;
-}
+export const coordinationPanel: ServicePanel<CoordinationEvent> = {
+  name: "coordination",
+  title: "Coordination service",
+  subject: "sessions and tree",
+  Content,
+  withoutPast,
+};
 
-function Parts({ player, film }: PanelProps) {
-  const [isOpen, setOpen] = useState(true);
+function Content({ player, film, events }: ContentProps<CoordinationEvent>) {
   const latest = useMemo(() => new Replay(), []);
   const onBoard = useMemo(() => new Replay(), []);
   const nowUs = player.nowUs.value;
-  const state = latest.to(film.coordination, nowUs);
+  const state = latest.to(events, nowUs);
   const board = player.ui.selected.value;
   const place = film.bench.boards.findIndex(({ name }) => name === board);
-  const shown = place === -1 ? state : onBoard.to(film.coordination, nowUs, logAt(film, place, nowUs, 0).committed);
+  const shown = place === -1 ? state : onBoard.to(events, nowUs, logAt(film, place, nowUs, 0).committed);
   return (
-    <section class={isOpen ? "service open" : "service"} aria-label="Coordination service">
-      <button type="button" class="quiet" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-        {isOpen ? "hide" : "sessions and tree"}
-      </button>
-      {isOpen && (
         <>
           <Sessions state={state} film={film} nowUs={nowUs} />
           {state.index > 0 && (
@@ -39,8 +34,6 @@ function Parts({ player, film }: PanelProps) {
           {state.lost !== null && <p>{whyNoTree(state.lost)}</p>}
           <Watches state={state} nowUs={nowUs} />
         </>
-      )}
-    </section>
   );
 }
 

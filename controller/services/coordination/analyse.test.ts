@@ -1,3 +1,4 @@
+import { services } from "../services.ts";
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { lawful } from "../../../sim/laws.ts";
@@ -9,14 +10,17 @@ import { parseExperiment } from "../../experiment/experiment.ts";
 import { simulate } from "../../experiment/simulate.ts";
 import { readyBench, readyExperiment } from "../../ready.ts";
 import { storyOf } from "../../report/story.ts";
-import { holdersOf } from "./holders.ts";
 import { lockStoryOf } from "./lock-story.ts";
-import { coordinationSection } from "./sessions-section.ts";
+import { sectionHtml } from "../../report/section-html.ts";
+import { historyOf } from "../../check/history/operations.ts";
+import { analyse } from "./analyse.ts";
+import { coordination } from "./service.ts";
+import type { CoordinationEvent } from "./state.ts";
 
 function run(text: string, seed: number, laws = lawful): ConcludedRun {
   const experiment = parseExperiment(text, "tried.yaml");
   const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
-  const chronicler = new Chronicler(bench);
+  const chronicler = new Chronicler(bench, services);
   const simulated = simulate(experiment, bench, {
     seed,
     laws,
@@ -30,6 +34,10 @@ function run(text: string, seed: number, laws = lawful): ConcludedRun {
 function ready(name: string): string {
   const text = readyExperiment(name)?.text ?? "";
   return text.replace("every: 13s, times: 2, ", "").replace("duration: 34s", "duration: 15s");
+}
+
+function eventsOf({ serviceEvents }: ConcludedRun["chronicle"]): readonly CoordinationEvent[] {
+  return serviceEvents.get(coordination) as readonly CoordinationEvent[];
 }
 
 function textOf(concluded: ConcludedRun): string {
@@ -52,14 +60,14 @@ describe("clients that share a lock", () => {
     expect(textOf(concluded)).toMatch(
       /(c\d) gives up the lock[\s\S]*no report from \1 for 3\.\d\d s, and ends its session[\s\S]*c\d gets the lock/,
     );
-    const section = coordinationSection(concluded.chronicle)?.text.replaceAll(/<[^>]*>/g, " ") ?? "";
+    const section = concluded.services.flatMap(({ sections }) => sections).map((each) => sectionHtml(each).text).join("").replaceAll(/<[^>]*>/g, " ");
     expect(section).toMatch(/c2 +pi-2 +0\.00 s +8\.\d\d s +expired +0\.00 s/);
     expect(section).toMatch(/\d watches fired\. Each event reached its client within 0\.\d\d s/);
     expect(section).toContain("/locks/till");
   });
 
   it("given a run whose beginning is forgotten, then its holder is known, and the next one is not called the first", () => {
-    const chronicler = new Chronicler(parseBench("boards: 3", "bench.yaml"));
+    const chronicler = new Chronicler(parseBench("boards: 3", "bench.yaml"), services);
     const add = (atUs: number, client: string, change: LockChange) =>
       chronicler.add({ atUs, kind: "lock", lock: "till", client, board: "pi-1", change });
     for (let turn = 1; turn < 100; turn += 1) {
@@ -68,9 +76,11 @@ describe("clients that share a lock", () => {
       if (turn === 50) chronicler.forgetBefore(505);
     }
     const chronicle = chronicler.finish(1_000);
-    expect(chronicle.lockEvents.length).toBeLessThan(102);
-    expect(holdersOf(chronicle.lockEvents, 1_000)[0]).toMatchObject({ client: "c2", fromUs: 500 });
-    expect(lockStoryOf(chronicle)[0]?.text).toMatch(/^c0 gets the lock, with the greater token 51/);
+    const events = eventsOf(chronicle);
+    const { lanes, story } = analyse(events, { ...chronicle, workload: null, history: historyOf([]), scheduleEndUs: 1_000 });
+    expect(events.length).toBeLessThan(102);
+    expect(lanes[0]?.spans[0]).toMatchObject({ label: "c2", fromUs: 500 });
+    expect(story[0]?.text).toMatch(/^c0 gets the lock, with the greater token 51/);
   });
 
   it("given a paused holder, then the boards refuse its late write", () => {
@@ -107,7 +117,7 @@ describe("clients that share a lock", () => {
     );
     const concluded = run(quicker.replace("duration: 32s", "duration: 15s"), 1);
     expect(concluded.judgement.verdict).toBe("valid");
-    const { lockEvents } = concluded.chronicle;
+    const lockEvents = eventsOf(concluded.chronicle).filter((event) => event.kind === "lock");
     const duringFaults = lockEvents.filter(({ atUs }) => atUs < concluded.experiment.durationUs);
     expect(duringFaults.flatMap(({ change }) => (change.type === "holds" ? [change.token] : []))).toHaveLength(1);
   });
@@ -127,14 +137,13 @@ it.each([
   ["forgets-ephemerals-at-expiry", "0 nodes"],
 ])("given %s, when a session expires, then the story says that this deletes %s", (mutant, nodes) => {
   const concluded = run(readyExperiment("lock-holder-cut")?.text ?? "", 1, mutantNamed(mutant)?.laws);
-  const expiry = lockStoryOf(concluded.chronicle).find(({ text }) => text.includes("ends its session"));
+  const expiry = storyOf(concluded).find(({ text }) => text.includes("ends its session"));
   expect(expiry?.text).toContain(`That deletes ${nodes} in the tree.`);
 });
 
 it("given a new holder whose token is not greater, then the story names both tokens", () => {
   const holds = (atUs: number, client: string, token: number) =>
     ({ atUs, kind: "lock", client, board: "pi-1", lock: "a", change: { type: "holds", token, path: "/a" } }) as const;
-  const { chronicle } = run("duration: 1s", 1);
-  const [, second] = lockStoryOf({ ...chronicle, lockEvents: [holds(1, "c1", 7), holds(2, "c2", 3)] });
+  const [, second] = lockStoryOf([holds(1, "c1", 7), holds(2, "c2", 3)]);
   expect(second?.text).toContain("c2 gets the lock, with the token 3, after 7");
 });

@@ -1,0 +1,53 @@
+/** The lab checks that also run in a browser: all except those of experiments, which need a terminal. */
+
+import type { Check } from "./check.ts";
+import { broadcastCheck } from "./checks/broadcast.ts";
+import { electionCheck, judgeLeaders, judgeWaking } from "./checks/election.ts";
+import { fenceCheck } from "./checks/fence.ts";
+import { leaseCheck } from "./checks/lease.ts";
+import { lieCheck } from "./checks/lie.ts";
+import { machineCheck } from "./checks/machine.ts";
+import { mergeCheck } from "./checks/merge.ts";
+import { causalCheck, clockCheck, isLess, isVectorBefore } from "./checks/order.ts";
+import { registerCheck } from "./checks/register.ts";
+import { requestCheck } from "./checks/request.ts";
+import { campaignCheck } from "./checks/rule.ts";
+import { figure8Check } from "./checks/schedule.ts";
+import { allOrdersCheck, nonBlockingCheck } from "./checks/thread.ts";
+import { completeLogElections, singleLeaderElections, voteCheck } from "./checks/vote.ts";
+
+/** The checks by name. */
+export const browserChecks = {
+  "best-effort": broadcastCheck("best-effort"),
+  reliable: broadcastCheck("reliable"),
+  uniform: broadcastCheck("uniform"),
+  lamport: clockCheck("lamport", "consistent", isLess),
+  vector: clockCheck("vector", "exact", isVectorBefore),
+  causal: causalCheck,
+  majority: registerCheck("majority"),
+  atomic: registerCheck("atomic"),
+  campaign: campaignCheck,
+  "figure-8": figure8Check,
+  counter: mergeCheck("counter"),
+  list: mergeCheck("list"),
+  text: mergeCheck("text"),
+  "same-machines": machineCheck("empty"),
+  snapshot: machineCheck("snapshot"),
+  "late-snapshot": machineCheck("late snapshot"),
+  "all-orders": allOrdersCheck,
+  "non-blocking": nonBlockingCheck,
+  lost: requestCheck(["cut"], true),
+  repeated: requestCheck(["cut", "late"]),
+  restarts: requestCheck(["cut", "late", "restarts"]),
+  "single-leader": voteCheck(singleLeaderElections, false),
+  "complete-log": voteCheck(completeLogElections, true),
+  "lease-ends": leaseCheck(false),
+  "lease-lasts": leaseCheck(true),
+  fenced: fenceCheck({ surprises: ["late"], isSumChecked: false }),
+  "fenced-reads": fenceCheck({ surprises: ["late"], isSumChecked: true }),
+  "fenced-restarts": fenceCheck({ surprises: ["late", "restarts"], isSumChecked: true }),
+  "one-leader": electionCheck(judgeLeaders),
+  "one-wakes": electionCheck(judgeWaking),
+  consistent: lieCheck(false),
+  agreement: lieCheck(true),
+} satisfies Record<string, Check>;

@@ -1,0 +1,35 @@
+/** The services of a run, to the left of the strip. */
+
+import { useErrorBoundary, useState } from "preact/hooks";
+import { messageOf } from "../../../../device/errors.ts";
+import type { PanelProps } from "../extras.ts";
+import { panels } from "./panels.ts";
+import { Sections } from "./sections.tsx";
+
+export function Panel({ player, film }: PanelProps) {
+  const [error] = useErrorBoundary();
+  const [isOpen, setOpen] = useState(true);
+  const shown = film.services.map((name) => {
+    return panels.find((panel) => panel.name === name) ?? { name, title: name, subject: name, Content: null };
+  });
+  const subjects = shown.map(({ subject }) => subject).join(", ");
+  if (error !== undefined) {
+    // A stored run may have been edited. The rest of the page works without this panel.
+    return <section class="service">{`The records of ${subjects} are damaged: ${messageOf(error)}`}</section>;
+  }
+  return (
+    <section class={isOpen ? "service open" : "service"} aria-label={shown.map(({ title }) => title).join(", ")}>
+      <button type="button" class="quiet" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        {isOpen ? "hide" : subjects}
+      </button>
+      {isOpen &&
+        shown.map(({ name, Content }) =>
+          Content === null ? (
+            <Sections key={name} sections={film.summary.sections[name] ?? []} />
+          ) : (
+            <Content key={name} player={player} film={film} events={film.serviceEvents[name] ?? []} />
+          ),
+        )}
+    </section>
+  );
+}

@@ -1,0 +1,30 @@
+/** The sections of a service's report, for a service without a panel. They cover the whole film, not the shown moment. */
+
+import type { JSX } from "preact";
+import type { Block, Section } from "../../../services/findings.ts";
+
+export function Sections({ sections }: { readonly sections: readonly Section[] }) {
+  return (
+    <div class="sections">
+      {sections.map(({ title, blocks }) => [<h2>{title}</h2>, blocks.map(drawBlock)])}
+    </div>
+  );
+}
+
+function drawBlock(block: Block): JSX.Element {
+  switch (block.kind) {
+    case "text":
+      return <p>{block.text}</p>;
+    case "table":
+      return (
+        <table>
+          <tr>{block.columns.map(({ heading }) => <th>{heading}</th>)}</tr>
+          {block.rows.map((row) => <tr>{row.map((cell) => <td>{cell}</td>)}</tr>)}
+        </table>
+      );
+    case "list":
+      return <ul>{block.items.map(({ code, text }) => <li>{code}{text}</li>)}</ul>;
+    default:
+      return block satisfies never;
+  }
+}

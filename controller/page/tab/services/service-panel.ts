@@ -1,0 +1,19 @@
+/** How a service shows itself on the page. Panels load with the extras, not with the first picture. */
+
+import type { JSX } from "preact";
+import type { AnyEvent } from "../../../services/findings.ts";
+import type { Forgetting } from "../../film/film.ts";
+import type { PanelProps } from "../extras.ts";
+
+/** `name` and `withoutPast` are those of the controller's service. */
+export type ServicePanel<Event extends AnyEvent = AnyEvent> = Forgetting<Event> & {
+  /** For screen readers. */
+  readonly title: string;
+  /** The text of the button that opens the panel. */
+  readonly subject: string;
+  /** Draws the service at the player's moment. */
+  Content(props: ContentProps<Event>): JSX.Element;
+};
+
+/** `events`: all that the film has of the service, in chronological order. */
+export type ContentProps<Event> = PanelProps & { readonly events: readonly Event[] };

@@ -1,0 +1,71 @@
+/** What a service finds in a run. Findings are plain data, which the judge, the reports and the page use unchanged. */
+
+import type { ExperimentWorkload } from "../bench.ts";
+import type { History } from "../check/history/operations.ts";
+import type { StoryLine } from "../story-line.ts";
+
+/** What all events of services have. */
+export type AnyEvent = { readonly atUs: number; readonly kind: string };
+
+/** The part of a service that reads the records of a run. */
+export type Analyst<Settings, Event extends AnyEvent> = {
+  /** The kinds of its events in `events.jsonl`. Unique among all events of a run. */
+  readonly eventKinds: readonly Event["kind"][];
+  /** Called for every run, whatever its workload, and by the page whenever a run has grown. */
+  analyse(events: readonly Event[], run: AnalysedRun<Settings>): Findings;
+  /** Omits the events before `atUs`, except those that show what still exists then. Limits the memory of a live bench. */
+  withoutPast(events: readonly Event[], atUs: number): Event[];
+};
+
+/** The run around a service's events. Times are microseconds since its start. */
+export type AnalysedRun<Settings = unknown> = {
+  /** `null` if the run's workload is not one of this service. */
+  readonly workload: ExperimentWorkload<Settings> | null;
+  readonly history: History;
+  /** The events are incomplete before this time. Always 0, except on a live bench. */
+  readonly fromUs: number;
+  /** When the experiment's schedule ends, with its waits for the hardware. */
+  readonly scheduleEndUs: number;
+  readonly endUs: number;
+};
+
+/** The result of an analysis. All lists are empty for a run that did not use the service. */
+export type Findings = {
+  /** By the promise's name in `expect`. Takes precedence over the common judge, also for `linearizable`. */
+  readonly promises: Readonly<Record<string, Judged>>;
+  /** In any order. */
+  readonly story: readonly StoryLine[];
+  readonly lanes: readonly Lane[];
+  /** For the HTML report, and for the page if the service has no panel. */
+  readonly sections: readonly Section[];
+};
+
+/** The result for a promise, with the reason in whole sentences. */
+export type Judged = { readonly outcome: "kept" | "broken" | "undecided"; readonly detail: string };
+
+/** A row of the timeline, between the boards and the answers. Its spans are sorted by their start. */
+export type Lane = { readonly name: string; readonly spans: readonly LaneSpan[] };
+
+/** A period in which a client or a board had a role in the service. */
+export type LaneSpan = {
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** The text on the bar: `c1`. */
+  readonly label: string;
+  readonly tooltip: string;
+  /** What the page shows meanwhile: `c1 has the lock`. */
+  readonly status: string;
+  /** The board at which the role is, and the sentence that the story adds if that board's cable is cut meanwhile. */
+  readonly board: string;
+  readonly whenCut: string;
+};
+
+export type Section = { readonly title: string; readonly blocks: readonly Block[] };
+
+/** A part of a section. All strings are plain text. */
+export type Block =
+  | { readonly kind: "text"; readonly text: string }
+  | { readonly kind: "table"; readonly columns: readonly Column[]; readonly rows: readonly (readonly string[])[] }
+  | { readonly kind: "list"; readonly items: readonly { readonly code?: string; readonly text: string }[] };
+
+export type Column = { readonly heading: string; readonly style?: "number" | "code" };
