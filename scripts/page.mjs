@@ -46,10 +46,6 @@ const packagesOfPage = {
 const withoutRareParts = {
   name: "without rare parts",
   setup({ onLoad }) {
-    onLoad({ filter: fileFilter("sim/mutants.ts") }, () => ({ contents: "export const mutants = [];" }));
-    onLoad({ filter: fileFilter("controller/planner/solve.ts") }, () => ({
-      contents: "export const solve = () => null;",
-    }));
     onLoad({ filter: fileFilter("sim/services/coordination/coordination.ts") }, () => ({
       contents: "export class Coordination {}",
     }));
@@ -59,43 +55,8 @@ const withoutRareParts = {
     onLoad({ filter: fileFilter("sim/services/coordination/tree-recorder.ts") }, () => {
       return { contents: "export class TreeRecorder { extend(observer) { return observer; } }" };
     });
-    onLoad({ filter: fileFilter("controller/services/coordination/state.ts") }, () => {
-      return { contents: "export class CoordinationState {} export const withoutPast = () => [];" };
-    });
-    onLoad({ filter: fileFilter("controller/services/coordination/holders.ts") }, () => {
-      return { contents: "export const holdersOf = () => []; export const findTwoHolders = () => null;" };
-    });
     onLoad({ filter: fileFilter("device/gateway/zookeeper/watches.ts") }, () => ({
       contents: "export class Watches {} export const watchTypes = {};",
-    }));
-    onLoad({ filter: fileFilter("sim/checks/limit-watch.ts") }, () => {
-      return { contents: "export class LimitWatch { replied() {} sent() {} applied() {} }" };
-    });
-    onLoad({ filter: fileFilter("controller/experiment/slow-hardware.ts") }, () => ({
-      contents: "export class SlowHardware {}",
-    }));
-    onLoad({ filter: fileFilter("controller/analysis/hardware-times.ts") }, () => ({
-      contents: "export const hardwareTimes = () => []; export const excusedUs = () => 0;",
-    }));
-    onLoad({ filter: fileFilter("controller/report/hardware-story.ts") }, () => ({
-      contents: "export const hardwareStoryOf = () => [];",
-    }));
-    onLoad({ filter: fileFilter("controller/services/coordination/lock-story.ts") }, () => ({
-      contents: "export const lockStoryOf = () => [];",
-    }));
-  },
-};
-
-/**
- * Leaves out the experiment checks, which make up more than half of the judge. Labs that use them need a terminal.
- *
- * @type {import("esbuild").Plugin}
- */
-const withoutExperiments = {
-  name: "without experiments",
-  setup({ onLoad }) {
-    onLoad({ filter: fileFilter("controller/labs/checks/experiment.ts") }, () => ({
-      contents: "export const gapCheck = null; export const secondBenchCheck = null;",
     }));
   },
 };
@@ -121,9 +82,9 @@ export async function bundlePage(folder) {
       page: "controller/page/tab/page.css",
       extras: "controller/page/tab/extras.css",
       labs: "controller/page/labs/main.tsx",
+      "labs-judge": "controller/page/labs/judge-entry.ts",
       "labs-tools": "controller/page/labs/tools-entry.ts",
     }),
-    bundle(folder, { "labs-judge": "controller/page/labs/judge-entry.ts" }, [withoutExperiments]),
     bundle(folder, { labs: "controller/page/labs/labs.css" }),
     bundle(folder, { worker: "controller/page/worker/entry.ts" }, [withoutRareParts]),
     bundle(folder, { extras: "controller/page/tab/extras-entry.tsx" }, [packagesOfPage]),

@@ -8,8 +8,8 @@ import type { Pair } from "../experiment/fault-injector.ts";
 import type { Moment } from "../experiment/file/expectations.ts";
 import type { Fault } from "../experiment/model.ts";
 import type { FailedEvent, OutageEvent, WaitedEvent } from "../experiment/run-result.ts";
-import type { Service } from "../services/service.ts";
 import type { AnyEvent } from "../services/findings.ts";
+import type { Service } from "../services/service.ts";
 
 /** A run as time spans. Times are microseconds since its start. */
 export type Chronicle = {

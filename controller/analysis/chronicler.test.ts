@@ -1,10 +1,10 @@
-import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
 import type { Fault } from "../experiment/model.ts";
 import type { RunEvent } from "../experiment/run-result.ts";
 import { readyBench } from "../ready.ts";
+import { services } from "../services/services.ts";
 import { Chronicler } from "./chronicler.ts";
 
 const threeBoards = benchOf("three-boards");

@@ -1,6 +1,5 @@
 /** Builds the chronicle of a run from its events as they arrive, so that the boards' events need not be stored. */
 
-import type { ServiceEvent } from "../services/services.ts";
 import { isEqual } from "../../device/machine/json-equal.ts";
 import { type Configuration, simpleConfiguration } from "../../device/raft/index.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
@@ -9,8 +8,9 @@ import { type Bench, reachability } from "../../hardware/bench.ts";
 import { isQuorum } from "../../sim/checks/quorum.ts";
 import type { FaultKind } from "../experiment/model.ts";
 import type { OutageEvent, RunEvent, StepEvent } from "../experiment/run-result.ts";
-import type { Service } from "../services/service.ts";
 import type { AnyEvent } from "../services/findings.ts";
+import type { Service } from "../services/service.ts";
+import type { ServiceEvent } from "../services/services.ts";
 import { BoardTracker } from "./board-tracker.ts";
 import type {
   BoardEvent,

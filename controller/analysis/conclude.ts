@@ -1,13 +1,13 @@
 /** Concludes a run: combines its records into the judgement and the data for reports. */
 
-import { serviceOf } from "../services/service.ts";
-import type { Findings } from "../services/findings.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import { judge, type Verdict } from "../check/check.ts";
 import { type History, historyOf } from "../check/history/operations.ts";
 import { type Contradiction, firstContradiction } from "../check/linearizability/contradiction.ts";
 import type { Experiment } from "../experiment/model.ts";
 import type { RunResult } from "../experiment/run-result.ts";
+import type { Findings } from "../services/findings.ts";
+import { serviceOf } from "../services/service.ts";
 import { Availability, type Stall } from "./availability.ts";
 import type { Chronicle } from "./chronicle.ts";
 import type { Chronicler } from "./chronicler.ts";

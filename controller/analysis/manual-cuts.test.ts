@@ -1,8 +1,8 @@
-import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import type { Fault } from "../experiment/model.ts";
 import type { RunEvent } from "../experiment/run-result.ts";
+import { services } from "../services/services.ts";
 import { Chronicler } from "./chronicler.ts";
 import { dateManualStep } from "./manual-cuts.ts";
 

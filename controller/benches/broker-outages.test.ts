@@ -1,4 +1,3 @@
-import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
@@ -6,6 +5,7 @@ import { concludeRun } from "../analysis/conclude.ts";
 import type { BrokerOutage } from "../bench.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { caveats } from "../report/caveats.ts";
+import { services } from "../services/services.ts";
 import { runInRealTime } from "./run.ts";
 import { createStandIn } from "./stand-in-bench.fixture.ts";
 

@@ -1,4 +1,3 @@
-import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../device/json.ts";
 import { simpleConfiguration } from "../../device/raft/index.ts";
@@ -7,6 +6,7 @@ import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
 import type { BoardRecord } from "../bench.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
+import { services } from "../services/services.ts";
 import { runInRealTime } from "./run.ts";
 import { createStandIn } from "./stand-in-bench.fixture.ts";
 

@@ -1,12 +1,12 @@
-import { coordination } from "../services/coordination/service.ts";
-import { type CoordinationEvent, stateAfter } from "../services/coordination/state.ts";
-import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
 import type { BenchAction } from "../bench-action.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
+import { coordination } from "../services/coordination/service.ts";
+import { type CoordinationEvent, stateAfter } from "../services/coordination/state.ts";
+import { services } from "../services/services.ts";
 import { type RealOutcome, type RealTimeSettings, runInRealTime } from "./run.ts";
 import { createStandIn, type StandIn } from "./stand-in-bench.fixture.ts";
 

@@ -21,6 +21,7 @@ import type { Experiment, FaultKind } from "../experiment/model.ts";
 import type { HardwareFailure, LinkEvent, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
 import { planExperiment, type Step } from "../experiment/schedule.ts";
 import { adrift } from "../invocation.ts";
+import { faultActions } from "../planner/fault-actions.ts";
 import { SeenTree } from "../services/coordination/seen-tree.ts";
 import { ActionQueue, subjectOf } from "./action-queue.ts";
 import { allBrokersLost, brokerLostSince, outageEvents } from "./broker-outages.ts";
@@ -135,7 +136,11 @@ class RealTimeRun {
     this.#bench = bench;
     this.#settings = settings;
     this.#actions = new ActionQueue((action) => this.#carryOut(action));
-    this.#faultInjector = createFaultInjector(bench.bench, createRandom(settings.seed).fork("faults").fork("targets"));
+    this.#faultInjector = createFaultInjector(
+      bench.bench,
+      createRandom(settings.seed).fork("faults").fork("targets"),
+      faultActions,
+    );
     this.#hardware = new HardwareWatch(bench, this.#faultInjector, () => this.#nowUs);
   }
 

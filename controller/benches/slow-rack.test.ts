@@ -1,4 +1,3 @@
-import { services } from "../services/services.ts";
 import { describe, expect, inject, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
@@ -6,6 +5,7 @@ import { concludeRun } from "../analysis/conclude.ts";
 import type { BoardRecord, ExperimentBench } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
+import { services } from "../services/services.ts";
 import { subjectOf } from "./action-queue.ts";
 import { runInRealTime } from "./run.ts";
 import { createStandIn } from "./stand-in-bench.fixture.ts";

@@ -5,7 +5,7 @@ import type { BenchAction, DiskCondition, Manner } from "../bench-action.ts";
 import type { PlanAction } from "../planner/fault-actions.ts";
 import type { Fault } from "./model.ts";
 import { resolveBoards, resolveCables, resolveThings, type Surroundings } from "./resolve.ts";
-import { type Separation, separationActions } from "./separation.ts";
+import { type Planner, type Separation, separationActions } from "./separation.ts";
 
 /**
  * One effect of a fault. `undo` ends it. `part` names the affected part, so that overlapping faults on the same part
@@ -19,23 +19,23 @@ export type Effect =
 export type Effects = { readonly targets: readonly string[]; readonly effects: readonly Effect[] };
 
 /** Determines the effects of a fault at the moment when it begins. */
-export function effectsOf(fault: Fault, surroundings: Surroundings): Effects {
+export function effectsOf(fault: Fault, surroundings: Surroundings, planner: Planner): Effects {
   const { bench } = surroundings;
   switch (fault.kind) {
     case "cut":
     case "flap":
       return cuts(resolveCables(fault.target, surroundings));
     case "split":
-      return separated({ kind: "split", groups: fault.groups }, bench);
+      return separated({ kind: "split", groups: fault.groups }, bench, planner);
     case "isolate": {
       const boards = resolveBoards(fault.target, surroundings);
       if (boards.length === 0 || boards.length === bench.boards.length) return { targets: [], effects: [] };
-      return separated({ kind: "isolate", boards }, bench);
+      return separated({ kind: "isolate", boards }, bench, planner);
     }
     case "one-way": {
       const boards = resolveBoards(fault.target, surroundings);
       if (boards.length === 0) return { targets: [], effects: [] };
-      return { ...separated({ kind: "one-way-cables", boards, loses: fault.loses }, bench), targets: boards };
+      return { ...separated({ kind: "one-way-cables", boards, loses: fault.loses }, bench, planner), targets: boards };
     }
     case "switch-off":
       return each(resolveThings(fault.target, bench.switches), (name) => [
@@ -139,8 +139,8 @@ function cuts(cables: readonly string[]): Effects {
 }
 
 /** The targets are the cut cables or, if only brokers separate boards, those boards. */
-function separated(wish: Separation, bench: Bench): Effects {
-  const actions = separationActions(wish, bench);
+function separated(wish: Separation, bench: Bench, planner: Planner): Effects {
+  const actions = separationActions(wish, bench, planner);
   const cables = actions.flatMap((action) => (action.kind === "cut" ? [action.cable] : []));
   const boards = actions.flatMap((action) => (action.kind === "withhold" ? [action.from, action.to] : []));
   const targets =

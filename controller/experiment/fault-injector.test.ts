@@ -5,6 +5,7 @@ import { createRandom } from "../../device/random.ts";
 import { type Bench, cablesToSplit, parseBench, reachability } from "../../hardware/bench.ts";
 import type { ClusterView } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
+import { faultActions } from "../planner/fault-actions.ts";
 import { parseExperiment } from "./experiment.ts";
 import { createFaultInjector } from "./fault-injector.ts";
 import { resolveBoards } from "./resolve.ts";
@@ -23,7 +24,7 @@ function readyBench(name: string): Bench {
 /** Performs all steps of these faults. Returns one line for each step: its time in seconds and its actions. */
 function perform(faults: readonly string[], views: (atUs: number) => ClusterView = () => view, bench = fiveBoards) {
   const text = `duration: 20s\nfaults:\n${faults.map((fault) => `  - { ${fault} }\n`).join("")}`;
-  const injector = createFaultInjector(bench, createRandom(1));
+  const injector = createFaultInjector(bench, createRandom(1), faultActions);
   return planExperiment(parseExperiment(text, "any.yaml")).map((step) => {
     const { actions } = injector.perform(step, views(step.atUs));
     return `${step.atUs / 1_000_000}s ${actions.map(phrase).join(", ")}`.trim();
@@ -163,7 +164,7 @@ describe("the fault injector", () => {
   });
 
   it("undoes all active faults when it is stopped early", () => {
-    const injector = createFaultInjector(fiveBoards, createRandom(1));
+    const injector = createFaultInjector(fiveBoards, createRandom(1), faultActions);
     const faults = "[{ fault: cut, target: pi-1, at: 1s, for: 9s }, { fault: pause, target: pi-2, at: 2s, for: 9s }]";
     for (const step of planExperiment(parseExperiment(`duration: 20s\nfaults: ${faults}`, "any.yaml")).slice(0, 2)) {
       injector.perform(step, view);
@@ -185,7 +186,7 @@ describe("the fault injector", () => {
             `  - { fault: ${kind}, target: ${hit}, at: ${at}ms, for: ${lasts}ms${kind === "flap" ? ", period: 90ms" : ""} }`,
         );
         const experiment = parseExperiment(`duration: 30s\nfaults:\n${lines.join("\n")}`, "any.yaml");
-        const injector = createFaultInjector(fiveBoards, createRandom(seed));
+        const injector = createFaultInjector(fiveBoards, createRandom(seed), faultActions);
         const broken = new Set<string>();
         for (const step of planExperiment(experiment)) {
           for (const action of injector.perform(step, view).actions) {

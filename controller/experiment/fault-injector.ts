@@ -6,6 +6,7 @@ import type { ClusterView } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import { type Effect, effectsOf } from "./actions.ts";
 import type { Occurrence, Step } from "./schedule.ts";
+import type { Planner } from "./separation.ts";
 
 /** The result of a step. */
 export type StepResult = {
@@ -42,7 +43,7 @@ type InForce = {
 };
 
 /** Creates the fault injector for a run. `random` resolves targets such as `a follower`. */
-export function createFaultInjector(bench: Bench, random: Random): FaultInjector {
+export function createFaultInjector(bench: Bench, random: Random, planner: Planner): FaultInjector {
   const inForce = new Map<number, InForce>();
   /** For each part, the effects on it; the last one applies. */
   const holds = new Map<string, HeldEffect[]>();
@@ -70,7 +71,7 @@ export function createFaultInjector(bench: Bench, random: Random): FaultInjector
   }
 
   function begin(occurrence: Occurrence, view: ClusterView): StepResult {
-    const { targets, effects } = effectsOf(occurrence.fault, { bench, view, random, times: occurrence.times });
+    const { targets, effects } = effectsOf(occurrence.fault, { bench, view, random, times: occurrence.times }, planner);
     const lasting = effects.filter((effect): effect is HeldEffect => effect.part !== null);
     const actions = effects.map((effect) => (effect.part === null ? effect.action : hold(effect)));
     if (occurrence.endUs === null) actions.push(...lasting.flatMap(release));

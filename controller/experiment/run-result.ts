@@ -1,6 +1,5 @@
 /** The results of a run on any kind of bench: its events, history and figures. */
 
-import type { ServiceEvent } from "../services/services.ts";
 import type { Happening } from "../../device/board/telemetry/happening.ts";
 import type { LivenessFailure } from "../../sim/checks/liveness.ts";
 import type { Situation } from "../../sim/checks/situations.ts";
@@ -10,6 +9,7 @@ import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
 import type { NetworkCounters } from "../../sim/network/network-types.ts";
 import type { Death, RealKind } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
+import type { ServiceEvent } from "../services/services.ts";
 import type { Pair } from "./fault-injector.ts";
 import type { Fault, FaultKind } from "./model.ts";
 import type { Step } from "./schedule.ts";

@@ -2,18 +2,21 @@
 
 import { type Bench, cablesToSplit } from "../../hardware/bench.ts";
 import type { Wish } from "../planner/demand.ts";
-import { faultActions, type OneWayCables, type PlanAction } from "../planner/fault-actions.ts";
+import type { OneWayCables, PlanAction } from "../planner/fault-actions.ts";
 
 /** The separations that experiments can ask for. */
 export type Separation = Extract<Wish, { readonly kind: "split" | "isolate" }> | OneWayCables;
+
+/** Finds the actions on a bench with real cutters; `null` if there are none. */
+export type Planner = (wish: Separation, bench: Bench) => readonly PlanAction[] | null;
 
 /**
  * The actions for a separation. If the planner finds no exact solution, treats every cable as cuttable; racks refuse
  * such experiments before the run.
  */
-export function separationActions(wish: Separation, bench: Bench): readonly PlanAction[] {
+export function separationActions(wish: Separation, bench: Bench, planner: Planner): readonly PlanAction[] {
   if (!isVirtual(bench)) {
-    const planned = faultActions(wish, bench);
+    const planned = planner(wish, bench);
     if (planned !== null) return planned;
   }
   switch (wish.kind) {

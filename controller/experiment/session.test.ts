@@ -3,6 +3,7 @@ import { parseBench } from "../../hardware/bench.ts";
 import { readyBench } from "../ready.ts";
 import type { Act } from "./acts.ts";
 import { parseExperiment } from "./experiment.ts";
+import { allParts } from "./parts.ts";
 import type { RunEvent } from "./run-result.ts";
 import { Session } from "./session.ts";
 import { simulate } from "./simulate.ts";
@@ -16,7 +17,7 @@ const experiment = parseExperiment(
 /** Runs the experiment with acts, and stops every `stopEveryUs`. */
 function run(acts: readonly Act[], stopEveryUs = Number.POSITIVE_INFINITY) {
   const events: RunEvent[] = [];
-  const session = new Session(experiment, bench, { seed: 3, onEvent: (event) => events.push(event) });
+  const session = new Session(experiment, bench, { seed: 3, onEvent: (event) => events.push(event) }, allParts);
   const advance = (untilUs: number): void => {
     for (let atUs = session.nowUs + stopEveryUs; atUs < untilUs; atUs += stopEveryUs) session.to(atUs);
     session.to(untilUs);

@@ -25,10 +25,11 @@ import { type Act, effectOf } from "./acts.ts";
 import { createFaultInjector, type FaultInjector } from "./fault-injector.ts";
 import { expectsWrongAnswer } from "./file/expectations.ts";
 import type { Experiment, FaultKind } from "./model.ts";
+import type { Parts } from "./parts.ts";
 import type { RunEvent, SimulatedRun, StepEvent } from "./run-result.ts";
 import { planExperiment, type Step } from "./schedule.ts";
 import { carryOut, type SimulatedBenchOptions, viewOf } from "./simulated-bench.ts";
-import { SlowHardware } from "./slow-hardware.ts";
+import type { SlowHardware } from "./slow-hardware.ts";
 import { Triggers } from "./triggers.ts";
 
 /** The conditions of a simulation that experiments cannot express. Plain data. */
@@ -96,7 +97,7 @@ export class Session {
   #acts = 0;
 
   /** Starts all boards and clients. */
-  constructor(experiment: Experiment, bench: Bench, settings: SimulationSettings) {
+  constructor(experiment: Experiment, bench: Bench, settings: SimulationSettings, parts: Parts) {
     const { seed, laws = lawful, showsDamage = false, adversarial = false } = settings;
     const { network, disk, differences, coordination, checkDisk } = settings;
     const replica = {
@@ -106,7 +107,7 @@ export class Session {
     this.#settings = settings;
     this.#durationUs = experiment.durationUs;
     this.#random = createRandom(seed).fork("faults");
-    this.#injector = createFaultInjector(bench, this.#random.fork("targets"));
+    this.#injector = createFaultInjector(bench, this.#random.fork("targets"), parts.planner);
     this.#options = { sparesQuorum: adversarial };
     this.#steps = [...planExperiment(experiment)];
     this.world = new World({
@@ -131,7 +132,7 @@ export class Session {
       ...this.#observers(experiment),
     });
     if (bench.delays !== undefined) {
-      this.#hardware = new SlowHardware(this.world, bench.delays, this.#random.fork("hardware"), {
+      this.#hardware = parts.createHardware(this.world, bench.delays, this.#random.fork("hardware"), {
         apply: (action) => this.#apply(action),
         emit: (event) => settings.onEvent?.(event),
       });

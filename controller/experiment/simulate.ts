@@ -2,6 +2,7 @@
 
 import type { Bench } from "../../hardware/model.ts";
 import type { Experiment } from "./model.ts";
+import { allParts } from "./parts.ts";
 import type { SimulatedRun } from "./run-result.ts";
 import { Session, type SimulationSettings } from "./session.ts";
 
@@ -30,7 +31,7 @@ export function* simulateBySeconds(
   bench: Bench,
   { shouldContinue = () => true, ...settings }: RunSettings,
 ): Generator<void, SimulatedRun, void> {
-  const session = new Session(experiment, bench, settings);
+  const session = new Session(experiment, bench, settings, allParts);
   while (session.isRunning) {
     yield;
     if (!shouldContinue(session.nowUs, session.scheduleUs)) return session.interrupt();

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { parseExperiment } from "./experiment.ts";
 import type { Experiment } from "./model.ts";
+import { allParts } from "./parts.ts";
 import type { RunEvent } from "./run-result.ts";
 import { Session } from "./session.ts";
 import { simulate } from "./simulate.ts";
@@ -37,7 +38,7 @@ test("given a power cut that a won election triggers twice, then it hits the fir
 });
 
 test("given a triggered fault, when the run is stopped again and again, then it is the same run", () => {
-  const session = new Session(experiment, bench, { seed: 1 });
+  const session = new Session(experiment, bench, { seed: 1 }, allParts);
   while (session.isRunning) session.to(Math.min(session.nowUs + 777, experiment.durationUs));
   expect(session.finish().fingerprint).toBe(simulate(experiment, bench, { seed: 1 }).fingerprint);
 });

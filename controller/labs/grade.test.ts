@@ -1,5 +1,5 @@
-import { allChecks } from "./checks.ts";
 import { expect, test } from "vitest";
+import { allChecks } from "./checks.ts";
 import { grade, trySeeds } from "./grade.ts";
 
 const map = '{"version":3,"sources":[],"names":[],"mappings":""}';

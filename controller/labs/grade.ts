@@ -37,7 +37,12 @@ export type EarlierFailure = { readonly check: CheckName; readonly again: Json }
 export type Checks = { readonly [Name in CheckName]?: Check };
 
 /** Grades code. Replays `earlier` first: if it still fails, as is likely, its check can skip the search. */
-export function grade(checks: Checks, bundle: Bundle, names: readonly CheckName[], earlier: EarlierFailure | null): Grade | Mistake {
+export function grade(
+  checks: Checks,
+  bundle: Bundle,
+  names: readonly CheckName[],
+  earlier: EarlierFailure | null,
+): Grade | Mistake {
   return withLearner(bundle, (learner) => runChecks(checks, learner, names, earlier));
 }
 
@@ -62,7 +67,12 @@ function problemOf(error: unknown): string {
   return `The program throws "${String(error)}", which is not an error. Throw \`new Error("…")\`: then you also see the line.`;
 }
 
-function runChecks(checks: Checks, learner: Learner, names: readonly CheckName[], earlier: EarlierFailure | null): Grade {
+function runChecks(
+  checks: Checks,
+  learner: Learner,
+  names: readonly CheckName[],
+  earlier: EarlierFailure | null,
+): Grade {
   const repeated =
     earlier && names.includes(earlier.check) ? checkOf(checks, earlier.check).repeat(learner, earlier.again) : null;
   const results: CheckResult[] = [];

@@ -1,8 +1,8 @@
 /** The process that runs learners' code: it can be ended at any time. */
 
-import { allChecks } from "./checks.ts";
 import { Worker } from "node:worker_threads";
 import { answerTo } from "./answer.ts";
+import { allChecks } from "./checks.ts";
 import type { Job, JudgeMessage } from "./jobs.ts";
 import { scriptName } from "./places.ts";
 import { watchPulse } from "./pulse.ts";

@@ -1,11 +1,11 @@
 /** Tests every lab with right answers and with common mistakes, as mutants test Raft. The quick tests try only the model answer. */
 
-import { allChecks } from "./checks.ts";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, test } from "vitest";
 import { bundle } from "./bundle.ts";
 import type { CheckName } from "./checks.ts";
+import { allChecks } from "./checks.ts";
 import { isExperiment } from "./experiment-bundle.ts";
 import { type Grade, grade, type LabFailure, trySeeds } from "./grade.ts";
 import { hintsFor } from "./hint.ts";
@@ -48,7 +48,9 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
       const answer = await bundled(lab, file);
       const tried = checks.filter((check) => isThorough || isQuick(check));
       expect(gradeOf(tried, answer).failure).toBeNull();
-      expect(withoutMistake(trySeeds(allChecks, answer, checks, 1, (seeds) => seeds < seedsOfAnswer)).failure).toBeNull();
+      expect(
+        withoutMistake(trySeeds(allChecks, answer, checks, 1, (seeds) => seeds < seedsOfAnswer)).failure,
+      ).toBeNull();
     },
   );
 

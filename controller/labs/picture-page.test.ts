@@ -1,5 +1,5 @@
-import { allChecks } from "./checks.ts";
 import { expect, test } from "vitest";
+import { allChecks } from "./checks.ts";
 import { grade } from "./grade.ts";
 import { readLabs } from "./lab-folders.ts";
 import { picturePage } from "./picture-page.ts";

@@ -6,7 +6,6 @@ import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { JudgedExpectation } from "../analysis/judge.ts";
 import type { RunRecord, SimulatedRun } from "../experiment/run-result.ts";
 import { adrift, asCalled } from "../invocation.ts";
-import { sectionHtml } from "./section-html.ts";
 import type { Block, Column } from "../services/findings.ts";
 import { count, grouped, seconds } from "../words.ts";
 import { caveats } from "./caveats.ts";
@@ -15,6 +14,7 @@ import { cutTable, type Table } from "./cut-table.ts";
 import { hardwareSentence, hardwareTable } from "./hardware-table.ts";
 import { type Markup, markup, trusted } from "./markup.ts";
 import { framePlace } from "./page-frame.ts";
+import { sectionHtml } from "./section-html.ts";
 import { storyOf } from "./story.ts";
 import { leadersTable, timelineLegend, timelineSvg } from "./timeline-svg.ts";
 
@@ -163,7 +163,9 @@ function hardware({ waits }: ConcludedRun): Markup | null {
 }
 
 function table({ headings, rows }: Table): Block {
-  const columns = headings.map((heading, at): Column => (at === 0 ? { heading: "what" } : { heading, style: "number" }));
+  const columns = headings.map(
+    (heading, at): Column => (at === 0 ? { heading: "what" } : { heading, style: "number" }),
+  );
   return { kind: "table", columns, rows };
 }
 

@@ -1,4 +1,3 @@
-import { services } from "../services/services.ts";
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { lawful } from "../../sim/laws.ts";
@@ -11,6 +10,7 @@ import type { SimulationSettings } from "../experiment/session.ts";
 import { simulate } from "../experiment/simulate.ts";
 import { readyBench, readyExperiment } from "../ready.ts";
 import { noOutcome } from "../runs/run-folder.ts";
+import { services } from "../services/services.ts";
 import { boardStoryOf } from "./board-story.ts";
 import { renderReport } from "./html.ts";
 import { drawLanes } from "./lanes.ts";

@@ -57,7 +57,11 @@ function faultLines(span: FaultSpan, chronicle: Chronicle, roles: readonly LaneS
 }
 
 /** The roles in services that a cut separates from the other boards. */
-function rolesCutBy({ fault, targets, fromUs }: FaultSpan, chronicle: Chronicle, roles: readonly LaneSpan[]): readonly LaneSpan[] {
+function rolesCutBy(
+  { fault, targets, fromUs }: FaultSpan,
+  chronicle: Chronicle,
+  roles: readonly LaneSpan[],
+): readonly LaneSpan[] {
   if (fault.kind !== "cut" || targets.length !== 1) return [];
   return roles
     .filter((role) => role.fromUs <= fromUs && role.toUs > fromUs)

@@ -1,7 +1,7 @@
 /** The events of runs in format 1, which may lack two fields and the tree. */
 
-import type { Experiment } from "../experiment/model.ts";
 import type { RoleCause } from "../../device/raft/effects.ts";
+import type { Experiment } from "../experiment/model.ts";
 import type { RunEvent } from "../experiment/run-result.ts";
 
 /** The reasons from which format 1 derived the cause of a new role. */

@@ -1,6 +1,5 @@
 /** Stores runs on every kind of bench: creates the folder before a run begins, and fills it when the run has ended. */
 
-import { services } from "../services/services.ts";
 import { basename, join } from "node:path";
 import { messageOf } from "../../device/errors.ts";
 import type { Bench } from "../../hardware/bench.ts";
@@ -11,6 +10,7 @@ import type { RealRun, RunRecord, RunResult, RunSource } from "../experiment/run
 import type { TextFile } from "../ready.ts";
 import { renderReport } from "../report/html.ts";
 import { verdictDocument } from "../report/verdict-document.ts";
+import { services } from "../services/services.ts";
 import type { Shell } from "../shell.ts";
 import { version } from "../version.ts";
 import { noOutcome, RunFolder, type RunJournal } from "./run-folder.ts";
@@ -66,7 +66,7 @@ export function openJournal(
   { kind, experiment, bench, seed, startedAt, files, shell }: RunStart,
 ): RunJournal | null {
   const run: RealRun = { ...noOutcome, kind, seed, durationUs: 0, history: [], interrupted: true };
-  const concluded = concludeRun(experiment, bench, run, new Chronicler(bench), services);
+  const concluded = concludeRun(experiment, bench, run, new Chronicler(bench, services));
   const record = recordOf({ folder, concluded, files, source: { kind: "experiment" }, seed, startedAt, shell });
   try {
     return folder.openJournal({ record, verdict: verdictDocument(concluded) });

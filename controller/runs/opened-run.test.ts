@@ -1,9 +1,9 @@
-import type { CoordinationEvent } from "../services/coordination/state.ts";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { simulate } from "../experiment/simulate.ts";
 import { storyOf } from "../report/story.ts";
+import type { CoordinationEvent } from "../services/coordination/state.ts";
 import { createTestShell } from "../shell.fixture.ts";
 import { openedRunOf } from "./opened-run.ts";
 import { readRunFolder } from "./run-folder.ts";
@@ -64,7 +64,7 @@ describe("a stored run for the page", () => {
       return opened.kind === "recorded" ? opened.film : expect.unreachable();
     };
     const { serviceEvents, logs } = filmOf();
-    const coordination = serviceEvents.coordination as readonly CoordinationEvent[];
+    const coordination = serviceEvents["coordination"] as readonly CoordinationEvent[];
     const changes = coordination.flatMap((event) => (event.kind === "tree" ? [event.index] : []));
     expect(changes.length).toBeGreaterThan(10);
     expect(coordination.map(({ kind }) => kind)).not.toContain("treeLost");
@@ -74,7 +74,7 @@ describe("a stored run for the page", () => {
     const events = join(path, "events.jsonl");
     const lines = readFileSync(events, "utf8").split("\n");
     writeFileSync(events, lines.filter((line) => !line.includes('"kind":"tree"')).join("\n"));
-    expect(filmOf().serviceEvents.coordination?.[0]).toEqual({ atUs: 0, kind: "treeLost", index: 0 });
+    expect(filmOf().serviceEvents["coordination"]?.[0]).toEqual({ atUs: 0, kind: "treeLost", index: 0 });
   });
 
   it("given a run that was killed, then the error says what can still be done", async () => {

@@ -1,6 +1,5 @@
 /** Prepares stored runs for the page: it repeats simulated ones, and shows a film of those on real benches. */
 
-import { services } from "../services/services.ts";
 import { realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
@@ -22,6 +21,7 @@ import { FilmBuilder } from "../page/film/builder.ts";
 import type { FilmSummary } from "../page/film/film.ts";
 import type { OpenedRun } from "../page/film/opened.ts";
 import { failureOf } from "../page/film/summary.ts";
+import { services } from "../services/services.ts";
 import { UserError } from "../shell.ts";
 import { completeEvents } from "./format-1.ts";
 import { type KeptRun, noOutcome, parseLines, runFiles } from "./run-folder.ts";

@@ -1,6 +1,5 @@
 /** Runs an experiment in real time, prints each step as it happens, and stops on Ctrl-C. */
 
-import { services } from "../services/services.ts";
 import { randomBytes } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import type { ListeningPlace } from "../../device/broker/loopback-server.ts";
@@ -26,6 +25,7 @@ import type { WatchedRun } from "../page/live/watched-run.ts";
 import { createProgressBar, type ProgressBar } from "../progress.ts";
 import { faultSentence, healSentence } from "../report/fault-words.ts";
 import { awaitedWords } from "../report/hardware-story.ts";
+import { services } from "../services/services.ts";
 import { type Shell, UserError } from "../shell.ts";
 import { capitalized, count, listed, seconds } from "../words.ts";
 import { type KeptRun, keepRun, openJournal, openRunFolder } from "./keep.ts";

@@ -1,6 +1,5 @@
 /** Runs an experiment on a simulated bench, shows its progress, and stops on Ctrl-C. */
 
-import { services } from "../services/services.ts";
 import type { Mutant } from "../../sim/laws.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
@@ -8,6 +7,7 @@ import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
 import type { SimulationSettings } from "../experiment/session.ts";
 import { simulateBySeconds } from "../experiment/simulate.ts";
 import { createProgressBar } from "../progress.ts";
+import { services } from "../services/services.ts";
 import type { Shell } from "../shell.ts";
 import { type KeptRun, keepRun, openRunFolder } from "./keep.ts";
 import type { Prepared } from "./prepare.ts";

@@ -1,4 +1,3 @@
-import { services } from "../services/services.ts";
 import { readFileSync } from "node:fs";
 import { describe, expect, inject, it } from "vitest";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
@@ -13,6 +12,7 @@ import { renderReport } from "../report/html.ts";
 import { painter } from "../report/paint.ts";
 import { runText } from "../report/text.ts";
 import { verdictDocument } from "../report/verdict-document.ts";
+import { services } from "../services/services.ts";
 
 function rack(name: string, delays = "realistic"): Bench {
   const text = readFileSync(new URL(`../../hardware/benches/${name}.yaml`, import.meta.url), "utf8");

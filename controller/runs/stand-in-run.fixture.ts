@@ -1,6 +1,5 @@
 /** Stores a run of a bench that behaves like a real one, in virtual time. */
 
-import { services } from "../services/services.ts";
 import { join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
@@ -8,6 +7,7 @@ import { concludeRun } from "../analysis/conclude.ts";
 import { runInRealTime } from "../benches/run.ts";
 import { createStandIn } from "../benches/stand-in-bench.fixture.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
+import { services } from "../services/services.ts";
 import { keepRun, type RunInputs } from "./keep.ts";
 import { RunFolder } from "./run-folder.ts";
 

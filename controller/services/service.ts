@@ -12,7 +12,10 @@ import type { Analyst, AnyEvent } from "./findings.ts";
  * A service. `Written` has its own keys under `workload`, `Settings` is what its clients make of them, and `Event` is
  * what it adds to `events.jsonl`.
  */
-export type Service<Written = object, Settings = unknown, Event extends AnyEvent = AnyEvent> = Analyst<Settings, Event> & {
+export type Service<Written = object, Settings = unknown, Event extends AnyEvent = AnyEvent> = Analyst<
+  Settings,
+  Event
+> & {
   readonly name: string;
   /** The name of its port in `board.yaml`. An experiment has the port's settings under the same key. */
   readonly protocol: string;

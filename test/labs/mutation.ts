@@ -1,11 +1,11 @@
 /** `npm run labs:mutation`: changes the model answers mechanically, and lists the changes that still pass. */
 
-import { allChecks } from "../../controller/labs/checks.ts";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { program } from "commander";
 import { seedsMax } from "../../controller/cli/lab/class.ts";
+import { allChecks } from "../../controller/labs/checks.ts";
 import { bundleExperiment, isExperiment } from "../../controller/labs/experiment-bundle.ts";
 import { grade, trySeeds } from "../../controller/labs/grade.ts";
 import type { Lab } from "../../controller/labs/lab.ts";

@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parseExperiment } from "../../controller/experiment/experiment.ts";
+import { allParts } from "../../controller/experiment/parts.ts";
 import { Session } from "../../controller/experiment/session.ts";
 import { readSite } from "../../controller/page/site.ts";
 import type { RunDescription } from "../../controller/page/worker/protocol.ts";
@@ -43,7 +44,7 @@ const page = `<!doctype html><script>
 
 describe.each(Object.entries(browsers))("the simulator in %s", (program, argumentsFor) => {
   test.skipIf(lacks(program))("gives the same run as in Node.js", async () => {
-    const session = new Session(run.experiment, run.bench, { seed: run.seed });
+    const session = new Session(run.experiment, run.bench, { seed: run.seed }, allParts);
     session.to(untilUs);
     expect(await fingerprintIn(program, argumentsFor)).toBe(session.fingerprint);
   });

@@ -1,4 +1,3 @@
-import { services } from "../../services/services.ts";
 import { describe, expect, it } from "vitest";
 import { messageOf } from "../../../device/errors.ts";
 import { parseBench } from "../../../hardware/bench.ts";
@@ -6,6 +5,7 @@ import { Chronicler } from "../../analysis/chronicler.ts";
 import { concludeRun } from "../../analysis/conclude.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { storyOf } from "../../report/story.ts";
+import { services } from "../../services/services.ts";
 import { runInRealTime } from "../run.ts";
 import { createStandIn } from "../stand-in-bench.fixture.ts";
 import { ExperimentCuts } from "./experiment-cuts.ts";

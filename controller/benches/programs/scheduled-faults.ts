@@ -7,6 +7,7 @@ import type { BenchAction, Manner, NoiseSettings } from "../../bench-action.ts";
 import { createFaultInjector, type FaultInjector } from "../../experiment/fault-injector.ts";
 import type { Step } from "../../experiment/schedule.ts";
 import { setCondition } from "../../experiment/simulated-bench.ts";
+import { faultActions } from "../../planner/fault-actions.ts";
 import { faultSentence, healSentence } from "../../report/fault-words.ts";
 import { capitalized, listed } from "../../words.ts";
 import type { NodeFault } from "../../workload/trial-result.ts";
@@ -33,7 +34,7 @@ export class ScheduledFaults {
     this.#bench = bench;
     this.#world = world;
     this.#listener = listener;
-    this.#injector = createFaultInjector(bench, random);
+    this.#injector = createFaultInjector(bench, random, faultActions);
   }
 
   /** Schedules all steps. Their times are relative to now. */

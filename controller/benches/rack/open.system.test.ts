@@ -1,4 +1,3 @@
-import { services } from "../../services/services.ts";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,6 +11,7 @@ import { askStatus } from "../../cluster/questions.ts";
 import type { Person } from "../../cutters/cutter-context.ts";
 import { absentPerson } from "../../cutters/person.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
+import { services } from "../../services/services.ts";
 import { type LocalBench, startLocalBench } from "../local/local-bench.ts";
 import { runInRealTime } from "../run.ts";
 import { realTime } from "../time.ts";

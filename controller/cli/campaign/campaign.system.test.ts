@@ -4,6 +4,7 @@ import { Readable } from "node:stream";
 import { afterAll, describe, expect, it } from "vitest";
 import type { FromWorker } from "../../page/worker/protocol.ts";
 import { Runs } from "../../page/worker/runs.ts";
+import { wholeParts } from "../../page/worker/whole-parts.ts";
 import { openedRunOf } from "../../runs/opened-run.ts";
 import { readRunFolder } from "../../runs/run-folder.ts";
 import { createTestShell } from "../../shell.fixture.ts";
@@ -81,6 +82,7 @@ describe("a campaign that finds something", () => {
     const runs = new Runs(
       (message) => replies.push(message),
       (callback) => callback(),
+      wholeParts,
     );
     runs.receive({ type: "run", id: 1, run: opened.run, sinceUs: null, untilUs: opened.run.experiment.durationUs });
     const [part] = replies;

@@ -1,6 +1,5 @@
 /** Stores the run of a seed in its own folder, like any other run, so that it can be inspected and repeated. */
 
-import { services } from "../../services/services.ts";
 import { transcribe } from "../../../sim/hostile/transcript.ts";
 import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
@@ -17,6 +16,7 @@ import { readyBench } from "../../ready.ts";
 import { keepRun, openRunFolder } from "../../runs/keep.ts";
 import { keepSchedule } from "../../runs/keep-schedule.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
+import { services } from "../../services/services.ts";
 import type { Shell } from "../../shell.ts";
 
 /** Repeats the run of a seed and stores it. Returns the folder, or `null` if it cannot be stored. */

@@ -1,7 +1,7 @@
-import { allChecks } from "../../labs/checks.ts";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { allChecks } from "../../labs/checks.ts";
 import { grade } from "../../labs/grade.ts";
 import { findLab } from "../../labs/lab-folders.ts";
 import { Workspace } from "../../labs/workspace.ts";

@@ -1,6 +1,5 @@
 /** Detects runs of a lab's experiment on a real bench, so that the lab can compare them. */
 
-import { services } from "../../services/services.ts";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { parseBench } from "../../../hardware/bench.ts";
@@ -12,6 +11,7 @@ import type { RunEvent } from "../../experiment/run-result.ts";
 import { gapOf } from "../../labs/gap.ts";
 import type { Workspace } from "../../labs/workspace.ts";
 import { findRunFolder, parseLines, readRunFolder, runFiles } from "../../runs/run-folder.ts";
+import { services } from "../../services/services.ts";
 import { UserError } from "../../shell.ts";
 
 /**

@@ -4,6 +4,7 @@ import { createRandom } from "../../../device/random.ts";
 import { type Bench, reachability } from "../../../hardware/bench.ts";
 import type { BenchKind } from "../../bench.ts";
 import type { OneWayCables, PlanAction } from "../../planner/fault-actions.ts";
+import { faultActions } from "../../planner/fault-actions.ts";
 import { type Impossible, type PlanStep, planFault, stepOf, type Wish } from "../../planner/plan.ts";
 import { listed } from "../../words.ts";
 import { effectsOf } from "../actions.ts";
@@ -160,7 +161,7 @@ function actionsOf(fault: CuttingFault, { described, isRack }: Benches): readonl
       described,
     );
   }
-  return effectsOf(fault, surroundings).effects.flatMap(({ action }): readonly PlanAction[] =>
+  return effectsOf(fault, surroundings, faultActions).effects.flatMap(({ action }): readonly PlanAction[] =>
     action.kind === "cut" ? [action] : action.kind === "withhold" ? [{ ...action, kind: "withhold" }] : [],
   );
 }

@@ -1,6 +1,5 @@
 /** Checks a learner's experiment: it must show how long no board answers, in the simulator and on a real bench. */
 
-import { services } from "../../services/services.ts";
 import type { Json } from "../../../device/json.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { FaultSpan } from "../../analysis/chronicle.ts";
@@ -11,6 +10,7 @@ import { adrift } from "../../invocation.ts";
 import { faultSentence, healSentence } from "../../report/fault-words.ts";
 import { drawLanes } from "../../report/lanes.ts";
 import { painter } from "../../report/paint.ts";
+import { services } from "../../services/services.ts";
 import { capitalized, count, ordinal, seconds } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { drawGaps, gapOf, waitOf } from "../gap.ts";

@@ -267,6 +267,8 @@ export class Film {
   }
 
   #serviceEventsWhere(isKept: (event: AnyEvent) => boolean): Record<string, AnyEvent[]> {
-    return Object.fromEntries(Object.entries(this.serviceEvents).map(([name, events]) => [name, events.filter(isKept)]));
+    return Object.fromEntries(
+      Object.entries(this.serviceEvents).map(([name, events]) => [name, events.filter(isKept)]),
+    );
   }
 }

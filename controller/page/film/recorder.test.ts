@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
+import { allParts } from "../../experiment/parts.ts";
 import { Session } from "../../experiment/session.ts";
 import { readyBench, readyExperiment } from "../../ready.ts";
 import { logAt } from "../tab/logs.ts";
@@ -11,7 +12,7 @@ const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yam
 
 function record(name: string, stopsUs: readonly number[]): { readonly film: Film; readonly recorder: Recorder } {
   const experiment = parseExperiment(readyExperiment(name)?.text ?? "", `${name}.yaml`);
-  const recorder = new Recorder(experiment, bench, { seed: 6 });
+  const recorder = new Recorder(experiment, bench, { seed: 6 }, allParts);
   const film = new Film(bench);
   for (const atUs of stopsUs) {
     recorder.session.to(atUs);
@@ -33,9 +34,11 @@ test("given clients with a lock, then their film in several parts is the same, a
   const whole = record("lock-holder-cut", [5_000_000]);
   const parts = record("lock-holder-cut", [2_000_000, 3_400_000, 5_000_000]).film;
   expect(parts.serviceEvents).toEqual(whole.film.serviceEvents);
-  expect(new Set(parts.serviceEvents.coordination?.map(({ kind }) => kind))).toEqual(new Set(["tree", "session", "lock"]));
+  expect(new Set(parts.serviceEvents["coordination"]?.map(({ kind }) => kind))).toEqual(
+    new Set(["tree", "session", "lock"]),
+  );
   const experiment = parseExperiment(readyExperiment("lock-holder-cut")?.text ?? "", "lock-holder-cut.yaml");
-  const unobserved = new Session(experiment, bench, { seed: 6 });
+  const unobserved = new Session(experiment, bench, { seed: 6 }, allParts);
   unobserved.to(5_000_000);
   expect(whole.recorder.session.fingerprint).toBe(unobserved.fingerprint);
 });

@@ -3,6 +3,7 @@
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import type { Experiment } from "../../experiment/model.ts";
+import type { Parts } from "../../experiment/parts.ts";
 import type { RunEvent, SimulatedRun } from "../../experiment/run-result.ts";
 import { Session, type SimulationSettings } from "../../experiment/session.ts";
 import { FilmBuilder } from "./builder.ts";
@@ -24,26 +25,31 @@ export class Recorder {
   /** How many events of the history are shared. */
   #shared = 0;
 
-  constructor(experiment: Experiment, bench: Bench, settings: RecorderSettings) {
-    this.#builder = new FilmBuilder(experiment, bench);
+  constructor(experiment: Experiment, bench: Bench, settings: RecorderSettings, parts: Parts) {
+    this.#builder = new FilmBuilder(experiment, bench, parts.services);
     this.#finishUs = settings.adversarial === true ? experiment.durationUs : null;
-    this.session = new Session(experiment, bench, {
-      ...settings,
-      onEvent: (event) => this.#onEvent(event),
-      onAction: (action) => this.#builder.addAction(action, this.session.nowUs),
-      watch: {
-        sent: (message) => {
-          this.#sentUs.set(message, this.session.nowUs);
-          this.#readLog(message.from);
+    this.session = new Session(
+      experiment,
+      bench,
+      {
+        ...settings,
+        onEvent: (event) => this.#onEvent(event),
+        onAction: (action) => this.#builder.addAction(action, this.session.nowUs),
+        watch: {
+          sent: (message) => {
+            this.#sentUs.set(message, this.session.nowUs);
+            this.#readLog(message.from);
+          },
+          arrived: (message) => {
+            this.#addMessage(message, "arrived");
+            this.#readLog(message.to);
+          },
+          stopped: (message) => this.#addMessage(message, "lost"),
+          lost: (message) => this.#addMessage(message, "lost"),
         },
-        arrived: (message) => {
-          this.#addMessage(message, "arrived");
-          this.#readLog(message.to);
-        },
-        stopped: (message) => this.#addMessage(message, "lost"),
-        lost: (message) => this.#addMessage(message, "lost"),
       },
-    });
+      parts,
+    );
   }
 
   /** Whether the run has ended and cannot be continued. */

@@ -1,5 +1,5 @@
-import { allChecks } from "../../labs/checks.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { allChecks } from "../../labs/checks.ts";
 import { grade } from "../../labs/grade.ts";
 import { readTabLabs } from "../lab-files.ts";
 import { loopGuard } from "./loop-guard.ts";

@@ -3,8 +3,8 @@
  * script may use, and forbids loading anything. The page terminates the worker if the code hangs.
  */
 
-import { browserChecks } from "../../labs/browser-checks.ts";
 import { answerTo } from "../../labs/answer.ts";
+import { browserChecks } from "../../labs/browser-checks.ts";
 import type { Job } from "../../labs/jobs.ts";
 import { createPlaceFinder, placeOfError } from "../../labs/places.ts";
 import { watchPulse } from "../../labs/pulse.ts";

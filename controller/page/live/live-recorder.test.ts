@@ -1,9 +1,9 @@
-import { services } from "../../services/services.ts";
 import { expect, test } from "vitest";
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { BenchWatcher, ExperimentBench } from "../../bench.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
+import { services } from "../../services/services.ts";
 import { Film } from "../film/film.ts";
 import { type FilmLimits, LiveRecorder } from "./live-recorder.ts";
 import { journalOf } from "./watched-run.ts";
@@ -100,7 +100,7 @@ test.each([
     expect(film.messages.length).toBeLessThanOrEqual(limits.messages);
     expect(film.summary.story.length).toBeLessThanOrEqual(limits.sentences + 1);
     // Of the forgotten past, only the nodes are known that existed at its end.
-    const past = (film.serviceEvents.coordination ?? []).filter(({ atUs }) => atUs < film.fromUs);
+    const past = (film.serviceEvents["coordination"] ?? []).filter(({ atUs }) => atUs < film.fromUs);
     expect(past[0]).toMatchObject({ path: "/old" });
     expect(past.length).toBeLessThanOrEqual(2);
     for (const copy of [page, follow(asleep, recorder), follow(new Film(fiveBoards), recorder)]) {

@@ -6,8 +6,6 @@
  */
 
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
-import type { AnyEvent } from "../../services/findings.ts";
-import { services } from "../../services/services.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { readHappening } from "../../analysis/flight-events.ts";
 import type { BenchWatcher, ShownBench } from "../../bench.ts";
@@ -15,7 +13,9 @@ import type { BenchAction } from "../../bench-action.ts";
 import type { Time } from "../../benches/time.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { RealRun, RunEvent } from "../../experiment/run-result.ts";
+import type { AnyEvent } from "../../services/findings.ts";
 import { serviceOf } from "../../services/service.ts";
+import { services } from "../../services/services.ts";
 import { FilmBuilder } from "../film/builder.ts";
 import { Film, type FilmContradiction, type FilmSentence, type FilmSummary } from "../film/film.ts";
 import { BoardFollower } from "./board-follower.ts";

@@ -9,6 +9,7 @@ import type { Time } from "../../benches/time.ts";
 import { type Effect, effectsOf } from "../../experiment/actions.ts";
 import { type Act, effectOf } from "../../experiment/acts.ts";
 import type { Experiment, Fault } from "../../experiment/model.ts";
+import { faultActions } from "../../planner/fault-actions.ts";
 import { UserError } from "../../shell.ts";
 import { LiveClients } from "./live-clients.ts";
 import { LiveRecorder } from "./live-recorder.ts";
@@ -118,12 +119,16 @@ export class LiveRun {
 
   async #begin(fault: Fault): Promise<void> {
     const { bench } = this.#bench;
-    const { targets, effects } = effectsOf(fault, {
-      bench,
-      view: this.#bench.view(),
-      random: createRandom("live"),
-      times: 0,
-    });
+    const { targets, effects } = effectsOf(
+      fault,
+      {
+        bench,
+        view: this.#bench.view(),
+        random: createRandom("live"),
+        times: 0,
+      },
+      faultActions,
+    );
     if (effects.length === 0) throw new UserError(`This is not on the bench ${bench.name}.`);
     // An act has exactly one effect per target, so the indexes match.
     const begins = effects.map((effect, at) => this.#beginOn(effect, fault, targets[at] ?? ""));

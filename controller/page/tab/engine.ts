@@ -13,7 +13,7 @@ export type EngineRun = {
   forget(): void;
 };
 
-/** The worker scripts. `whole-worker.js` adds the parts that few runs need (see `scripts/page.mjs`). */
+/** The worker scripts. `whole-worker.js` adds the parts that few runs need. */
 export type WorkerScript = "worker.js" | "whole-worker.js";
 
 export class Engine {
@@ -106,9 +106,16 @@ export class Engine {
   }
 }
 
+const commonPromises: readonly string[] = ["linearizable", "exactly-once", "available", "leader"];
+
 function scriptOf({ bench, experiment, mutant, conditions }: RunDescription): WorkerScript {
   const hasRealCutters = bench.cutters.some(({ driver }) => driver !== "virtual");
-  const hasApplications = experiment.workload.application !== undefined || conditions?.coordination !== undefined;
-  const isUsual = mutant === null && !hasRealCutters && !hasApplications && bench.delays === undefined;
+  const { workload, expect } = experiment;
+  const needsService =
+    workload.kind !== undefined ||
+    workload.application !== undefined ||
+    expect.some(({ promise }) => !commonPromises.includes(promise.kind));
+  const isUsual =
+    mutant === null && conditions === undefined && !hasRealCutters && !needsService && bench.delays === undefined;
   return isUsual ? "worker.js" : "whole-worker.js";
 }

@@ -4,7 +4,6 @@ import * as signals from "@preact/signals-core";
 import * as preact from "preact";
 import * as hooks from "preact/hooks";
 import { messageOf } from "../../../device/errors.ts";
-import type { Film } from "../film/film.ts";
 import type { Branch } from "./branch.ts";
 import type { drawExplanation } from "./cause/draw.ts";
 import type { explain } from "./cause/explanation.ts";
@@ -17,6 +16,7 @@ import { loadScript, loadStyle } from "./load-script.ts";
 import type { drawMessageTexts } from "./message-texts.ts";
 import type { Player } from "./player.ts";
 import type { OpenRun, Ready } from "./ready.ts";
+import type { PanelProps } from "./services/service-panel.ts";
 import type { planSide } from "./sides.ts";
 
 /** What the script offers. */
@@ -36,8 +36,6 @@ export type Extras = {
 };
 
 export type BoardMenuProps = { readonly player: Player; readonly rows: readonly Row[] };
-
-export type PanelProps = { readonly player: Player; readonly film: Film };
 
 /** Two runs, the upper one first. */
 export type ComparisonProps = { readonly player: Player; readonly runs: readonly [Branch, Branch] };

@@ -5,6 +5,7 @@ import { readOffered } from "../site.ts";
 import { Course } from "../worker/course.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 import { SeedWork } from "../worker/seed-work.ts";
+import { wholeParts } from "../worker/whole-parts.ts";
 import type { Branch } from "./branch.ts";
 import type { Engine } from "./engine.ts";
 import { findFailingRun, type Progress } from "./failing-runs.ts";
@@ -30,7 +31,7 @@ export function search(start: FailingStart, seedsMax = 30): Progress {
 }
 
 export function filmed(run: RunDescription, untilUs = run.experiment.durationUs): Branch {
-  const course = new Course(run, 0);
+  const course = new Course(run, 0, wholeParts);
   course.to(untilUs);
   const film = new Film(run.bench);
   film.append(course.recorder.takePart());

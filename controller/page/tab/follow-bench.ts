@@ -3,6 +3,7 @@
 import type { OpenedBench } from "../film/opened.ts";
 import { LiveBench } from "./live.ts";
 import type { Player } from "./player.ts";
+import { panels } from "./services/panels.ts";
 
 /** Shows a live bench, and keeps the page up to date with it. */
 export function followBench(player: Player, opened: OpenedBench): void {
@@ -11,7 +12,7 @@ export function followBench(player: Player, opened: OpenedBench): void {
   player.speed.value = 1_000_000;
   player.isPlaying.value = true;
   let fromUs = 0;
-  const live = new LiveBench(opened, () => {
+  const live = new LiveBench(opened, panels, () => {
     const { film } = live;
     if (player.branch.value?.film !== film) {
       player.branches.value = [{ run, film }];

@@ -37,7 +37,7 @@ test("given a connection that is lost in the middle of an answer, then the page 
   const answer = (path: string) => (isLost ? brokenAnswer() : new Response(path === "acts" ? "5" : toPlainJson(part)));
   vi.stubGlobal("fetch", (path: string) => Promise.resolve(answer(path)));
   const onFilm = vi.fn();
-  const live = new LiveBench(opened, onFilm);
+  const live = new LiveBench(opened, [], onFilm);
   await vi.advanceTimersByTimeAsync(100);
   expect(onFilm).toHaveBeenCalledTimes(1);
 
@@ -74,6 +74,6 @@ test("given a moment that the server forgets while the page shows it, then the p
 
 test("given an experiment that runs on the bench, then the page can neither cut nor heal nor write", () => {
   vi.stubGlobal("fetch", () => new Promise(() => undefined));
-  const live = new LiveBench({ ...opened, refusal: "An experiment runs." }, expect.unreachable);
+  const live = new LiveBench({ ...opened, refusal: "An experiment runs." }, [], expect.unreachable);
   for (const name of ["cut", "heal", "write"] as const) expect(live.refusalOf(name, "x")).toBe("An experiment runs.");
 });

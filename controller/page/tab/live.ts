@@ -1,9 +1,8 @@
 /** The page's connection to a live bench. The server observes the bench, and forwards the user's acts to it. */
 
-import { panels } from "./services/panels.ts";
 import { signal } from "@preact/signals-core";
 import type { ActName } from "../../experiment/acts.ts";
-import { Film } from "../film/film.ts";
+import { Film, type Forgetting } from "../film/film.ts";
 import type { LivePart, OpenedBench, PersonRequest } from "../film/opened.ts";
 
 const askEveryMs = 120;
@@ -22,6 +21,7 @@ export class LiveBench {
   readonly request = signal<PersonRequest | null>(null);
   /** Why the latest act failed, or why the updates have stopped. */
   readonly notice = signal<string | null>(null);
+  readonly #services: readonly Forgetting[];
   /** Distinguishes this page from other tabs, so that the server can announce its end to each of them. */
   readonly #id = Math.floor(Math.random() * 1e12);
   /** Whether the server has announced that this was the last part. */
@@ -30,8 +30,9 @@ export class LiveBench {
   #unsent: Unsent[] = [];
 
   /** @param onFilm Called when `film` has grown, or was replaced. */
-  constructor(opened: OpenedBench, onFilm: () => void) {
+  constructor(opened: OpenedBench, services: readonly Forgetting[], onFilm: () => void) {
     this.opened = opened;
+    this.#services = services;
     this.film = new Film(opened.bench);
     void this.#follow(onFilm);
   }
@@ -95,7 +96,7 @@ export class LiveBench {
   #add({ part, fromUs, request, notice, ended }: LivePart): void {
     if (fromUs > this.film.summary.endUs) this.film = new Film(this.opened.bench);
     this.film.append(part);
-    this.film.forgetBefore(fromUs, panels);
+    this.film.forgetBefore(fromUs, this.#services);
     // Compare by value: each response contains a new object, even for the same request.
     if (JSON.stringify(request) !== JSON.stringify(this.request.value)) this.request.value = request;
     this.#hasEnded = ended !== null;

@@ -6,6 +6,7 @@ import { messageAt } from "../film/film-message.ts";
 import type { FromWorker, RunDescription, ToWorker } from "../worker/protocol.ts";
 import { Runs } from "../worker/runs.ts";
 import { SeedWork } from "../worker/seed-work.ts";
+import { wholeParts } from "../worker/whole-parts.ts";
 import { partedUs } from "./branch.ts";
 import { explain } from "./cause/explanation.ts";
 import { sending } from "./cause/film-event.ts";
@@ -22,7 +23,7 @@ function startPlayer() {
   const startWorker = (): Worker => {
     const listeners: ((event: { readonly data: FromWorker }) => void)[] = [];
     const reply = (data: FromWorker) => later(() => listeners.map((listener) => listener({ data })));
-    const parts = [new Runs(reply, later), new SeedWork(reply, later)];
+    const parts = [new Runs(reply, later, wholeParts), new SeedWork(reply, later)];
     return {
       postMessage: (message: ToWorker) => parts.map((part) => part.receive(message)),
       addEventListener: (type: string, listener: (typeof listeners)[number]) =>

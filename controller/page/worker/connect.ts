@@ -1,15 +1,16 @@
 import type { FromWorker, ToWorker } from "./protocol.ts";
 
-type Part = new (
-  reply: (message: FromWorker) => void,
-  later: (callback: () => void) => void,
-) => { receive(message: ToWorker): void };
+/** Sends a message to the page. */
+export function reply(message: FromWorker): void {
+  postMessage(message);
+}
 
-/** Creates a part of the worker, and passes the page's messages to it. */
-export function connect(Part: Part): void {
-  const part = new Part(
-    (message) => postMessage(message),
-    (callback) => setTimeout(callback),
-  );
-  addEventListener("message", ({ data }: MessageEvent<ToWorker>) => part.receive(data));
+/** Defers a function until the pending messages have been handled. */
+export function later(callback: () => void): void {
+  setTimeout(callback);
+}
+
+/** Passes the page's messages to a receiver. */
+export function connect(receiver: { receive(message: ToWorker): void }): void {
+  addEventListener("message", ({ data }: MessageEvent<ToWorker>) => receiver.receive(data));
 }

@@ -1,12 +1,15 @@
 /** A simulated run that carries out its user's acts when their time comes. */
 
-import { lawful } from "../../../sim/laws.ts";
-import { mutants } from "../../../sim/mutants.ts";
+import { lawful, type Mutant } from "../../../sim/laws.ts";
+import type { Parts } from "../../experiment/parts.ts";
 import { Recorder } from "../film/recorder.ts";
 import type { RunDescription } from "./protocol.ts";
 
 /** How much of a run is simulated before the worker yields to other messages. */
 export const sliceUs = 20_000_000;
+
+/** What a worker can simulate. Its entry point decides, and so determines the size of its script. */
+export type WorkerParts = Parts & { readonly mutants: readonly Mutant[] };
 
 export class Course {
   readonly recorder: Recorder;
@@ -16,8 +19,9 @@ export class Course {
   /** How many acts were carried out. */
   #done = 0;
 
-  constructor(run: RunDescription, sinceUs: number) {
-    this.recorder = new Recorder(run.experiment, run.bench, { seed: run.seed, ...run.conditions, ...lawsOf(run) });
+  constructor(run: RunDescription, sinceUs: number, parts: WorkerParts) {
+    const settings = { seed: run.seed, ...run.conditions, ...lawsOf(run, parts) };
+    this.recorder = new Recorder(run.experiment, run.bench, settings, parts);
     this.#run = run;
     this.#sinceUs = sinceUs;
   }
@@ -62,7 +66,10 @@ export class Course {
 }
 
 /** With a mutant, a run continues until a client observes the damage. Campaigns end at the first broken invariant. */
-export function lawsOf({ mutant, conditions }: Pick<RunDescription, "mutant" | "conditions">) {
+export function lawsOf(
+  { mutant, conditions }: Pick<RunDescription, "mutant" | "conditions">,
+  { mutants }: WorkerParts,
+) {
   const laws = mutants.find(({ name }) => name === mutant)?.laws;
   return laws === undefined ? { laws: lawful } : { laws, showsDamage: conditions === undefined };
 }

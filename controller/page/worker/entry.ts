@@ -1,6 +1,10 @@
-/** The entry point of the worker that starts with the page. */
+/** The entry point of the worker that starts with the page. The `Engine` sends it only runs that need no further parts. */
 
-import { connect } from "./connect.ts";
+import { connect, later, reply } from "./connect.ts";
 import { Runs } from "./runs.ts";
 
-connect(Runs);
+connect(new Runs(reply, later, { services: [], mutants: [], planner: missing, createHardware: missing }));
+
+function missing(): never {
+  throw new Error("This run needs whole-worker.js.");
+}

@@ -5,6 +5,7 @@ import { isContradictory } from "../../check/linearizability/contradiction.ts";
 import { Session } from "../../experiment/session.ts";
 import { lawsOf } from "./course.ts";
 import type { FailureKind, RunDescription } from "./protocol.ts";
+import { wholeParts } from "./whole-parts.ts";
 
 /**
  * How the run fails when the page shows it; `null` if it does not.
@@ -12,7 +13,12 @@ import type { FailureKind, RunDescription } from "./protocol.ts";
  * @param wanted Only for a wrong answer does the run continue after a broken invariant.
  */
 export function failureKindOf(run: RunDescription, wanted: FailureKind): FailureKind | null {
-  const session = new Session(run.experiment, run.bench, { seed: run.seed, ...run.conditions, ...lawsOf(run) });
+  const session = new Session(
+    run.experiment,
+    run.bench,
+    { seed: run.seed, ...run.conditions, ...lawsOf(run, wholeParts) },
+    wholeParts,
+  );
   while (session.isRunning && (wanted === "wrong answer" || session.world.violation === null)) session.advance();
   const { history, violation, liveness } = run.conditions?.adversarial ? session.finish() : session.interrupt();
   if (isContradictory(historyOf(history))) return "wrong answer";

@@ -3,7 +3,7 @@
  * replaying the run from its start. After an hour, that takes seconds; from a parked course, it takes milliseconds.
  */
 
-import { Course, sliceUs } from "./course.ts";
+import { Course, sliceUs, type WorkerParts } from "./course.ts";
 import type { RunDescription } from "./protocol.ts";
 
 /**
@@ -14,6 +14,7 @@ const lagsUs = [30_000_000, 150_000_000] as const;
 
 export class Parked {
   readonly #later: (callback: () => void) => void;
+  readonly #parts: WorkerParts;
   /** The latest first. */
   #courses: Course[] = [];
   /** The run that they follow; `null` while it starts. */
@@ -21,8 +22,9 @@ export class Parked {
   #isWorking = false;
 
   /** @param later Defers a function until the pending messages have been handled. */
-  constructor(later: (callback: () => void) => void) {
+  constructor(later: (callback: () => void) => void, parts: WorkerParts) {
     this.#later = later;
+    this.#parts = parts;
   }
 
   /** Removes the latest course that can continue as this run from before `sinceUs`, and returns it; `null` without one. */
@@ -57,7 +59,7 @@ export class Parked {
     const leader = this.#leader;
     const atUs = leader === null ? 0 : leader.nowUs - (lagsUs[place] ?? 0);
     if (leader === null || (this.#courses[place]?.nowUs ?? 0) >= atUs) return false;
-    const course = this.#courses[place] ?? new Course(leader.run, Number.POSITIVE_INFINITY);
+    const course = this.#courses[place] ?? new Course(leader.run, Number.POSITIVE_INFINITY, this.#parts);
     this.#courses[place] = course;
     course.to(Math.min(atUs, course.nowUs + sliceUs));
     course.recorder.shareHistory(leader.recorder);

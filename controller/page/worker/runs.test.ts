@@ -7,6 +7,7 @@ import type { Columns, ColumnTypes } from "../film/columns.ts";
 import { Film, logColumns, messageColumns } from "../film/film.ts";
 import type { FromWorker, RunDescription, ToWorker } from "./protocol.ts";
 import { Runs } from "./runs.ts";
+import { wholeParts } from "./whole-parts.ts";
 
 const run: RunDescription = {
   bench: parseBench(readyBench("three-boards")?.text ?? "", "three-boards.yaml"),
@@ -23,6 +24,7 @@ function startWorker() {
   const runs = new Runs(
     (message) => message.type === "part" && parts.push(message),
     (callback) => waiting.push(callback),
+    wholeParts,
   );
   return (message: ToWorker) => {
     runs.receive(message);
@@ -86,6 +88,7 @@ test("given a run that played fast, when the user acts, then little is simulated
       if (type === "part") parts += 1;
     },
     (callback) => waiting.push(callback),
+    wholeParts,
   );
   /** Sends a message, and returns how often the worker continued until it had the next part. */
   const stepsUntilPart = (message: ToWorker): number => {
@@ -109,6 +112,7 @@ test("given a run that is forgotten at once, then it is not simulated", () => {
   const runs = new Runs(
     (message) => replies.push(message),
     (callback) => waiting.push(callback),
+    wholeParts,
   );
   runs.receive({ type: "run", id: 1, run, sinceUs: 0, untilUs: 1_000_000 });
   runs.receive({ type: "forget", id: 1 });

@@ -1,7 +1,7 @@
 /** Runs the simulator for the page. */
 
 import { messageOf } from "../../../device/errors.ts";
-import { Course, sliceUs } from "./course.ts";
+import { Course, sliceUs, type WorkerParts } from "./course.ts";
 import { Parked } from "./parked.ts";
 import type { FromWorker, ToWorker } from "./protocol.ts";
 
@@ -10,16 +10,18 @@ export class Runs {
   readonly #reply: (message: FromWorker) => void;
   /** Defers a function until the pending messages have been handled. */
   readonly #later: (callback: () => void) => void;
+  readonly #parts: WorkerParts;
   /** By the number of the run; `null` for one that has not started yet. */
   readonly #courses = new Map<number, Course | null>();
   readonly #parked: Parked;
   /** The run in which the user can act. */
   #branching = 0;
 
-  constructor(reply: (message: FromWorker) => void, later: (callback: () => void) => void) {
+  constructor(reply: (message: FromWorker) => void, later: (callback: () => void) => void, parts: WorkerParts) {
     this.#reply = reply;
     this.#later = later;
-    this.#parked = new Parked(later);
+    this.#parts = parts;
+    this.#parked = new Parked(later, parts);
   }
 
   receive(message: ToWorker): void {
@@ -60,7 +62,7 @@ export class Runs {
   #begin({ id, run, sinceUs, untilUs }: Extract<ToWorker, { readonly type: "run" }>): void {
     if (!this.#courses.has(id)) return;
     const parked = sinceUs === null ? null : this.#parked.take(run, sinceUs);
-    this.#courses.set(id, parked ?? new Course(run, sinceUs ?? 0));
+    this.#courses.set(id, parked ?? new Course(run, sinceUs ?? 0, this.#parts));
     if (sinceUs !== null) this.#branching = id;
     this.#extend(id, untilUs);
   }

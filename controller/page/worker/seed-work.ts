@@ -7,6 +7,7 @@ import { simulate } from "../../experiment/simulate.ts";
 import { lawsOf } from "./course.ts";
 import { failureKindOf } from "./first-failure.ts";
 import type { FromWorker, RunDescription, SeedRequest, SurveyedRun, ToWorker } from "./protocol.ts";
+import { wholeParts } from "./whole-parts.ts";
 
 /** The searches and surveys of one page. */
 export class SeedWork {
@@ -50,7 +51,7 @@ export class SeedWork {
 }
 
 function measure({ experiment, bench, seed, mutant }: RunDescription): SurveyedRun {
-  const { history, durationUs } = simulate(experiment, bench, { seed, ...lawsOf({ mutant }) });
+  const { history, durationUs } = simulate(experiment, bench, { seed, ...lawsOf({ mutant }, wholeParts) });
   const stall = new Availability(historyOf(history).operations, durationUs).longestStall();
   return { seed, waitedUs: stall === null ? 0 : stall.toUs - stall.fromUs };
 }

@@ -1,8 +1,9 @@
-/** The entry point of the worker that also runs many seeds. */
+/** The entry point of the worker that has all parts, and also runs many seeds. */
 
-import { connect } from "./connect.ts";
+import { connect, later, reply } from "./connect.ts";
 import { Runs } from "./runs.ts";
 import { SeedWork } from "./seed-work.ts";
+import { wholeParts } from "./whole-parts.ts";
 
-connect(Runs);
-connect(SeedWork);
+connect(new Runs(reply, later, wholeParts));
+connect(new SeedWork(reply, later));

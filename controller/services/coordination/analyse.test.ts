@@ -1,4 +1,3 @@
-import { services } from "../services.ts";
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { lawful } from "../../../sim/laws.ts";
@@ -6,14 +5,15 @@ import { mutantNamed } from "../../../sim/mutants.ts";
 import type { LockChange } from "../../../sim/services/coordination/applications/lock-belief.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
 import { type ConcludedRun, concludeRun } from "../../analysis/conclude.ts";
+import { historyOf } from "../../check/history/operations.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { simulate } from "../../experiment/simulate.ts";
 import { readyBench, readyExperiment } from "../../ready.ts";
-import { storyOf } from "../../report/story.ts";
-import { lockStoryOf } from "./lock-story.ts";
 import { sectionHtml } from "../../report/section-html.ts";
-import { historyOf } from "../../check/history/operations.ts";
+import { storyOf } from "../../report/story.ts";
+import { services } from "../services.ts";
 import { analyse } from "./analyse.ts";
+import { lockStoryOf } from "./lock-story.ts";
 import { coordination } from "./service.ts";
 import type { CoordinationEvent } from "./state.ts";
 
@@ -60,7 +60,11 @@ describe("clients that share a lock", () => {
     expect(textOf(concluded)).toMatch(
       /(c\d) gives up the lock[\s\S]*no report from \1 for 3\.\d\d s, and ends its session[\s\S]*c\d gets the lock/,
     );
-    const section = concluded.services.flatMap(({ sections }) => sections).map((each) => sectionHtml(each).text).join("").replaceAll(/<[^>]*>/g, " ");
+    const section = concluded.services
+      .flatMap(({ sections }) => sections)
+      .map((each) => sectionHtml(each).text)
+      .join("")
+      .replaceAll(/<[^>]*>/g, " ");
     expect(section).toMatch(/c2 +pi-2 +0\.00 s +8\.\d\d s +expired +0\.00 s/);
     expect(section).toMatch(/\d watches fired\. Each event reached its client within 0\.\d\d s/);
     expect(section).toContain("/locks/till");
@@ -77,7 +81,12 @@ describe("clients that share a lock", () => {
     }
     const chronicle = chronicler.finish(1_000);
     const events = eventsOf(chronicle);
-    const { lanes, story } = analyse(events, { ...chronicle, workload: null, history: historyOf([]), scheduleEndUs: 1_000 });
+    const { lanes, story } = analyse(events, {
+      ...chronicle,
+      workload: null,
+      history: historyOf([]),
+      scheduleEndUs: 1_000,
+    });
     expect(events.length).toBeLessThan(102);
     expect(lanes[0]?.spans[0]).toMatchObject({ label: "c2", fromUs: 500 });
     expect(story[0]?.text).toMatch(/^c0 gets the lock, with the greater token 51/);

@@ -1,7 +1,7 @@
 /** The table of a lock's holders: their tokens, and their nodes in the tree. */
 
-import type { Block, Column, Section } from "../findings.ts";
 import { count, seconds } from "../../words.ts";
+import type { Block, Column, Section } from "../findings.ts";
 import type { HolderSpan } from "./holders.ts";
 
 /** Enough to see the order of the holders; `events.jsonl` has all. */

@@ -3,6 +3,7 @@ import type { Entry } from "../../../device/raft/types.ts";
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
+import { allParts } from "../../experiment/parts.ts";
 import type { RunEvent } from "../../experiment/run-result.ts";
 import { Session } from "../../experiment/session.ts";
 import { SeenTree } from "./seen-tree.ts";
@@ -20,11 +21,16 @@ function record() {
   const events: RunEvent[] = [];
   const text =
     "duration: 12s\nworkload: { kind: lock, clients: 3, hold: 500ms }\nfaults: [{ fault: cut, target: leader, at: 4s, for: 3s }]";
-  const run = new Session(parseExperiment(text, "locks.yaml"), parseBench("boards: 5", "bench.yaml"), {
-    seed: 1,
-    onEvent: (event) => events.push(event),
-    watch: { sent: (message) => messages.push({ atUs: run.nowUs, message }) },
-  });
+  const run = new Session(
+    parseExperiment(text, "locks.yaml"),
+    parseBench("boards: 5", "bench.yaml"),
+    {
+      seed: 1,
+      onEvent: (event) => events.push(event),
+      watch: { sent: (message) => messages.push({ atUs: run.nowUs, message }) },
+    },
+    allParts,
+  );
   run.to(12_000_000);
   return { messages, changes: changesIn(events) };
 }

@@ -2,8 +2,8 @@
 
 import { KeyClient } from "../../../sim/services/coordination/key-client.ts";
 import type { Service } from "../service.ts";
-import { SeenTree } from "./seen-tree.ts";
 import { analyse } from "./analyse.ts";
+import { SeenTree } from "./seen-tree.ts";
 import { type CoordinationEvent, withoutPast } from "./state.ts";
 import { type Settings, type Written, workloadKeys, workloads } from "./workloads.ts";
 

@@ -1,7 +1,7 @@
 /** The sessions, the watches that fired, and the tree, as text for a report. */
 
-import type { Block, Column, Section } from "../findings.ts";
 import { count, seconds } from "../../words.ts";
+import type { Block, Column, Section } from "../findings.ts";
 import type { CoordinationState, SessionNow } from "./state.ts";
 
 /** A queue can be long. */

@@ -3,6 +3,7 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { lawful } from "../../../../sim/laws.ts";
 import { mutants } from "../../../../sim/mutants.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
+import { allParts } from "../../../experiment/parts.ts";
 import { readyBench, readyExperiment } from "../../../ready.ts";
 import { Film } from "../../film/film.ts";
 import { messageAt } from "../../film/film-message.ts";
@@ -27,7 +28,7 @@ function recordText(text: string, untilUs: number, mutant: string | null = null)
   const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
   const experiment = parseExperiment(text, "experiment.yaml");
   const laws = mutants.find((each) => each.name === mutant)?.laws ?? lawful;
-  const recorder = new Recorder(experiment, bench, { seed: 6, laws, showsDamage: mutant !== null });
+  const recorder = new Recorder(experiment, bench, { seed: 6, laws, showsDamage: mutant !== null }, allParts);
   const recorded = new Film(bench);
   recorder.session.to(untilUs);
   recorded.append(recorder.takePart());

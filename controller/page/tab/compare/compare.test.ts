@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
+import { allParts } from "../../../experiment/parts.ts";
 import { readyBench } from "../../../ready.ts";
 import { Film } from "../../film/film.ts";
 import { Recorder } from "../../film/recorder.ts";
@@ -23,7 +24,7 @@ const cutFollower = { ...quiet, acts: [{ atUs: 2_000_000, name: "cut", target: "
 
 function branchOf(run: RunDescription): Branch {
   const film = new Film(run.bench);
-  const recorder = new Recorder(run.experiment, run.bench, { seed: run.seed });
+  const recorder = new Recorder(run.experiment, run.bench, { seed: run.seed }, allParts);
   for (const act of run.acts) {
     recorder.to(act.atUs);
     recorder.session.act(act);

@@ -2,9 +2,9 @@
 
 import { useErrorBoundary, useState } from "preact/hooks";
 import { messageOf } from "../../../../device/errors.ts";
-import type { PanelProps } from "../extras.ts";
 import { panels } from "./panels.ts";
 import { Sections } from "./sections.tsx";
+import type { PanelProps } from "./service-panel.ts";
 
 export function Panel({ player, film }: PanelProps) {
   const [error] = useErrorBoundary();

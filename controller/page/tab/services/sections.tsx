@@ -4,11 +4,7 @@ import type { JSX } from "preact";
 import type { Block, Section } from "../../../services/findings.ts";
 
 export function Sections({ sections }: { readonly sections: readonly Section[] }) {
-  return (
-    <div class="sections">
-      {sections.map(({ title, blocks }) => [<h2>{title}</h2>, blocks.map(drawBlock)])}
-    </div>
-  );
+  return <div class="sections">{sections.map(({ title, blocks }) => [<h2>{title}</h2>, blocks.map(drawBlock)])}</div>;
 }
 
 function drawBlock(block: Block): JSX.Element {
@@ -18,12 +14,31 @@ function drawBlock(block: Block): JSX.Element {
     case "table":
       return (
         <table>
-          <tr>{block.columns.map(({ heading }) => <th>{heading}</th>)}</tr>
-          {block.rows.map((row) => <tr>{row.map((cell) => <td>{cell}</td>)}</tr>)}
+          <tr>
+            {block.columns.map(({ heading }) => (
+              <th>{heading}</th>
+            ))}
+          </tr>
+          {block.rows.map((row) => (
+            <tr>
+              {row.map((cell) => (
+                <td>{cell}</td>
+              ))}
+            </tr>
+          ))}
         </table>
       );
     case "list":
-      return <ul>{block.items.map(({ code, text }) => <li>{code}{text}</li>)}</ul>;
+      return (
+        <ul>
+          {block.items.map(({ code, text }) => (
+            <li>
+              {code}
+              {text}
+            </li>
+          ))}
+        </ul>
+      );
     default:
       return block satisfies never;
   }

@@ -2,8 +2,8 @@
 
 import type { JSX } from "preact";
 import type { AnyEvent } from "../../../services/findings.ts";
-import type { Forgetting } from "../../film/film.ts";
-import type { PanelProps } from "../extras.ts";
+import type { Film, Forgetting } from "../../film/film.ts";
+import type { Player } from "../player.ts";
 
 /** `name` and `withoutPast` are those of the controller's service. */
 export type ServicePanel<Event extends AnyEvent = AnyEvent> = Forgetting<Event> & {
@@ -14,6 +14,8 @@ export type ServicePanel<Event extends AnyEvent = AnyEvent> = Forgetting<Event> 
   /** Draws the service at the player's moment. */
   Content(props: ContentProps<Event>): JSX.Element;
 };
+
+export type PanelProps = { readonly player: Player; readonly film: Film };
 
 /** `events`: all that the film has of the service, in chronological order. */
 export type ContentProps<Event> = PanelProps & { readonly events: readonly Event[] };

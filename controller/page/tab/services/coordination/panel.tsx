@@ -2,8 +2,8 @@
 
 import { useMemo } from "preact/hooks";
 import { type CoordinationEvent, withoutPast } from "../../../../services/coordination/state.ts";
-import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { logAt } from "../../logs.ts";
+import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { Replay } from "./replay.ts";
 import { Sessions } from "./sessions.tsx";
 import { Tree } from "./tree.tsx";
@@ -26,14 +26,14 @@ function Content({ player, film, events }: ContentProps<CoordinationEvent>) {
   const place = film.bench.boards.findIndex(({ name }) => name === board);
   const shown = place === -1 ? state : onBoard.to(events, nowUs, logAt(film, place, nowUs, 0).committed);
   return (
-        <>
-          <Sessions state={state} film={film} nowUs={nowUs} />
-          {state.index > 0 && (
-            <Tree state={state} nodes={shown.nodes} index={shown.index} board={place === -1 ? null : board} />
-          )}
-          {state.lost !== null && <p>{whyNoTree(state.lost)}</p>}
-          <Watches state={state} nowUs={nowUs} />
-        </>
+    <>
+      <Sessions state={state} film={film} nowUs={nowUs} />
+      {state.index > 0 && (
+        <Tree state={state} nodes={shown.nodes} index={shown.index} board={place === -1 ? null : board} />
+      )}
+      {state.lost !== null && <p>{whyNoTree(state.lost)}</p>}
+      <Watches state={state} nowUs={nowUs} />
+    </>
   );
 }
 
