@@ -5,6 +5,7 @@ import { createMachineHost, type MachineHost, type MachineHostOptions, type Stat
 import { createKeyValue } from "./key-value.ts";
 import { decodeCommand, encodeCommand, type LogCommand } from "./log-command.ts";
 import type { Machine } from "./machine.ts";
+import { createMachines } from "./machines.ts";
 import { sessionRules } from "./sessions.ts";
 
 /** Creates a host and helpers that append entries to its log. */
@@ -192,6 +193,27 @@ describe("several machines", () => {
     board.restart();
     expect(board.host.query("kv", { op: "read", key: "x" })).toEqual({ ok: true, value: 1 });
     expect(board.host.query("list", null)).toEqual({ ok: true, value: [{ op: "add", key: "x", value: 1 }] });
+  });
+
+  it("given a new machine that is empty, then a snapshot has the same bytes as without it, and older boards restore it", () => {
+    const older = bench({ machines: createMachines });
+    const newer = bench({ machines: () => [...createMachines(), listMachine()] });
+    for (const board of [older, newer]) board.add(board.register(), 1);
+    expect(partsOf(newer.host)).toEqual(partsOf(older.host));
+    expect(partsOf(older.host)[0]?.data).toMatch(/^{"index":2,"timeMs":0,"machines":\["kv","tree"\]}\n/);
+    expect(() => restore(older.host, partsOf(newer.host))).not.toThrow();
+  });
+
+  it("given a new machine with items, then a snapshot names it, and one without it empties it", () => {
+    const older = bench();
+    const newer = bench({ machines: () => [createKeyValue(), listMachine()] });
+    const session = newer.register();
+    for (const request of [1, 2]) newer.add(session, request, { machine: "list" });
+    newer.restart();
+    expect(newer.host.query("list", null)).toMatchObject({ value: { length: 2 } });
+    expect(() => restore(older.host, partsOf(newer.host))).toThrow(/machines kv, list; this board runs kv/);
+    restore(newer.host, partsOf(older.host));
+    expect(newer.host.query("list", null)).toEqual({ ok: true, value: [] });
   });
 
   it("given an unknown machine, when a command addresses it, then it is refused with the reason", () => {

@@ -213,11 +213,14 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
 
     snapshot(partBytes) {
       const { lastIndex, nowMs, sessions, machines } = state;
-      const head = toAsciiJson({ index: lastIndex, timeMs: nowMs, machines: names });
       // Take all views now. Their items are read later.
-      const views: [name: string, items: Iterable<Json>][] = [[sessionsName, sessions.snapshot()]];
-      for (const [name, machine] of machines) views.push([name, machine.snapshot()]);
-      return inParts(linesOf(head, views), partBytes);
+      const views = new Map<string, Iterable<Json>>();
+      for (const [name, machine] of machines) {
+        const items = alwaysNamed.includes(name) ? machine.snapshot() : unlessEmpty(machine.snapshot());
+        if (items !== null) views.set(name, items);
+      }
+      const head = toAsciiJson({ index: lastIndex, timeMs: nowMs, machines: [...views.keys()] });
+      return inParts(linesOf(head, [[sessionsName, sessions.snapshot()], ...views]), partBytes);
     },
 
     restore() {
@@ -249,6 +252,24 @@ type HostState = {
 
 /** The name of the session table's items in a snapshot. */
 const sessionsName = "sessions";
+
+/**
+ * A board stops at a snapshot that names a machine it does not have. So a snapshot names all other machines only while
+ * they have items: until a new machine is used, boards can be updated one by one, and go back.
+ */
+const alwaysNamed: readonly string[] = ["kv", "tree"];
+
+/** The same items, of which only the first is read now; `null` if there are none. */
+function unlessEmpty(items: Iterable<Json>): Iterable<Json> | null {
+  const rest = items[Symbol.iterator]();
+  const first = rest.next();
+  return first.done === true ? null : startingWith(first.value, rest);
+}
+
+function* startingWith(first: Json, rest: Iterator<Json>): Generator<Json> {
+  yield first;
+  yield* { [Symbol.iterator]: () => rest };
+}
 
 function emptyState({ machines, sessionRules, limits }: MachineHostOptions): HostState {
   return {
@@ -298,7 +319,7 @@ function restoreHead(state: HostState, line: string, names: readonly string[]): 
   if (!isCount(index) || !isCount(timeMs) || !isList(machines)) {
     throw new Error(`This is not a snapshot of the machines: it starts with "${line.slice(0, 40)}".`);
   }
-  // A machine that the snapshot lacks is newer than the snapshot, and starts empty.
+  // A machine that the snapshot lacks was empty or did not exist yet.
   if (!machines.every((name) => typeof name === "string" && names.includes(name))) {
     throw new Error(`The snapshot contains the machines ${machines.join(", ")}; this board runs ${names.join(", ")}.`);
   }
