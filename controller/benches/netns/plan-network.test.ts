@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { readyBench } from "../../ready.ts";
 import { managedBench } from "./managed-bench.ts";
-import { type NetworkPlan, planNetwork } from "./plan-network.ts";
+import { addressOf, type NetworkPlan, planNetwork } from "./plan-network.ts";
 
 function benchOf(text: string): Bench {
   return parseBench(text, "bench.yaml");
@@ -23,6 +23,19 @@ function routesTo(plan: NetworkPlan, from: string, broker: string): readonly str
 }
 
 describe("the network of a bench", () => {
+  test.each(["five-boards", "two-switches"])(
+    "given %s, then a client has a route to the address of each other board",
+    (name) => {
+      const bench = ready(name);
+      const plan = planNetwork(bench);
+      for (const { node, routes } of plan.machines) {
+        const others = bench.boards.filter((board) => board.name !== node);
+        const addresses = others.map((board) => addressOf(plan, board.name, node));
+        expect(routes.map(({ to }) => to)).toEqual(expect.arrayContaining(addresses));
+      }
+    },
+  );
+
   test("given five boards on a switch, then each has one address, and one route to the broker", () => {
     const plan = planNetwork(ready("five-boards"));
     const addresses = plan.machines.flatMap(({ interfaces, brokerAddress }) => [

@@ -99,8 +99,8 @@ function accessTo(bench: Bench, folder: string): RackAccess {
   }
 }
 
-function programsOf({ boards, hosts }: Rack): ReadonlyMap<string, BoardProgram> {
-  return new Map(boards.map((board) => [board, new BoardProgram(hosts.hostOf(board))]));
+function programsOf({ bench, boards, hosts }: Rack): ReadonlyMap<string, BoardProgram> {
+  return new Map(boards.map((board) => [board, new BoardProgram(hosts.hostOf(board), bench)]));
 }
 
 async function showPlan(
@@ -116,9 +116,10 @@ async function showPlan(
   const steps = await Promise.all(
     ordered.map(async (board) => {
       const current = (await programs.get(board)?.sha256()) ?? "";
-      const why = current === program.sha256 ? null : whyNotWithout(board, statuses);
+      const changesPorts = (await programs.get(board)?.hasOtherPorts()) ?? false;
+      const why = current === program.sha256 && !changesPorts ? null : whyNotWithout(board, statuses);
       const leads = isLeader(board, statuses);
-      return { board, current, runsIt: current === program.sha256, handsOver: leads, obstacle: why };
+      return { board, current, runsIt: current === program.sha256, changesPorts, handsOver: leads, obstacle: why };
     }),
   );
   const { sha256, version } = program;
@@ -126,9 +127,10 @@ async function showPlan(
     out.write(`${JSON.stringify({ bench: rack.bench.name, program: { sha256, version }, plan: steps })}\n`);
   } else {
     out.write(`${rack.bench.name}: ${version} (${sha256.slice(0, 12)})\n`);
-    for (const { board, current, runsIt, handsOver, obstacle } of steps) {
-      const change = runsIt ? "already runs it" : `changes from ${current.slice(0, 12)}`;
-      const first = handsOver && !runsIt ? "hands over, then " : "";
+    for (const { board, current, runsIt, changesPorts, handsOver, obstacle } of steps) {
+      const changes = [...(runsIt ? [] : [`from ${current.slice(0, 12)}`]), ...(changesPorts ? ["its ports"] : [])];
+      const change = changes.length === 0 ? "already runs it" : `changes ${changes.join(" and changes ")}`;
+      const first = handsOver && changes.length > 0 ? "hands over, then " : "";
       out.write(`  ${board}: ${first}${change}${obstacle === null ? "" : `; not now: ${obstacle}`}\n`);
     }
     out.write("Nothing was changed (--dry-run).\n");

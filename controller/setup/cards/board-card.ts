@@ -8,7 +8,7 @@ import type { BoardConfiguration } from "../../../device/board/configuration/con
 import { formatBoardConfiguration } from "../../../device/board/configuration/format-configuration.ts";
 import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, type Board, isOpenedByRelays, type NodeName, relaySpeedMbpsMax } from "../../../hardware/bench.ts";
-import { configurePorts, onAllInterfaces } from "../../benches/protocol-ports.ts";
+import { configurePorts, onAllInterfaces, servedProtocols } from "../../benches/protocol-ports.ts";
 import { rackAccess } from "../../cluster/access.ts";
 import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
@@ -75,6 +75,7 @@ function configurationOf(
   const own = bench.brokers.find(({ node }) => node === name);
   const ownUrl = brokers.find((broker) => broker.name === own?.name)?.url;
   const port = ownUrl === undefined ? usualSecurePort : Number(new URL(ownUrl).port);
+  checkPorts(bench, name, own === undefined ? null : port);
   return {
     board: name,
     cluster: bench.cluster,
@@ -95,6 +96,20 @@ function configurationOf(
     console: console === null ? null : "/dev/serial0",
     interfaces: [],
   };
+}
+
+/** A board does not start if two of its servers have the same port. */
+function checkPorts(bench: Bench, board: string, brokerPort: number | null): void {
+  const users = new Map(brokerPort === null ? [] : [[brokerPort, "its broker"]]);
+  for (const { name, title, port } of servedProtocols(bench)) {
+    const other = users.get(port);
+    if (other !== undefined) {
+      throw new UserError(
+        `${board} needs port ${port} for ${other} and for ${title}. Set another "port" for ${name} under "protocols" in bench.yaml.`,
+      );
+    }
+    users.set(port, title);
+  }
 }
 
 /** Only this board's keys: a lost card must not reveal others. */

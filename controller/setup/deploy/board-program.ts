@@ -1,8 +1,10 @@
-/** The program on one board, replaced over SSH. */
+/** The program on one board and the ports in its configuration, replaced over SSH. */
 
+import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
+import { withPortsOf } from "./ports.ts";
 import type { Program } from "./program.ts";
 
 const commandMsMax = 30_000;
@@ -10,15 +12,20 @@ const copyMsMax = 120_000;
 
 /** Tests set `ADRIFT_ROOT`. */
 const enter = `cd "\${ADRIFT_ROOT:-}/opt/adrift"`;
+const settings = `"\${ADRIFT_ROOT:-}"/etc/adrift/board`;
 const stop = "systemctl stop adrift.service";
 const start = "sync; systemctl start --no-block adrift.service";
 
 /** Its methods throw a `BenchFailure` if a command fails, or the board cannot be reached. */
 export class BoardProgram {
   readonly #host: CommandHost;
+  readonly #bench: Bench;
+  /** Whether the last `copy` included a configuration. */
+  #changesPorts = false;
 
-  constructor(host: CommandHost) {
+  constructor(host: CommandHost, bench: Bench) {
     this.#host = host;
+    this.#bench = bench;
   }
 
   /** The SHA-256 of the program that the board starts. */
@@ -26,20 +33,45 @@ export class BoardProgram {
     return (await this.#run("sha256sum <board.mjs")).slice(0, 64);
   }
 
-  /** Copies a program to the board, and keeps the present one for `restore`. */
+  /** Whether the board's ports differ from the `protocols` of the bench. */
+  async hasOtherPorts(): Promise<boolean> {
+    return (await this.#nextConfiguration()) !== null;
+  }
+
+  /** Copies a program and the bench's ports to the board, and keeps the present ones for `restore`. */
   async copy({ text, sha256 }: Program): Promise<void> {
+    const configuration = await this.#nextConfiguration();
+    this.#changesPorts = configuration !== null;
+    if (configuration !== null) {
+      // The copies keep the file's group, by which the board may read it.
+      const copies = `cp -p ${settings}.yaml ${settings}.previous.yaml; cp -p ${settings}.yaml ${settings}.next.yaml`;
+      await this.#run(`${copies}; cat >${settings}.next.yaml`, configuration);
+    }
     const check = `echo "${sha256}  board.next.mjs" | sha256sum --check --status`;
     await this.#run(`cat >board.next.mjs; ${check}; cp board.mjs board.previous.mjs; sync`, text, copyMsMax);
   }
 
-  /** Restarts the board with the copied program. */
+  /** Restarts the board with what was copied. */
   async change(): Promise<void> {
-    await this.#run(`${stop}; mv board.next.mjs board.mjs; ${start}`);
+    await this.#run(`${stop}; ${this.#activate}; ${start}`);
   }
 
-  /** Restarts the board with the program that it had before. */
+  /** Restarts the board with what it had before. */
   async restore(): Promise<void> {
-    await this.#run(`${stop}; cp board.previous.mjs board.next.mjs; mv board.next.mjs board.mjs; ${start}`);
+    const ports = this.#changesPorts ? `; cp -p ${settings}.previous.yaml ${settings}.next.yaml` : "";
+    await this.#run(`${stop}; cp board.previous.mjs board.next.mjs${ports}; ${this.#activate}; ${start}`);
+  }
+
+  get #activate(): string {
+    return `mv board.next.mjs board.mjs${this.#changesPorts ? `; mv ${settings}.next.yaml ${settings}.yaml` : ""}`;
+  }
+
+  /** The board's configuration with the bench's ports; `null` if it has them already. */
+  async #nextConfiguration(): Promise<string | null> {
+    if (this.#bench.protocols === undefined) return null;
+    const text = await this.#run(`cat ${settings}.yaml`);
+    const next = withPortsOf(this.#bench, text);
+    return next === text ? null : next;
   }
 
   async #run(script: string, input = "", withinMs = commandMsMax): Promise<string> {

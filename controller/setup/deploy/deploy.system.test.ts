@@ -1,11 +1,17 @@
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
+import { connect as connectTls } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
+import { freePort } from "../../../device/mqtt/free-port.fixture.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
+import { openBench } from "../../benches/rack/open.ts";
 import { checkHistory } from "../../check/index.ts";
 import { type DeployOptions, deployToRack } from "../../cli/rack/deploy.ts";
+import { absentPerson } from "../../cutters/person.ts";
 import type { Shell, Stream } from "../../shell.ts";
 import { WorkingClients } from "./history.fixture.ts";
 import { RackOfProcesses, rackParts } from "./rack-of-processes.fixture.ts";
@@ -74,6 +80,11 @@ describe.skipIf(lacks(...rackParts))("given three boards that are updated over S
   }
 
   const deploy = (bundle: string) => run({ bench: rack.benchFile, bundle, yes: true, json: true });
+  const configurationOf = (board: string) => join(rack.folder, board, "etc/adrift/board.yaml");
+  const setPort = (port: number) => {
+    const text = readFileSync(rack.benchFile, "utf8").replace(/^protocols:.*\n/m, "");
+    writeFileSync(rack.benchFile, `${text}protocols: { zookeeper: { port: ${port} } }\n`);
+  };
   const outcomesOf = ({ out }: { readonly out: string }): readonly { outcome: string; detail: string }[] =>
     JSON.parse(out).boards;
 
@@ -100,19 +111,55 @@ describe.skipIf(lacks(...rackParts))("given three boards that are updated over S
     expect(ended.err).toBe("");
   });
 
+  it("when the bench's file changes a port, then the boards serve it, at the addresses that the open rack returns", async () => {
+    // The boards share this machine, so each must keep its own host.
+    for (const { name, address } of rack.bench.boards) {
+      const file = configurationOf(name);
+      writeFileSync(
+        file,
+        readFileSync(file, "utf8").replace("zookeeper: null", `zookeeper: { host: ${address}, port: 0 }`),
+      );
+    }
+    setPort(await freePort());
+    const bundle = join(rack.folder, "next.mjs");
+    expect((await run({ bench: rack.benchFile, bundle, dryRun: true })).out).toMatch(/pi-.: changes its ports\n/);
+    expect(outcomesOf(await deploy(bundle)).map(({ outcome }) => outcome)).toEqual(["updated", "updated", "updated"]);
+    expect(outcomesOf(await deploy(bundle)).map(({ outcome }) => outcome)).toEqual(["already", "already", "already"]);
+
+    const settings = {
+      bench: rack.bench,
+      folder: rack.folder,
+      person: absentPerson,
+      run: "ports",
+      log: () => undefined,
+    };
+    const opened = await openBench({ ...settings, protocols: { zookeeper: {} } });
+    const { addresses, keys } = await opened.accessTo("zookeeper").finally(() => opened.close());
+    const answers = addresses.map(async ({ host, port }) => {
+      const socket = connectTls({ host, port, ca: keys?.authority, cert: keys?.certificate, key: keys?.privateKey });
+      socket.write("ruok");
+      return String(await once(socket, "data").finally(() => socket.destroy()));
+    });
+    expect(await Promise.all(answers)).toEqual(["imok", "imok", "imok"]);
+  });
+
   const bad = [
     ["ends as soon as it starts", "throw new Error('bad')"],
     ["starts and never joins", "await new Promise((resolve) => setTimeout(resolve, 3_600_000))"],
   ] as const;
   it.each(bad)(
-    "when a program %s, then its board gets the old one back, and the others keep theirs",
+    "when a program %s, then its board gets the old one and its old ports back, and the others keep theirs",
     async (_name, code) => {
       const early = `if (!process.argv.includes("--version")) { ${code}; }\n`;
+      const configurations = () => names.map((name) => readFileSync(configurationOf(name), "utf8"));
+      const before = configurations();
+      setPort(await freePort());
       const ended = await deploy(rack.bundle("bad.mjs", (text) => `${early}${text}`));
       const outcomes = outcomesOf(ended);
       expect(outcomes.map(({ outcome }) => outcome).sort()).toEqual(["left", "left", "undone"]);
       expect(outcomes.find(({ outcome }) => outcome === "undone")?.detail).toMatch(/did not follow a leader/);
       expect([ended.status, rack.additions]).toEqual([1, ["// next\n", "// next\n", "// next\n"]]);
+      expect(configurations()).toEqual(before);
       expect(awayMax).toBe(1);
       await expect.poll(() => away.size).toBe(0);
     },

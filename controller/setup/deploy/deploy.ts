@@ -1,4 +1,4 @@
-/** Updates the program of boards, one board after the other, while the others keep a majority. */
+/** Updates the program and the ports of boards, one board after the other, while the others keep a majority. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { BenchFailure } from "../../bench.ts";
@@ -54,7 +54,8 @@ async function updateBoard(board: string, parts: DeployParts): Promise<Outcome> 
   if (onBoard === undefined) throw new Error(`${board} has no address`);
   try {
     if (parts.isInterrupted()) throw new BenchFailure("Stopped, as you asked.");
-    if ((await onBoard.sha256()) === program.sha256) return { outcome: "already", detail: "" };
+    const runsIt = (await onBoard.sha256()) === program.sha256;
+    if (runsIt && !(await onBoard.hasOtherPorts())) return { outcome: "already", detail: "" };
     log(`${board}: copying ${program.version}`);
     await onBoard.copy(program);
     await awaitOthers(board, parts);

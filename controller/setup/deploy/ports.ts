@@ -1,0 +1,31 @@
+/** Applies the `protocols` of a bench's file to the `board.yaml` of a board that already runs. */
+
+import { isDeepStrictEqual } from "node:util";
+import { parseDocument } from "yaml";
+import type { Bench } from "../../../hardware/bench.ts";
+import { BenchFailure } from "../../bench.ts";
+import { configurePorts, onAllInterfaces } from "../../benches/protocol-ports.ts";
+
+/**
+ * Returns the text with the ports that the bench names; the same text if it has them already. Comments, all other
+ * settings, and the `host` of an open port stay. A new port listens on all interfaces only if the board has keys.
+ *
+ * @throws {BenchFailure} if the text is not YAML
+ */
+export function withPortsOf(bench: Bench, text: string): string {
+  const document = parseDocument(text);
+  const [error] = document.errors;
+  if (error !== undefined) throw new BenchFailure(`Its board.yaml cannot be read: ${error.message}`);
+  const before: unknown = document.toJS();
+  const hasKeys = (document.get("keys") ?? null) !== null;
+  const ports = configurePorts(bench, (protocol) => {
+    const host = document.getIn([protocol.name, "host"]);
+    if (typeof host === "string") return { host, port: protocol.port };
+    return hasKeys ? onAllInterfaces(protocol) : { host: "127.0.0.1", port: protocol.port };
+  });
+  for (const [name, port] of Object.entries(ports)) document.set(name, document.createNode(port));
+  for (const [name, choice] of Object.entries(bench.protocols ?? {})) {
+    if (choice === null && (document.get(name) ?? null) !== null) document.delete(name);
+  }
+  return isDeepStrictEqual(document.toJS(), before) ? text : document.toString({ lineWidth: 0 });
+}
