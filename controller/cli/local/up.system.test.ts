@@ -7,7 +7,7 @@ import { lacks } from "../../../test/parts.fixture.ts";
 import { askBench } from "../../benches/local/control-client.ts";
 import { reservePort } from "../../benches/local/ports.ts";
 import { builtCommand } from "../../command.fixture.ts";
-import { readUpFile, type UpFile } from "./up-file.ts";
+import { readUpFile, type UpFile, upFilePath, type WrittenUpFile } from "./up-file.ts";
 
 const command = await builtCommand();
 const patience = { timeout: 60_000, interval: 20 };
@@ -180,6 +180,10 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
   test("prints the leader and the cuts, and runs only once in a folder", async () => {
     const started = await up("--bench", "two-switches");
     await vi.waitUntil(() => started.out().includes(" leads, in term "), patience);
+    const { protocols }: WrittenUpFile = JSON.parse(readFileSync(upFilePath(folder), "utf8"));
+    const addresses = protocols["zookeeper"]?.map(({ address }) => address) ?? [];
+    expect(addresses).toHaveLength(5);
+    expect(started.out()).toContain(`ZooKeeper's clients, each behind its own cable:\n  ${addresses.join(",")}\n`);
     expect(adrift("partition", "pi-1,pi-2 | pi-3,pi-4,pi-5", "--for", "30s")).toBe(
       "Cut for 30s: trunk.\nGroups now: pi-1, pi-2 | pi-3, pi-4, pi-5\n",
     );
