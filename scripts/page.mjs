@@ -36,31 +36,6 @@ const packagesOfPage = {
   },
 };
 
-/**
- * Leaves out the parts that few runs need: the mutants, the cut planner for real cutters, the coordination service's
- * clients, the lock, election and queue clients, their observers, the limits that campaigns count, and slow hardware.
- * `whole-worker.js` includes them.
- *
- * @type {import("esbuild").Plugin}
- */
-const withoutRareParts = {
-  name: "without rare parts",
-  setup({ onLoad }) {
-    onLoad({ filter: fileFilter("sim/services/coordination/coordination.ts") }, () => ({
-      contents: "export class Coordination {}",
-    }));
-    onLoad({ filter: fileFilter("sim/services/coordination/applications/application-client.ts") }, () => {
-      return { contents: "export class ApplicationClient {}" };
-    });
-    onLoad({ filter: fileFilter("sim/services/coordination/tree-recorder.ts") }, () => {
-      return { contents: "export class TreeRecorder { extend(observer) { return observer; } }" };
-    });
-    onLoad({ filter: fileFilter("device/gateway/zookeeper/watches.ts") }, () => ({
-      contents: "export class Watches {} export const watchTypes = {};",
-    }));
-  },
-};
-
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   for (const { path, contents } of await bundlePage(resolve(process.argv[2] ?? join(root, "dist/page")))) {
     process.stdout.write(`${relative(".", path)}: ${contents.length} bytes\n`);
@@ -86,7 +61,7 @@ export async function bundlePage(folder) {
       "labs-tools": "controller/page/labs/tools-entry.ts",
     }),
     bundle(folder, { labs: "controller/page/labs/labs.css" }),
-    bundle(folder, { worker: "controller/page/worker/entry.ts" }, [withoutRareParts]),
+    bundle(folder, { worker: "controller/page/worker/entry.ts" }),
     bundle(folder, { extras: "controller/page/tab/extras-entry.tsx" }, [packagesOfPage]),
   ]);
   const files = [
@@ -160,13 +135,4 @@ async function reduceFont(earlier) {
  */
 function codes(first, last) {
   return String.fromCodePoint(...Array.from({ length: last - first + 1 }, (_, place) => first + place));
-}
-
-/**
- * Matches the path of a source file, with the separators of any system.
- *
- * @param {string} path relative to the checkout
- */
-function fileFilter(path) {
-  return new RegExp(`${path.replaceAll(".", "\\.").replaceAll("/", "[/\\\\]")}$`);
 }

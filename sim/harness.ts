@@ -27,12 +27,11 @@ import type { KeyValueOperation } from "../device/client/key-value-call.ts";
 import type { Json } from "../device/json.ts";
 import type { Status } from "../device/replica/host.ts";
 import { BreakableBench, ScenarioFailure } from "./cluster/harness-faults.ts";
-import { currentOptions, type SimulateOptions } from "./cluster/harness-former.ts";
+import { BenchWorld, currentOptions, type SimulateOptions } from "./cluster/harness-former.ts";
 import { type Duration, durationUs, worldSettings } from "./cluster/harness-settings.ts";
 import { agree, areMembers, describe, isReady, type LoggedEntry, logOf } from "./cluster/harness-views.ts";
 import type { HistoryEvent } from "./cluster/history.ts";
 import type { SimBoard } from "./cluster/sim-board.ts";
-import { World } from "./cluster/world.ts";
 
 export type { NoiseSettings } from "./cluster/harness-faults.ts";
 export { ScenarioFailure } from "./cluster/harness-faults.ts";
@@ -70,7 +69,7 @@ export class SimulatedBench extends BreakableBench {
   constructor(options: SimulateOptions) {
     const history: HistoryEvent[] = [];
     const settings = worldSettings(currentOptions(options));
-    super(new World({ ...settings, record: (event) => history.push(event) }), settings.seed);
+    super(new BenchWorld({ ...settings, record: (event) => history.push(event) }), settings.seed);
     this.history = history;
     this.world.powerOn();
   }

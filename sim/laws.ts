@@ -1,13 +1,12 @@
 /** The replaceable rules of a board. A mutant replaces one of them. */
 
-import { type GatewayRules, gatewayRules } from "../device/gateway/zookeeper/index.ts";
+import type { Machine } from "../device/machine/machine.ts";
+import { createMachines } from "../device/machine/machines.ts";
 import type { SessionRules } from "../device/machine/sessions.ts";
-import { type TreeRules, treeRules } from "../device/machine/tree/index.ts";
 import type { Rules } from "../device/raft/index.ts";
 import type { MemberRules } from "../device/replica/members.ts";
 import { correctRules } from "../device/replica/settings.ts";
 import type { UpkeepRules } from "../device/replica/upkeep.ts";
-import { type ResourceRules, resourceRules } from "./services/coordination/locks.ts";
 
 /** A set of rules; `lawful` is the correct one. */
 export type Laws = {
@@ -21,34 +20,47 @@ export type Laws = {
   readonly memberRules: MemberRules;
   /** The leader's rules for the timeouts of sessions (`device/replica/upkeep.ts`). */
   readonly upkeepRules: UpkeepRules;
-  /** Creates the rules of the tree at each start of a board, since a mutant may use the board's clock. */
-  readonly treeRules: (monotonicUs: () => number) => TreeRules;
-  /** The rules of the boards' ports (`device/gateway/zookeeper/rules.ts`). */
-  readonly gatewayRules: GatewayRules;
-  /** The rules of resources that a lock protects. */
-  readonly resourceRules: ResourceRules;
+  /**
+   * Called at each start of a board, since a mutant may keep state or use the board's clock. The result creates the
+   * board's empty machines.
+   */
+  readonly machines: (monotonicUs: () => number) => () => readonly Machine[];
+  /** The rules of services, by name. A service that is missing follows its correct rules. */
+  readonly services?: Readonly<Record<string, unknown>>;
 };
 
 /** A set of rules with one broken. */
 export type Mutant = {
   readonly name: string;
-  /** The section of the dissertation whose rule it breaks, or the part of the coordination service. */
+  /** The section of the dissertation whose rule it breaks, or the part of its service. */
   readonly section: string;
   /** The consequence, in one sentence. */
   readonly consequence: string;
   readonly laws: Laws;
-  /** Whether only worlds with the coordination service can catch it. */
-  readonly needsCoordination?: true;
+  /** The service without which no world can catch it. */
+  readonly service?: string;
 };
 
 /** The correct rules. */
 export const lawful: Laws = {
   ...correctRules,
   rules: () => correctRules.rules,
-  treeRules: () => treeRules,
-  gatewayRules,
-  resourceRules,
+  machines: () => () => createMachines(),
 };
+
+/** The correct rules, but `create` replaces the machine of the same name. It is called like `Laws.machines`. */
+export function withMachine(create: (monotonicUs: () => number) => () => Machine): Laws {
+  return {
+    ...lawful,
+    machines(monotonicUs) {
+      const createMachine = create(monotonicUs);
+      return () => {
+        const own = createMachine();
+        return createMachines().map((machine) => (machine.name === own.name ? own : machine));
+      };
+    },
+  };
+}
 
 /**
  * The same rules for boards that overwrite committed entries when their leader demands it. Normally a board stops

@@ -7,7 +7,7 @@ import { type SessionRules, sessionRules } from "../device/machine/sessions.ts";
 import { type LogIndex, type MemberId, type Rules, rules } from "../device/raft/index.ts";
 import { type MemberRules, memberRules } from "../device/replica/members.ts";
 import { type Laws, lawful, type Mutant } from "./laws.ts";
-import { coordinationMutants } from "./services/coordination/mutants.ts";
+import { simServices } from "./services/services.ts";
 
 /** Replaces rules of consensus. */
 function consensus(broken: Partial<Rules>): Laws {
@@ -38,7 +38,7 @@ function membership(broken: Partial<MemberRules>): Laws {
   return { ...lawful, memberRules: { ...memberRules, ...broken } };
 }
 
-/** All mutants: those of Raft and its sessions, then those of the coordination service. */
+/** All mutants: those of Raft and its sessions, then those of the services. */
 export const mutants: readonly Mutant[] = [
   {
     name: "votes-without-looking-at-the-log",
@@ -319,7 +319,7 @@ export const mutants: readonly Mutant[] = [
         sessionRules.snapshotSessions(Array.from(all, (session) => ({ ...session, answers: new Map() }))),
     }),
   },
-  ...coordinationMutants,
+  ...simServices.flatMap((service) => service.mutants.map((mutant) => ({ ...mutant, service: service.name }))),
 ];
 
 /** The mutant of that name, or `undefined`. */

@@ -9,6 +9,7 @@ import type { Bench } from "../../hardware/bench.ts";
 import type { SimBoard } from "../../sim/cluster/sim-board.ts";
 import { World } from "../../sim/cluster/world.ts";
 import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
+import { simServices } from "../../sim/services/services.ts";
 import type { BenchWatcher, ExperimentBench, ShownBench } from "../bench.ts";
 import type { Experiment } from "../experiment/model.ts";
 import { carryOut, viewOf } from "../experiment/simulated-bench.ts";
@@ -49,6 +50,7 @@ export function simulateInRealTime(
     seed,
     workload,
     onEvent,
+    services: simServices,
     replica: replicaOptionsOf({ ...bench, raft, rejoinAfterDamage: true }),
     watch: {
       sent: (message) => sentUs.set(message, world.nowUs),

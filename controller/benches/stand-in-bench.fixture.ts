@@ -4,6 +4,7 @@ import { replicaOptionsOf } from "../../device/board/configuration/replica-optio
 import type { Bench } from "../../hardware/bench.ts";
 import { World } from "../../sim/cluster/world.ts";
 import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
+import { simServices } from "../../sim/services/services.ts";
 import type { BenchWatcher, BoardRecord, Death, ExperimentBench } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { Experiment } from "../experiment/model.ts";
@@ -49,6 +50,7 @@ export function createStandIn(
   const world = new World({
     bench,
     seed: 1,
+    services: simServices,
     replica: replicaOptionsOf({ ...bench, raft: experiment.raft, rejoinAfterDamage: true }),
     workload: experiment.workload,
     onEvent: record,

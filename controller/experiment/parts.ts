@@ -3,6 +3,7 @@
  * them, so that the worker of the page's first load can leave them out.
  */
 
+import { type ListedService, simServices } from "../../sim/services/services.ts";
 import { faultActions } from "../planner/fault-actions.ts";
 import type { Service } from "../services/service.ts";
 import { services } from "../services/services.ts";
@@ -11,6 +12,7 @@ import { SlowHardware } from "./slow-hardware.ts";
 
 export type Parts = {
   readonly services: readonly Service[];
+  readonly simServices: readonly ListedService[];
   /** Called only on a bench with real cutters. */
   readonly planner: Planner;
   /** Called only for a bench with `delays`. */
@@ -19,6 +21,7 @@ export type Parts = {
 
 export const allParts: Parts = {
   services,
+  simServices,
   planner: faultActions,
   createHardware: (...settings) => new SlowHardware(...settings),
 };

@@ -17,7 +17,7 @@ import type { WorldSettings } from "../../sim/cluster/world-settings.ts";
 import type { DiskTiming } from "../../sim/kernel/disk.ts";
 import { type Laws, lawful, unprotected } from "../../sim/laws.ts";
 import type { NetworkOptions } from "../../sim/network/network-types.ts";
-import type { CoordinationSettings } from "../../sim/services/coordination/coordination.ts";
+import type { ServiceSettings } from "../../sim/services/services.ts";
 import type { BenchAction } from "../bench-action.ts";
 import { historyOf } from "../check/history/operations.ts";
 import { isContradictory } from "../check/linearizability/contradiction.ts";
@@ -46,8 +46,7 @@ export type Conditions = {
   readonly diskErrorPpm?: number;
   readonly turnUs?: number;
   readonly differences?: Differences;
-  /** Applications with ZooKeeper's clients. Default: none. */
-  readonly coordination?: CoordinationSettings;
+  readonly serviceSettings?: ServiceSettings;
 };
 
 /** Settings of the simulation that experiments do not have. */
@@ -62,6 +61,7 @@ export type SimulationSettings = Conditions & {
   readonly showsDamage?: boolean;
   /** See `WorldSettings`. */
   readonly checkDisk?: NonNullable<WorldSettings["checkDisk"]>;
+  readonly watchLimits?: NonNullable<WorldSettings["watchLimits"]>;
   /** A further demand, after the healed bench has met those of liveness. */
   readonly demandMore?: (world: World) => LivenessFailure | null;
   /** Called for each event. */
@@ -99,7 +99,7 @@ export class Session {
   /** Starts all boards and clients. */
   constructor(experiment: Experiment, bench: Bench, settings: SimulationSettings, parts: Parts) {
     const { seed, laws = lawful, showsDamage = false, adversarial = false } = settings;
-    const { network, disk, differences, coordination, checkDisk } = settings;
+    const { network, disk, differences, serviceSettings = {}, checkDisk, watchLimits } = settings;
     const replica = {
       ...replicaOptionsOf({ ...bench, raft: experiment.raft, rejoinAfterDamage: true }),
       ...settings.replica,
@@ -127,7 +127,9 @@ export class Session {
       ...(disk === undefined ? {} : { disk }),
       ...(checkDisk === undefined ? {} : { checkDisk }),
       ...(differences === undefined ? {} : { differences }),
-      ...(coordination === undefined ? {} : { coordination }),
+      ...(watchLimits === undefined ? {} : { watchLimits }),
+      services: parts.simServices,
+      serviceSettings,
       pendingPerClientMax: settings.pendingPerClientMax ?? 1,
       ...this.#observers(experiment),
     });

@@ -50,9 +50,9 @@ export function firstFailure(
 }
 
 /** Whether the part with the broken rule runs in this seed. */
-function usesRuleOf({ laws, needsCoordination }: Mutant, seed: number): boolean {
+function usesRuleOf({ laws, service }: Mutant, seed: number): boolean {
   if (isHostileSeed(seed)) return laws.rules !== lawful.rules;
-  return needsCoordination !== true || drawScenario(seed, readyBenches()).coordination !== null;
+  return service === undefined || drawScenario(seed, readyBenches()).service?.name === service;
 }
 
 /** Finds a seed that catches the mutant, and the few faults that it needs. Prefers a bench, whose run the page can show. */

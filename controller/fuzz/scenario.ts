@@ -13,8 +13,7 @@ import type { Differences } from "../../sim/cluster/differences.ts";
 import type { Workload } from "../../sim/cluster/workload.ts";
 import type { DiskTiming } from "../../sim/kernel/disk.ts";
 import type { NetworkOptions } from "../../sim/network/network-types.ts";
-import type { CoordinationSettings } from "../../sim/services/coordination/coordination.ts";
-import { recipeNames } from "../../sim/services/coordination/recipes.ts";
+import { type ListedService, simServices } from "../../sim/services/services.ts";
 import type { Experiment, ScheduledFault } from "../experiment/model.ts";
 import { drawDifferences } from "./differences.ts";
 import { drawFault, type FaultDraw, faultKinds } from "./random-fault.ts";
@@ -36,9 +35,11 @@ export type Scenario = {
   readonly differences: Differences;
   readonly raft: Partial<RaftOptions>;
   readonly pendingPerClientMax: number;
-  /** The applications of the coordination service; `null` in most scenarios. */
-  readonly coordination: CoordinationSettings | null;
+  /** The service whose clients use the boards' gateways; `null` in most scenarios. */
+  readonly service: DrawnService | null;
 };
+
+type DrawnService = Pick<ListedService, "name"> & ReturnType<ListedService["draw"]>;
 
 /** The benches that scenarios use. */
 export type Benches = {
@@ -52,18 +53,19 @@ export type Benches = {
 export function drawScenario(seed: number, benches: Benches): Scenario {
   const random = createRandom(`scenario ${seed}`);
   const bench = drawBench(random.fork("bench"), benches);
-  const focus = drawFocus(random.fork("focus"));
+  const subject = drawSubject(random.fork("focus"));
+  const focus = typeof subject === "object" ? "service" : (subject ?? null);
   const { workload, written, ...conditions } = drawSettings(random.fork("settings"), bench, focus);
   const { quotaBytes } = conditions.replica;
-  const coordination = focus === "sessions" ? drawCoordination(random.fork("coordination"), quotaBytes) : null;
-  const durationUs = drawDurationUs(random.fork("duration"), workload, conditions.raft, coordination !== null);
+  const service = typeof subject === "object" ? drawService(random, subject, quotaBytes !== undefined) : null;
+  const durationUs = drawDurationUs(random.fork("duration"), workload, conditions.raft, service !== null);
   const draw: FaultDraw = { bench, driftPpmMax: written.clockDriftPpmMax, hasLeases: written.leaseReads };
   const faults = [
     ...drawFaults(random.fork("faults"), draw, durationUs, focus),
     ...drawTriggeredFaults(random.fork("triggers"), draw, durationUs),
     ...drawRejoining(random.fork("rejoining"), draw, durationUs),
     ...drawHang(random.fork("hang"), durationUs, hangTimeoutUs(conditions.raft)),
-    ...(coordination === null ? [] : drawSessionFaults(random.fork("sessions"), draw, durationUs, coordination)),
+    ...(service === null ? [] : drawSessionFaults(random.fork("sessions"), draw, durationUs, service)),
   ];
   const experiment: Experiment = {
     name: `seed-${seed}`,
@@ -77,20 +79,25 @@ export function drawScenario(seed: number, benches: Benches): Scenario {
     expect: [],
   };
   const differences = drawDifferences(random.fork("differences"), bench, quotaBytes, durationUs);
-  return { seed, bench, experiment, ...conditions, differences, coordination };
+  return { seed, bench, experiment, ...conditions, differences, service };
 }
 
-function drawFocus(random: Random): Focus {
-  if (random.chance(1, 8)) return "sessions";
-  if (random.chance(1, 6)) return "snapshots";
-  return random.chance(1, 6) ? "elections" : null;
+/** Later services take only seeds without a subject, so a new service changes no seed that has one. */
+function drawSubject(random: Random): ListedService | "snapshots" | "elections" | undefined {
+  const [first, ...later] = simServices;
+  const subjects = [first, "snapshots", "elections", ...later] as const;
+  return subjects.find((subject) => random.chance(1, typeof subject === "string" ? 6 : 8));
+}
+
+function drawService(random: Random, { name, draw }: ListedService, hasQuota: boolean): DrawnService {
+  return { name, ...draw(random.fork(name), hasQuota) };
 }
 
 const second = 1_000_000;
 
 /** Runs with more messages in a second are shorter, so that all seeds cost about the same. */
 function drawDurationUs(random: Random, workload: Workload, raft: Settings["raft"], hasSessions: boolean): number {
-  // Applications of the coordination service cause many times the messages of other clients.
+  // Applications of a service cause many times the messages of other clients.
   const seconds = random.between(8, hasSessions ? 21 : 31);
   const roundsPerSecond = workload.operationsPerSecond + second / raft.heartbeatUs;
   const usualRoundsPerSecond = 40;
@@ -102,14 +109,6 @@ function drawBench(random: Random, benches: Benches): Bench {
   // Only behind a trunk does a minority still receive requests, so that its log grows.
   const often = [fiveBoards, fiveBoards, twoSwitches, twoSwitches, twoSwitches];
   return random.pick([...often, threeBoards, inboxPerBoard, inboxPerBoard]);
-}
-
-function drawCoordination(random: Random, quotaBytes: number | undefined): CoordinationSettings {
-  // The other recipes cannot reach their aims without new nodes.
-  const names = quotaBytes === undefined ? recipeNames : (["barrier", "register"] as const);
-  // Two applications of a kind compete with each other.
-  const kinds = [random.pick(names), random.pick(names)];
-  return { recipes: [...kinds, ...kinds, random.pick(names)], timeoutMs: random.pick([1_500, 3_000]) };
 }
 
 function drawFaults(random: Random, draw: FaultDraw, durationUs: number, focus: Focus): readonly ScheduledFault[] {
@@ -127,12 +126,12 @@ function drawSessionFaults(
   random: Random,
   draw: FaultDraw,
   durationUs: number,
-  { timeoutMs }: CoordinationSettings,
+  { timeoutUs }: DrawnService,
 ): readonly ScheduledFault[] {
   const faults: ScheduledFault[] = [];
   for (let beginUs = random.between(second, 3 * second); beginUs < durationUs - 3 * second; beginUs += 6 * second) {
     const story = random.fork(`expiry ${beginUs}`).chance(1, 4) ? expiryWaitsForDisks : drawSessionStory;
-    faults.push(...story(random.fork(`story ${beginUs}`), draw, beginUs, 1_000 * timeoutMs));
+    faults.push(...story(random.fork(`story ${beginUs}`), draw, beginUs, timeoutUs));
   }
   return faults;
 }

@@ -1,6 +1,7 @@
 /** Runs one seed of a campaign and checks invariants, liveness and the history. */
 
 import { createDiskTrials } from "../../sim/checks/disks/disk-trials.ts";
+import { watchLimits } from "../../sim/checks/limit-watch.ts";
 import { demandRepairOfLoss } from "../../sim/cluster/unnoticed-loss.ts";
 import type { Laws } from "../../sim/laws.ts";
 import { checkHistory } from "../check/index.ts";
@@ -39,6 +40,7 @@ export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
     seed,
     ...conditionsOf(scenario),
     checkDisk: createDiskTrials(seed, scenario.bench.cluster),
+    watchLimits,
     demandMore: demandRepairOfLoss,
     ...(options.laws === undefined ? {} : { laws: options.laws }),
     ...(options.onEvent === undefined ? {} : { onEvent: options.onEvent }),
@@ -49,9 +51,10 @@ export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
 
 /** The conditions that a scenario adds to its experiment. */
 export function conditionsOf(scenario: Scenario): Conditions {
-  const { network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax, coordination } = scenario;
+  const { network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax, service } = scenario;
   const conditions = { adversarial: true, network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax };
-  return { ...conditions, differences: scenario.differences, ...(coordination === null ? {} : { coordination }) };
+  const services = service === null ? {} : { serviceSettings: { [service.name]: service.settings } };
+  return { ...conditions, differences: scenario.differences, ...services };
 }
 
 /** The scenario with only the faults of these numbers. */

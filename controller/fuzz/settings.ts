@@ -30,15 +30,15 @@ export type Settings = {
 type Timers = ReturnType<typeof raftTimersOf>;
 
 /**
- * What a scenario concentrates on. `sessions`: applications use the coordination service beside the other clients.
+ * What a scenario concentrates on. `service`: applications use a service's gateways beside the other clients.
  * `snapshots`: short logs, small parts and certain faults, which independent choices seldom combine. `elections`:
  * many of them, among late messages and restarts.
  */
-export type Focus = "sessions" | "snapshots" | "elections" | null;
+export type Focus = "service" | "snapshots" | "elections" | null;
 
 /** Draws the settings for a bench. */
 export function drawSettings(random: Random, bench: Bench, focus: Focus): Settings {
-  const settings = drawIndependently(random, bench, focus === "sessions");
+  const settings = drawIndependently(random, bench, focus === "service");
   if (focus !== "snapshots") return settings;
   return {
     ...settings,

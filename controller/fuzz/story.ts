@@ -29,7 +29,7 @@ export function drawElectionStory(random: Random, draw: FaultDraw, beginUs: numb
   return story(random, draw, beginUs);
 }
 
-/** Draws a story for the sessions of the coordination service. `timeoutUs` is when they expire. */
+/** Draws a story for the sessions of a service. `timeoutUs` is when they expire. */
 export function drawSessionStory(
   random: Random,
   draw: FaultDraw,

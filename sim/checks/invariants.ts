@@ -5,55 +5,26 @@
  */
 
 import type { Applied } from "../../device/machine/host.ts";
-import { isVoter, membersOf } from "../../device/raft/configuration.ts";
-import {
-  type Configuration,
-  type Entry,
-  type LogIndex,
-  type MemberId,
-  type RoleName,
-  type Save,
-  type Snapshot,
-  simpleConfiguration,
-  type Term,
-} from "../../device/raft/index.ts";
+import type { Configuration, Entry, LogIndex, MemberId, Save, Snapshot, Term } from "../../device/raft/index.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { PeerMessage, Reply, Request } from "../../device/transport/protocol.ts";
 import { checkCarelessReply } from "../cluster/careless-client.ts";
 import type { SimBoard } from "../cluster/sim-board.ts";
-import { forgetOldest } from "../kernel/forget-oldest.ts";
-import { AnswerChecks, type AppliedCommand, checkReply } from "./answer-checks.ts";
+import { AnswerChecks, checkReply } from "./answer-checks.ts";
+import { CommitChecks } from "./commit-checks.ts";
 import { situationsAtElection } from "./election-situations.ts";
 import { HeartbeatChecks } from "./heartbeat-checks.ts";
-import { LimitWatch } from "./limit-watch.ts";
+import type { LimitWatch, WatchLimits } from "./limit-watch.ts";
 import { LogChecks } from "./log-checks.ts";
 import { LogMirror } from "./log-mirror.ts";
-import { stateOf } from "./machine-state.ts";
-import { checkConfigurationInForce, checkMemberChange, type MemberChange } from "./member-change-checks.ts";
-import { isQuorum } from "./quorum.ts";
+import { checkMemberChange } from "./member-change-checks.ts";
+import { Processes } from "./processes.ts";
 import type { Situation } from "./situations.ts";
 import { SnapshotChecks } from "./snapshot-checks.ts";
 import { TransferChecks } from "./transfer-checks.ts";
 import type { BrokenInvariant, Violation } from "./violation.ts";
 import { VoteChecks } from "./vote-checks.ts";
-
-/** The state of one board's process, reconstructed from its events. */
-type Process = {
-  member: MemberId;
-  role: RoleName;
-  /** The term in which it last led. After a batch of inputs, its core may already be in a later one. */
-  ledTerm: Term;
-  commitIndex: LogIndex;
-  appliedIndex: LogIndex;
-  /** The command that the board applied last. */
-  latestCommand: AppliedCommand | null;
-  /** The configuration in force, and the index of its entry. */
-  configuration: Configuration;
-  configurationIndex: LogIndex;
-  /** The configuration before, which may have been in force when the present step began. */
-  previousConfiguration: Configuration;
-};
 
 /** Checks all boards of one world. */
 export class Invariants {
@@ -63,42 +34,39 @@ export class Invariants {
   readonly #trailingEntries: number;
   readonly #nowUs: () => number;
   readonly #boards: () => readonly SimBoard[];
-  readonly #processes: Process[];
+  readonly #processes: Processes;
   /** The committed log of the cluster. */
   readonly #committed = new LogMirror();
-  #committedInTerm: Term = 0;
-  readonly #configurations: MemberChange[];
-  /** The configurations that any board has saved, by the index and the term of their entries. */
-  readonly #savedConfigurations = new Map<string, Configuration>();
-  readonly #snapshots = new Map<LogIndex, string>();
+  readonly #commits: CommitChecks;
   readonly #logs = new LogChecks(this.#committed, this.situations);
   readonly #votes = new VoteChecks(this.situations);
   readonly #answers = new AnswerChecks();
   readonly #heartbeats: HeartbeatChecks;
-  readonly #limits: LimitWatch;
+  readonly #limits: LimitWatch | undefined;
   readonly #leadershipTransfers: TransferChecks;
   readonly #snapshotTransfers = new SnapshotChecks();
   #violation: Violation | null = null;
 
   constructor(
     founders: readonly string[],
-    options: ReplicaOptions,
+    { replica: options, watchLimits }: { readonly replica: ReplicaOptions; readonly watchLimits?: WatchLimits },
     boards: () => readonly SimBoard[],
     nowUs: () => number,
   ) {
     this.#heartbeats = new HeartbeatChecks(options.raft);
-    this.#limits = new LimitWatch(options.raft, this.situations);
+    this.#limits = watchLimits?.(options.raft, this.situations);
     this.#leadershipTransfers = new TransferChecks(options.raft);
     this.#leaseReads = options.raft.leaseReads;
     this.#trailingEntries = options.trailingEntries;
     this.#boards = boards;
     this.#nowUs = nowUs;
-    const configuration = simpleConfiguration(founders);
-    this.#configurations = [{ index: 0, configuration }];
-    this.#processes = founders.map((member) => {
-      const indexes = { commitIndex: 0, appliedIndex: 0, configurationIndex: 0 };
-      const configurations = { configuration, previousConfiguration: configuration };
-      return { member, role: "follower", ledTerm: 0, latestCommand: null, ...indexes, ...configurations };
+    this.#processes = new Processes(founders);
+    this.#commits = new CommitChecks(founders, {
+      committed: this.#committed,
+      logs: this.#logs,
+      processes: this.#processes,
+      situations: this.situations,
+      report: (invariant, board, detail) => this.report(invariant, board, detail),
     });
   }
 
@@ -129,18 +97,12 @@ export class Invariants {
 
   /** The present or last member id of a board. */
   memberOf(board: SimBoard): MemberId {
-    return this.#process(board).member;
+    return this.#processes.of(board).member;
   }
 
-  /**
-   * The latest configuration in the log of each board, running or not. A configuration without the board itself counts
-   * too: a leader may already have sent it to others. Boards that have not joined yet are excluded.
-   */
+  /** See `Processes`. */
   get configurationsInForce(): readonly Configuration[] {
-    const known = this.#processes.filter(({ member, configuration, configurationIndex }) => {
-      return configurationIndex > 0 || isVoter(configuration, member);
-    });
-    return known.map(({ configuration }) => configuration);
+    return this.#processes.configurationsInForce;
   }
 
   /** Records a violation, unless there is one already. */
@@ -160,19 +122,19 @@ export class Invariants {
         this.#opened(board, event.member);
         return;
       case "role":
-        this.#process(board).role = event.role;
+        this.#processes.of(board).role = event.role;
         if (event.role === "leader") this.#elected(board, event.term);
         return;
       case "configuration":
         this.#configurationChanged(board, event.index, event.configuration);
-        this.#checkConfiguration(board);
+        this.#commits.checkConfiguration(board);
         return;
       case "truncated":
       case "snapshotReceived":
-        this.#checkConfiguration(board);
+        this.#commits.checkConfiguration(board);
         return;
       case "committed":
-        this.#commit(board, event.index);
+        this.#commits.commit(board, event.index);
         return;
       case "transfer":
         if (event.phase === "begun") {
@@ -198,9 +160,9 @@ export class Invariants {
     this.#reportIfBroken(board, this.#logs.checkDurable(message.from, raft?.durableIndex ?? 0));
     if (raft !== null) {
       const clockUs = board.clock.monotonicUs(this.#nowUs());
-      const wrong = this.#heartbeats.sent(message, clockUs, raft, this.#configurationsOf);
+      const wrong = this.#heartbeats.sent(message, clockUs, raft, this.#processes.configurationsOf);
       if (wrong !== null) this.report("a lease rests on promises that are kept", board.name, wrong);
-      if (message.type === "append") this.#limits.sent(message, raft);
+      if (message.type === "append") this.#limits?.sent(message, raft);
       if (message.type === "heartbeat")
         this.#reportIfBroken(board, this.#leadershipTransfers.heartbeatSent(raft, clockUs));
     }
@@ -224,10 +186,7 @@ export class Invariants {
       const log = this.#logs.logOf(member);
       this.#reportIfBroken(board, this.#votes.saving(member, raft.term, raft.votedFor, log));
     }
-    for (const entry of save.entries) {
-      if (entry.kind === "configuration")
-        this.#savedConfigurations.set(`${entry.index} ${entry.term}`, entry.configuration);
-    }
+    this.#commits.saving(save);
     for (const part of save.parts) this.#snapshotTransfers.saving(part);
     this.#reportIfBroken(board, this.#logs.saving(member, save, raft));
   }
@@ -237,48 +196,21 @@ export class Invariants {
   }
 
   restored(board: SimBoard, snapshot: Snapshot): void {
-    const process = this.#process(board);
-    process.appliedIndex = snapshot.index;
-    process.commitIndex = Math.max(process.commitIndex, snapshot.index);
-    if (snapshot.index > this.#committed.lastIndex) {
-      this.report("state machine safety", board.name, `a snapshot at ${snapshot.index}, which is not committed`);
-    }
+    this.#commits.restored(board, snapshot);
   }
 
   applied(board: SimBoard, entry: Entry, applied: Applied | null): void {
-    const process = this.#process(board);
-    if (entry.index !== process.appliedIndex + 1) {
-      this.report("entries are applied in order", board.name, `entry ${entry.index} after ${process.appliedIndex}`);
-    }
-    process.appliedIndex = entry.index;
+    this.#commits.applied(board, entry);
     const raft = board.replica?.raft;
-    if (raft?.appliedIndex === entry.index) this.#limits.applied(raft);
-    const differs = this.#logs.logOf(process.member).differsFrom(this.#committed, entry.index);
-    if (entry.index > this.#committed.lastIndex || differs) {
-      this.report("state machine safety", board.name, `applied entry ${entry.index}, which is not the committed one`);
-    }
+    if (raft?.appliedIndex === entry.index) this.#limits?.applied(raft);
     if (applied?.kind === "repeated") this.situations.add("a repeated request gets its first answer");
     if (applied === null) return;
-    process.latestCommand = { entry, outcome: applied.outcome };
+    this.#processes.of(board).latestCommand = { entry, outcome: applied.outcome };
     this.#reportIfBroken(board, this.#answers.applied(entry, applied));
   }
 
   compacted(board: SimBoard, snapshot: Snapshot): void {
-    const lawful = this.#configurationAt(snapshot.index);
-    if (JSON.stringify(lawful) !== JSON.stringify(snapshot.configuration)) {
-      this.report(
-        "a snapshot carries the configuration in force",
-        board.name,
-        `at ${snapshot.index} it says ${JSON.stringify(snapshot.configuration)}, not ${JSON.stringify(lawful)}`,
-      );
-    }
-    const state = stateOf(board.replica?.machines ?? null);
-    const other = this.#snapshots.get(snapshot.index);
-    if (other !== undefined && other !== state) {
-      this.report("the same log gives the same state", board.name, `its snapshot at ${snapshot.index} differs`);
-    }
-    this.#snapshots.set(snapshot.index, state);
-    forgetOldest(this.#snapshots, snapshotsKept);
+    this.#commits.compacted(board, snapshot);
     const baseIndex = board.replica?.raft?.baseIndex ?? 0;
     const firstIndexKept = Math.max(snapshot.index - this.#trailingEntries, baseIndex) + 1;
     this.#logs.compacted(this.memberOf(board), firstIndexKept);
@@ -295,16 +227,11 @@ export class Invariants {
   /** A term has one leader (§3.4), whose log contains all entries committed in earlier terms (§3.6). */
   #elected(board: SimBoard, term: Term): void {
     const id = this.memberOf(board);
-    this.#process(board).ledTerm = term;
+    this.#processes.of(board).ledTerm = term;
     this.#reportIfBroken(board, this.#votes.elected(id, term));
-    this.#reportIfBroken(board, this.#votes.checkMajority(id, term, this.#process(board).configuration));
+    this.#reportIfBroken(board, this.#votes.checkMajority(id, term, this.#processes.of(board).configuration));
     for (const each of situationsAtElection(board, this.#boards(), this.#logs)) this.situations.add(each);
-    const log = this.#logs.logOf(id);
-    const index = this.#committed.lastIndex;
-    const chain = log.chainAt(index);
-    if (term > this.#committedInTerm && index > log.baseIndex && chain !== this.#committed.chainAt(index)) {
-      this.report("leader completeness", board.name, `elected in term ${term} without committed entry ${index}`);
-    }
+    this.#commits.elected(board, term);
     for (const { member, matchIndex } of board.replica?.raft?.followers() ?? []) {
       this.#checkMatch(board, term, member, matchIndex);
     }
@@ -319,7 +246,7 @@ export class Invariants {
 
   /** Checks a new configuration on a board, which was appended or restored by a truncation. */
   #configurationChanged(board: SimBoard, index: LogIndex, configuration: Configuration): void {
-    const process = this.#process(board);
+    const process = this.#processes.of(board);
     if (index < process.configurationIndex) this.situations.add("a change of members is taken back");
     const before = { index: process.configurationIndex, configuration: process.configuration };
     process.configurationIndex = index;
@@ -331,70 +258,6 @@ export class Invariants {
       this.#heartbeats.configurationChanged(raft, before.configuration, board.clock.monotonicUs(this.#nowUs()));
     }
     this.#reportIfBroken(board, checkMemberChange(before, { index, configuration }, process.commitIndex));
-  }
-
-  /** Call when a log has changed in a way that may change its configuration. */
-  #checkConfiguration(board: SimBoard): void {
-    const raft = board.replica?.raft ?? null;
-    if (raft !== null)
-      this.#reportIfBroken(board, checkConfigurationInForce(raft, this.#configurationAt(raft.baseIndex)));
-  }
-
-  /** The commit index never decreases, all logs agree on committed entries, and a quorum has them on disk. */
-  #commit(board: SimBoard, index: LogIndex): void {
-    const process = this.#process(board);
-    if (index <= process.commitIndex) {
-      this.report("the commit index never falls", board.name, `from ${process.commitIndex} to ${index}`);
-    }
-    process.commitIndex = index;
-    const log = this.#logs.logOf(process.member);
-    const known = this.#committed.lastIndex;
-    const common = Math.min(index, known);
-    if (log.differsFrom(this.#committed, common)) {
-      this.report("committed entries are the same everywhere", board.name, `its log differs up to entry ${common}`);
-      return;
-    }
-    if (index > known) this.#newlyCommitted(board, log, index);
-  }
-
-  #newlyCommitted(board: SimBoard, log: LogMirror, index: LogIndex): void {
-    const raft = board.replica?.raft;
-    if (raft === undefined || raft === null) return;
-    const { role, ledTerm, configuration } = this.#process(board);
-    if (role === "leader" && log.termAt(index) !== ledTerm) {
-      this.report(
-        "a leader commits by counting only in its own term",
-        board.name,
-        `entry ${index} is of term ${log.termAt(index)}`,
-      );
-    }
-    if (role === "leader" && (log.termAt(this.#committed.lastIndex + 1) ?? ledTerm) < ledTerm) {
-      this.situations.add("entries of an earlier term are committed with a later one");
-    }
-    if (role === "leader" && log.durableIndex < index) {
-      this.situations.add("a leader commits what its own disk does not hold yet");
-    }
-    const chain = log.chainAt(index);
-    const holds = (voter: MemberId): boolean => {
-      const other = this.#logs.logOf(voter);
-      const otherChain = other.chainAt(index);
-      return other.durableIndex >= index && (otherChain === undefined || otherChain === chain);
-    };
-    if (role === "leader" && !isQuorum(configuration, holds)) {
-      const voters = membersOf(configuration);
-      this.report(
-        "what is committed is on the disks of a majority",
-        board.name,
-        `committed entry ${index}; of ${voters.join(", ")} only ${voters.filter(holds).join(", ") || "none"} hold it`,
-      );
-    }
-    this.#committedInTerm = Math.max(this.#committedInTerm, raft.term);
-    // The board itself may already have removed these entries from its memory.
-    for (let next = this.#committed.lastIndex + 1; next <= index; next += 1) {
-      const saved = this.#savedConfigurations.get(`${next} ${log.termAt(next)}`);
-      if (saved !== undefined) this.#configurations.push({ index: next, configuration: saved });
-    }
-    this.#committed.extendFrom(log, index);
   }
 
   /** Records a read of the latest state. */
@@ -410,9 +273,9 @@ export class Invariants {
 
   /** Checks a board's reply: it answers the client's own request, and a read shows the latest state. */
   replied(board: SimBoard, reply: Reply): void {
-    const { latestCommand } = this.#process(board);
+    const { latestCommand } = this.#processes.of(board);
     if (latestCommand !== null) this.#reportIfBroken(board, checkReply(reply, latestCommand));
-    this.#limits.replied(reply);
+    this.#limits?.replied(reply);
     this.#reportIfBroken(board, checkCarelessReply(reply));
     const key = keyOf(reply);
     if (reply.outcome.kind === "ok") {
@@ -428,7 +291,11 @@ export class Invariants {
     const raft = board.replica?.raft ?? null;
     this.#reportIfBroken(board, this.#answers.answered(board.name, request, raft?.appliedIndex ?? 0));
     if (raft === null) return;
-    const wrong = this.#heartbeats.answered(`${board.name} ${request}`, raft, this.#configurationsOf(raft.id));
+    const wrong = this.#heartbeats.answered(
+      `${board.name} ${request}`,
+      raft,
+      this.#processes.configurationsOf(raft.id),
+    );
     if (wrong !== null) this.report("a read is confirmed by a majority", board.name, wrong);
   }
 
@@ -436,8 +303,7 @@ export class Invariants {
 
   /** Checks the log, term and vote that a restarted process read from its disk. */
   #opened(board: SimBoard, member: MemberId): void {
-    const process = this.#process(board);
-    process.member = member;
+    this.#processes.of(board).member = member;
     const raft = board.replica?.raft ?? null;
     if (raft === null) return;
     this.#votes.started(member);
@@ -446,42 +312,20 @@ export class Invariants {
     }
     this.#reportIfBroken(board, this.#logs.recovered(member, raft));
     this.#answers.rebooted(board.name);
-    process.role = "follower";
-    process.commitIndex = raft.snapshotIndex;
-    process.appliedIndex = raft.snapshotIndex;
-    process.latestCommand = null;
-    process.configuration = raft.configuration;
-    process.previousConfiguration = raft.configuration;
-    process.configurationIndex = raft.configurationIndex;
-    this.#checkConfiguration(board);
-  }
-
-  /** A member's present and previous configuration: either may have been in force when a step began. */
-  readonly #configurationsOf = (member: MemberId): readonly Configuration[] => {
-    const process = this.#processes.find((each) => each.member === member);
-    return process === undefined ? [] : [process.configuration, process.previousConfiguration];
-  };
-
-  #configurationAt(index: LogIndex): Configuration | undefined {
-    return (this.#configurations.findLast((each) => each.index <= index) ?? this.#configurations[0])?.configuration;
+    this.#processes.restarted(board, raft);
+    this.#commits.checkConfiguration(board);
   }
 
   /** Removes entries that no board still needs, to bound the memory of long runs. */
   #trim(): void {
     let needed = this.#committed.lastIndex;
-    for (const { member } of this.#processes) needed = Math.min(needed, this.#logs.logOf(member).baseIndex);
+    for (const { member } of this.#processes.all) needed = Math.min(needed, this.#logs.logOf(member).baseIndex);
     const bases = this.#boards().map((board) => board.replica?.raft?.snapshotIndex ?? 0);
     needed = Math.max(needed, Math.min(...bases, this.#committed.lastIndex) - entriesKept);
     if (needed - this.#committed.baseIndex < entriesKept) return;
     this.#committed.trimTo(needed);
     this.#logs.trimTo(needed);
     this.#answers.trimTo(needed);
-  }
-
-  #process(board: SimBoard): Process {
-    const process = this.#processes[board.index];
-    if (process === undefined) throw new RangeError(`There is no board ${board.index}.`);
-    return process;
   }
 }
 
@@ -490,5 +334,4 @@ function keyOf({ client, request }: { readonly client: string; readonly request:
   return `${client} ${request}`;
 }
 
-const snapshotsKept = 16;
 const entriesKept = 4_000;

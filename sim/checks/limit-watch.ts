@@ -16,6 +16,12 @@ const refusals: readonly (readonly [text: string, situation: Situation])[] = [
   ["overloaded", "a client has used up its share"],
 ];
 
+/** Creates the watch of a world. Only campaigns count situations, so the world receives this as a setting. */
+export type WatchLimits = (options: RaftOptions, situations: Set<Situation>) => LimitWatch;
+
+/** The value for that setting. */
+export const watchLimits: WatchLimits = (options, situations) => new LimitWatch(options, situations);
+
 /** Observes the limits of all boards. */
 export class LimitWatch {
   readonly #options: RaftOptions;

@@ -11,16 +11,13 @@ import type { Random } from "../../device/random.ts";
 import { boardOf } from "../../device/replica/identity.ts";
 import type { SimBoard } from "../cluster/sim-board.ts";
 import type { World } from "../cluster/world.ts";
-import type { Participant } from "../services/coordination/participant.ts";
 import { stateOf } from "./machine-state.ts";
+import type { LivenessFailure } from "./violation.ts";
 
-/** A liveness requirement that was not met. */
-export type LivenessFailure = { readonly demand: string; readonly withinUs: number; readonly detail: string };
+export type { LivenessFailure };
 
 /** The time limit for an answer to every client. */
 export const serviceWithinUs = 20_000_000;
-/** The time limit for every application. Locks of lost clients are free only after their timeout. */
-export const recipesWithinUs = 30_000_000;
 /** The time limit for agreement of all boards. */
 export const agreementWithinUs = 20_000_000;
 /** The time limit for the end of all transfers, reads and requests. */
@@ -65,7 +62,7 @@ export function healPart(world: World, part: readonly SimBoard[]): void {
 export function demandLiveness(world: World, part: readonly SimBoard[]): LivenessFailure | null {
   const healedAtUs = world.nowUs;
   const answered = world.clients.map((client) => client.answered);
-  world.applications.hurry();
+  for (const each of world.services.parts) each.healed?.();
   for (const client of world.clients) client.startWork();
   const isServed = (): boolean => world.clients.every((client, place) => client.answered > (answered[place] ?? 0));
   const served = runUntil(world, isServed, serviceWithinUs);
@@ -78,10 +75,9 @@ export function demandLiveness(world: World, part: readonly SimBoard[]): Livenes
       detail: `${waiting.map((client) => client.name).join(", ")} got no answer since ${(healedAtUs / 1_000_000).toFixed(2)} s; ${describe(world)}`,
     };
   }
-  const waiting = awaitRecipes(world, part);
-  if (waiting.length > 0) {
-    const detail = `${waiting.map(({ name, recipe }) => `${name} (${recipe})`).join(", ")} still waits; ${describe(world)}`;
-    return { demand: "every recipe reaches its aim", withinUs: recipesWithinUs, detail };
+  for (const each of world.services.parts) {
+    const failure = each.demandProgress?.(part, (condition, withinUs) => runUntil(world, condition, withinUs));
+    if (failure) return { ...failure, detail: `${failure.detail}; ${describe(world)}` };
   }
   return demandAgreement(world, part);
 }
@@ -119,23 +115,6 @@ function pendingIn({ leader, boards }: World): readonly string[] {
     const counters = isMember ? { ...raft.pending, ...pending } : { requests: pending.requests };
     return Object.entries(counters).flatMap(([what, count]) => (count === 0 ? [] : [`${what} of ${name} is ${count}`]));
   });
-}
-
-/**
- * Waits until each application that can reach these boards has succeeded once more: it got the lock, or its item of the
- * queue. Returns the others, and stops all.
- */
-function awaitRecipes(world: World, part: readonly SimBoard[]): readonly Participant[] {
-  const { coordination } = world;
-  if (coordination === null) return [];
-  const near = coordination.participantsNear(part);
-  const before = near.map(({ successes }) => successes);
-  for (const participant of coordination.participants) participant.mayFreeze = false;
-  const waiting = (): readonly Participant[] => near.filter(({ successes }, place) => successes === before[place]);
-  runUntil(world, () => waiting().length === 0, recipesWithinUs);
-  const left = waiting();
-  for (const participant of coordination.participants) participant.stop();
-  return left;
 }
 
 /** Whether all members among these boards have applied the same log and have the same state. */

@@ -5,3 +5,6 @@ export type BrokenInvariant = { readonly invariant: string; readonly detail: str
 
 /** An invariant that a board violated, and the time. */
 export type Violation = BrokenInvariant & { readonly board: string; readonly atUs: number };
+
+/** A liveness requirement that was not met. */
+export type LivenessFailure = { readonly demand: string; readonly withinUs: number; readonly detail: string };

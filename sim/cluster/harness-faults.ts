@@ -3,8 +3,8 @@
 import { cablesToSplit } from "../../hardware/bench.ts";
 import { healPart } from "../checks/liveness.ts";
 import type { BrokerLosses, Noise } from "../network/network-types.ts";
+import type { BenchWorld } from "./harness-former.ts";
 import { type Duration, durationUs } from "./harness-settings.ts";
-import type { World } from "./world.ts";
 
 /** Message loss, duplication and delay beyond what TCP allows. A missing setting means none. */
 export type NoiseSettings = Partial<Noise>;
@@ -29,11 +29,11 @@ const slownessMax = 1_000;
 /** A bench with fault injection. A name that the bench does not have throws a `RangeError`. */
 export class BreakableBench {
   /** The simulated world, for access beyond these verbs. */
-  readonly world: World;
+  readonly world: BenchWorld;
   /** The seed of the run. */
   readonly seed: string | number;
 
-  constructor(world: World, seed: string | number) {
+  constructor(world: BenchWorld, seed: string | number) {
     this.world = world;
     this.seed = seed;
   }

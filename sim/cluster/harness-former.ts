@@ -1,11 +1,14 @@
-/** The options of `simulate` under the names of earlier releases. */
+/** The options of `simulate` and the members of its world under the names of earlier releases. */
 
 import type { SessionRules } from "../../device/machine/sessions.ts";
+import type { TreeRules } from "../../device/machine/tree/index.ts";
 import { rules } from "../../device/raft/index.ts";
 import type { Message, RaftEvent, Rules } from "../../device/raft/published/index.ts";
 import type { JoinRequest } from "../../device/transport/protocol.ts";
 import { type Laws, lawful } from "../laws.ts";
+import { type CoordinationRules, withTreeRules } from "../services/coordination/rules.ts";
 import type { CurrentOptions } from "./harness-settings.ts";
+import { World } from "./world.ts";
 import type { WorldEvent } from "./world-settings.ts";
 
 /** Options for a simulated bench. All are optional. */
@@ -23,12 +26,24 @@ export type SimulateOptions = Omit<CurrentOptions, "raft" | "replica" | "laws"> 
     readonly promoteLearners?: boolean;
   };
   /** The rules that boards follow. Default: the correct ones. */
-  readonly laws?: Laws | FormerLaws;
+  readonly laws?: Laws | LawsWithTreeRules | FormerLaws;
   /** @deprecated Use `onEvent`. */
   readonly tell?: (event: FormerEvent) => void;
   /** @deprecated Use `onMessage`. */
   readonly overhear?: (message: Message | JoinRequest) => void;
 };
+
+/** `machines` replaces `treeRules`. The other two never had an effect, since these boards have no gateways. */
+type LawsWithTreeRules = Omit<Laws, "machines"> &
+  CoordinationRules & { readonly treeRules: (monotonicUs: () => number) => TreeRules };
+
+/** The world of a simulated bench. */
+export class BenchWorld extends World {
+  /** @deprecated Use `services`. */
+  readonly applications = this.services;
+  /** @deprecated Use `services`. */
+  readonly coordination = null;
+}
 
 /** Rules of consensus that keep no state, and rules of sessions. Missing rules are the correct ones. */
 type FormerLaws = {
@@ -62,7 +77,8 @@ export function currentOptions(options: SimulateOptions): CurrentOptions {
   };
 }
 
-function currentLaws(laws: Laws | FormerLaws): Laws {
+function currentLaws(laws: NonNullable<SimulateOptions["laws"]>): Laws {
+  if ("treeRules" in laws) return { ...laws, machines: withTreeRules(laws.treeRules).machines };
   if ("memberRules" in laws) return laws;
   // The former rule for snapshots returned a format that is no longer written.
   const { snapshotSessions } = lawful.sessionRules;

@@ -4,6 +4,7 @@ import { defaultReplicaOptions, type ReplicaOptions, raftTimersOf } from "../../
 import type { PeerMessage, ReadMode } from "../../device/transport/protocol.ts";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
 import { isDuration, parseDurationUs } from "../kernel/duration.ts";
+import { simServices } from "../services/services.ts";
 import { defaultWorkload, type Workload } from "./workload.ts";
 import type { WorldSettings } from "./world-settings.ts";
 
@@ -54,6 +55,7 @@ export function worldSettings(options: CurrentOptions): WorldSettings {
   return {
     bench,
     seed: options.seed ?? 1,
+    services: simServices,
     replica: replicaOptions(bench, options),
     workload: {
       ...defaultWorkload,

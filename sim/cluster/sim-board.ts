@@ -1,6 +1,6 @@
 /** A simulated board: power, clock, disk, and the process with the replica. */
 
-import { createMachines } from "../../device/machine/machines.ts";
+import type { GatewayDriver } from "../../device/gateway/driver.ts";
 import type { Random } from "../../device/random.ts";
 import type { Observer, Status, Via, Wire } from "../../device/replica/host.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
@@ -26,16 +26,15 @@ export type SimBoardSettings = {
   readonly options: ReplicaOptions;
   readonly observer: Observer;
   readonly laws: Laws;
-  /** Creates the gateway of a new process; `null`: the board has none. */
-  readonly createGateway: (board: SimBoard) => BoardGateway | null;
+  /** Creates the ports of a new process; `null`: the board has none. */
+  readonly openPorts: (board: SimBoard) => Ports | null;
 };
 
-/** The gateway in a board's process, for clients that do not use MQTT. */
-export type BoardGateway = {
-  /** Handles expired deadlines and sends all output. Called after each input of the board. */
-  settle(): void;
-  /** When `settle` must next be called, on the board's monotonic clock. */
-  nextWakeUs(): number;
+/** The TCP ports of a board's process, and the driver of their gateways. */
+export type Ports = {
+  readonly driver: GatewayDriver;
+  /** The process has ended: its kernel closes all connections, unless the machine has no power. */
+  ended(hasPower: boolean): void;
 };
 
 /** `crashed`: the process has ended, the machine runs. `off`: the machine has no power. */
@@ -51,7 +50,7 @@ export class SimBoard {
   #state: BoardState = "off";
   #boots = 0;
   #replica: Replica | null = null;
-  #gateway: BoardGateway | null = null;
+  #ports: Ports | null = null;
   /** Completions of the disk and of timers that wait while the process is paused. */
   #deferred: (() => void)[] = [];
   #wake: Ticket = noTicket;
@@ -79,6 +78,16 @@ export class SimBoard {
     return this.#replica;
   }
 
+  /** The ports of the running process, for clients that do not use MQTT; `null` if it has none. */
+  get ports(): Ports | null {
+    return this.#ports;
+  }
+
+  /** The time on the board's monotonic clock. */
+  get monotonicUs(): number {
+    return this.clock.monotonicUs(this.#settings.queue.nowUs);
+  }
+
   /** The board's own quota. */
   get quotaBytes(): number {
     return this.#settings.options.quotaBytes;
@@ -91,8 +100,7 @@ export class SimBoard {
   /** Starts the process, and the machine if it is off. */
   start(): void {
     const { wire, random, queue, clock, disk, laws, ...settings } = this.#settings;
-    const { rules, treeRules, ...otherLaws } = laws;
-    const machineRules = treeRules(() => clock.monotonicUs(queue.nowUs));
+    const { rules, machines, services: _, ...otherLaws } = laws;
     this.#boots += 1;
     this.#state = "running";
     this.#replica = new Replica({
@@ -108,12 +116,12 @@ export class SimBoard {
       wire,
       random: random.fork(`boot ${this.#boots}`),
       options: settings.options,
-      machines: () => createMachines(machineRules),
+      machines: machines(() => this.monotonicUs),
       observer: settings.observer,
       ...otherLaws,
       rules: rules(),
     });
-    this.#gateway = settings.createGateway(this);
+    this.#ports = settings.openPorts(this);
     this.#replica.start();
   }
 
@@ -121,7 +129,8 @@ export class SimBoard {
   end(state: "crashed" | "off"): void {
     this.#state = state;
     this.#replica = null;
-    this.#gateway = null;
+    this.#ports?.ended(state === "crashed");
+    this.#ports = null;
     this.#deferred = [];
     this.#settings.queue.cancel(this.#wake);
     this.#wake = noTicket;
@@ -164,8 +173,8 @@ export class SimBoard {
   /** Call after each input. Schedules the next wake-up; an earlier one that is already scheduled stays. */
   arm(): void {
     if (this.#replica === null) return;
-    if (this.#state === "running") this.#gateway?.settle();
-    const localUs = Math.min(this.#replica.nextWakeUs(), this.#gateway?.nextWakeUs() ?? Number.POSITIVE_INFINITY);
+    if (this.#state === "running") this.#ports?.driver.settle();
+    const localUs = Math.min(this.#replica.nextWakeUs(), this.#ports?.driver.nextWakeUs() ?? Number.POSITIVE_INFINITY);
     if (localUs === Number.POSITIVE_INFINITY) return;
     const { queue, clock } = this.#settings;
     const worldUs = Math.max(queue.nowUs, clock.worldUs(localUs));
@@ -189,8 +198,7 @@ export class SimBoard {
   };
 
   readonly #wakeUp = (): void => {
-    const { clock, queue } = this.#settings;
-    if (this.#replica !== null && this.#replica.nextWakeUs() <= clock.monotonicUs(queue.nowUs)) this.#replica.wake();
+    if (this.#replica !== null && this.#replica.nextWakeUs() <= this.monotonicUs) this.#replica.wake();
     this.arm();
   };
 }

@@ -3,13 +3,13 @@
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/model.ts";
+import type { WatchLimits } from "../checks/limit-watch.ts";
 import type { BrokenInvariant } from "../checks/violation.ts";
 import type { DiskTiming } from "../kernel/disk.ts";
 import type { Laws } from "../laws.ts";
 import type { NetworkOptions } from "../network/network-types.ts";
-import type { ApplicationEvent } from "../services/coordination/applications/application.ts";
-import type { CoordinationSettings } from "../services/coordination/coordination.ts";
-import type { SessionEvent, TreeEvent } from "../services/coordination/events.ts";
+import type { SimService } from "../services/service.ts";
+import type { ServiceEvent, ServiceSettings } from "../services/services.ts";
 import type { Differences } from "./differences.ts";
 import type { HistoryEvent } from "./history.ts";
 import type { SimBoard } from "./sim-board.ts";
@@ -26,8 +26,10 @@ export type WorldSettings = {
   readonly network?: Partial<NetworkOptions>;
   readonly disk?: DiskTiming;
   readonly workload: Workload;
-  /** Clients of the boards' ports for ZooKeeper's protocol. Default: boards have no such port. */
-  readonly coordination?: CoordinationSettings;
+  /** The services that this world may need, usually `simServices`. Default: none, so a bundle can leave them out. */
+  readonly services?: readonly SimService<string, unknown, unknown, ServiceEvent>[];
+  /** The services whose gateways the boards run. Default: boards have no such ports. */
+  readonly serviceSettings?: ServiceSettings;
   /** The maximum number of pending operations of each client. Default: 1. */
   readonly pendingPerClientMax?: number;
   /** The rules of the boards. Default: `lawful`, the correct ones. */
@@ -46,6 +48,8 @@ export type WorldSettings = {
   readonly turnUs?: number;
   /** An additional check of a board's disk before each start. It must not change the disk. */
   readonly checkDisk?: (board: SimBoard) => BrokenInvariant | null;
+  /** Recognizes the situations in which a board reaches a limit. Default: they are not counted. */
+  readonly watchLimits?: WatchLimits;
   /** Called with each event of the history. */
   readonly record?: (event: HistoryEvent) => void;
   /** Called with each event. */
@@ -54,10 +58,8 @@ export type WorldSettings = {
   readonly watch?: Watch;
 };
 
-/** An event of a board, the begin or end of a fault, or a change in the coordination service or of a client's lock. */
+/** An event of a board, the begin or end of a fault, or an event of a service. */
 export type WorldEvent =
-  | ApplicationEvent
-  | TreeEvent
-  | SessionEvent
+  | ServiceEvent
   | { readonly atUs: number; readonly kind: "board"; readonly board: string; readonly event: ReplicaEvent }
   | { readonly atUs: number; readonly kind: "fault"; readonly what: string; readonly begins: boolean };

@@ -6,41 +6,23 @@
  */
 
 import { createRandom, type Random } from "../../device/random.ts";
-import type { Observer, ReplicaEvent, Status, Wire } from "../../device/replica/host.ts";
-import { formatStorage } from "../../device/storage/index.ts";
-import type { Administration, PeerMessage, Reply, Request } from "../../device/transport/protocol.ts";
-import type { Bench } from "../../hardware/model.ts";
+import { type Bench, controllerNode } from "../../hardware/model.ts";
 import { Invariants } from "../checks/invariants.ts";
 import type { Violation } from "../checks/violation.ts";
-import { BoardClock } from "../kernel/clock.ts";
-import { goodDiskTiming, SimDisk } from "../kernel/disk.ts";
 import { Fingerprint } from "../kernel/fingerprint.ts";
 import { EventQueue } from "../kernel/queue.ts";
-import { lawful } from "../laws.ts";
 import { createNetwork } from "../network/network.ts";
 import type { Network } from "../network/network-interface.ts";
 import { defaultNetworkOptions } from "../network/network-types.ts";
-import {
-  Applications,
-  clientNodesOf,
-  createWorkloadClient,
-} from "../services/coordination/applications/applications.ts";
-import { Coordination, type CoordinationSettings } from "../services/coordination/coordination.ts";
-import { TreeRecorder } from "../services/coordination/tree-recorder.ts";
+import { BoardWiring, viaBase, type WorldPayloads } from "./board-wiring.ts";
 import { Inbound } from "./inbound.ts";
 import { LostDisks } from "./lost-disks.ts";
 import { Operator } from "./operator.ts";
-import { SimBoard } from "./sim-board.ts";
+import { RunningServices } from "./running-services.ts";
+import type { SimBoard } from "./sim-board.ts";
 import { SimClient, type SimClientSettings } from "./sim-client.ts";
 import { Turns } from "./turns.ts";
 import type { WorldSettings } from "./world-settings.ts";
-
-type WorldPayloads = {
-  readonly raft: PeerMessage;
-  readonly request: Request | Administration;
-  readonly reply: Reply;
-  readonly status: Status;
-};
 
 /** The name of the client for manual operations in a history, and how many of them may be pending. */
 const spareClientName = "you";
@@ -52,24 +34,19 @@ export class World {
   readonly queue = new EventQueue();
   readonly boards: readonly SimBoard[];
   readonly clients: readonly SimClient[];
-  readonly applications: Applications;
   readonly network: Network<WorldPayloads>;
   readonly invariants: Invariants;
   /** Requests member changes and leadership transfers. */
   readonly operator: Operator = new Operator(this);
   readonly lostDisks: LostDisks = new LostDisks(() => this.invariants.configurationsInForce);
-  /** The clients of the boards' gateways; `null` if the settings ask for none. */
-  readonly coordination: Coordination | null;
+  readonly services: RunningServices;
   /** For experiments and tests. Independent of the numbers that the world itself draws. */
   readonly random: Random;
   readonly #fingerprint = new Fingerprint();
   readonly #settings: WorldSettings;
   readonly #boardByName: ReadonlyMap<string, SimBoard>;
   readonly #inbound: Inbound;
-  /** Before `powerOn` completes, disk operations take no time. */
-  #isPoweredOn = false;
-  readonly #completionsBeforeStart: (() => void)[] = [];
-  readonly #treeRecorder: TreeRecorder;
+  readonly #wirings: readonly BoardWiring[];
   #spareClient: SimClient | null = null;
 
   /** Creates a bench with empty disks and without power. Call `powerOn` to start it. */
@@ -79,15 +56,23 @@ export class World {
     this.#settings = settings;
     this.bench = bench;
     this.random = random.fork("experiment");
-    this.#treeRecorder = new TreeRecorder(() => this.nowUs, settings.onEvent);
     const names = bench.boards.map((board) => board.name);
     this.invariants = new Invariants(
       names,
-      settings.replica,
+      settings,
       () => this.boards,
       () => this.queue.nowUs,
     );
-    this.boards = names.map((name, index) => this.#createBoard(name, index, names, random.fork(`board ${name}`)));
+    this.#wirings = names.map((name, index) => {
+      return new BoardWiring(this, settings, this.#fingerprint, index, random.fork(`board ${name}`));
+    });
+    this.boards = this.#wirings.map(({ board }) => board);
+    this.services = new RunningServices(this, settings, this.#fingerprint);
+    const { clients } = this.services;
+    const clientNodes = Array.from(
+      { length: workload.clients },
+      (_, index) => clients?.nodeOf(index) ?? controllerNode,
+    );
     this.#boardByName = new Map(this.boards.map((board) => [board.name, board]));
     const inbound = new Inbound({
       bench,
@@ -102,7 +87,7 @@ export class World {
     this.#inbound = inbound;
     this.network = createNetwork<WorldPayloads>({
       bench,
-      clientNodes: clientNodesOf(workload, bench),
+      clientNodes: [...clientNodes, controllerNode],
       spareClients: 1,
       queue: this.queue,
       random: random.fork("network"),
@@ -121,10 +106,8 @@ export class World {
     });
     this.clients = Array.from({ length: workload.clients }, (_, index) => {
       const client = this.#clientSettings(`c${index + 1}`, index, random.fork(`client c${index + 1}`));
-      return createWorkloadClient(client, index, bench, (event) => settings.onEvent?.(event));
+      return clients?.create(client, index) ?? new SimClient(client);
     });
-    this.applications = new Applications(this.clients);
-    this.coordination = settings.coordination === undefined ? null : this.#createCoordination(settings.coordination);
   }
 
   /** A client without a workload, for manual operations. It connects on its first use, so a run without them is the same. */
@@ -157,17 +140,10 @@ export class World {
 
   /** Formats the disks of all boards and starts them. */
   powerOn(): void {
-    for (const { name, disk } of this.boards) {
-      formatStorage(disk.mount(), { cluster: this.bench.cluster, board: name, member: name }, (result) => {
-        if (!result.ok) throw new Error(`The simulated disk of ${name}: ${result.error.message}`);
-      });
-    }
-    // A completion may add others, which this loop reaches too.
-    for (const complete of this.#completionsBeforeStart) complete();
-    this.#isPoweredOn = true;
+    for (const wiring of this.#wirings) wiring.format();
     for (const { disk } of this.boards) disk.setErrorRate(this.#settings.diskErrorPpm ?? 0);
     for (const board of this.boards) this.start(board.name);
-    this.coordination?.start();
+    for (const part of this.services.parts) part.poweredOn?.();
   }
 
   /** Advances time to `untilUs`, or to the violation that ends the run. */
@@ -223,7 +199,7 @@ export class World {
     this.#inbound.boardStarted(board);
     this.network.boardStarted(board.index, board.boots + 1);
     board.start();
-    this.applications.machineChanged(name, "restart");
+    this.services.faulted(board, { kind: "start" });
     this.noteFault(`${name} starts`, false);
   }
 
@@ -232,9 +208,9 @@ export class World {
     const board = this.board(name);
     if (board.state !== "running" && board.state !== "paused") return;
     board.end("crashed");
-    this.coordination?.processEnded(board, true);
     board.disk.crashProcess();
     this.network.processDied(board.index);
+    this.services.faulted(board, { kind: "crash" });
     this.noteFault(`${name} is killed`, true);
   }
 
@@ -243,10 +219,9 @@ export class World {
     const board = this.board(name);
     if (board.state === "off") return;
     board.end("off");
-    this.coordination?.processEnded(board, false);
     board.disk.cutPower();
     this.network.powerCut(board.index);
-    this.applications.machineChanged(name, "kill");
+    this.services.faulted(board, { kind: "powerCut" });
     this.noteFault(`${name} loses its power`, true);
   }
 
@@ -309,7 +284,7 @@ export class World {
     if (board.state !== "running") return;
     board.pause();
     this.network.setPaused(board.index, true);
-    this.applications.machineChanged(name, "pause");
+    this.services.faulted(board, { kind: "pause" });
     this.noteFault(`${name} stands still`, true);
   }
 
@@ -318,7 +293,7 @@ export class World {
     if (board.state !== "paused") return;
     this.network.setPaused(board.index, false);
     board.resume();
-    this.applications.machineChanged(name, "resume");
+    this.services.faulted(board, { kind: "resume" });
     this.noteFault(`${name} goes on`, false);
   }
 
@@ -326,7 +301,7 @@ export class World {
   setClockDrift(name: string, driftPpm: number): void {
     const board = this.board(name);
     board.clock.setDrift(this.nowUs, driftPpm);
-    this.coordination?.driftChanged(board, driftPpm);
+    this.services.faulted(board, { kind: "drift", driftPpm });
     board.rearm();
     this.noteFault(`the clock of ${name} drifts by ${driftPpm} ppm`, driftPpm !== 0);
   }
@@ -335,48 +310,6 @@ export class World {
   jumpClock(name: string, byUs: number): void {
     this.board(name).clock.jumpWall(byUs);
     this.noteFault(`the clock of ${name} jumps by ${byUs} µs`, true);
-  }
-
-  #createBoard(name: string, index: number, names: readonly string[], random: Random): SimBoard {
-    const { queue } = this;
-    const { bench, replica, laws, differences } = this.#settings;
-    const board: SimBoard = new SimBoard({
-      name,
-      index,
-      cluster: bench.cluster,
-      founders: names,
-      boards: names,
-      queue,
-      // Boards start at different times, so their clocks differ.
-      clock: new BoardClock(0, random.between(0, 1_000_000), epochUs + random.between(0, 100_000)),
-      disk: new SimDisk({
-        schedule: (delayUs, completion) => this.#schedule(index, delayUs, completion),
-        random: random.fork("disk"),
-        timing: this.#settings.disk ?? goodDiskTiming,
-      }),
-      wire: this.#wireOf(index),
-      random: random.fork("replica"),
-      options: { ...replica, quotaBytes: differences?.quotaBytes[name] ?? replica.quotaBytes },
-      observer: this.#treeRecorder.extend(this.#observerOf(index), () => board),
-      laws: laws ?? lawful,
-      createGateway: (started) => this.coordination?.createGateway(started) ?? null,
-    });
-    return board;
-  }
-
-  #createCoordination(settings: CoordinationSettings): Coordination {
-    const { hopUsMin, hopUsMax } = { ...defaultNetworkOptions, ...this.#settings.network };
-    return new Coordination(settings, {
-      boards: this.boards,
-      random: createRandom(this.#settings.seed).fork("coordination"),
-      laws: this.#settings.laws ?? lawful,
-      report: (invariant, board, detail) => this.invariants.report(invariant, board, detail),
-      reaches: (from, to) => this.network.connects(from, to),
-      queue: this.queue,
-      fingerprint: this.#fingerprint,
-      hopUsMin,
-      hopUsMax,
-    });
   }
 
   #clientSettings(name: string, index: number, random: Random, pendingMax?: number): SimClientSettings {
@@ -391,98 +324,9 @@ export class World {
     };
   }
 
-  /** Schedules the completion of a disk operation. */
-  #schedule(index: number, delayUs: number, completion: () => void): void {
-    if (!this.#isPoweredOn) {
-      this.#completionsBeforeStart.push(completion);
-      return;
-    }
-    this.queue.at(this.nowUs + delayUs, () => {
-      const board = this.boards[index];
-      if (board === undefined) return;
-      board.whenAwake(() => {
-        completion();
-        board.arm();
-      });
-    });
-  }
-
-  #wireOf(index: number): Wire {
-    const isNow = ([fromUs, untilUs]: readonly [number, number]) => fromUs <= this.nowUs && this.nowUs < untilUs;
-    return {
-      send: (to, message) => {
-        this.invariants.sent(this.#boardAt(index), message);
-        this.#settings.watch?.sent?.(message);
-        this.network.sendRaft(index, this.board(to).index, message);
-      },
-      reply: (via, reply) => {
-        this.invariants.replied(this.#boardAt(index), reply);
-        this.network.reply(index, Math.floor(via / viaBase), via % viaBase, reply);
-      },
-      takeRequests: (wanted) => this.network.subscribeRequests(index, wanted),
-      publishStatus: (status) => {
-        this.network.publishStatus(index, status);
-        this.coordination?.leaderChanged(index);
-      },
-      forwardReply: (reply) => this.coordination?.reply(index, reply),
-      whyNotApplicable: () => (this.#settings.differences?.outdated.some(isNow) ? "a member is outdated" : null),
-    };
-  }
-
-  #observerOf(index: number): Observer {
-    const { invariants } = this;
-    // Looked up at each call, because the observer is created before its board.
-    const board = (): SimBoard => this.#boardAt(index);
-    return {
-      event: (event) => this.#onBoardEvent(board(), event),
-      saving: (save) => invariants.saving(board(), save),
-      saved: (saveId) => invariants.saved(board(), saveId),
-      restored: (snapshot) => {
-        invariants.restored(board(), snapshot);
-        this.coordination?.restored(board());
-      },
-      applied: (entry, applied) => {
-        invariants.applied(board(), entry, applied);
-        if (applied !== null) this.coordination?.applied(board(), entry.index, applied);
-      },
-      compacted: (snapshot) => invariants.compacted(board(), snapshot),
-    };
-  }
-
-  #boardAt(index: number): SimBoard {
-    const board = this.boards[index];
-    if (board === undefined) throw new RangeError(`There is no board ${index}.`);
-    return board;
-  }
-
-  #onBoardEvent(board: SimBoard, event: ReplicaEvent): void {
-    this.invariants.event(board, event);
-    this.#fingerprint.mixNumber(board.index);
-    this.#fingerprint.mixText(event.type);
-    this.#settings.onEvent?.({ atUs: this.nowUs, kind: "board", board: board.name, event });
-    if (event.type === "stopped") this.#restartLater(board);
-  }
-
-  /** Ends the process of a stopped replica and restarts it after a delay, as a supervisor does. */
-  #restartLater(board: SimBoard): void {
-    const boot = board.boots;
-    this.queue.at(this.nowUs, () => {
-      if (board.boots === boot) this.crash(board.name);
-    });
-    this.queue.at(this.nowUs + supervisorRestartUs, () => {
-      if (board.boots === boot && board.state === "crashed") this.start(board.name);
-    });
-  }
-
   /** Records a fault or a heal. `what` is part of the fingerprint, so a changed text changes stored fingerprints. */
   noteFault(what: string, begins: boolean): void {
     this.#fingerprint.mixText(what);
     this.#settings.onEvent?.({ atUs: this.nowUs, kind: "fault", what, begins });
   }
 }
-
-/** A `Via` holds the broker and the client in one number. */
-const viaBase = 65_536;
-/** The wall clock at the start of every run: a day in 2026. */
-const epochUs = 1_780_000_000_000_000;
-const supervisorRestartUs = 1_000_000;

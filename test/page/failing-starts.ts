@@ -52,7 +52,7 @@ function firstFailing(start: FailingStart, count: number): FailingStart | null {
   return Array.from({ length: count }, (_, more) => ({ ...start, seed: start.seed + more })).find(fails) ?? null;
 }
 
-function inReadyExperiments({ name: mutant, needsCoordination }: Mutant): FailingStart | null {
+function inReadyExperiments({ name: mutant, service }: Mutant): FailingStart | null {
   const damage = damageOf(mutant);
   const startIn = ({ name, bench }: Experiment): FailingStart => {
     const shows = damage === null ? "broken invariant" : "wrong answer";
@@ -62,17 +62,17 @@ function inReadyExperiments({ name: mutant, needsCoordination }: Mutant): Failin
   if (shown !== undefined) return firstFailing(startIn(shown), seedsMax.known);
   // An experiment that expects a wrong answer fails without a mutant too.
   const fitting = offered.experiments.filter(
-    ({ expect, workload }) => !expectsWrongAnswer(expect) && !needsCoordination === !workload.application,
+    ({ expect, workload }) => !expectsWrongAnswer(expect) && !service === !workload.application,
   );
   return fitting.map(startIn).find(fails) ?? null;
 }
 
 /** Prefers a broken invariant, which has a moment to look at, to a cluster that does not recover. */
-function inCampaign({ name: mutant, needsCoordination }: Mutant): FailingStart | null {
+function inCampaign({ name: mutant, service }: Mutant): FailingStart | null {
   let other: FailingStart | null = null;
   for (let seed = 1; seed <= (other === null ? seedsMax.campaign : other.seed + 100); seed += 1) {
     const scenario = drawScenario(seed, readyBenches());
-    if (!needsCoordination !== !scenario.coordination) continue;
+    if (service !== scenario.service?.name) continue;
     const description = `Faults drawn at random, and reduced to those that expose ${mutant}.`;
     const experiment = { ...scenario.experiment, name: `exposes-${mutant}`, description };
     // The page gets what JSON can hold.

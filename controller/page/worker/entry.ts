@@ -3,7 +3,9 @@
 import { connect, later, reply } from "./connect.ts";
 import { Runs } from "./runs.ts";
 
-connect(new Runs(reply, later, { services: [], mutants: [], planner: missing, createHardware: missing }));
+connect(
+  new Runs(reply, later, { services: [], simServices: [], mutants: [], planner: missing, createHardware: missing }),
+);
 
 function missing(): never {
   throw new Error("This run needs whole-worker.js.");

@@ -6,22 +6,25 @@ import { defaultWorkload } from "../../cluster/workload.ts";
 import { World } from "../../cluster/world.ts";
 import type { WorldEvent, WorldSettings } from "../../cluster/world-settings.ts";
 import { mutantNamed } from "../../mutants.ts";
+import { Coordination } from "./coordination.ts";
 import { type RecipeName, recipeNames } from "./recipes.ts";
+import { coordination } from "./service.ts";
 
 const file = new URL("../../../hardware/benches/three-boards.yaml", import.meta.url);
 const bench = parseBench(readFileSync(file, "utf8"), "three-boards.yaml");
 
 /** Three boards, and applications with a session timeout of two seconds. */
 function start(recipes: readonly RecipeName[], more: Partial<WorldSettings> = {}): World {
-  const coordination = { recipes, timeoutMs: 2_000 };
-  const settings = { bench, seed: 1, replica: defaultReplicaOptions, workload: defaultWorkload, coordination };
+  const service = { services: [coordination], serviceSettings: { coordination: { recipes, timeoutMs: 2_000 } } };
+  const settings = { bench, seed: 1, replica: defaultReplicaOptions, workload: defaultWorkload, ...service };
   const world = new World({ ...settings, ...more });
   world.powerOn();
   return world;
 }
 
 function successesOf(world: World): readonly number[] {
-  return world.coordination?.participants.map(({ successes }) => successes) ?? [];
+  const part = world.services.parts.find((each) => each instanceof Coordination);
+  return part?.participants.map(({ successes }) => successes) ?? [];
 }
 
 describe("given applications with ZooKeeper's clients on a simulated bench", () => {

@@ -5,16 +5,21 @@ import { Watches } from "../../../device/gateway/zookeeper/watches.ts";
 import { type TreeRules, treeRules } from "../../../device/machine/tree/index.ts";
 import { type UpkeepRules, upkeepRules } from "../../../device/replica/upkeep.ts";
 import { type Laws, lawful, type Mutant } from "../../laws.ts";
+import { type CoordinationRules, coordinationRules, withTreeRules } from "./rules.ts";
+
+/** Replaces rules of the service. */
+function service(broken: Partial<CoordinationRules>): Laws {
+  return { ...lawful, services: { coordination: { ...coordinationRules, ...broken } } };
+}
 
 /** Replaces rules of the gateways. */
 function gateway(broken: Partial<GatewayRules>): Laws {
-  return { ...lawful, gatewayRules: { ...gatewayRules, ...broken } };
+  return service({ gatewayRules: { ...gatewayRules, ...broken } });
 }
 
 /** Replaces rules of the tree. */
 function tree(broken: Partial<TreeRules>): Laws {
-  const all = { ...treeRules, ...broken };
-  return { ...lawful, treeRules: () => all };
+  return withTreeRules(() => ({ ...treeRules, ...broken }));
 }
 
 /** Replaces the leader's rules for expiring sessions. */
@@ -50,7 +55,8 @@ function expiresByItsOwnClock(monotonicUs: () => number): TreeRules {
   };
 }
 
-const mutants: readonly Omit<Mutant, "needsCoordination">[] = [
+/** The mutants of the gateways, the tree, its sessions, and the resources that locks protect. */
+export const coordinationMutants: readonly Mutant[] = [
   {
     name: "answers-before-the-event",
     section: "watches",
@@ -67,7 +73,7 @@ const mutants: readonly Omit<Mutant, "needsCoordination">[] = [
     name: "expires-by-its-own-clock",
     section: "sessions",
     consequence: "Boards disagree on which sessions are alive.",
-    laws: { ...lawful, treeRules: expiresByItsOwnClock },
+    laws: withTreeRules(expiresByItsOwnClock),
   },
   {
     name: "forgets-ephemerals-at-expiry",
@@ -127,7 +133,7 @@ const mutants: readonly Omit<Mutant, "needsCoordination">[] = [
     name: "acts-without-a-token",
     section: "locks",
     consequence: "A holder that stood still continues, and overwrites the work of its successor.",
-    laws: { ...lawful, resourceRules: { acceptsToken: () => true } },
+    laws: service({ resourceRules: { acceptsToken: () => true } }),
   },
   {
     name: "snapshots-without-counters",
@@ -136,6 +142,3 @@ const mutants: readonly Omit<Mutant, "needsCoordination">[] = [
     laws: tree({ snapshotCounter: () => 0 }),
   },
 ];
-
-/** The mutants of the gateways, the tree, its sessions, and the resources that locks protect. */
-export const coordinationMutants: readonly Mutant[] = mutants.map((mutant) => ({ ...mutant, needsCoordination: true }));

@@ -2,36 +2,37 @@
 
 import type { Applied, MachineHost } from "../../../device/machine/host.ts";
 import { dataLengthOf, type NodeData, Tree } from "../../../device/machine/tree/index.ts";
-import type { Observer } from "../../../device/replica/host.ts";
-import type { SimBoard } from "../../cluster/sim-board.ts";
+import type { ServicePart } from "../service.ts";
 import type { SessionEvent, ShownNode, TreeEvent } from "./events.ts";
 
 /** Longer data is cut off. */
 const dataLengthMax = 60;
 
+type Emit = (event: TreeEvent | SessionEvent) => void;
+
+/** Records the events of a simulated cluster. */
+export function recordTree(nowUs: () => number, emit: Emit): ServicePart {
+  const recorder = new TreeRecorder(nowUs, emit);
+  return {
+    applied: (board, index, applied) => recorder.applied(board.replica?.machines, index, applied),
+    sessionActive: (session, silentUs) => recorder.reported(session, silentUs),
+  };
+}
+
 /** The events of one cluster. Each entry is recorded when the first board applies it. */
 export class TreeRecorder {
   readonly #nowUs: () => number;
-  readonly #emit: ((event: TreeEvent | SessionEvent) => void) | undefined;
+  readonly #emit: Emit;
   #index = 0;
 
-  /** @param emit If `undefined`, nothing is recorded. */
-  constructor(nowUs: () => number, emit: ((event: TreeEvent | SessionEvent) => void) | undefined) {
+  constructor(nowUs: () => number, emit: Emit) {
     this.#nowUs = nowUs;
     this.#emit = emit;
   }
 
-  /** Lets an observer of a board record these events as well. */
-  extend(observer: Observer, board: () => SimBoard): Observer {
-    if (this.#emit === undefined) return observer;
-    return {
-      ...observer,
-      applied: (entry, applied) => {
-        observer.applied(entry, applied);
-        if (applied !== null) this.applied(board().replica?.machines, entry.index, applied);
-      },
-      sessionActive: (session, silentUs) => this.#session(session, { type: "reported", silentUs }),
-    };
+  /** Call when the leader counts from now on how long a session is silent. */
+  reported(session: number, silentUs: number): void {
+    this.#session(session, { type: "reported", silentUs });
   }
 
   /** Call after an entry was applied to these machines. */
@@ -45,13 +46,13 @@ export class TreeRecorder {
       const type = kind === "maintained" ? "expired" : "closed";
       if (sessionChange?.kind === "ended") this.#session(sessionChange.session, { type });
       for (const { path } of changes) {
-        this.#emit?.({ atUs: this.#nowUs(), kind: "tree", index, path, node: shownNode(tree, path) });
+        this.#emit({ atUs: this.#nowUs(), kind: "tree", index, path, node: shownNode(tree, path) });
       }
     }
   }
 
   #session(session: number, change: SessionEvent["change"]): void {
-    this.#emit?.({ atUs: this.#nowUs(), kind: "session", session, change });
+    this.#emit({ atUs: this.#nowUs(), kind: "session", session, change });
   }
 }
 

@@ -1,0 +1,37 @@
+/** The coordination service in the simulator. */
+
+import type { SimService } from "../service.ts";
+import type { ApplicationEvent } from "./applications/application.ts";
+import { Applications } from "./applications/applications.ts";
+import { Coordination, type CoordinationSettings } from "./coordination.ts";
+import type { SessionEvent, TreeEvent } from "./events.ts";
+import { coordinationMutants } from "./mutants.ts";
+import { recipeNames } from "./recipes.ts";
+import { type CoordinationRules, coordinationRules } from "./rules.ts";
+import { recordTree } from "./tree-recorder.ts";
+
+/** A change of the tree, of a session, or of what a client believes about its lock. */
+type CoordinationEvent = ApplicationEvent | TreeEvent | SessionEvent;
+
+/** ZooKeeper's clients on the boards' gateways, the workload's applications, and the events of the tree. */
+export const coordination: SimService<"coordination", CoordinationSettings, CoordinationRules, CoordinationEvent> = {
+  name: "coordination",
+  rules: coordinationRules,
+  mutants: coordinationMutants,
+  draw(random, hasQuota) {
+    // The other recipes cannot reach their aims without new nodes.
+    const names = hasQuota ? (["barrier", "register"] as const) : recipeNames;
+    // Two applications of a kind compete with each other.
+    const kinds = [random.pick(names), random.pick(names)];
+    const settings = { recipes: [...kinds, ...kinds, random.pick(names)], timeoutMs: random.pick([1_500, 3_000]) };
+    return { settings, timeoutUs: 1_000 * settings.timeoutMs };
+  },
+  start(world, settings, rules) {
+    const { queue, emit, workload } = world;
+    return [
+      settings && new Coordination(world, settings, rules),
+      workload.application && new Applications(world, workload.application),
+      emit && recordTree(() => queue.nowUs, emit),
+    ];
+  },
+};

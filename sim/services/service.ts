@@ -1,0 +1,90 @@
+/** What a service adds to the simulator: its clients, its checks and its mutants. The world provides the rest. */
+
+import type { Gateway, GatewayHost } from "../../device/gateway/gateway.ts";
+import type { Applied } from "../../device/machine/host.ts";
+import type { Random } from "../../device/random.ts";
+import type { Bench, NodeName } from "../../hardware/model.ts";
+import type { LivenessFailure } from "../checks/violation.ts";
+import type { SimBoard } from "../cluster/sim-board.ts";
+import type { SimClient, SimClientSettings } from "../cluster/sim-client.ts";
+import type { Workload } from "../cluster/workload.ts";
+import type { EventQueue } from "../kernel/queue.ts";
+import type { Mutant } from "../laws.ts";
+import type { ClientEnd, Stream } from "../network/streams.ts";
+
+/** A service. `Settings` is plain data, `Rules` is what its mutants replace, and `Event` is what it adds to `events.jsonl`. */
+export type SimService<Name extends string, Settings, Rules, Event> = {
+  /** Its key in `serviceSettings` and in `Laws.services`, and the name of its fork of the random numbers. */
+  readonly name: Name;
+  /** The correct rules. */
+  readonly rules: Rules;
+  readonly mutants: readonly Omit<Mutant, "service">[];
+  /** Draws its settings for a seed of a campaign. The campaign times its faults around `timeoutUs`. */
+  draw(random: Random, hasQuota: boolean): { readonly settings: Settings; readonly timeoutUs: number };
+  /**
+   * Creates the parts that this world needs; `undefined` stands for a part that it does not need. Called for every
+   * world, before its power is on, and without `settings` if the world has none for this service.
+   */
+  start(world: ServiceWorld<Event>, settings: Settings | undefined, rules: Rules): readonly (ServicePart | undefined)[];
+};
+
+/** What the world offers to one service. */
+export type ServiceWorld<Event = never> = {
+  readonly bench: Bench;
+  readonly workload: Workload;
+  readonly boards: readonly SimBoard[];
+  readonly queue: EventQueue;
+  /** The service's own numbers, so that its draws affect no other part. The fork `network` is taken. */
+  readonly random: Random;
+  /** Reports a broken invariant. */
+  readonly report: (invariant: string, board: string, detail: string) => void;
+  /** Records an event of the run; `undefined` if the run records none. */
+  readonly emit: ((event: Event) => void) | undefined;
+  /** Opens a TCP connection from a machine to this service's gateway on a board. */
+  readonly connect: (from: NodeName, board: NodeName, client: ClientEnd) => Stream;
+};
+
+/** A part of a service in one world, such as its clients or its checks. It has only the members that it needs. */
+export type ServicePart = {
+  /** Replaces the clients of the workload. */
+  readonly clients?: WorkloadClients;
+  /** Opens a port on each board. At most one part of a service has it. */
+  readonly gateway?: ServiceGateway;
+  /** All boards have started for the first time. */
+  poweredOn?(): void;
+  /** A board has applied a command. Its gateways receive it afterwards. */
+  applied?(board: SimBoard, index: number, applied: Applied): void;
+  /** The leader counts from now on how long a session is silent. It was silent for `silentUs` by then. */
+  sessionActive?(session: number, silentUs: number): void;
+  /** A fault of a board has begun or ended. */
+  faulted?(board: SimBoard, fault: BoardFault): void;
+  /** The board that a fault's target such as `holder` means now; `null` if there is none, or the target is another part's. */
+  boardOf?(target: string): NodeName | null;
+  /** The faults are over, and every client must soon be served. */
+  healed?(): void;
+  /** Checks that its clients make progress with these healed boards, then stops them. */
+  demandProgress?(healed: readonly SimBoard[], runUntil: RunUntil): LivenessFailure | null;
+};
+
+/** A service's gateway on the boards. */
+export type ServiceGateway = {
+  /** The name of its protocol, which is part of its client name in the cluster. */
+  readonly protocol: string;
+  /** Called whenever a board's process starts. */
+  create(host: GatewayHost): Gateway;
+};
+
+/** The clients of a workload, by their index. */
+export type WorkloadClients = {
+  /** The machine of a client. Beside a board, it shares that board's cable. */
+  nodeOf(index: number): NodeName;
+  create(settings: SimClientSettings, index: number): SimClient;
+};
+
+/** `start`: the process starts, and the machine if it was off. `crash` ends only the process. */
+export type BoardFault =
+  | { readonly kind: "start" | "crash" | "powerCut" | "pause" | "resume" }
+  | { readonly kind: "drift"; readonly driftPpm: number };
+
+/** Advances time until the condition holds. Returns false after `withinUs`, or if a violation ends the run. */
+export type RunUntil = (condition: () => boolean, withinUs: number) => boolean;

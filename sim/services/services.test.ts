@@ -1,0 +1,100 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import type { Gateway, GatewayHost } from "../../device/gateway/gateway.ts";
+import type { Request } from "../../device/transport/protocol.ts";
+import { demandLiveness } from "../checks/liveness.ts";
+import { worldSettings } from "../cluster/harness-settings.ts";
+import { World } from "../cluster/world.ts";
+import { mutants } from "../mutants.ts";
+import type { ServicePart, ServiceWorld, SimService } from "./service.ts";
+import { simServices } from "./services.ts";
+
+/** A gateway that asks the leader for a session whenever bytes arrive, and then sends one byte to its client. */
+function relay({ name }: GatewayHost): Gateway {
+  const requests: Request[] = [];
+  const send: { connection: number; bytes: Uint8Array }[] = [];
+  const ignore = () => undefined;
+  return {
+    connected: ignore,
+    mayRead: () => true,
+    receive: (id) => requests.push({ type: "register", client: name, request: id }),
+    disconnected: ignore,
+    reply: ({ request }) => send.push({ connection: request, bytes: Uint8Array.of(1) }),
+    applied: ignore,
+    restored: ignore,
+    leaderChanged: ignore,
+    nextWakeUs: () => Number.POSITIVE_INFINITY,
+    wake: ignore,
+    drain: () => ({ send: send.splice(0), close: [], requests: requests.splice(0) }),
+  };
+}
+
+/** Three boards that run ZooKeeper's clients and a second service with one part. */
+function withSecondService(create: (world: ServiceWorld) => ServicePart): World {
+  const second: SimService<"second", null, null, never> = {
+    name: "second",
+    rules: null,
+    mutants: [],
+    draw: () => ({ settings: null, timeoutUs: 1_000_000 }),
+    start: (world) => [create(world)],
+  };
+  const world = new World({
+    ...worldSettings({ boards: 3 }),
+    services: [...simServices, second],
+    serviceSettings: { coordination: { recipes: ["register"], timeoutMs: 2_000 } },
+  });
+  world.powerOn();
+  world.runFor(1_000_000);
+  return world;
+}
+
+test("given a second service, then its client reaches its own gateway, which reaches the leader, until the process ends", () => {
+  const seen: string[] = [];
+  const world = withSecondService(({ connect, queue }) => ({
+    gateway: { protocol: "relay", create: relay },
+    poweredOn() {
+      const client = { received: () => seen.push("answered"), closed: () => seen.push("closed") };
+      queue.at(900_000, () => connect("pi-2", "pi-1", client).write(Uint8Array.of(1)));
+    },
+    faulted: ({ name }, { kind }) => kind !== "start" && seen.push(`${kind} of ${name}`),
+  }));
+  world.crash("pi-1");
+  world.runFor(100_000);
+  expect(seen).toEqual(["answered", "crash of pi-1", "closed"]);
+  expect(world.violation).toBeNull();
+});
+
+test("given a second service whose clients make no progress, then liveness fails with its demand", () => {
+  const world = withSecondService(() => ({
+    demandProgress: () => ({ demand: "every relay is answered", withinUs: 1, detail: "r1 still waits" }),
+  }));
+  expect(demandLiveness(world, world.boards)).toMatchObject({
+    demand: "every relay is answered",
+    detail: expect.stringMatching(/^r1 still waits; pi-1 running/),
+  });
+});
+
+test("given settings that need a service which is not passed in, then the world refuses to start", () => {
+  const settings = { ...worldSettings({}), services: [] };
+  const application = { kind: "lock", holdUs: 1, sessionUs: 1, tokens: true } as const;
+  const serviceSettings = { coordination: { recipes: [], timeoutMs: 2_000 } };
+  expect(() => new World({ ...settings, serviceSettings })).toThrow('runs "coordination"');
+  expect(() => new World({ ...settings, workload: { ...settings.workload, application } })).toThrow('runs "lock"');
+});
+
+test("the names of mutants are unique across all services", () => {
+  expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
+});
+
+test("no shared file of the simulator or the campaign imports a service's folder, except for former names and types", () => {
+  const importers = ["../", "../../controller/fuzz/"].flatMap((path) => {
+    const folder = new URL(path, import.meta.url);
+    return readdirSync(folder, { recursive: true, encoding: "utf8" })
+      .map((file) => file.replaceAll("\\", "/"))
+      .filter((file) => /(?<!\.test)\.ts$/.test(file) && !file.startsWith("services/"))
+      .filter((file) =>
+        /^import (?!type )[^;]*\/services\/[\w-]+\//m.test(readFileSync(new URL(file, folder), "utf8")),
+      );
+  });
+  expect(importers).toEqual(["cluster/harness-former.ts"]);
+});
