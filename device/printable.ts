@@ -20,6 +20,7 @@ export function shellWord(word: string): string {
   return `$'${printable(word.replaceAll(/['\\]/g, "\\$&"))}'`;
 }
 
-function escaped(character: string): string {
+/** A character as JSON escapes it: `\u00e9`. */
+export function escaped(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }

@@ -66,6 +66,14 @@ export function createRandom(seed: string | number): Random {
   };
 }
 
+/** The items in a random order. With `count`, only that many are drawn. */
+export function shuffled<Item>(items: readonly Item[], random: Random, count = items.length): readonly Item[] {
+  const left = [...items];
+  const drawn: Item[] = [];
+  while (drawn.length < count && left.length > 0) drawn.push(...left.splice(random.between(0, left.length), 1));
+  return drawn;
+}
+
 /** A 32-bit hash of a text, with the mixing steps of MurmurHash3. */
 function hashText(text: string, start: number): number {
   let hash = start | 0;

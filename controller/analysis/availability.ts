@@ -1,5 +1,6 @@
 /** Finds when clients got answers, and how long they waited without any. */
 
+import { countLeading } from "../../device/lists.ts";
 import type { Operation } from "../check/history/operations.ts";
 
 /** A period in which operations were open and none completed `ok`. */
@@ -102,14 +103,7 @@ export class Availability {
 
   /** The index of the first operation invoked at `atUs` or later. */
   #firstSince(atUs: number): number {
-    let low = 0;
-    let high = this.#operations.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#operations[middle]?.invokedAtUs ?? atUs) < atUs) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countLeading(this.#operations, ({ invokedAtUs }) => invokedAtUs < atUs);
   }
 }
 

@@ -3,7 +3,7 @@
 import { isEqual } from "../../device/machine/json-equal.ts";
 import { type Configuration, simpleConfiguration } from "../../device/raft/index.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
-import { boardOf } from "../../device/replica/identity.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import { type Bench, reachability } from "../../hardware/bench.ts";
 import { isQuorum } from "../../sim/checks/quorum.ts";
 import type { FaultKind } from "../experiment/model.ts";

@@ -1,7 +1,7 @@
 /** Merges the flight recorders of all boards into the events of a run. */
 
 import type { Happening } from "../../device/board/telemetry/happening.ts";
-import type { Json } from "../../device/json.ts";
+import { isObject, type Json, type JsonObject } from "../../device/json.ts";
 import type { BoardStatus, FlightRecord } from "../../device/transport/envelope.ts";
 import type { BoardRecord, PlacedMoment, PlaceMoment } from "../bench.ts";
 import type { RunEvent } from "../experiment/run-result.ts";
@@ -128,8 +128,6 @@ export function readHappening(happening: Json): Happening | null {
   return happening as Happening;
 }
 
-function fieldsOf(json: Json | undefined): { readonly [Field in string]?: Json } | null {
-  return typeof json === "object" && json !== null && !Array.isArray(json)
-    ? (json as { readonly [Field in string]?: Json })
-    : null;
+function fieldsOf(json: Json | undefined): JsonObject | null {
+  return isObject(json) ? json : null;
 }

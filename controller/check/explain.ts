@@ -1,6 +1,7 @@
 /** Text diagrams of operations: which client did what, and which operations overlapped. */
 
 import type { Json } from "../../device/json.ts";
+import { seconds } from "../words.ts";
 import { show, showName } from "./history/history.ts";
 import type { Operation } from "./history/operations.ts";
 
@@ -84,11 +85,6 @@ export function lastAnswerOf(operations: readonly Operation[]): Operation | null
     (last, each) => ((each.completeLine ?? 0) > (last?.completeLine ?? 0) ? each : last),
     null,
   );
-}
-
-/** A time with two places: `7.31 s`. */
-export function seconds(us: number): string {
-  return `${(us / 1_000_000).toFixed(2)} s`;
 }
 
 /** A count with its noun: `1 key`, `2 keys`. */

@@ -1,7 +1,7 @@
 /** Whether boards follow one leader, according to their statuses. */
 
-import { boardOf } from "../../device/replica/identity.ts";
 import type { BoardStatus } from "../../device/transport/envelope.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 
 /** The status of each board that answered. */
 export type BoardStatuses = ReadonlyMap<string, BoardStatus>;

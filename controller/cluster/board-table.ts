@@ -1,8 +1,8 @@
 /** The boards of a running cluster as one table, which commands, benches, `deploy` and `doctor` read. */
 
 import type { ConnectedClient } from "../../device/mqtt/client.ts";
-import { boardOf } from "../../device/replica/identity.ts";
 import type { BoardStatus, StatusEnvelope } from "../../device/transport/envelope.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import { readHappening } from "../analysis/flight-events.ts";
 import { askStatus } from "./questions.ts";
 

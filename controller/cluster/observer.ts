@@ -7,8 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { keyValueCall } from "../../device/client/key-value-call.ts";
 import { ConnectError, type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import type { Keys } from "../../device/mqtt/keys.ts";
-import { boardOf } from "../../device/replica/identity.ts";
 import type { BoardTime, FlightRecord } from "../../device/transport/envelope.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import { controllerName } from "../../device/transport/topics.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type {

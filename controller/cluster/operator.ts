@@ -1,8 +1,9 @@
 /** The requests of a controller to the cluster's leader. */
 
+import { hasSameItems } from "../../device/lists.ts";
 import { type ConnectedClient, DefiniteError, IndefiniteError, type Inquiry } from "../../device/mqtt/client.ts";
-import { boardOf } from "../../device/replica/identity.ts";
 import type { BoardStatus } from "../../device/transport/envelope.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import type { BenchAction } from "../bench-action.ts";
 import { leaderOf } from "./agreement.ts";
 import type { BoardTable } from "./board-table.ts";
@@ -55,7 +56,7 @@ export class Operator {
     const staysLearner = (member: string) => leader.learners.includes(member) && pinned.includes(boardOf(member));
     const voters = [...others.filter((member) => !staysLearner(member)), ...(role === "voters" ? changed : [])];
     const learners = [...others.filter(staysLearner), ...(role === "learners" ? changed : [])];
-    if (isSame(voters, leader.voters) && isSame(learners, leader.learners)) return null;
+    if (hasSameItems(voters, leader.voters) && hasSameItems(learners, leader.learners)) return null;
     return await this.#ask({ type: "changeMembers", voters, learners });
   }
 
@@ -80,8 +81,4 @@ export class Operator {
   #memberOf(board: string): string {
     return this.#boards.statuses.get(board)?.member ?? board;
   }
-}
-
-function isSame(one: readonly string[], other: readonly string[]): boolean {
-  return one.length === other.length && one.every((member) => other.includes(member));
 }

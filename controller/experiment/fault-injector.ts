@@ -1,5 +1,6 @@
 /** Turns the steps of a plan into actions for a bench, and tracks which faults are active. */
 
+import { appendTo } from "../../device/lists.ts";
 import type { Random } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type { ClusterView } from "../bench.ts";
@@ -49,9 +50,7 @@ export function createFaultInjector(bench: Bench, random: Random, planner: Plann
   const holds = new Map<string, HeldEffect[]>();
 
   function hold(effect: HeldEffect): BenchAction {
-    const others = holds.get(effect.part);
-    if (others === undefined) holds.set(effect.part, [effect]);
-    else others.push(effect);
+    appendTo(holds, effect.part, effect);
     return effect.action;
   }
 

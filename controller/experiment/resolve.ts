@@ -1,6 +1,6 @@
 /** Resolves targets to boards, cables and other things on the bench, at the moment when a fault begins. */
 
-import type { Random } from "../../device/random.ts";
+import { type Random, shuffled } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type { ClusterView } from "../bench.ts";
 import type { Target } from "./model.ts";
@@ -29,9 +29,9 @@ export function resolveBoards(target: Target, { bench, view, random, times }: Su
       return followers.length === 0 ? [] : [random.pick(followers)];
     }
     case "minority":
-      return inOrder(sample(voters, Math.ceil(voters.length / 2) - 1, random));
+      return inOrder(shuffled(voters, random, Math.ceil(voters.length / 2) - 1));
     case "majority":
-      return inOrder(sample(voters, Math.floor(voters.length / 2) + 1, random));
+      return inOrder(shuffled(voters, random, Math.floor(voters.length / 2) + 1));
     case "all":
       return all;
     case "next":
@@ -67,12 +67,4 @@ export function resolveCables(target: Target, surroundings: Surroundings): reado
 export function resolveThings(target: Target, things: readonly { readonly name: string }[]): readonly string[] {
   const names = things.map((thing) => thing.name);
   return target.kind === "named" ? names.filter((name) => target.names.includes(name)) : names;
-}
-
-/** A random subset of `count` items, all equally likely. */
-function sample(items: readonly string[], count: number, random: Random): readonly string[] {
-  const left = [...items];
-  const drawn: string[] = [];
-  while (drawn.length < count && left.length > 0) drawn.push(...left.splice(random.between(0, left.length), 1));
-  return drawn;
 }

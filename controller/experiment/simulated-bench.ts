@@ -1,6 +1,6 @@
 /** Carries out bench actions on a simulated world. */
 
-import { boardOf } from "../../device/replica/identity.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import type { World } from "../../sim/cluster/world.ts";
 import type { SimDisk } from "../../sim/kernel/disk.ts";
 import type { ClusterView } from "../bench.ts";

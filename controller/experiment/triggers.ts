@@ -4,7 +4,7 @@
  */
 
 import type { ReplicaEvent } from "../../device/replica/host.ts";
-import { boardOf } from "../../device/replica/identity.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
 import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
 import type { Experiment, ScheduledFault, Trigger, TriggeredSchedule } from "./model.ts";

@@ -3,7 +3,7 @@
  * of Raft are known to fail. The times, and where possible the boards, remain random.
  */
 
-import type { Random } from "../../device/random.ts";
+import { type Random, shuffled } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type { Fault, ScheduledFault, Target } from "../experiment/model.ts";
 import { type FaultDraw, named, once } from "./random-fault.ts";
@@ -214,7 +214,7 @@ const snapshotInterrupted: Story = (random, { bench }, beginUs) => {
  * leader's lease (§6.4.1).
  */
 const restartsWithinALease: Story = (random, { bench }, beginUs) => {
-  const [asker = "", ...others] = shuffled(random, bench);
+  const [asker = "", ...others] = shuffledBoards(random, bench);
   const restartUs = beginUs + random.between(400_000, 650_000);
   const deaf = { kind: "one-way", target: named(asker), loses: "incoming" } as const;
   // If the leader restarts too, no heartbeat renews the promises that the others may have forgotten.
@@ -227,7 +227,7 @@ const restartsWithinALease: Story = (random, { bench }, beginUs) => {
 
 /** Two boards transfer leadership back and forth, while messages of the previous term are still in flight (§3.10). */
 const toAndFro: Story = (random, { bench }, beginUs) => {
-  const [one = "", other = ""] = shuffled(random, bench);
+  const [one = "", other = ""] = shuffledBoards(random, bench);
   const transfers: ScheduledFault[] = [];
   let atUs = beginUs;
   for (let left = random.between(3, 9); left > 0; left -= 1) {
@@ -274,7 +274,7 @@ const transferFails: Story = (random, { bench }, beginUs) => {
  * after the others have elected a leader. Its log is longer than theirs and conflicts with it (§3.5, §4.1, §5.1).
  */
 const longLogDiscarded: Story = (random, { bench }, beginUs) => {
-  const [first = "", ...names] = shuffled(random, bench);
+  const [first = "", ...names] = shuffledBoards(random, bench);
   const others: Target = { kind: "named", names };
   const stallUs = beginUs + random.between(100_000, 400_000);
   const endUs = stallUs + random.between(1_000_000, 3_500_000);
@@ -376,7 +376,7 @@ function drawSides(
   random: Random,
   bench: Bench,
 ): { readonly few: readonly string[]; readonly many: readonly string[] } {
-  const names = shuffled(random, bench);
+  const names = shuffledBoards(random, bench);
   const size = Math.ceil(names.length / 2) - 1;
   if (trunkOf(bench) !== undefined) {
     const inboxOf = (name: string) => bench.boards.find((board) => board.name === name)?.inbox;
@@ -388,9 +388,9 @@ function drawSides(
   return { few: names.slice(0, size), many: names.slice(size) };
 }
 
-function shuffled(random: Random, { boards }: Bench): readonly string[] {
-  const left = boards.map(({ name }) => name);
-  const drawn: string[] = [];
-  while (left.length > 0) drawn.push(...left.splice(random.between(0, left.length), 1));
-  return drawn;
+function shuffledBoards(random: Random, { boards }: Bench): readonly string[] {
+  return shuffled(
+    boards.map(({ name }) => name),
+    random,
+  );
 }

@@ -19,7 +19,6 @@ export type Edge = { readonly bundle: number; readonly to: number };
 export type Wiring = {
   readonly names: readonly NodeName[];
   readonly switchCount: number;
-  readonly boardCount: number;
   readonly controller: number;
   readonly bundles: readonly Bundle[];
   /** The bundles at each node. */
@@ -49,7 +48,6 @@ export function wiringOf(bench: Bench): Wiring {
   return {
     names,
     switchCount: bench.switches.length,
-    boardCount: bench.boards.length,
     controller: names.length - 1,
     bundles,
     edgesFrom,

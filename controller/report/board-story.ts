@@ -5,7 +5,7 @@
 
 import { type Configuration, simpleConfiguration } from "../../device/raft/index.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
-import { boardOf } from "../../device/replica/identity.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import type { BoardEvent, Chronicle } from "../analysis/chronicle.ts";
 import { type StoryLine, votesText } from "../story-line.ts";
 import { listed, seconds } from "../words.ts";

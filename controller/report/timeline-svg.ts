@@ -1,5 +1,6 @@
 /** Draws a run as SVG: time runs to the right, with the faults above, a lane for each board and one for each client. */
 
+import { groupBy } from "../../device/lists.ts";
 import type { Stall } from "../analysis/availability.ts";
 import type { BoardSpan, Chronicle, FaultSpan } from "../analysis/chronicle.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
@@ -156,13 +157,7 @@ function wrongMark(
 
 /** The operations of each client. After an unknown outcome, a client continues as `c1.2`, `c1.3`, ... */
 function clientsOf(operations: readonly Operation[]): readonly (readonly [string, readonly Operation[]])[] {
-  const clients = new Map<string, Operation[]>();
-  for (const operation of operations) {
-    const name = operation.process.split(".")[0] ?? operation.process;
-    const those = clients.get(name);
-    if (those === undefined) clients.set(name, [operation]);
-    else those.push(operation);
-  }
+  const clients = groupBy(operations, ({ process }) => process.split(".")[0] ?? process);
   return [...clients].toSorted(([one], [other]) => one.localeCompare(other, "en", { numeric: true }));
 }
 

@@ -4,8 +4,7 @@
  * late the command arrives.
  */
 
-import type { Json } from "../json.ts";
-import { isCount, isObject } from "./json-shape.ts";
+import { isCount, isObject, type Json } from "../json.ts";
 import type { Machine, MachineResult } from "./machine.ts";
 
 /** The beginning of each refusal of a command whose client no longer holds its lock. */

@@ -3,8 +3,7 @@
  * `{"index":12,"timeMs":1500,"sessions":[...],"machines":[["kv",[...]]]}`.
  */
 
-import { type Json, toAsciiJson } from "../json.ts";
-import { isList, isObject } from "./json-shape.ts";
+import { isList, isObject, type Json, toAsciiJson } from "../json.ts";
 
 /** Receives the lines of a snapshot in today's format, in order. */
 export type RestoreLines = (lines: Iterable<string>, isLast: boolean) => void;

@@ -3,8 +3,7 @@
  * boards report the same size for the same state. The length of the JSON text would not do: `{}` takes 64 bytes.
  */
 
-import type { Json } from "../json.ts";
-import { isList } from "./json-shape.ts";
+import { isList, type Json } from "../json.ts";
 
 /** The estimated size of a value in bytes, with the reference to it. */
 export function heapBytesOf(value: Json): number {

@@ -8,10 +8,9 @@
  * each item of the session table and of each machine, such as `["kv",{"key":"x","version":12,"value":1}]`.
  */
 
-import { type Json, toAsciiJson } from "../json.ts";
+import { isCount, isList, isObject, type Json, parseJson, toAsciiJson } from "../json.ts";
 import { checkFence, refusedByFence } from "./fence.ts";
 import { acceptingFormat1 } from "./format-1.ts";
-import { isCount, isList, isObject } from "./json-shape.ts";
 import { decodeCommand, type LogCommand, type SessionCommand } from "./log-command.ts";
 import type { Fitted, Machine, MachineResult } from "./machine.ts";
 import { refusalName, refusedFor } from "./refusal.ts";
@@ -314,7 +313,7 @@ function* inParts(lines: Iterable<string>, partBytes: number): Generator<StatePa
 }
 
 function restoreHead(state: HostState, line: string, names: readonly string[]): void {
-  const head = parseLine(line);
+  const head = parseJson(line);
   const { index, timeMs, machines } = isObject(head) ? head : {};
   if (!isCount(index) || !isCount(timeMs) || !isList(machines)) {
     throw new Error(`This is not a snapshot of the machines: it starts with "${line.slice(0, 40)}".`);
@@ -328,20 +327,11 @@ function restoreHead(state: HostState, line: string, names: readonly string[]): 
 }
 
 function restoreItem(state: HostState, line: string): void {
-  const parsed = parseLine(line);
+  const parsed = parseJson(line);
   const [name, item] = isList(parsed) ? parsed : [];
   const owner = name === sessionsName ? state.sessions : state.machines.get(String(name));
   if (owner === undefined || item === undefined) {
     throw new Error(`This is not a part of a snapshot: "${line.slice(0, 40)}".`);
   }
   owner.restore(item);
-}
-
-/** Parses a line; `null` if it is not JSON. */
-function parseLine(line: string): Json {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return null;
-  }
 }

@@ -1,5 +1,4 @@
-import type { Json } from "../json.ts";
-import { isList, isObject } from "./json-shape.ts";
+import { isList, isObject, type Json } from "../json.ts";
 
 /** Whether two JSON values are equal. The order of keys in objects does not matter. */
 export function isEqual(a: Json, b: Json): boolean {

@@ -1,7 +1,6 @@
 /** The commands and queries of the machine `kv`, their limits and their validation. */
 
-import { type Json, toAsciiJson } from "../json.ts";
-import { isList, isObject } from "./json-shape.ts";
+import { isDeeperThan, isList, isObject, type Json, toAsciiJson } from "../json.ts";
 
 /** A command, which changes the state. */
 export type KeyValueCommand =
@@ -101,11 +100,6 @@ function checkKey(key: Json | undefined, limits: KeyValueLimits): string | null 
   return sizeBytesExceeds(key, limits.keySizeBytesMax)
     ? `The key has more than ${limits.keySizeBytesMax} bytes.`
     : null;
-}
-
-function isDeeperThan(depthMax: number, value: Json): boolean {
-  if (typeof value !== "object" || value === null) return false;
-  return depthMax === 0 || Object.values(value).some((inner: Json) => isDeeperThan(depthMax - 1, inner));
 }
 
 /** Whether the ASCII JSON of a value is longer than `limit`. Avoids the encoding where possible. */

@@ -5,11 +5,10 @@
  * `null` removes it. `append` and `add` treat an absent key as `""` and `0`.
  */
 
-import { type Json, toAsciiJson } from "../json.ts";
+import { isObject, type Json, toAsciiJson } from "../json.ts";
 import { CopyOnWriteMap } from "./copy-on-write-map.ts";
 import { heapBytesOf } from "./heap-size.ts";
 import { isEqual } from "./json-equal.ts";
-import { isObject } from "./json-shape.ts";
 import {
   checkCommand,
   checkQuery,

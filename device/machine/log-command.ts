@@ -5,8 +5,7 @@
  * `{"client":"c1","session":4,"request":2,"firstPending":2,"machine":"kv","command":{"op":"delete","key":"x"},"timeMs":1512}`.
  */
 
-import { type Json, toAsciiJson } from "../json.ts";
-import { isCount, isObject } from "./json-shape.ts";
+import { isCount, isObject, type Json, parseJson, toAsciiJson } from "../json.ts";
 
 /** A command in the log. `timeMs` is the time on the leader's clock when it proposed the entry. */
 export type LogCommand =
@@ -73,7 +72,7 @@ const recent: ({ readonly data: string; readonly command: LogCommand | null } | 
 const cachedLengthMax = 4_096;
 
 function parseCommand(data: string): LogCommand | null {
-  const fields = parse(data);
+  const fields = parseJson(data);
   if (!isObject(fields)) return null;
   const { register, upkeep, client, session, request, firstPending, machine, command, timeMs } = fields;
   if (!isCount(timeMs)) return null;
@@ -86,13 +85,4 @@ function parseCommand(data: string): LogCommand | null {
   if (!isCount(session) || !isCount(request) || !isCount(firstPending) || firstPending > request) return null;
   if (typeof client !== "string" || typeof machine !== "string" || command === undefined) return null;
   return { kind: "command", client, session, request, firstPending, machine, command, timeMs };
-}
-
-/** Parses JSON; `null` if the text is not JSON. */
-function parse(data: string): Json {
-  try {
-    return JSON.parse(data);
-  } catch {
-    return null;
-  }
 }

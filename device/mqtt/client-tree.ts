@@ -12,8 +12,7 @@ import {
   treeErrorText,
   treeQuery,
 } from "../client/coordination/tree-call.ts";
-import type { Json } from "../json.ts";
-import type { JsonObject } from "../transport/fields.ts";
+import type { Json, JsonObject } from "../json.ts";
 import type { ReadMode } from "../transport/protocol.ts";
 import { DefiniteError, IndefiniteError, resultOf } from "./client-errors.ts";
 import type { RecipeDriver } from "./recipe-driver.ts";

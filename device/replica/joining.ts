@@ -4,8 +4,9 @@
  */
 
 import { isMember, type Raft } from "../raft/index.ts";
+import { boardOf } from "../transport/message-codec.ts";
 import type { JoinOffer, JoinRequest, Offer } from "../transport/protocol.ts";
-import { type BoardId, boardOf } from "./identity.ts";
+import type { BoardId } from "./identity.ts";
 
 /** Settings of the requests to join. */
 export type JoiningSettings = {

@@ -14,8 +14,9 @@ import {
   type Raft,
   type Target,
 } from "../raft/index.ts";
+import { boardOf } from "../transport/message-codec.ts";
 import type { JoinOffer, JoinRequest, Offer } from "../transport/protocol.ts";
-import { type BoardId, boardOf } from "./identity.ts";
+import type { BoardId } from "./identity.ts";
 
 /** A board may join unless an operator has removed it. A member that lost its disk may rejoin. */
 function mayJoin(configuration: Configuration, board: BoardId): boolean {

@@ -9,7 +9,8 @@ import type { MachineHost } from "../machine/host.ts";
 import type { SessionCommand } from "../machine/log-command.ts";
 import { refusalOf } from "../machine/refusal.ts";
 import { type LogIndex, membersOf, type Raft, type Term } from "../raft/index.ts";
-import { type BoardId, boardOf } from "./identity.ts";
+import { boardOf } from "../transport/message-codec.ts";
+import type { BoardId } from "./identity.ts";
 import type { ReplicaOptions } from "./options.ts";
 
 /** What to log for a request, and how much that may add to the state. */

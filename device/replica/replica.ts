@@ -19,11 +19,12 @@ import {
 } from "../raft/index.ts";
 import { assertInvariant } from "../raft/invariant.ts";
 import { type BootRecord, declareIncomplete, type Recovered, type Storage } from "../storage/index.ts";
+import { boardOf } from "../transport/message-codec.ts";
 import type { Administration, JoinRequest, PeerMessage, Reply, Request } from "../transport/protocol.ts";
 import { CommitNotices } from "./commit-notices.ts";
 import { Compaction } from "./compaction.ts";
 import type { ReplicaEvent, Status, Via } from "./host.ts";
-import { type BoardId, boardOf, createIncarnation } from "./identity.ts";
+import { type BoardId, createIncarnation } from "./identity.ts";
 import { Joining } from "./joining.ts";
 import { answerJoin, promoteLearners } from "./members.ts";
 import { open } from "./opening.ts";

@@ -3,9 +3,8 @@
  * continue under its previous identity, because it has lost that identity's votes and acknowledgements.
  */
 
-import { toAsciiJson } from "../json.ts";
+import { isObject, isText, parseJson, toAsciiJson } from "../json.ts";
 import type { MemberId } from "../raft/types.ts";
-import { isObject, isText, parseJson } from "./parse.ts";
 import { sealText, type Unreadable, unsealText } from "./sealed-text.ts";
 
 /** The owner of a disk. */

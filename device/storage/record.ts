@@ -16,10 +16,10 @@
  */
 
 import { crc32c } from "../crc32c.ts";
-import { toAsciiJson } from "../json.ts";
+import { parseJson, toAsciiJson } from "../json.ts";
 import type { Entry, HardState, LogIndex, Term } from "../raft/types.ts";
 import { readAscii, writeAscii } from "./ascii.ts";
-import { parseConfiguration, parseHardState, parseJson } from "./parse.ts";
+import { parseConfiguration, parseHardState } from "./parse.ts";
 import { parseSegmentHeader, type SegmentHeader } from "./segment-header.ts";
 
 /** The content of a record. */

@@ -3,9 +3,10 @@
  * segments can be removed once a snapshot covers their entries.
  */
 
+import { isCount, isObject } from "../json.ts";
 import type { HardState, LogIndex, Term } from "../raft/types.ts";
 import { type BootRecord, parseBootRecord } from "./boot-record.ts";
-import { isObject, isWholeNumber, parseHardState } from "./parse.ts";
+import { parseHardState } from "./parse.ts";
 
 /** A segment's header. */
 export type SegmentHeader = {
@@ -22,6 +23,6 @@ export function parseSegmentHeader(value: unknown): SegmentHeader | null {
   const { lastIndex, lastTerm } = value;
   const owner = parseBootRecord(value["owner"]);
   const hardState = parseHardState(value["hardState"]);
-  if (owner === null || hardState === null || !isWholeNumber(lastIndex) || !isWholeNumber(lastTerm)) return null;
+  if (owner === null || hardState === null || !isCount(lastIndex) || !isCount(lastTerm)) return null;
   return { owner, hardState, lastIndex, lastTerm };
 }

@@ -9,9 +9,9 @@
  * In format 1, a snapshot is one file without a location. It is read as the only part of series 0.
  */
 
-import { toAsciiJson } from "../json.ts";
+import { isCount, isObject, parseJson, toAsciiJson } from "../json.ts";
 import type { LogIndex, Snapshot, Term } from "../raft/types.ts";
-import { isObject, isWholeNumber, parseConfiguration, parseJson } from "./parse.ts";
+import { parseConfiguration } from "./parse.ts";
 import { sealText, type Unreadable, unsealText } from "./sealed-text.ts";
 
 /** The name of a file that completes a snapshot, and its fields. */
@@ -85,13 +85,7 @@ export function decodeSnapshot(bytes: Uint8Array): ReadSnapshot {
   const value = parseJson(unsealed.text.slice(0, endOfLine));
   const { index, term, configuration: written, series = 0, otherParts = 0 } = isObject(value) ? value : {};
   const configuration = parseConfiguration(written);
-  if (
-    !isWholeNumber(index) ||
-    !isWholeNumber(term) ||
-    !isWholeNumber(series) ||
-    !isWholeNumber(otherParts) ||
-    configuration === null
-  ) {
+  if (!isCount(index) || !isCount(term) || !isCount(series) || !isCount(otherParts) || configuration === null) {
     return { kind: "unknown", reason: "its checksum is right, but this version does not know its content" };
   }
   const lastPart = unsealed.text.slice(endOfLine + 1);

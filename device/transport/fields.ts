@@ -1,11 +1,8 @@
 /** Validation of received JSON, field by field. */
 
-import type { Json } from "../json.ts";
+import { isCount, isObject, type Json, type JsonObject, parseJson } from "../json.ts";
 import type { Configuration } from "../raft/types.ts";
 import { namePattern } from "./topics.ts";
-
-/** A JSON object. */
-export type JsonObject = { readonly [key: string]: Json };
 
 /** The maximum nesting of values in requests and replies. Encoding deeper ones could overflow the stack. */
 export const valueDepthMax = 100;
@@ -56,7 +53,7 @@ export class Fields {
   /** A whole number of at least 0, such as a term, an index or a size. */
   whole(name: string): number {
     const value = this.#object[name];
-    if (isWholeNumber(value)) return value;
+    if (isCount(value)) return value;
     this.fail(name, "a whole number of at least 0");
     return 0;
   }
@@ -179,21 +176,8 @@ export class Fields {
 
 /** Parses a JSON object; `null` if the text is not one. */
 export function parseObject(text: string): JsonObject | null {
-  try {
-    const value: Json = JSON.parse(text);
-    return isObject(value) ? value : null;
-  } catch {
-    return null;
-  }
-}
-
-/** Whether a value is a whole number of at least 0. */
-export function isWholeNumber(value: Json | undefined): value is number {
-  return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
-}
-
-function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+  const value = parseJson(text);
+  return isObject(value) ? value : null;
 }
 
 function isMember(value: Json): value is string {

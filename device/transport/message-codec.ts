@@ -4,10 +4,10 @@
  * follow on separate lines.
  */
 
-import type { Json } from "../json.ts";
+import type { Json, JsonObject } from "../json.ts";
 import type { MemberId, SnapshotPart } from "../raft/types.ts";
 import type { EntryLines } from "./entry-lines.ts";
-import type { Fields, JsonObject } from "./fields.ts";
+import type { Fields } from "./fields.ts";
 import { readChunk, readChunkReply } from "./format-1.ts";
 import type { Offer, PeerMessage, Reply, Request } from "./protocol.ts";
 import { readOutcome } from "./reply-codec.ts";

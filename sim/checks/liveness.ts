@@ -8,7 +8,7 @@
 
 import { membersOf } from "../../device/raft/index.ts";
 import type { Random } from "../../device/random.ts";
-import { boardOf } from "../../device/replica/identity.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import type { SimBoard } from "../cluster/sim-board.ts";
 import type { World } from "../cluster/world.ts";
 import { stateOf } from "./machine-state.ts";

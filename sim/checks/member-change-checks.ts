@@ -5,7 +5,7 @@
 
 import { membersOf } from "../../device/raft/configuration.ts";
 import type { Configuration, LogIndex, Raft } from "../../device/raft/index.ts";
-import { boardOf } from "../../device/replica/identity.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import type { BrokenInvariant } from "./violation.ts";
 
 /** A configuration, and the index of the entry that holds it. */

@@ -1,6 +1,7 @@
 /** The observable state of a simulated bench: logs, agreement, members, and a summary as text. */
 
 import type { Json } from "../../device/json.ts";
+import { hasSameItems } from "../../device/lists.ts";
 import { decodeCommand } from "../../device/machine/log-command.ts";
 import type { Entry } from "../../device/raft/index.ts";
 import { stateOf } from "../checks/machine-state.ts";
@@ -65,13 +66,9 @@ export function areMembers(world: World, voters: readonly string[], learners: re
   const { configuration } = raft;
   return (
     configuration.votersOutgoing.length === 0 &&
-    hasSameMembers(configuration.voters, membersOf(voters)) &&
-    hasSameMembers(configuration.learners, membersOf(learners))
+    hasSameItems(configuration.voters, membersOf(voters)) &&
+    hasSameItems(configuration.learners, membersOf(learners))
   );
-}
-
-function hasSameMembers(one: readonly string[], other: readonly string[]): boolean {
-  return one.length === other.length && one.every((member) => other.includes(member));
 }
 
 /** Whether a leader has committed an entry of its term and all boards and clients are connected to their brokers. */

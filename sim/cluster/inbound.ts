@@ -6,7 +6,7 @@
 import { membersOf } from "../../device/raft/index.ts";
 import type { Random } from "../../device/random.ts";
 import type { Status } from "../../device/replica/host.ts";
-import { boardOf } from "../../device/replica/identity.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import type { Administration, PeerMessage, Request } from "../../device/transport/protocol.ts";
 import type { Bench } from "../../hardware/model.ts";
 import type { Invariants } from "../checks/invariants.ts";

@@ -1,7 +1,7 @@
 /** The operator of a simulated cluster: requests leadership transfers and member changes (§3.10, §4). */
 
 import type { Configuration, MemberId, Target } from "../../device/raft/index.ts";
-import { boardOf } from "../../device/replica/identity.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import type { Administration } from "../../device/transport/protocol.ts";
 import type { Invariants } from "../checks/invariants.ts";
 import type { SimBoard } from "./sim-board.ts";

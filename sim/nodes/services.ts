@@ -6,10 +6,10 @@ import { type Body, errorCodes } from "../../device/node/message.ts";
 import type { Random } from "../../device/random.ts";
 
 /** Answers a request of `caller`. */
-export type Service = (caller: string, request: Body) => Body;
+export type NodeService = (caller: string, request: Body) => Body;
 
 /** Starts all services. `random` determines which copy or which old state answers. */
-export function createServices(random: Random): ReadonlyMap<string, Service> {
+export function createServices(random: Random): ReadonlyMap<string, NodeService> {
   return new Map([
     ["lin-kv", createLinearizableStore()],
     ["seq-kv", createSequentialStore(random.fork("seq-kv"))],
@@ -19,7 +19,7 @@ export function createServices(random: Random): ReadonlyMap<string, Service> {
 }
 
 /** A read returns the latest value. */
-function createLinearizableStore(): Service {
+function createLinearizableStore(): NodeService {
   const values = new Map<string, Json>();
   return (_caller, request) =>
     execute(request, {
@@ -35,7 +35,7 @@ const changesMissedMax = 32;
  * A request that would change nothing in an old state may be answered from it: a read, a `cas` that fails there, a write of
  * the same value. Each caller sees all changes in their order, and its own ones at once.
  */
-function createSequentialStore(random: Random): Service {
+function createSequentialStore(random: Random): NodeService {
   let changes = 0;
   const versions = new Map<string, { readonly change: number; readonly value: Json }[]>();
   /** The last change that each caller has seen. */
@@ -80,7 +80,7 @@ function wins(one: Written, other: Written): boolean {
 }
 
 /** Two copies. Each request reaches one of them, and they exchange their values now and then: the later write wins. */
-function createMergingStore(random: Random): Service {
+function createMergingStore(random: Random): NodeService {
   type Copy = { clock: number; readonly values: Map<string, Written> };
   const copies: readonly Copy[] = [
     { clock: 0, values: new Map() },
@@ -107,7 +107,7 @@ function createMergingStore(random: Random): Service {
 }
 
 /** Numbers that only grow. */
-function createTimestamps(): Service {
+function createTimestamps(): NodeService {
   let latest = -1;
   return (_caller, { type }) => {
     if (type !== "ts") return unknownRequest(type, "ts");

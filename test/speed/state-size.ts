@@ -10,8 +10,8 @@ import { type LocalBench, startLocalBench } from "../../controller/benches/local
 import { until } from "../../controller/benches/speed/contestant.ts";
 import { MemoryWatch } from "../../controller/benches/speed/memory.ts";
 import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
-import { boardOf } from "../../device/replica/identity.ts";
 import type { BoardStatus } from "../../device/transport/envelope.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import { parseBench } from "../../hardware/bench.ts";
 
 const valueBytes = 60_000;

@@ -4,6 +4,7 @@
  */
 
 import * as z from "zod/mini";
+import { parseJson } from "../../../device/json.ts";
 import type { Cabling } from "./cabling.ts";
 import type { ProcessMachines } from "./machines.ts";
 
@@ -45,10 +46,5 @@ export const lineBytesMax = 1024 * 1024;
 
 /** Parses a request; `null` if it is invalid. */
 export function parseRequest(line: string): ControlRequest | null {
-  try {
-    const parsed = request.safeParse(JSON.parse(line));
-    return parsed.success ? parsed.data : null;
-  } catch {
-    return null;
-  }
+  return request.safeParse(parseJson(line)).data ?? null;
 }

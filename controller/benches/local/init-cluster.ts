@@ -10,6 +10,7 @@ import { type FoundLog, findLog, isEmptyDataFolder, provision } from "../../../d
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { Folder } from "../../../device/board/disk/folder.ts";
 import { errorCode } from "../../../device/errors.ts";
+import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
 
@@ -153,14 +154,6 @@ async function readRecord(folder: string): Promise<ClusterRecord | null> {
     `${path} does not contain the initial members of this cluster. If a newer version of adrift wrote it, install that version; otherwise ` +
       "remove it, and start its bench with the folders of all boards.",
   );
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }
 
 async function writeRecord(path: string, content: ClusterRecord): Promise<void> {

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
-import { boardOf } from "../../../device/replica/identity.ts";
 import type { BoardStatus, StatusEnvelope } from "../../../device/transport/envelope.ts";
+import { boardOf } from "../../../device/transport/message-codec.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
 import { ClusterObserver } from "../../cluster/observer.ts";

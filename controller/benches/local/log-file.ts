@@ -3,6 +3,7 @@
 import { appendFileSync, renameSync, statSync } from "node:fs";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
+import { isObject, isText, parseJson } from "../../../device/json.ts";
 
 const partBytesMax = 4 * 1024 * 1024;
 const lastLinesMax = 5;
@@ -58,15 +59,11 @@ export class LogFile {
 
 /** The reason in a log line of level `fatal`. */
 function reasonOf(line: string): string | null {
-  if (!line.includes('"fatal"')) return null;
-  try {
-    const entry: unknown = JSON.parse(line);
-    if (typeof entry !== "object" || entry === null || !("level" in entry) || entry.level !== "fatal") return null;
-    if ("reason" in entry && typeof entry.reason === "string") return entry.reason;
-    return "error" in entry && typeof entry.error === "string" ? (entry.error.split("\n")[0] ?? null) : null;
-  } catch {
-    return null;
-  }
+  const entry = line.includes('"fatal"') ? parseJson(line) : null;
+  if (!isObject(entry) || entry["level"] !== "fatal") return null;
+  const { reason, error } = entry;
+  if (isText(reason)) return reason;
+  return isText(error) ? (error.split("\n")[0] ?? null) : null;
 }
 
 function sizeOf(path: string): number {

@@ -1,10 +1,10 @@
-/** Carries out random faults on learners' nodes: one at a time, with a quiet interval after each. */
+/** Schedules random faults on learners' nodes: one at a time, with a quiet interval after each. */
 
 import type { Random } from "../../../device/random.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { NodeFault } from "../../workload/trial-result.ts";
+import type { Executor } from "./executor.ts";
 import { type DrawnFault, drawFault } from "./faults.ts";
-import type { FaultListener } from "./scheduled-faults.ts";
 import type { TrialSettings } from "./trial-types.ts";
 
 /** The random faults of one trial. Their kinds take turns. */
@@ -14,14 +14,14 @@ export class DrawnFaults {
   readonly #settings: TrialSettings;
   readonly #world: NodeWorld;
   readonly #random: Random;
-  readonly #listener: FaultListener;
+  readonly #executor: Executor;
   #active: { readonly fault: DrawnFault; readonly fromUs: number } | null = null;
 
-  constructor(settings: TrialSettings, world: NodeWorld, random: Random, listener: FaultListener) {
+  constructor(settings: TrialSettings, world: NodeWorld, random: Random, executor: Executor) {
     this.#settings = settings;
     this.#world = world;
     this.#random = random;
-    this.#listener = listener;
+    this.#executor = executor;
   }
 
   get isNoisy(): boolean {
@@ -41,15 +41,10 @@ export class DrawnFaults {
   end(): void {
     if (this.#active === null) return;
     const { fault, fromUs } = this.#active;
-    const world = this.#world;
+    const toUs = this.#world.nowUs;
     this.#active = null;
-    this.past.push({ kind: fault.kind, text: fault.text, endText: "The fault ends.", fromUs, toUs: world.nowUs });
-    for (const { cable } of fault.cuts) world.heal(cable);
-    for (const node of fault.nodes) {
-      if (fault.kind === "crash") world.start(node);
-      else if (fault.manner !== undefined) this.#listener.onManner(node, null);
-      else world.resume(node);
-    }
+    this.past.push({ kind: fault.kind, text: fault.text, endText: "The fault ends.", fromUs, toUs });
+    for (const action of fault.ending) this.#executor.carryOut(action);
   }
 
   #begin(endUs: number, turn: number): void {
@@ -59,15 +54,7 @@ export class DrawnFaults {
     if (kind === undefined || world.nowUs >= endUs) return;
     const fault = drawFault(kind, bench, this.#random);
     this.#active = { fault, fromUs: world.nowUs };
-    for (const { cable, direction } of fault.cuts) world.cut(cable, direction);
-    for (const node of fault.nodes) {
-      if (kind === "pause") world.pause(node);
-      else if (fault.manner !== undefined) this.#listener.onManner(node, fault.manner);
-      else {
-        this.#listener.onKill(node);
-        world.crash(node);
-      }
-    }
+    for (const action of fault.beginning) this.#executor.carryOut(action);
     world.queue.at(world.nowUs + faultIntervalUs, () => {
       this.end();
       world.queue.at(world.nowUs + faultIntervalUs, () => this.#begin(endUs, turn + 1));

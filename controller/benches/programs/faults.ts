@@ -1,64 +1,76 @@
 /** Draws the faults of a trial: which nodes are separated, killed or paused. */
 
-import type { Random } from "../../../device/random.ts";
+import { type Random, shuffled } from "../../../device/random.ts";
 import type { Bench, Cable } from "../../../hardware/model.ts";
-import type { CutDirection } from "../../../sim/network/network-types.ts";
-import { type Manner, manners } from "../../bench-action.ts";
+import { type BenchAction, manners } from "../../bench-action.ts";
 import { lies } from "../../report/fault-words.ts";
 import { listed } from "../../words.ts";
 import type { NodeFaultKind } from "../../workload/trial-result.ts";
 
-/** A fault that was drawn: the cables to cut, or the affected nodes. */
+/** A fault that was drawn, with the actions that begin and end it. */
 export type DrawnFault = {
   readonly kind: NodeFaultKind;
-  readonly cuts: readonly { readonly cable: string; readonly direction: CutDirection }[];
-  readonly nodes: readonly string[];
-  /** How the nodes lie; missing for other faults. */
-  readonly manner?: Manner;
+  readonly beginning: readonly BenchAction[];
+  readonly ending: readonly BenchAction[];
   /** What happens, as a sentence. */
   readonly text: string;
 };
+
+type Cut = Extract<BenchAction, { kind: "cut" }>;
+type Partition = { readonly cuts: readonly Cut[]; readonly text: string };
 
 /** Draws a fault of this kind for these nodes. */
 export function drawFault(kind: NodeFaultKind, bench: Bench, random: Random): DrawnFault {
   const all = bench.boards.map(({ name }) => name);
   switch (kind) {
     case "partition":
-      return { kind, nodes: [], ...(isMesh(bench) ? drawPartition(bench, random) : drawCuts(bench, random)) };
+      return cutting(kind, isMesh(bench) ? drawPartition(bench, random) : drawCuts(bench, random));
     case "one-way": {
       const node = random.pick(all);
       const isSilent = random.chance(1, 2);
       const cuts = cablesAt(bench, [node]).map(({ name: cable, ends: [first] }) => {
         const direction = (first.node === node) === isSilent ? "fromFirstEnd" : "fromSecondEnd";
-        return { cable, direction } as const;
+        return { kind: "cut", cable, direction } as const;
       });
       const text = isSilent
         ? `${node} receives messages from the other nodes, but they receive none from it.`
         : `${node} receives no messages from the other nodes, but they receive its own.`;
-      return { kind, cuts, nodes: [], text };
+      return cutting(kind, { cuts, text });
     }
     case "noise":
-      return { kind, cuts: [], nodes: [], text: "Some messages between nodes are lost, late, or arrive twice." };
+      // `Traffic` applies `drawnNoise` while this fault is active.
+      return { kind, beginning: [], ending: [], text: "Some messages between nodes are lost, late, or arrive twice." };
     case "crash": {
       const nodes = drawGroup(all, random);
-      return { kind, cuts: [], nodes, text: `${listed(nodes)} ${nodes.length === 1 ? "crashes" : "crash"}.` };
+      const text = `${listed(nodes)} ${nodes.length === 1 ? "crashes" : "crash"}.`;
+      return { kind, beginning: onEach(nodes, "kill"), ending: onEach(nodes, "start"), text };
     }
     case "pause": {
       const nodes = drawGroup(all, random);
-      return { kind, cuts: [], nodes, text: `${listed(nodes)} ${nodes.length === 1 ? "is" : "are"} paused.` };
+      const text = `${listed(nodes)} ${nodes.length === 1 ? "is" : "are"} paused.`;
+      return { kind, beginning: onEach(nodes, "pause"), ending: onEach(nodes, "resume"), text };
     }
     case "lie": {
       const node = random.pick(all);
       const manner = random.pick(manners);
-      return { kind, cuts: [], nodes: [node], manner, text: `${node} lies: ${lies[manner]}.` };
+      const lie = { kind: "setManner", board: node, manner } as const;
+      return { kind, beginning: [lie], ending: [{ ...lie, manner: null }], text: `${node} lies: ${lies[manner]}.` };
     }
     default:
       return kind satisfies never;
   }
 }
 
+function cutting(kind: NodeFaultKind, { cuts, text }: Partition): DrawnFault {
+  return { kind, beginning: cuts, ending: cuts.map(({ cable }) => ({ kind: "heal", cable })), text };
+}
+
+function onEach(nodes: readonly string[], kind: "kill" | "start" | "pause" | "resume"): readonly BenchAction[] {
+  return nodes.map((board) => ({ kind, board }));
+}
+
 /** One node alone, two groups, or a ring in which each node reaches a majority, but not the same one. */
-function drawPartition({ boards, cables }: Bench, random: Random): Pick<DrawnFault, "cuts" | "text"> {
+function drawPartition({ boards, cables }: Bench, random: Random): Partition {
   const all = boards.map(({ name }) => name);
   const separate = (isApart: (one: string, other: string) => boolean) =>
     cables.filter(({ ends: [one, other] }) => isApart(one.node, other.node)).map(cutBothWays);
@@ -83,7 +95,7 @@ function drawPartition({ boards, cables }: Bench, random: Random): Pick<DrawnFau
 }
 
 /** On a bench with switches: cuts the cables between switches, or all cables of some nodes. */
-function drawCuts(bench: Bench, random: Random): Pick<DrawnFault, "cuts" | "text"> {
+function drawCuts(bench: Bench, random: Random): Partition {
   const isSwitch = ({ node }: { readonly node: string }) => bench.switches.some(({ name }) => name === node);
   const trunks = bench.cables.filter(({ ends }) => ends.every(isSwitch));
   const nodes = drawGroup(
@@ -105,8 +117,8 @@ function cablesAt({ cables }: Bench, nodes: readonly string[]): readonly Cable[]
   return cables.filter(({ ends }) => ends.some(({ node }) => nodes.includes(node)));
 }
 
-function cutBothWays({ name }: Cable): DrawnFault["cuts"][number] {
-  return { cable: name, direction: "both" };
+function cutBothWays({ name }: Cable): Cut {
+  return { kind: "cut", cable: name, direction: "both" };
 }
 
 /** At least one node, and at most half of them. */
@@ -114,9 +126,4 @@ function drawGroup(all: readonly string[], random: Random): readonly string[] {
   const size = random.between(1, Math.max(2, Math.floor(all.length / 2) + 1));
   const chosen = shuffled(all, random).slice(0, size);
   return all.filter((node) => chosen.includes(node));
-}
-
-function shuffled(items: readonly string[], random: Random): readonly string[] {
-  const rest = [...items];
-  return items.flatMap(() => rest.splice(random.between(0, rest.length), 1));
 }

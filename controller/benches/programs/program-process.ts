@@ -1,12 +1,12 @@
 /** Runs a learner's program as a process, and reports its output, errors and exit. */
 
 import type { ChildProcess } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { spawn } from "cross-spawn";
 import { platform } from "../../../device/board/platform.ts";
 import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
+import { residentBytes } from "../speed/memory.ts";
 import { missingLineBreak } from "./line-break.ts";
 import { NodeFailure } from "./trial-types.ts";
 
@@ -139,10 +139,5 @@ function howItEnded(code: number | null, signal: NodeJS.Signals | null): string 
 }
 
 function residentMib(pid: number | undefined): number {
-  try {
-    const kib = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
-    return Math.round(Number(kib ?? 0) / 1_024);
-  } catch {
-    return 0;
-  }
+  return pid === undefined ? 0 : Math.round((residentBytes(pid) ?? 0) / 2 ** 20);
 }

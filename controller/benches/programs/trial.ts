@@ -10,10 +10,11 @@ import type { Call } from "../../check/workloads/calls.ts";
 import type { NodeFault } from "../../workload/trial-result.ts";
 import { Clients } from "./clients.ts";
 import { DrawnFaults } from "./drawn-faults.ts";
+import { Executor } from "./executor.ts";
 import { travelUs } from "./latency.ts";
 import { Liars } from "./liars.ts";
 import { Load } from "./load.ts";
-import { type FaultListener, ScheduledFaults } from "./scheduled-faults.ts";
+import { ScheduledFaults } from "./scheduled-faults.ts";
 import { drawnNoise, scheduledNoise, Traffic } from "./traffic.ts";
 import { NodeFailure, type TrialSettings } from "./trial-types.ts";
 
@@ -56,18 +57,15 @@ export class Trial {
     const { world } = this;
     const liars = new Liars();
     const shared = random.fork("trial");
-    const noise = () => (this.#drawn.isNoisy ? drawnNoise : scheduledNoise(this.#scheduled.noise));
+    const noise = () => (this.#drawn.isNoisy ? drawnNoise : scheduledNoise(executor.noise));
     this.#traffic = new Traffic(settings, world, { random: shared, liars, noise });
+    const executor: Executor = new Executor(world, this.#traffic, liars);
     this.#clients = new Clients(world, workload, (request) => this.#sendRequest(request));
     const requests = workload.start(random.fork("requests"), workloadSettings);
     this.#load = new Load(settings, { world, clients: this.#clients, requests, liars, random: shared });
     this.#attachServices(random.fork("services"));
-    const listener: FaultListener = {
-      onKill: (node) => this.#traffic.setUnready(node),
-      onManner: (node, manner) => liars.set(node, manner),
-    };
-    this.#drawn = new DrawnFaults(settings, world, shared, listener);
-    this.#scheduled = new ScheduledFaults(bench, world, random.fork("faults"), listener);
+    this.#drawn = new DrawnFaults(settings, world, shared, executor);
+    this.#scheduled = new ScheduledFaults(bench, world, random.fork("faults"), executor);
     world.queue.at(startUsMax, () => {
       const late = this.#traffic.unreadyNode;
       if (this.beganAtUs === null && late !== undefined) throw new NodeFailure(silence(late, "init"));

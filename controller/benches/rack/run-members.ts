@@ -1,7 +1,7 @@
 /** Gives the boards of a rack their votes back after a run that removed or demoted them, so that the next run has them. */
 
 import { messageOf } from "../../../device/errors.ts";
-import { boardOf } from "../../../device/replica/identity.ts";
+import { boardOf } from "../../../device/transport/message-codec.ts";
 import type { BenchAction } from "../../bench-action.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { ClusterObserver } from "../../cluster/observer.ts";

@@ -1,8 +1,8 @@
 /** Three boards as processes of this machine, with their brokers and default settings. */
 
 import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
-import { boardOf } from "../../../device/replica/identity.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
+import { boardOf } from "../../../device/transport/message-codec.ts";
 import { controllerNode, parseBench } from "../../../hardware/bench.ts";
 import { askStatus } from "../../cluster/questions.ts";
 import { type LocalBench, startLocalBench } from "../local/local-bench.ts";

@@ -2,6 +2,7 @@
  * The measurements, in alternating rounds for each contestant, so that other load on the machine affects all of them.
  */
 
+import { appendTo } from "../../../device/lists.ts";
 import { BenchFailure } from "../../bench.ts";
 import type { Layout } from "./choices.ts";
 import type { Contestant, FaultName } from "./contestant.ts";
@@ -123,9 +124,7 @@ class Results<Value> {
   readonly #values = new Map<Contestant, Value[]>();
 
   add(contestant: Contestant, value: Value): void {
-    const values = this.#values.get(contestant);
-    if (values === undefined) this.#values.set(contestant, [value]);
-    else values.push(value);
+    appendTo(this.#values, contestant, value);
   }
 
   of(contestant: Contestant): readonly Value[] {

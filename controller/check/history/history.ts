@@ -3,7 +3,7 @@
  * verdict on a misread history would be worthless.
  */
 
-import type { Json } from "../../../device/json.ts";
+import { isDeeperThan, isObject, type Json } from "../../../device/json.ts";
 import { printable } from "../../../device/printable.ts";
 import { largeNumberIn } from "./large-number.ts";
 
@@ -127,7 +127,7 @@ function parseObject(text: string, refuse: (problem: string) => HistoryError): F
         "If the run was interrupted while it wrote its last line, delete that line.",
     );
   }
-  if (typeof parsed !== "object" || parsed === null || isArray(parsed)) {
+  if (!isObject(parsed)) {
     throw refuse(`${excerpt(text)} is not a JSON object; an event looks like ${example}.`);
   }
   return parsed;
@@ -138,14 +138,9 @@ export const depthMax = 256;
 
 function depthProblem(text: string, fields: Fields): string | null {
   // Each list or object takes at least two characters.
-  return text.length > 2 * depthMax && isDeeper(fields, depthMax)
+  return text.length > 2 * depthMax && isDeeperThan(depthMax, fields)
     ? `lists and objects are nested more than ${depthMax} levels deep.`
     : null;
-}
-
-function isDeeper(value: Json | Fields | undefined, depth: number): boolean {
-  if (typeof value !== "object" || value === null) return false;
-  return depth === 0 || Object.values(value).some((part) => isDeeper(part, depth - 1));
 }
 
 /** Only texts that match can contain a number that is too large. */
@@ -192,8 +187,4 @@ function oneOf(names: Iterable<string>): string {
 
 function excerpt(text: string): string {
   return shortened(text, 60);
-}
-
-function isArray(value: Json): value is readonly Json[] {
-  return Array.isArray(value);
 }

@@ -1,6 +1,7 @@
 /** Finds the keys of a history. Operations on different keys are independent, so each key is checked by itself. */
 
 import type { Json } from "../../../device/json.ts";
+import { groupBy } from "../../../device/lists.ts";
 import { show } from "../history/history.ts";
 import { isPair } from "../history/operations.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
@@ -23,13 +24,7 @@ export function withKeys(operations: readonly JepsenOperation[]): readonly Jepse
 
 /** The operations of each key, in the order of their invocations. Without keys, all are under `null`. */
 export function byKey(operations: readonly JepsenOperation[]): ReadonlyMap<string | null, readonly JepsenOperation[]> {
-  const groups = new Map<string | null, JepsenOperation[]>();
-  for (const operation of operations) {
-    const group = groups.get(operation.key);
-    if (group === undefined) groups.set(operation.key, [operation]);
-    else group.push(operation);
-  }
-  return groups;
+  return groupBy(operations, ({ key }) => key);
 }
 
 /** A read has no argument, so `[key nil]` can only name a key. */

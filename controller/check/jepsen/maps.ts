@@ -1,6 +1,6 @@
 /** Reads files of maps in EDN or JSON: one map after another, or all in one vector, list or array. */
 
-import type { Json } from "../../../device/json.ts";
+import { isObject, type Json } from "../../../device/json.ts";
 import { countLineEnds, eventLengthMax } from "../history/decode.ts";
 import { type Fields, HistoryError, show } from "../history/history.ts";
 import { type Notation, NotationError, Parser, UnfinishedError } from "./notation.ts";
@@ -105,7 +105,7 @@ class MapReader {
   }
 
   #fieldsOf(value: Json): Fields {
-    if (isMap(value)) return value;
+    if (isObject(value)) return value;
     const example =
       this.#notation === "EDN"
         ? "{:process 0, :type :invoke, :f :write, :value 1}"
@@ -116,8 +116,4 @@ class MapReader {
   #refuse(problem: string): HistoryError {
     return new HistoryError(this.#place, this.#line, problem);
   }
-}
-
-function isMap(value: Json): value is { readonly [key: string]: Json } {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

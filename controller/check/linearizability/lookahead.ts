@@ -3,6 +3,7 @@
  * effect; without them, the search would have to keep every order of the open ones.
  */
 
+import { countLeading } from "../../../device/lists.ts";
 import type { Action } from "./actions.ts";
 import { type Configuration, isDone } from "./configuration.ts";
 import type { OpenSteps } from "./open-steps.ts";
@@ -204,12 +205,5 @@ function witnessesOf(observers: readonly Step[]): readonly (Step | null)[] {
 
 /** The index of the first step invoked after line `now`. */
 function firstAfter(steps: readonly Step[], now: number): number {
-  let low = 0;
-  let high = steps.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((steps[middle]?.invoke ?? 0) > now) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return countLeading(steps, ({ invoke }) => invoke <= now);
 }

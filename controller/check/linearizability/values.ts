@@ -1,6 +1,6 @@
 /** Numbers the values of a key. Equal values have equal numbers, so states compare fast. */
 
-import type { Json } from "../../../device/json.ts";
+import { isList, type Json } from "../../../device/json.ts";
 
 /** The number of a state. */
 export type State = number;
@@ -79,12 +79,7 @@ export class Values {
 /** Serializes a value so that equal values have equal texts, whatever the order of their fields. */
 function canonicalText(value: Json): string {
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  if (isArray(value)) return `[${value.map(canonicalText).join(",")}]`;
+  if (isList(value)) return `[${value.map(canonicalText).join(",")}]`;
   const fields = Object.keys(value).sort();
   return `{${fields.map((field) => `${JSON.stringify(field)}:${canonicalText(value[field] ?? null)}`).join(",")}}`;
-}
-
-/** `Array.isArray` alone does not narrow a read-only list. */
-function isArray(value: Json): value is readonly Json[] {
-  return Array.isArray(value);
 }

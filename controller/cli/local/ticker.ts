@@ -1,8 +1,8 @@
 /** Writes a short line for each event on a running bench. */
 
 import { printable } from "../../../device/printable.ts";
-import { boardOf } from "../../../device/replica/identity.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
+import { boardOf } from "../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { LocalBenchEvent } from "../../benches/local/local-bench.ts";

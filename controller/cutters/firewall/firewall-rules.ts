@@ -1,6 +1,7 @@
 /** Generates the rules with which nftables cuts cables, and parses its listing. */
 
 import * as z from "zod/mini";
+import { parseJson } from "../../../device/json.ts";
 import type { CircuitState } from "../cutter.ts";
 
 /** The directions in which a board drops packets at an interface. */
@@ -60,7 +61,7 @@ export const deleteTable = "delete table inet adrift\n";
 
 /** Parses the output of `nft -j list ruleset`; `null` if it is invalid. */
 export function parseSets(json: string): CutSets | null {
-  const listing = parseListing(json);
+  const listing = listingSchema.safeParse(parseJson(json)).data ?? null;
   if (listing === null) return null;
   const elementsOf = (name: string): ReadonlySet<string> => {
     const sets = listing.nftables.flatMap(({ set }) => (set === undefined ? [] : [set]));
@@ -97,15 +98,6 @@ add rule inet adrift outgoing ip daddr . tcp sport @controllers4 accept
 add rule inet adrift outgoing ip6 daddr . tcp sport @controllers6 accept
 add rule inet adrift outgoing icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept
 add rule inet adrift outgoing drop`;
-
-function parseListing(json: string): z.output<typeof listingSchema> | null {
-  try {
-    const listing = listingSchema.safeParse(JSON.parse(json));
-    return listing.success ? listing.data : null;
-  } catch {
-    return null;
-  }
-}
 
 const listingSchema = z.object({
   nftables: z.array(

@@ -1,6 +1,6 @@
 /** Builds the parts of a film from the events of any run: simulated, stored or live. */
 
-import { boardOf } from "../../../device/replica/identity.ts";
+import { boardOf } from "../../../device/transport/message-codec.ts";
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";

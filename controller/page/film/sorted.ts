@@ -1,5 +1,7 @@
 /** Sorted lists of numbers. */
 
+import { countLeading } from "../../../device/lists.ts";
+
 /** Inserts a number into a sorted list. Fast if it belongs near the end. */
 export function insert(sorted: number[], value: number): void {
   let at = sorted.length;
@@ -9,12 +11,5 @@ export function insert(sorted: number[], value: number): void {
 
 /** How many numbers of a sorted list are at most `value`. */
 export function countUntil(sorted: readonly number[], value: number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] ?? 0) <= value) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(sorted, (each) => each <= value);
 }

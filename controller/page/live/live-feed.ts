@@ -4,6 +4,7 @@ import { randomBytes, timingSafeEqual } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as z from "zod";
 import type { HttpOrder, HttpResponse } from "../../../device/broker/loopback-server.ts";
+import { parseJson } from "../../../device/json.ts";
 import { type Act, actNames } from "../../experiment/acts.ts";
 import type { LivePart } from "../film/opened.ts";
 import { toPlainJson } from "../json.ts";
@@ -110,13 +111,5 @@ export class LiveFeed {
   #isPermitted(given: string): boolean {
     const [expected, actual] = [Buffer.from(this.token), Buffer.from(given)];
     return expected.length === actual.length && timingSafeEqual(expected, actual);
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
   }
 }

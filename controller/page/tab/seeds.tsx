@@ -1,6 +1,7 @@
 /** A hundred runs at once: how long clients waited in each, for any election timeout. */
 
 import { useEffect, useState } from "preact/hooks";
+import { seconds } from "../../words.ts";
 import type { SurveyedRun } from "../worker/protocol.ts";
 import type { Branch } from "./branch.ts";
 import { Dialog } from "./dialog.tsx";
@@ -61,7 +62,7 @@ export function Seeds({ player, branch, onOpen }: SeedsProps) {
             key={seed}
             role="button"
             tabindex={0}
-            aria-label={`Seed ${seed}: ${formatWait(waitedUs)}`}
+            aria-label={`Seed ${seed}: ${seconds(waitedUs)}`}
             cx={x}
             cy={y}
             r={dotRadius}
@@ -71,7 +72,7 @@ export function Seeds({ player, branch, onOpen }: SeedsProps) {
             }}
           >
             <title>
-              seed {seed}: {formatWait(waitedUs)}
+              seed {seed}: {seconds(waitedUs)}
             </title>
           </circle>
         ))}
@@ -84,7 +85,7 @@ export function Seeds({ player, branch, onOpen }: SeedsProps) {
       <p role="status">
         {results.length < runs
           ? `${results.length} of ${runs} runs`
-          : `The longest wait of ${runs} runs: ${formatWait(worst)}`}
+          : `The longest wait of ${runs} runs: ${seconds(worst)}`}
       </p>
     </Dialog>
   );
@@ -105,8 +106,4 @@ function placeDots(results: readonly SurveyedRun[], scaleUs: number): readonly D
 
 function xOf(us: number, scaleUs: number): number {
   return left + (us / scaleUs) * (width - 2 * left);
-}
-
-function formatWait(us: number): string {
-  return `${(us / 1_000_000).toFixed(2)} s`;
 }

@@ -7,6 +7,7 @@ import { chownSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as z from "zod/mini";
 import { errorCode } from "../../../device/errors.ts";
+import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { replaceFile } from "../../keys/new-file.ts";
 import { UserError } from "../../shell.ts";
@@ -122,12 +123,4 @@ function readRecord(path: string): CardRecord | null {
     `${path} is not a record of cards. If a newer version of adrift wrote it, install that. Otherwise remove it, ` +
       "and write the cards of all boards again.",
   );
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

@@ -1,6 +1,6 @@
 /** Which board is updated next, and whether the others keep a majority without it, according to the boards' statuses. */
 
-import { boardOf } from "../../../device/replica/identity.ts";
+import { boardOf } from "../../../device/transport/message-codec.ts";
 import { type BoardStatuses, isInAgreement, leaderOf } from "../../cluster/agreement.ts";
 
 /** Whether a board is in agreement, and has applied all entries up to this index. */

@@ -1,8 +1,8 @@
 /** Judges the boards: their role, version, link and clock. */
 
 import { sessionLimits } from "../../../device/machine/sessions.ts";
-import { boardOf } from "../../../device/replica/identity.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
+import { boardOf } from "../../../device/transport/message-codec.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { BoardRow } from "../../cluster/board-table.ts";
 import { adrift } from "../../invocation.ts";

@@ -1,6 +1,6 @@
 /** Finds links that flap, in the records of a board's flight recorder. */
 
-import { isObject } from "../../../device/machine/json-shape.ts";
+import { isObject } from "../../../device/json.ts";
 import type { BoardTime, FlightRecord } from "../../../device/transport/envelope.ts";
 import { type Finding, warning } from "./finding.ts";
 

@@ -1,5 +1,6 @@
 /** The doctor's report as text: one line for a group without problems, and a paragraph for each problem. */
 
+import { groupBy } from "../../../device/lists.ts";
 import type { Colour, Paint } from "../../report/paint.ts";
 import { wrapped } from "../../report/text.ts";
 import { count, listed } from "../../words.ts";
@@ -67,11 +68,7 @@ function wellWords(findings: readonly Finding[]): string {
 
 /** Merges findings with the same text, so that they are reported and counted once. */
 function merged(findings: readonly Finding[]): readonly Finding[] {
-  const alike = new Map<string, Finding[]>();
-  for (const finding of findings) {
-    const key = JSON.stringify([finding.condition, finding.what, finding.advice]);
-    alike.set(key, [...(alike.get(key) ?? []), finding]);
-  }
+  const alike = groupBy(findings, ({ condition, what, advice }) => JSON.stringify([condition, what, advice]));
   return [...alike.values()].flatMap((each) => {
     const [first] = each;
     const wheres = [...new Set(each.map(({ where }) => where))];

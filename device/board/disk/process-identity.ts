@@ -2,6 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { errorCode } from "../../errors.ts";
+import { isObject, parseJson } from "../../json.ts";
 
 /** The identity of a process on this machine. */
 export type ProcessIdentity = {
@@ -33,12 +34,7 @@ export async function isAlive({ pid, start }: ProcessIdentity): Promise<boolean>
 
 /** Parses an identity from JSON. Returns `null` if the text is invalid. */
 export function parseIdentity(text: string): ProcessIdentity | null {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return null;
-  }
+  const value = parseJson(text);
   if (!isObject(value)) return null;
   const { pid, start } = value;
   if (typeof pid !== "number" || !Number.isSafeInteger(pid) || pid <= 0) return null;
@@ -82,8 +78,4 @@ function isProcessIdInUse(pid: number): boolean {
   } catch (error) {
     return errorCode(error) !== "ESRCH";
   }
-}
-
-function isObject(value: unknown): value is { readonly [name: string]: unknown } {
-  return typeof value === "object" && value !== null;
 }

@@ -3,13 +3,13 @@
  * would apply any other command differently, and their state would stay different.
  */
 
-import type { Json } from "../../json.ts";
-import { isObject } from "../../machine/json-shape.ts";
+import { isObject, type Json } from "../../json.ts";
 import { decodeCommand } from "../../machine/log-command.ts";
 import { refusalName } from "../../machine/refusal.ts";
 import type { Configuration, Entry } from "../../raft/index.ts";
-import { type BoardId, boardOf } from "../../replica/identity.ts";
+import type { BoardId } from "../../replica/identity.ts";
 import { asChunkReply } from "../../transport/format-1.ts";
+import { boardOf } from "../../transport/message-codec.ts";
 import { needsUpdate, type PeerMessage } from "../../transport/protocol.ts";
 
 type Command = { readonly machine: string; readonly command: Json };

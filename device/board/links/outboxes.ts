@@ -1,5 +1,7 @@
 /** Batches outgoing items by receiver. */
 
+import { appendTo } from "../../lists.ts";
+
 /** Collects the items of one turn of the event loop, and delivers one list for each receiver at the end of the turn. */
 export class Outboxes<Receiver, Item> {
   readonly #waiting = new Map<Receiver, Item[]>();
@@ -11,9 +13,7 @@ export class Outboxes<Receiver, Item> {
   }
 
   add(receiver: Receiver, item: Item): void {
-    const waiting = this.#waiting.get(receiver);
-    if (waiting !== undefined) waiting.push(item);
-    else this.#waiting.set(receiver, [item]);
+    appendTo(this.#waiting, receiver, item);
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     process.nextTick(this.#flush);

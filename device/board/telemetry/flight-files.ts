@@ -3,6 +3,7 @@
 import { mkdir, readFile, rename, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { errorCode } from "../../errors.ts";
+import { isObject, parseJson } from "../../json.ts";
 
 /** One file of a flight recorder, and its lines in memory. */
 export type FlightFile = {
@@ -67,15 +68,11 @@ function readLines(text: string): FlightFile["lines"] {
 
 /** The number of the record in a line; `null` if the line is not a record. */
 function numberOfRecord(line: string): number | null {
-  try {
-    const record: unknown = JSON.parse(line);
-    if (typeof record !== "object" || record === null || !("number" in record) || !("happening" in record)) return null;
-    const { number, boot, wallUs, monotonicUs } = { boot: null, wallUs: null, monotonicUs: null, ...record };
-    const areNumbers = [number, boot, wallUs, monotonicUs].every((each) => Number.isSafeInteger(each));
-    return areNumbers && typeof number === "number" ? number : null;
-  } catch {
-    return null;
-  }
+  const record = parseJson(line);
+  if (!isObject(record) || !("happening" in record)) return null;
+  const { number, boot, wallUs, monotonicUs } = record;
+  const areNumbers = [number, boot, wallUs, monotonicUs].every((each) => Number.isSafeInteger(each));
+  return areNumbers && typeof number === "number" ? number : null;
 }
 
 function lastNumber(file: FlightFile): number {

@@ -11,6 +11,7 @@
 import { writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { type Json, toAsciiJson } from "../../json.ts";
+import { countLeading } from "../../lists.ts";
 import type { BoardTime, FlightRecord } from "../../transport/envelope.ts";
 import { type FlightFile, openFlightFiles } from "./flight-files.ts";
 import type { Happening } from "./happening.ts";
@@ -90,7 +91,7 @@ export class FlightRecorder {
     const records: FlightRecord[] = [];
     let bytes = 0;
     for (const { lines } of [this.#older, this.#newer]) {
-      for (let at = firstAfter(lines, number); at < lines.length; at += 1) {
+      for (let at = countLeading(lines, (line) => line.number <= number); at < lines.length; at += 1) {
         const text = lines[at]?.text ?? "";
         bytes += text.length;
         if (bytes > bytesMax && records.length > 0) return { records, last: this.#last };
@@ -180,16 +181,4 @@ function restOf({
   if (rest.length === 0) return null;
   const text = rest.map((line) => line.text).join("");
   return { text: isTorn && !isNew ? `\n${text}` : text, flag: isNew ? "w" : "a", lines: rest.length };
-}
-
-/** The position of the first line with a higher number. */
-function firstAfter(lines: FlightFile["lines"], number: number): number {
-  let from = 0;
-  let to = lines.length;
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if ((lines[middle]?.number ?? 0) > number) to = middle;
-    else from = middle + 1;
-  }
-  return from;
 }

@@ -1,7 +1,6 @@
 /** Calls to the machine `tree`, and their results. */
 
-import type { Json } from "../../json.ts";
-import type { JsonObject } from "../../transport/fields.ts";
+import { isList, isObject, type Json, type JsonObject } from "../../json.ts";
 import type { ReadMode } from "../../transport/protocol.ts";
 import type { Call, CallOutcome } from "../client.ts";
 
@@ -66,14 +65,10 @@ export function parentSteps(path: string): readonly JsonObject[] {
 
 /** The object itself, or an empty one if the value is something else. */
 export function objectOr(value: Json): JsonObject {
-  return typeof value === "object" && value !== null && !isList(value) ? value : {};
+  return isObject(value) ? value : {};
 }
 
 /** The list itself, or an empty one if the value is something else. */
 export function listOr(value: Json): readonly Json[] {
   return isList(value) ? value : [];
-}
-
-function isList(value: Json): value is readonly Json[] {
-  return Array.isArray(value);
 }

@@ -5,7 +5,7 @@
  */
 
 import type { Client, FinishedCall } from "../../client/client.ts";
-import { isCount, isList } from "../../machine/json-shape.ts";
+import { isCount, isList } from "../../json.ts";
 
 /** The fields of a connection that this file uses. */
 export type ActiveSession = {

@@ -1,6 +1,6 @@
 /** Decodes the requests of ZooKeeper's clients. */
 
-import { isCount } from "../../machine/json-shape.ts";
+import { isCount } from "../../json.ts";
 import type { Acl, AclEntry, NodeData, Operation } from "../../machine/tree/index.ts";
 import { RecordReader } from "./records.ts";
 

@@ -5,8 +5,7 @@
  * requests of thousands of clients. Each step has a zxid of its own.
  */
 
-import type { Json } from "../../json.ts";
-import { isCount, isList, isObject } from "../json-shape.ts";
+import { isCount, isList, isObject, isText, type Json } from "../../json.ts";
 import type { TreeError } from "./errors.ts";
 import type { Acl, AclEntry, Identity, NodeData } from "./node.ts";
 
@@ -155,10 +154,6 @@ function isCreation(kind: Json | undefined, ttlMs: Json | undefined): boolean {
 
 function isOptional(value: Json | undefined, only: Json): boolean {
   return value === undefined || value === only;
-}
-
-function isText(value: Json | undefined): value is string {
-  return typeof value === "string";
 }
 
 function isVersion(value: Json | undefined): boolean {

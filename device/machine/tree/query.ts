@@ -1,7 +1,6 @@
 /** The queries of the machine `tree`, for clients of our own protocol. A gateway reads the nodes directly. */
 
-import type { Json } from "../../json.ts";
-import { isCount, isList, isObject } from "../json-shape.ts";
+import { isCount, isList, isObject, type Json } from "../../json.ts";
 
 /** A query. */
 export type TreeQuery =

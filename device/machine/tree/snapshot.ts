@@ -3,8 +3,7 @@
  * with their default value are omitted, since most nodes have only defaults.
  */
 
-import { type Json, toAsciiJson } from "../../json.ts";
-import { isCount, isObject } from "../json-shape.ts";
+import { isCount, isObject, type Json, toAsciiJson } from "../../json.ts";
 import { isAcl, isData, isIdentities } from "./command.ts";
 import { type Lifetime, type NodeData, openAcl, type TreeNode } from "./node.ts";
 import type { TreeRules } from "./rules.ts";

@@ -1,5 +1,6 @@
 /** All changes of the cluster's tree, from the first board that applied each. */
 
+import { appendTo } from "../../../device/lists.ts";
 import type { NodeChange } from "../../../device/machine/tree/index.ts";
 import { parentOf } from "../../../device/machine/tree/index.ts";
 
@@ -11,10 +12,10 @@ export class TreeHistory {
   readonly #changes = { data: new Map<string, number[]>(), child: new Map<string, number[]>() };
 
   add(zxid: number, { kind, path }: NodeChange): void {
-    push(this.#changes.data, path, zxid);
+    appendTo(this.#changes.data, path, zxid);
     if (kind === "changed") return;
-    push(this.#changes.child, parentOf(path), zxid);
-    if (kind === "deleted") push(this.#changes.child, path, zxid);
+    appendTo(this.#changes.child, parentOf(path), zxid);
+    if (kind === "deleted") appendTo(this.#changes.child, path, zxid);
   }
 
   /** The first change after `zxid` that fires such a watch; `null` if there is none. */
@@ -24,10 +25,4 @@ export class TreeHistory {
     for (let place = zxids.length - 1; place >= 0 && (zxids[place] ?? 0) > zxid; place -= 1) first = zxids[place] ?? 0;
     return first;
   }
-}
-
-function push(lists: Map<string, number[]>, path: string, zxid: number): void {
-  const list = lists.get(path);
-  if (list === undefined) lists.set(path, [zxid]);
-  else list.push(zxid);
 }

@@ -1,5 +1,6 @@
 /** Arranges the nodes of a tree in rows. */
 
+import { appendTo } from "../../../../../device/lists.ts";
 import type { ShownNode } from "../../../../../sim/services/coordination/events.ts";
 
 export type TreeRow = ShownNode & {
@@ -16,9 +17,7 @@ export function treeRows(nodes: ReadonlyMap<string, ShownNode>): readonly TreeRo
   const children = new Map<string, string[]>();
   for (const path of nodes.keys()) {
     const parent = path.slice(0, path.lastIndexOf("/"));
-    const siblings = children.get(parent);
-    if (siblings === undefined) children.set(parent, [path]);
-    else siblings.push(path);
+    appendTo(children, parent, path);
   }
   const rows: TreeRow[] = [];
   const add = (path: string, parent: string, depth: number): void => {
