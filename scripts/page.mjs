@@ -52,6 +52,7 @@ export async function bundlePage(folder) {
   const outputs = await Promise.all([
     bundle(folder, {
       tab: "controller/page/tab/main.tsx",
+      worker: "controller/page/worker/entry.ts",
       "whole-worker": "controller/page/worker/whole-entry.ts",
       editor: "controller/page/editor/entry.ts",
       page: "controller/page/tab/page.css",
@@ -61,7 +62,6 @@ export async function bundlePage(folder) {
       "labs-tools": "controller/page/labs/tools-entry.ts",
     }),
     bundle(folder, { labs: "controller/page/labs/labs.css" }),
-    bundle(folder, { worker: "controller/page/worker/entry.ts" }),
     bundle(folder, { extras: "controller/page/tab/extras-entry.tsx" }, [packagesOfPage]),
   ]);
   const files = [
