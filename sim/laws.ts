@@ -1,7 +1,7 @@
 /** The replaceable rules of a board. A mutant replaces one of them. */
 
+import { createFirstMachines } from "../device/machine/first-machines.ts";
 import type { Machine } from "../device/machine/machine.ts";
-import { createMachines } from "../device/machine/machines.ts";
 import type { SessionRules } from "../device/machine/sessions.ts";
 import type { Rules } from "../device/raft/index.ts";
 import type { MemberRules } from "../device/replica/members.ts";
@@ -22,7 +22,7 @@ export type Laws = {
   readonly upkeepRules: UpkeepRules;
   /**
    * Called at each start of a board, since a mutant may keep state or use the board's clock. The result creates the
-   * board's empty machines.
+   * board's empty machines, except those that services add.
    */
   readonly machines: (monotonicUs: () => number) => () => readonly Machine[];
   /** The rules of services, by name. A service that is missing follows its correct rules. */
@@ -45,7 +45,7 @@ export type Mutant = {
 export const lawful: Laws = {
   ...correctRules,
   rules: () => correctRules.rules,
-  machines: () => () => createMachines(),
+  machines: () => () => createFirstMachines(),
 };
 
 /** The correct rules, but `create` replaces the machine of the same name. It is called like `Laws.machines`. */
@@ -56,7 +56,7 @@ export function withMachine(create: (monotonicUs: () => number) => () => Machine
       const createMachine = create(monotonicUs);
       return () => {
         const own = createMachine();
-        return createMachines().map((machine) => (machine.name === own.name ? own : machine));
+        return createFirstMachines().map((machine) => (machine.name === own.name ? own : machine));
       };
     },
   };

@@ -76,6 +76,7 @@ export class BoardWiring {
       options: { ...replica, quotaBytes: differences?.quotaBytes[name] ?? replica.quotaBytes },
       observer: this.#createObserver(),
       laws,
+      createServiceMachines: (board) => world.services.parts.flatMap((part) => part.createMachine?.(board) ?? []),
       openPorts: (board) => world.services.openPorts(board),
     });
   }

@@ -1,6 +1,7 @@
 /** A simulated board: power, clock, disk, and the process with the replica. */
 
 import type { GatewayDriver } from "../../device/gateway/driver.ts";
+import type { Machine } from "../../device/machine/machine.ts";
 import type { Random } from "../../device/random.ts";
 import type { Observer, Status, Via, Wire } from "../../device/replica/host.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
@@ -28,6 +29,7 @@ export type SimBoardSettings = {
   readonly laws: Laws;
   /** Creates the ports of a new process; `null`: the board has none. */
   readonly openPorts: (board: SimBoard) => Ports | null;
+  readonly createServiceMachines: (board: SimBoard) => readonly Machine[];
 };
 
 /** The TCP ports of a board's process, and the driver of their gateways. */
@@ -101,6 +103,7 @@ export class SimBoard {
   start(): void {
     const { wire, random, queue, clock, disk, laws, ...settings } = this.#settings;
     const { rules, machines, services: _, ...otherLaws } = laws;
+    const createMachines = machines(() => this.monotonicUs);
     this.#boots += 1;
     this.#state = "running";
     this.#replica = new Replica({
@@ -116,7 +119,7 @@ export class SimBoard {
       wire,
       random: random.fork(`boot ${this.#boots}`),
       options: settings.options,
-      machines: machines(() => this.monotonicUs),
+      machines: () => [...createMachines(), ...settings.createServiceMachines(this)],
       observer: settings.observer,
       ...otherLaws,
       rules: rules(),

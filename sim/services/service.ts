@@ -2,6 +2,7 @@
 
 import type { Gateway, GatewayHost } from "../../device/gateway/gateway.ts";
 import type { Applied } from "../../device/machine/host.ts";
+import type { Machine } from "../../device/machine/machine.ts";
 import type { Random } from "../../device/random.ts";
 import type { Bench, NodeName } from "../../hardware/model.ts";
 import type { LivenessFailure } from "../checks/violation.ts";
@@ -50,6 +51,8 @@ export type ServicePart = {
   readonly clients?: WorkloadClients;
   /** Opens a port on each board. At most one part of a service has it. */
   readonly gateway?: ServiceGateway;
+  /** Creates the service's empty machine for a board. Only the worlds that have the service need its code. */
+  createMachine?(board: SimBoard): Machine;
   /** All boards have started for the first time. */
   poweredOn?(): void;
   /** A board has applied a command. Its gateways receive it afterwards. */

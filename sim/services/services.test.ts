@@ -1,6 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { Gateway, GatewayHost } from "../../device/gateway/gateway.ts";
+import { createKeyValue } from "../../device/machine/key-value.ts";
+import { createMachines } from "../../device/machine/machines.ts";
 import type { Request } from "../../device/transport/protocol.ts";
 import { demandLiveness } from "../checks/liveness.ts";
 import { worldSettings } from "../cluster/harness-settings.ts";
@@ -62,6 +64,12 @@ test("given a second service, then its client reaches its own gateway, which rea
   world.runFor(100_000);
   expect(seen).toEqual(["answered", "crash of pi-1", "closed"]);
   expect(world.violation).toBeNull();
+});
+
+test("with all services, a simulated board has the machines of a real one, and those that a further service adds", () => {
+  const createMachine = () => ({ ...createKeyValue(), name: "second" });
+  const machines = withSecondService(() => ({ createMachine })).board("pi-1").replica?.machines?.machines;
+  expect([...(machines?.keys() ?? [])]).toEqual([...createMachines().map(({ name }) => name), "second"]);
 });
 
 test("given a second service whose clients make no progress, then liveness fails with its demand", () => {
