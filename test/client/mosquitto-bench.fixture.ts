@@ -53,7 +53,6 @@ export async function createMosquittoBench(): Promise<LibraryBench> {
       interfaces: [],
       leds: [],
       console: null,
-      zookeeper: null,
     });
   }
 

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { prepare } from "../../controller/runs/prepare.ts";
 import { createTestShell } from "../../controller/shell.fixture.ts";
+import { enabledPorts } from "../../device/board/configuration/enabled-ports.ts";
 import { readBoardConfiguration } from "../../device/board/configuration/read-configuration.ts";
 import { openDataFolder } from "../../device/board/disk/data-folder.ts";
 import { parseBench } from "../../hardware/bench.ts";
@@ -106,9 +107,10 @@ describe.each(releases)("given the files of %s", (release) => {
       board: "pi-1",
       serves: { broker: "on-pi-1" },
       raft: { snapshotAfterEntries: 100 },
-      zookeeper: null,
     };
-    expect(readBoardConfiguration(join(folder, "board.yaml"), {})).toMatchObject(expected);
+    const configuration = readBoardConfiguration(join(folder, "board.yaml"), {});
+    expect(configuration).toMatchObject(expected);
+    expect(enabledPorts(configuration)).toEqual([]);
     const before = Number(read("data", "boot").split("\n")[1]);
     const data = await openDataFolder(join(folder, "data"));
     await data.close();

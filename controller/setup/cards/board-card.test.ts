@@ -28,7 +28,7 @@ test("given a bench that enables a protocol, then the board serves it with TLS o
   const { zookeeper, keys } = configurationWith("protocols: { zookeeper: { linearizableReads: true } }");
   expect(zookeeper).toEqual({ host: "0.0.0.0", port: 2181, linearizableReads: true });
   expect(keys).not.toBeNull();
-  expect(configurationWith("").zookeeper).toBeNull();
+  expect(configurationWith("").zookeeper).toBeUndefined();
 });
 
 test("given a protocol on the port of the board's broker, then no card is made", () => {

@@ -86,7 +86,7 @@ export type BoardFile = z.output<typeof boardFile>;
 
 /** The port for a protocol of `gateway/protocols.ts`, with that protocol's own settings. */
 function protocolPort<Settings extends z.core.$ZodShape>(settings: Settings) {
-  return orNull(mapping({ host, port, ...settings }));
+  return z.optional(z.nullable(mapping({ host, port, ...settings })));
 }
 
 function text(meaning: string, pattern: RegExp) {

@@ -7,7 +7,7 @@ export type ListenAddress = { readonly host: string; readonly port: number };
 
 /** The part of a board's configuration that enables ports, by protocol. Missing or `null`: no port. */
 export type PortsConfiguration = {
-  readonly [Name in ProtocolName]?: (ListenAddress & SettingsByProtocol[Name]) | null;
+  readonly [Name in ProtocolName]?: (ListenAddress & SettingsByProtocol[Name]) | null | undefined;
 };
 
 /** A protocol that a board serves. */

@@ -44,7 +44,6 @@ describe("given a file with only the required fields", () => {
       interfaces: [],
       leds: [],
       console: null,
-      zookeeper: null,
     } satisfies BoardConfiguration);
   });
 
