@@ -33,6 +33,14 @@ export function capitalized(text: string): string {
   return /^[a-z]+-?\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
 
+/** The lines of a table: the first column aligned left, the others right. */
+export function alignedRows(rows: readonly (readonly string[])[]): readonly string[] {
+  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
+  const padded = (cell: string, at: number) =>
+    at === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[at] ?? 0);
+  return rows.map((row) => row.map(padded).join("  "));
+}
+
 /** How much of a quota is used: `12.3 of 64.0 MB`. */
 export function megabytesOf(usedBytes: number, quotaBytes: number): string {
   const rounded = (bytes: number): string => (quotaBytes < 1e8 ? (bytes / 1e6).toFixed(1) : grouped(bytes / 1e6));

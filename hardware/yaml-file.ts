@@ -59,7 +59,7 @@ export function readYamlFile<Schema extends z.ZodType>(
 }
 
 /** A path as text: `boards[2].inbox`, or "The file" for the empty path. */
-export function pathText(path: Path): string {
+function pathText(path: Path): string {
   let text = "";
   for (const step of path) text += typeof step === "number" ? `[${step}]` : text === "" ? step : `.${step}`;
   return text === "" ? "The file" : `\`${text}\``;

@@ -20,7 +20,7 @@ execFileSync(process.execPath, [compiler, "-p", join(root, "scripts/tsconfig.bui
 for (const room of ["device", "hardware", "sim", "controller"]) {
   cpSync(join(root, room), join(dist, room), { recursive: true, filter: isReadAtRunTime });
 }
-cpSync(join(root, "docs/labs"), join(dist, "docs/labs"), { recursive: true });
+cpSync(join(root, "docs/labs"), join(dist, "docs/labs"), { recursive: true, filter: isForUsers });
 await bundlePrograms(dist);
 await bundleJohnnyFive(dist);
 await bundlePage(join(dist, "page"));
@@ -31,8 +31,13 @@ if (folder !== resolve(root)) {
 /** @param {string} path a file or folder of a room */
 function isReadAtRunTime(path) {
   if (statSync(path).isDirectory()) return !/page\/(?:tab|labs)$/.test(path);
-  if (basename(path).startsWith("tsconfig")) return false;
+  if (!isForUsers(path)) return false;
   return /\.(yaml|json|mjs|cjs|html|css|svg|hex)$/.test(path) || isOfCard(path);
+}
+
+/** @param {string} path a file or folder */
+function isForUsers(path) {
+  return !/^tsconfig\.|\.fixture\./.test(basename(path));
 }
 
 /** @param {string} path a file of a room */

@@ -117,7 +117,7 @@ describe("given the package, packed and installed in an empty folder", () => {
     // Labs are files that the learner changes.
     const sources = files.filter((file) => /\.(?:test|suite)\.|(?<!\.d)\.ts$|\.tgz$/.test(file));
     expect(sources.filter((file) => !file.startsWith("dist/docs/labs/"))).toEqual([]);
-    expect(files.filter((file) => /release|page\/tab\//.test(file))).toEqual([]);
+    expect(files.filter((file) => /release|page\/tab\/|\.fixture\.|tsconfig/.test(file))).toEqual([]);
   });
 
   test("then it declares every package that its modules import", async () => {

@@ -19,7 +19,6 @@ function verdictOn(interrupted: boolean): string {
   const result: TrialResult = {
     nodes: ["n0"],
     beganAtUs: 0,
-    endedAtUs: 5_000_000,
     calls: [unanswered],
     unsentRequests: 0,
     events: [],

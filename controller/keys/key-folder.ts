@@ -10,7 +10,7 @@ import { X509Certificate } from "node:crypto";
 import { mkdirSync, statSync } from "node:fs";
 import { isIP } from "node:net";
 import { platform } from "../../device/board/platform.ts";
-import { readTextFile } from "../../device/board/text-file.ts";
+import { readTextFileOrNull } from "../../device/board/text-file.ts";
 import { errorCode } from "../../device/errors.ts";
 import { commonNameOf, keyFiles } from "../../device/mqtt/read-keys.ts";
 import { shellWord } from "../../device/printable.ts";
@@ -147,16 +147,7 @@ function makeKey(path: string): string {
 
 function read(folder: string, name: string): StoredKeys {
   const files = keyFiles(folder, name);
-  return { certificate: textOrNull(files.certificate), privateKey: textOrNull(files.privateKey) };
-}
-
-function textOrNull(path: string): string | null {
-  try {
-    return readTextFile(path);
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") return null;
-    throw error;
-  }
+  return { certificate: readTextFileOrNull(files.certificate), privateKey: readTextFileOrNull(files.privateKey) };
 }
 
 function parseCertificate(text: string, path: string): X509Certificate {

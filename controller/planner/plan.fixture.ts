@@ -217,7 +217,7 @@ export function costOf(bench: Bench, cables: readonly string[], pairs: readonly 
 }
 
 /** Negative if the first cost is lower, 0 if both are equal. */
-export function compareCosts(one: Cost, other: Cost): number {
+function compareCosts(one: Cost, other: Cost): number {
   for (const [digit, value] of one.entries()) if (value !== other[digit]) return value - (other[digit] ?? 0);
   return 0;
 }
@@ -240,12 +240,6 @@ export function bruteForce({ bench, wish }: Case): Cost | null {
     if (cost !== null && (least === null || compareCosts(cost, least) < 0)) least = cost;
   }
   return least;
-}
-
-/** The cost of a plan, computed from its steps; `null` if it is not allowed. */
-export function costOfPlan({ bench }: Case, { steps }: Extract<Plan, { kind: "possible" }>): Cost | null {
-  const { cables, pairs } = stepsOf(steps);
-  return costOf(bench, cables, pairs);
 }
 
 /** The cables and pairs of a plan. */

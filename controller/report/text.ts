@@ -4,7 +4,7 @@ import { printable } from "../../device/printable.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { JudgedExpectation } from "../analysis/judge.ts";
 import type { StoryLine } from "../story-line.ts";
-import { count, grouped, seconds } from "../words.ts";
+import { alignedRows, count, grouped, seconds } from "../words.ts";
 import { caveats } from "./caveats.ts";
 import { cutTable, type Table } from "./cut-table.ts";
 import { hardwareSentence, hardwareTable } from "./hardware-table.ts";
@@ -104,11 +104,7 @@ const rowsMax = 12;
 function tableLines({ headings, rows: all }: Table, moreRow: string, paint: Paint): readonly string[] {
   if (all.length === 0) return [];
   const rows = all.slice(0, rowsMax);
-  const widths = headings.map((_, column) => Math.max(...[headings, ...rows].map((row) => row[column]?.length ?? 0)));
-  const lines = [headings, ...rows].map((row) => {
-    const cells = row.map((cell, at) => (at === 0 ? cell.padEnd(widths[at] ?? 0) : cell.padStart(widths[at] ?? 0)));
-    return `  ${cells.join("  ")}`;
-  });
+  const lines = alignedRows([headings, ...rows]).map((line) => `  ${line}`);
   const rest = all.length - rowsMax;
   const more = rest > 0 ? [`  ... and ${count(rest, moreRow)} in report.html.`] : [];
   return ["", ...lines.map((line, at) => (at === 0 ? paint("dim", line) : line)), ...more];

@@ -123,7 +123,6 @@ function failedStart({ demands, firstSeed }: TrialPlan, { message, lastErrors }:
   const result: TrialResult = {
     nodes: [],
     beganAtUs: null,
-    endedAtUs: 0,
     calls: [],
     unsentRequests: 0,
     events: [],

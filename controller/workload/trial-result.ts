@@ -32,7 +32,6 @@ export type TrialResult = {
   readonly nodes: readonly string[];
   /** When the clients began; `null` if the nodes did not start. */
   readonly beganAtUs: number | null;
-  readonly endedAtUs: number;
   readonly calls: readonly Call[];
   /** The requests that were due at the given rate, but for which no client became free. */
   readonly unsentRequests: number;

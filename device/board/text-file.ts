@@ -1,6 +1,7 @@
 /** Reads text files as editors and shells save them, up to a limit. */
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { errorCode } from "../errors.ts";
 
 /** The limit for files that people write: experiments, benches, configurations, keys. */
 export const textFileBytesMax = 1 << 20;
@@ -41,6 +42,16 @@ export function readTextFile(path: string, bytesMax = textFileBytesMax): string 
     throw new FileTooLargeError(path, bytesMax);
   } finally {
     closeSync(descriptor);
+  }
+}
+
+/** Like `readTextFile`, but `null` if the file does not exist. */
+export function readTextFileOrNull(path: string): string | null {
+  try {
+    return readTextFile(path);
+  } catch (error) {
+    if (errorCode(error) === "ENOENT") return null;
+    throw error;
   }
 }
 

@@ -59,7 +59,7 @@ export function maySubscribe(principal: Principal, filter: string): boolean {
 }
 
 /** Whether messages on a topic may be retained. */
-export function isRetainable(cluster: string, topic: string): boolean {
+function isRetainable(cluster: string, topic: string): boolean {
   return covers(`adrift/${cluster}/${retainedTopics}`, topic);
 }
 
@@ -69,7 +69,7 @@ export function topicsFor(rule: Rule, cluster: string, self: string): string {
 }
 
 /** Whether a name may be inserted into a rule. A name with `+` or `#` would match other names. */
-export function isPrincipalName(name: string): boolean {
+function isPrincipalName(name: string): boolean {
   return clientNamePattern.test(name);
 }
 

@@ -34,7 +34,7 @@ export type LogCommand =
 export type SessionCommand = Extract<LogCommand, { readonly kind: "command" }>;
 
 /** The maximum length of a client's name, in characters. */
-export const clientNameLengthMax = 128;
+const clientNameLengthMax = 128;
 
 /** Encodes a command for the log. */
 export function encodeCommand(entry: LogCommand): string {

@@ -8,7 +8,7 @@ import { openPayload, validated, wrongSender } from "./payload.ts";
 import { wireVersion } from "./topics.ts";
 
 /** The maximum size of an event payload. */
-export const eventBytesMax: number = 64 * 1024;
+const eventBytesMax: number = 64 * 1024;
 
 /** Encodes a payload. */
 export function encodeEvent({ from, boot, seq, record }: EventEnvelope): string {

@@ -8,7 +8,7 @@ import { namePattern } from "./topics.ts";
 export const valueDepthMax = 100;
 
 /** The maximum length of a list of members. */
-export const membersMax = 256;
+const membersMax = 256;
 
 /** A member's identity: a board's name, optionally with the hexadecimal number of its incarnation. */
 export const memberPattern: RegExp = /^[a-z][a-z0-9-]{0,31}(?:\.[0-9a-f]{1,16})?$/;

@@ -12,7 +12,7 @@ import { wireVersion } from "./topics.ts";
 export const replyBytesMax: number = 1024 * 1024;
 
 /** The maximum number of replies in one payload. */
-export const repliesMax = 16_384;
+const repliesMax = 16_384;
 
 const kinds = ["ok", "refused", "retry", "sessionExpired"] as const;
 

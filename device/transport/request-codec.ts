@@ -22,7 +22,7 @@ export const requestsMax = 1_024;
 export const machineNamePattern: RegExp = /^[A-Za-z][A-Za-z0-9._-]{0,63}$/;
 
 /** The longest time for which a board can be made to blink. */
-export const identifyMsMax = 600_000;
+const identifyMsMax = 600_000;
 
 const types = [
   "register",

@@ -8,7 +8,7 @@ import { openPayload, validated, wrongSender } from "./payload.ts";
 import { wireVersion } from "./topics.ts";
 
 /** The maximum size of a status payload. */
-export const statusBytesMax: number = 32 * 1024;
+const statusBytesMax: number = 32 * 1024;
 
 /** All roles of a board. */
 export const roles: readonly BoardStatus["role"][] = [

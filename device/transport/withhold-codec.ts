@@ -9,10 +9,10 @@ import { openPayload, validated, wrongSender } from "./payload.ts";
 import { wireVersion } from "./topics.ts";
 
 /** The maximum size of such a payload. */
-export const withholdBytesMax: number = 256 * 1024;
+const withholdBytesMax: number = 256 * 1024;
 
 /** The maximum number of pairs, enough for all pairs of a large bench. */
-export const withheldPairsMax = 1_024;
+const withheldPairsMax = 1_024;
 
 /** A request to withhold messages. Without pairs it only requests the current state. */
 export type WithholdRequest = {

@@ -62,7 +62,7 @@ export function measureFailOvers(scenario: FailOverScenario, seeds: number): Dis
 }
 
 /** The time from the leader's loss, or its return, until the leader of a later term commits an entry of that term. */
-export function failOverUs(scenario: FailOverScenario, seed: number, watch: Partial<SimulateOptions> = {}): number {
+function failOverUs(scenario: FailOverScenario, seed: number, watch: Partial<SimulateOptions> = {}): number {
   const disk = scenario.slowDisks ? { ...goodDiskTiming, flushUs: [300_000, 500_000] as const } : goodDiskTiming;
   const workload = { operationsPerSecond: 60 };
   const bench = simulate({ boards: scenario.boards, seed, clients: 3, workload, disk, ...watch });

@@ -3,13 +3,13 @@
  * disk gets no vote: it may have lost votes that it had cast, and must join with a new identity.
  */
 
-import { readdir, readFile, rm } from "node:fs/promises";
+import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
 import { type FoundLog, findLog, isEmptyDataFolder, provision } from "../../../device/board/disk/data-folder.ts";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { Folder } from "../../../device/board/disk/folder.ts";
-import { errorCode } from "../../../device/errors.ts";
+import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
@@ -41,8 +41,7 @@ type ClusterRecord = z.output<typeof record>;
  */
 export async function initCluster(folder: string, bench: Bench): Promise<ClusterMembers> {
   const logs = await logsIn(folder);
-  const known =
-    (await readRecord(folder)) ?? (await (logs.size === 0 ? begin(folder, bench) : adopt(folder, bench, logs)));
+  const known = readRecord(folder) ?? (await (logs.size === 0 ? begin(folder, bench) : adopt(folder, bench, logs)));
   checkMembers(folder, bench, known, logs);
   if (known.state === "founding") await complete(folder, known);
   else requireData(folder, logs);
@@ -139,15 +138,10 @@ async function logsIn(folder: string): Promise<Logs> {
   return logs;
 }
 
-async function readRecord(folder: string): Promise<ClusterRecord | null> {
+function readRecord(folder: string): ClusterRecord | null {
   const path = join(folder, recordName);
-  let text: string;
-  try {
-    text = await readFile(path, "utf8");
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") return null;
-    throw error;
-  }
+  const text = readTextFileOrNull(path);
+  if (text === null) return null;
   const parsed = record.safeParse(parseJson(text));
   if (parsed.success) return parsed.data;
   throw new DataFolderError(

@@ -51,7 +51,6 @@ export async function recordTrial(driver: TrialDriver): Promise<TrialResult> {
   return {
     nodes,
     beganAtUs,
-    endedAtUs: world.nowUs,
     calls,
     unsentRequests,
     events: world.log,

@@ -1,7 +1,7 @@
 /** Formats the results as a table. */
 
 import type { Paint } from "../../report/paint.ts";
-import { grouped } from "../../words.ts";
+import { alignedRows, grouped } from "../../words.ts";
 import type { Layout } from "./choices.ts";
 import { layouts } from "./choices.ts";
 import type { Figure } from "./figure.ts";
@@ -25,14 +25,7 @@ const titles: { readonly [Each in Layout]: string } = {
 function tableOf({ adrift, peer, rows }: SpeedReport, paint: Paint): string {
   const heading = ["", "in flight", adrift, "spread", ...(peer === null ? [] : [peer, "spread", "ratio"])];
   const lines = [heading, ...rows.map((row) => cellsOf(row, peer !== null))];
-  const widths = heading.map((_, column) => Math.max(...lines.map((cells) => cells[column]?.length ?? 0)));
-  const texts = lines.map((cells) =>
-    cells
-      .map((cell, column) => (column === 0 ? cell.padEnd(widths[column] ?? 0) : cell.padStart(widths[column] ?? 0)))
-      .join("  ")
-      .trimEnd(),
-  );
-  const [first = "", ...rest] = texts;
+  const [first = "", ...rest] = alignedRows(lines).map((line) => line.trimEnd());
   return `${[paint("bold", first), ...rest].join("\n")}\n`;
 }
 

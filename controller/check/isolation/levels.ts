@@ -1,7 +1,7 @@
 /** The consistency models of transactions, with the names that Elle gives them. */
 
 /** Adya's isolation levels. Each forbids all that those before it forbid. */
-export const isolations = ["uncommitted", "committed", "snapshot", "serializable"] as const;
+const isolations = ["uncommitted", "committed", "snapshot", "serializable"] as const;
 
 /** The order that transactions must also keep: none, that of each process, or real time. Each includes those before it. */
 export const orders = ["none", "process", "realtime"] as const;

@@ -13,7 +13,8 @@ import {
 import type { Json } from "../../../device/json.ts";
 import type { Node } from "../../../device/node/index.ts";
 import { startProgram } from "../../../device/node/index.ts";
-import { type ClockPromise, checkClocks, runClocks } from "./clock-runs.ts";
+import { runClocks } from "./clock-runs.fixture.ts";
+import { type ClockPromise, checkClocks } from "./clock-runs.ts";
 
 /** The first problem in 20 random runs. */
 function problemOf<Stamp extends Json>(

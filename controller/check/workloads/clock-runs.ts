@@ -1,14 +1,10 @@
-/** Compares the clocks of nodes with the true order of events, in random runs. */
+/** Compares the clocks of nodes with the true order of events. */
 
 import type { Json } from "../../../device/json.ts";
-import type { Program } from "../../../device/node/index.ts";
-import { createRandom } from "../../../device/random.ts";
-import { type CausalEvent, Causality } from "../../../sim/nodes/causality.ts";
-import { hostOf } from "../../../sim/nodes/node-host.ts";
-import { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import type { Message } from "../../../device/node/index.ts";
 
 /** The promises of clocks, from weak to strong. */
-export const clockPromises = {
+const clockPromises = {
   consistent: "if a leads to b, then a's timestamp is smaller",
   exact: "a's timestamp is smaller if and only if a leads to b",
 } as const;
@@ -16,36 +12,17 @@ export const clockPromises = {
 /** The name of a promise. */
 export type ClockPromise = keyof typeof clockPromises;
 
+/** One turn of a node. It leads to the node's next turn, and to the turns that its messages start. */
+export type CausalEvent = {
+  readonly node: string;
+  /** The message that started the turn; `null` for the node's start and its timers. */
+  readonly message: Message | null;
+  /** All events that lead to this one. */
+  readonly past: ReadonlySet<CausalEvent>;
+};
+
 /** An event and the timestamp that its node gave it. */
 export type StampedEvent = { readonly event: CausalEvent; readonly stamp: Json };
-
-/**
- * Runs nodes that stamp events (`event`, `notice`, `read`; see `device/algorithms/clock`). Their wall clocks differ by up
- * to 2 s, and each may jump by up to 90 s.
- */
-export function runClocks(program: Program, seed: number): readonly StampedEvent[] {
-  const ids = ["n1", "n2", "n3"];
-  const random = createRandom(seed);
-  const causality = new Causality();
-  const world = new NodeWorld({
-    ids,
-    seed,
-    start: causality.watch(hostOf(program)),
-    latencyUs: (drawn) => drawn.between(100, 50_000),
-  });
-  for (const id of ids) world.clockOf(id).jumpWall(random.between(-2_000, 2_000) * 1_000);
-  for (let number = 0; number < 20; number += 1) {
-    world.runUntil(world.nowUs + random.between(0, 30_000));
-    if (random.chance(1, 10)) world.clockOf(random.pick(ids)).jumpWall(random.between(-90_000, 90_000) * 1_000);
-    const dest = random.pick(ids);
-    const to = ids.filter((id) => id !== dest && random.chance(1, 2));
-    world.carry({ src: "c1", dest, body: { type: "event", to } });
-  }
-  world.runUntilQuiet();
-  const stamps = new Map(ids.map((id) => [id, [...(world.peek(id, { type: "read" })?.["stamps"] ?? [])]]));
-  const events = causality.events.filter(({ message }) => ["event", "notice"].includes(message?.body.type ?? ""));
-  return events.map((event) => ({ event, stamp: stamps.get(event.node)?.shift() ?? null }));
-}
 
 /** Returns the first contradiction to a promise in one sentence, or `null`. */
 export function checkClocks<Stamp extends Json>(

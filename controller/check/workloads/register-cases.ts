@@ -6,7 +6,7 @@ import { checkHistory } from "../check.ts";
 import type { HistoryEvent } from "../history/history.ts";
 
 /** The promises of registers, from weak to strong. */
-export const registerPromises = {
+const registerPromises = {
   majority: "a read sees every write that had finished before",
   atomic: "all reads and writes happen in one order that every client could have seen",
 } as const;

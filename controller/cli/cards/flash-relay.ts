@@ -95,7 +95,6 @@ async function isConfirmed(shell: Shell, { json }: FlashRelayOptions): Promise<b
   if (json === true) throw new UserError("--json cannot ask for confirmation: add --yes to write, or --dry-run.");
   shell.err.write("Write it? [y/N] ");
   const answer = await readAnswer(shell.input);
-  if (answer === null) throw new UserError("\nNo answer on standard input. In a script, add --yes.");
   return /^y(es)?$/i.test(answer);
 }
 

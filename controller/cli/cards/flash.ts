@@ -102,9 +102,6 @@ async function isConfirmed(shell: Shell, plan: FlashPlan): Promise<boolean> {
   if (files.length > 0) shell.err.write(`${names} will be replaced. `);
   shell.err.write(names === "" ? 'Type "yes" to continue: ' : `Type "${names}" or "yes" to continue: `);
   const answer = await readAnswer(shell.input);
-  if (answer === null) {
-    throw new UserError("\nNo answer on standard input. In a script, add --yes.");
-  }
   return answer === "yes" || (names !== "" && answer === names);
 }
 

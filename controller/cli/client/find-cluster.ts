@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { errorCode } from "../../../device/errors.ts";
+import { isProcessIdInUse } from "../../../device/board/disk/process-identity.ts";
 import { ConnectError, type ConnectedClient, connect, type Keys } from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type RunningCluster, rackBrokers } from "../../cluster/access.ts";
@@ -86,16 +86,6 @@ function keysOf({ keys }: RunningCluster, as: string | undefined): Keys | null {
 
 function runningIn(folder: string): UpFile {
   const running = readUpFile(folder);
-  if (running !== null && isRunning(running.pid)) return running;
+  if (running !== null && isProcessIdInUse(running.pid)) return running;
   throw new UserError(`No cluster runs in this folder. Start one with ${adrift} up, or name brokers with --broker.`);
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    // EPERM: the process exists and belongs to another user.
-    return errorCode(error) === "EPERM";
-  }
 }

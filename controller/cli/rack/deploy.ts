@@ -143,7 +143,6 @@ async function isConfirmed(shell: Shell, { boards }: Rack, { version, sha256 }: 
     `${boards.join(", ")} will change to ${version} (${sha256.slice(0, 12)}), one after the other. Type "yes" to continue: `,
   );
   const answer = await readAnswer(shell.input);
-  if (answer === null) throw new UserError("\nNo answer on standard input. In a script, add --yes.");
   return answer === "yes";
 }
 

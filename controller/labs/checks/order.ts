@@ -4,10 +4,14 @@ import { bestEffort } from "../../../device/algorithms/broadcast/index.ts";
 import { isBefore, type Vector } from "../../../device/algorithms/clock/index.ts";
 import type { Json } from "../../../device/json.ts";
 import type { Body, Handlers, Node } from "../../../device/node/index.ts";
-import type { CausalEvent } from "../../../sim/nodes/causality.ts";
 import type { ClientRequest, SmallCase } from "../../../sim/nodes/surprises.ts";
 import { broadcastCase, broadcastJudge } from "../../check/workloads/broadcast-cases.ts";
-import { type ClockPromise, checkClocks, type StampedEvent } from "../../check/workloads/clock-runs.ts";
+import {
+  type CausalEvent,
+  type ClockPromise,
+  checkClocks,
+  type StampedEvent,
+} from "../../check/workloads/clock-runs.ts";
 import { broadcastNarrator } from "../../report/broadcast-narrator.ts";
 import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";

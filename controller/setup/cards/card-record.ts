@@ -3,10 +3,10 @@
  * A second one must not, because the board has lost the votes and entries that it had acknowledged.
  */
 
-import { chownSync, mkdirSync, readFileSync, statSync } from "node:fs";
+import { chownSync, mkdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as z from "zod/mini";
-import { errorCode } from "../../../device/errors.ts";
+import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { replaceFile } from "../../keys/new-file.ts";
@@ -110,13 +110,8 @@ function leaveToOwner(folder: string, paths: readonly string[]): void {
 }
 
 function readRecord(path: string): CardRecord | null {
-  let text: string;
-  try {
-    text = readFileSync(path, "utf8");
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") return null;
-    throw error;
-  }
+  const text = readTextFileOrNull(path);
+  if (text === null) return null;
   const parsed = record.safeParse(parseJson(text));
   if (parsed.success) return parsed.data;
   throw new UserError(

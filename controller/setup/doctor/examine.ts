@@ -13,16 +13,7 @@ export type Check = {
 };
 
 /** The groups, in the order of the report. */
-export const groupNames = [
-  "this machine",
-  "keys",
-  "brokers",
-  "boards",
-  "cutters",
-  "power",
-  "switches",
-  "cables",
-] as const;
+const groupNames = ["this machine", "keys", "brokers", "boards", "cutters", "power", "switches", "cables"] as const;
 
 /** The name of a group. */
 export type GroupName = (typeof groupNames)[number];

@@ -60,7 +60,7 @@ export function readOverrides(
 }
 
 /** The variable for a broker's URL, such as `ADRIFT_BROKER_LEFT_HAND` for `left-hand`. */
-export function brokerVariable(broker: string): string {
+function brokerVariable(broker: string): string {
   return `${brokerPrefix}${broker.toUpperCase().replaceAll("-", "_")}`;
 }
 

@@ -15,7 +15,7 @@ import { type BoardFile, boardFile } from "./configuration-schema.ts";
 export const defaultConfigurationPath = "/etc/adrift/board.yaml";
 
 /** An invalid configuration. The message has one line for each problem. */
-export class ConfigurationError extends Error {
+class ConfigurationError extends Error {
   override readonly name = "ConfigurationError";
 
   constructor(problems: readonly string[]) {

@@ -72,7 +72,8 @@ async function machineStartNow(): Promise<string | null> {
   }
 }
 
-function isProcessIdInUse(pid: number): boolean {
+/** Whether a process has this id, even one of another user. */
+export function isProcessIdInUse(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch (error) {

@@ -7,7 +7,7 @@ import { type OldWatches, requestType, type WatchKind, watchKinds } from "./requ
 import { type EventType, eventXid, writeAcl } from "./response.ts";
 
 /** The modes of a new node, with the protocol's numbers. */
-export const createMode = {
+const createMode = {
   persistent: 0,
   ephemeral: 1,
   sequential: 2,

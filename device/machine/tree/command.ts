@@ -87,7 +87,7 @@ export type TreeUpkeep = {
 };
 
 /** The longest lock-delay, as in Chubby and Consul. */
-export const lockDelayMsMax = 60_000;
+const lockDelayMsMax = 60_000;
 
 /** Returns what is wrong with a command, or `null`. Paths are checked later, by each operation. */
 export function checkTreeCommand(command: Json): string | null {

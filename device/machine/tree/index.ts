@@ -1,7 +1,7 @@
 /** The machine `tree`: the part that gateways and clients use. */
 
 export { isPermitted, visibleAcl } from "./acl.ts";
-export type { Operation, OperationResult, Step, StepResult, TreeCommand, TreeCommandResult } from "./command.ts";
+export type { Operation, OperationResult, Step, StepResult, TreeCommand } from "./command.ts";
 export { stepsMax } from "./command.ts";
 export { type TreeError, treeError } from "./errors.ts";
 export {

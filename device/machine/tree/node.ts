@@ -59,7 +59,7 @@ export type TreeNode = {
 };
 
 /** The maximum number of changes in one entry of the log. */
-export const changesPerEntryMax = 65_536;
+const changesPerEntryMax = 65_536;
 
 /** The number of a change: the entry's index and the position in that entry. Exact for 137 billion entries. */
 export function zxidOf(index: number, position: number): number {
