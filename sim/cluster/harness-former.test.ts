@@ -1,6 +1,9 @@
 import { describe, expect, test } from "vitest";
+import { treeRules } from "../../device/machine/tree/index.ts";
 import { rules } from "../../device/raft/index.ts";
 import { simulate } from "../harness.ts";
+import { lawful } from "../laws.ts";
+import { coordinationRules } from "../services/coordination/rules.ts";
 
 describe("scenarios with the options of an earlier release", () => {
   test("given tell and overhear, then they are called with events and messages", () => {
@@ -48,6 +51,21 @@ describe("scenarios with the options of an earlier release", () => {
       expect(bench.world.board(board).replica?.raft?.configuration.learners).toHaveLength(promoteLearners ? 0 : 1);
     },
   );
+
+  test("given laws with treeRules, then the boards' trees follow them", () => {
+    let numbered = 0;
+    const nextNumber: typeof treeRules.nextNumber = (...given) => {
+      numbered += 1;
+      return treeRules.nextNumber(...given);
+    };
+    const { machines: _, ...same } = lawful;
+    const laws = { ...same, ...coordinationRules, treeRules: () => ({ ...treeRules, nextNumber }) };
+    const application = { kind: "lock", holdUs: 100_000, sessionUs: 2_000_000, tokens: true } as const;
+    const bench = simulate({ boards: 1, clients: 1, laws, workload: { application } });
+    bench.work();
+    bench.advance("2s");
+    expect(numbered).toBeGreaterThan(0);
+  });
 
   test("given slowDisk with a factor, then flushes take that many times as long", () => {
     const bench = simulate({ boards: 1 });
