@@ -139,15 +139,8 @@ export class BenchFailure extends UserError {
   override readonly kind = "failed";
 }
 
-/** The clients' workload. Plain data. */
-export type ExperimentWorkload<Settings = unknown> = Workload & {
-  /** The `kind` of a service's workload. Missing: single operations with our own client. */
-  readonly kind?: string;
-  /** Whether each client runs beside a board and shares its cables. Otherwise all run on the controller. */
-  readonly besideBoards?: boolean;
-  /** The settings of clients that use the service's port. Missing: they use our own client. */
-  readonly settings?: Settings;
-};
+/** The clients' workload. `Settings` are those of a service's clients. */
+export type ExperimentWorkload<Settings = unknown> = Workload & { readonly settings?: Settings };
 
 /** The part of the cluster's state that resolves fault targets. */
 export type ClusterView = {
@@ -157,8 +150,8 @@ export type ClusterView = {
   readonly leader: string | null;
   /** The voting members. */
   readonly voters: readonly string[];
-  /** The board beside which the client with the lock runs or, while the lock is free, the latest one. Missing: none. */
-  readonly holder?: string;
+  /** The board that has a role in a service, such as `holder`; `null` if none has it. */
+  readonly boardOf?: (role: string) => string | null;
 };
 
 /** A moment on a board's monotonic clock. */

@@ -4,15 +4,15 @@
  */
 
 import { agreementWithinUs, type LivenessFailure, serviceWithinUs } from "../../sim/checks/liveness.ts";
+import type { ServiceClient } from "../../sim/services/client.ts";
 import type { ExperimentBench } from "../bench.ts";
 import { type BoardStatuses, describe, isAgreed } from "../cluster/agreement.ts";
 import { type Time, waitUntil } from "./time.ts";
-import type { RunClient } from "./working-client.ts";
 
 /** The bench and its clients. */
 export type RecoverySettings = {
   readonly bench: ExperimentBench;
-  readonly clients: readonly RunClient[];
+  readonly clients: readonly ServiceClient[];
   readonly time: Time;
   /** Whether the user wants the run to end now. The check then ends without a failure. */
   readonly isInterrupted: () => boolean;
@@ -22,8 +22,9 @@ export type RecoverySettings = {
 export async function checkRecovery(settings: RecoverySettings): Promise<LivenessFailure | null> {
   const { clients, time, isInterrupted } = settings;
   const answered = clients.map((client) => client.answered);
-  for (const client of clients) client.hurry();
-  const waiting = (): readonly RunClient[] => clients.filter((client, place) => client.answered === answered[place]);
+  for (const client of clients) client.hurry?.();
+  const waiting = (): readonly ServiceClient[] =>
+    clients.filter((client, place) => client.answered === answered[place]);
   const isServed = await waitUntil(() => isInterrupted() || waiting().length === 0, serviceWithinUs, time);
   const unserved = waiting().map((client) => client.name);
   for (const client of clients) client.stopWork();

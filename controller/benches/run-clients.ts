@@ -1,37 +1,37 @@
 /** All clients of a run in real time. */
 
-import { holderAmong } from "../../sim/services/coordination/applications/applications.ts";
-import { boardOfClient } from "../../sim/services/coordination/applications/settings.ts";
-import {
-  type BenchClient,
-  BenchFailure,
-  type CallingClient,
-  type ClusterView,
-  type ExperimentBench,
-  type ExperimentWorkload,
-} from "../bench.ts";
+import { randomBytes } from "node:crypto";
+import type { Random } from "../../device/random.ts";
+import { boardOfClient, boardsFrom, type ClientPlace, type ServiceClient } from "../../sim/services/client.ts";
+import type { ApplicationNote } from "../../sim/services/coordination/applications/application.ts";
+import { BenchFailure, type ExperimentBench, type ExperimentWorkload } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
-import { WorkingApplication, type WorkingApplicationSettings } from "./working-application.ts";
-import { type RunClient, WorkingClient } from "./working-client.ts";
+import { serviceOf } from "../services/service.ts";
+import { type AnyService, type ServiceEvent, services } from "../services/services.ts";
+import { SocketClient } from "./socket-client.ts";
+import { type Time, waitUntil } from "./time.ts";
+import { WorkingApplication } from "./working-application.ts";
+import { WorkingClient } from "./working-client.ts";
 
 /** The clients, and what the bench needs to know about them. */
 export type RunClients = {
-  readonly all: readonly RunClient[];
-  /** Adds the holder of the clients' lock, if there is one. */
-  addHolder(view: ClusterView): ClusterView;
+  readonly all: readonly ServiceClient[];
   /** Call before each action on the bench, which may affect the machine of a client. */
-  machineChanged(action: BenchAction): void;
+  machineChanged?(action: BenchAction): void;
   close(): Promise<unknown>;
 };
 
-export const noClients: RunClients = {
-  all: [],
-  addHolder: (view) => view,
-  machineChanged: () => undefined,
-  close: () => Promise.resolve(),
+export const noClients: RunClients = { all: [], close: () => Promise.resolve() };
+
+type Records = {
+  readonly time: Time;
+  readonly random: Random;
+  readonly record: ClientPlace["record"];
+  readonly note: (event: ServiceEvent | ApplicationNote) => void;
 };
 
-type Records = Pick<WorkingApplicationSettings, "time" | "random" | "record" | "note">;
+/** How long clients may take to remove their data from a rack. If they fail it stays, which does no harm. */
+const removalWithinUs = 5_000_000;
 
 /** Connects the clients of a workload. */
 export async function connectClients(
@@ -39,59 +39,78 @@ export async function connectClients(
   workload: ExperimentWorkload,
   records: Records,
 ): Promise<RunClients> {
-  const names = Array.from({ length: workload.clients }, (_, index) => `c${index + 1}`);
-  if (workload.application !== undefined) return connectApplications(names, bench, workload, records);
-  const connected = await allOrNone(names.map((name) => bench.connectClient(name, workload)));
+  const places = Array.from({ length: workload.clients }, (_, index) => {
+    const name = `c${index + 1}`;
+    return { ...records, name, board: boardOfClient(bench.bench, index), random: records.random.fork(name) };
+  });
+  const service = serviceOf(services, workload);
+  if (service !== undefined && workload.settings !== undefined) return connectToPorts(places, bench, workload, service);
+  if (workload.application !== undefined) return connectApplications(places, bench, workload);
+  const connected = await allOrNone(places, ({ name }) => bench.connectClient(name, workload));
   return {
-    ...noClients,
-    all: connected.map((client, index) => {
-      const name = names[index] ?? "";
-      return new WorkingClient({ ...records, name, client, workload, random: records.random.fork(name) });
-    }),
-    close: () => Promise.all(connected.map((client) => client.close())),
+    all: connected.map((place) => new WorkingClient({ ...place, workload })),
+    close: () => Promise.all(connected.map(({ client }) => client.close())),
   };
+}
+
+/** A client's name and records, and the board beside which it may run. */
+type Place = Records & { readonly name: string; readonly board: string };
+
+async function connectToPorts(
+  places: readonly Place[],
+  bench: ExperimentBench,
+  { settings, ...workload }: ExperimentWorkload,
+  service: AnyService,
+): Promise<RunClients> {
+  // A history must begin with absent keys, and a rack keeps its state from run to run.
+  const prefix = bench.kind === "rack" ? `run-${randomBytes(6).toString("hex")}-` : "";
+  const connected = await allOrNone(places, async (place) => {
+    const access = await bench.accessTo(service.protocol, workload.besideBoards === true ? place.board : undefined);
+    const boards = boardsFrom(bench.bench, place.board);
+    return new SocketClient(access, (sockets) =>
+      service.createClient({ ...workload, settings }, { ...place, ...sockets, boards, prefix }),
+    );
+  });
+  const removeAndClose = async ({ client, time }: (typeof connected)[number]): Promise<void> => {
+    if (prefix !== "") {
+      client.removeData();
+      await waitUntil(() => client.isQuiet, removalWithinUs, time);
+    }
+    client.close();
+  };
+  return { all: connected.map(({ client }) => client), close: () => Promise.all(connected.map(removeAndClose)) };
 }
 
 /** Each client runs beside a board. */
 async function connectApplications(
-  names: readonly string[],
-  bench: ExperimentBench,
+  places: readonly Place[],
+  { kind, connectBeside }: ExperimentBench,
   workload: ExperimentWorkload,
-  records: Records,
 ): Promise<RunClients> {
   const { application, operationsPerSecond } = workload;
-  const { connectBeside } = bench;
   if (application === undefined || connectBeside === undefined) {
-    throw new BenchFailure(`On a ${bench.kind} bench, no client can run beside a board.`);
+    throw new BenchFailure(`On a ${kind} bench, no client can run beside a board.`);
   }
-  const boards = names.map((_, index) => boardOfClient(bench.bench, index));
-  const connected = await allOrNone(names.map((name, index) => connectBeside(boards[index] ?? "", name, workload)));
-  const all = connected.map((client, index) => {
-    const [name = "", board = ""] = [names[index], boards[index]];
-    const random = records.random.fork(name);
-    return new WorkingApplication({ ...records, name, board, client, application, operationsPerSecond, random });
-  });
+  const connected = await allOrNone(places, ({ board, name }) => connectBeside(board, name, workload));
+  const all = connected.map((place) => new WorkingApplication({ ...place, application, operationsPerSecond }));
   return {
     all,
-    addHolder(view) {
-      const holder = holderAmong(all.map((client) => client.application));
-      return holder === null ? view : { ...view, holder };
-    },
     machineChanged: (action) => {
       for (const client of all) client.machineChanged(action);
     },
-    close: () => Promise.all(connected.map((client) => client.close())),
+    close: () => Promise.all(connected.map(({ client }) => client.close())),
   };
 }
 
-/** Waits until all clients are connected. Closes them if one cannot connect: they would keep this process alive. */
-async function allOrNone<Client extends CallingClient | BenchClient>(
-  connecting: readonly Promise<Client>[],
-): Promise<readonly Client[]> {
-  const ends = await Promise.allSettled(connecting);
+/** Connects a client at each place. Closes them if one cannot connect: they would keep this process alive. */
+async function allOrNone<Client extends { close(): unknown }>(
+  places: readonly Place[],
+  connect: (place: Place) => Promise<Client>,
+): Promise<readonly (Place & { readonly client: Client })[]> {
+  const ends = await Promise.allSettled(places.map(async (place) => ({ ...place, client: await connect(place) })));
   const connected = ends.flatMap((end) => (end.status === "fulfilled" ? [end.value] : []));
   const failed = ends.find((end) => end.status === "rejected");
   if (failed === undefined) return connected;
-  await Promise.all(connected.map((client) => client.close()));
+  await Promise.all(connected.map(({ client }) => client.close()));
   throw failed.reason;
 }

@@ -13,20 +13,22 @@ import { dateWaits, type ObservedWait, type Return, recordedBackUs } from "../an
 import { flightEvents, mergeEvents } from "../analysis/flight-events.ts";
 import { countElections, isAnnounced, violationIn } from "../analysis/flight-findings.ts";
 import { dateManualStep } from "../analysis/manual-cuts.ts";
-import { BenchFailure, type ExperimentBench, type RealKind } from "../bench.ts";
+import { BenchFailure, type ExperimentBench } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
-import { type BoardStatuses, describe, isAgreed } from "../cluster/agreement.ts";
+import type { BoardStatuses } from "../cluster/agreement.ts";
 import { createFaultInjector, type FaultInjector } from "../experiment/fault-injector.ts";
 import type { Experiment, FaultKind } from "../experiment/model.ts";
 import type { HardwareFailure, LinkEvent, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
 import { planExperiment, type Step } from "../experiment/schedule.ts";
-import { adrift } from "../invocation.ts";
 import { faultActions } from "../planner/fault-actions.ts";
-import { SeenTree } from "../services/coordination/seen-tree.ts";
+import { serviceOf } from "../services/service.ts";
+import { type AnyService, services } from "../services/services.ts";
 import { ActionQueue, subjectOf } from "./action-queue.ts";
 import { allBrokersLost, brokerLostSince, outageEvents } from "./broker-outages.ts";
+import { awaitFirstLeader } from "./first-leader.ts";
 import { HardwareWatch, returnWithinUs } from "./hardware-watch.ts";
 import { checkRecovery } from "./recovery.ts";
+import { Roles } from "./roles.ts";
 import { connectClients, noClients, type RunClients } from "./run-clients.ts";
 import { type Time, waitUntil } from "./time.ts";
 
@@ -95,16 +97,6 @@ export async function runInRealTime(
   }
 }
 
-/** The time limit for the first election. A busy machine may need most of it. */
-const leaderWithinUs = 60_000_000;
-const hints: { readonly [Kind in RealKind]: string } = {
-  local: `Start the same bench with "${adrift} up" and look at its boards with "${adrift} watch"; their logs contain the reason.`,
-  netns: 'Try the same bench with "--bench local". If that works, this machine is too slow for network namespaces.',
-  qemu: "Emulated boards need about one core each: try again with fewer boards, or with nothing else running.",
-  rack: `"${adrift} doctor" looks for the reason, "${adrift} watch --bench FILE" shows the status of each board.`,
-};
-/** The tree's part of `events.jsonl`, in characters: an hour of five busy clients. */
-const treeLengthMax = 5_000_000;
 /** How often waits check for an interruption. */
 const pollEveryUs = 20_000;
 
@@ -112,6 +104,8 @@ class RealTimeRun {
   readonly #experiment: Experiment;
   readonly #bench: ExperimentBench;
   readonly #settings: RealTimeSettings;
+  readonly #service: AnyService | undefined;
+  readonly #roles: Roles;
   readonly #faultInjector: FaultInjector;
   readonly #history: HistoryEvent[] = [];
   readonly #events: RunEvent[] = [];
@@ -135,6 +129,8 @@ class RealTimeRun {
     this.#experiment = experiment;
     this.#bench = bench;
     this.#settings = settings;
+    this.#service = serviceOf(services, experiment.workload);
+    this.#roles = new Roles(this.#service?.targets);
     this.#actions = new ActionQueue((action) => this.#carryOut(action));
     this.#faultInjector = createFaultInjector(
       bench.bench,
@@ -145,9 +141,17 @@ class RealTimeRun {
   }
 
   async carryOut(): Promise<RealOutcome> {
-    const { time } = this.#settings;
-    this.#watchTree();
-    let isRunning = await this.#awaitLeader();
+    const { time, isInterrupted, progress } = this.#settings;
+    const message = this.#service?.watch(
+      () => this.#nowUs,
+      (event) => this.#recordOfService(event),
+    );
+    if (message !== undefined) this.#bench.watch({ message });
+    this.#statusesAtStart = await awaitFirstLeader(this.#bench, time, () => {
+      progress?.({ kind: "starting" });
+      return isInterrupted();
+    });
+    let isRunning = !isInterrupted();
     await this.#connectClients();
     this.#zeroUs = time.nowUs();
     this.#zeroWallUs = time.wallUs();
@@ -166,7 +170,7 @@ class RealTimeRun {
     isRunning = isRunning && this.#failure === null;
     const liveness = isRunning ? await this.#checkRecovery() : null;
     for (const client of this.#clients.all) client.stopWork();
-    return this.#conclude(liveness, !isRunning || this.#settings.isInterrupted());
+    return this.#conclude(liveness, !isRunning || isInterrupted());
   }
 
   close(): Promise<unknown> {
@@ -186,31 +190,6 @@ class RealTimeRun {
     return this.#nowUs - this.#pausedUs;
   }
 
-  async #awaitLeader(): Promise<boolean> {
-    const { time, isInterrupted, progress } = this.#settings;
-    const isLed = async (): Promise<boolean> => {
-      progress?.({ kind: "starting" });
-      if (isInterrupted()) return true;
-      const lost = allBrokersLost(this.#bench, 0, time.nowUs());
-      if (lost !== null) throw new BenchFailure(lost.detail);
-      this.#statusesAtStart = await this.#bench.statuses();
-      return isAgreed(this.#statusesAtStart);
-    };
-    if (await waitUntil(isLed, leaderWithinUs, time)) return !isInterrupted();
-    throw new BenchFailure(
-      `The boards of the ${this.#bench.kind} bench did not elect a leader that all of them follow within ` +
-        `${leaderWithinUs / 1_000_000} s: ${describe(this.#statusesAtStart)}. ${hints[this.#bench.kind]}`,
-    );
-  }
-
-  /** Records the tree if the clients use it. This costs the boards nothing: their messages contain its changes. */
-  #watchTree(): void {
-    if (this.#experiment.workload.application === undefined) return;
-    const emit = (event: RunEvent): void => this.#record(event);
-    const tree = new SeenTree({ nowUs: () => this.#nowUs, emit, lengthMax: treeLengthMax });
-    this.#bench.watch({ message: (message) => tree.add(message) });
-  }
-
   async #connectClients(): Promise<void> {
     const { workload } = this.#experiment;
     const { time, seed } = this.#settings;
@@ -222,7 +201,7 @@ class RealTimeRun {
         this.#history.push(timed);
         this.#journal?.addOperation(timed);
       },
-      note: (event) => this.#record({ ...event, atUs: this.#nowUs }),
+      note: (event) => this.#recordOfService({ ...event, atUs: this.#nowUs }),
     });
   }
 
@@ -246,7 +225,8 @@ class RealTimeRun {
    */
   async #perform(step: Step): Promise<void> {
     const { fault } = step.occurrence;
-    const { actions, ...hit } = this.#faultInjector.perform(step, this.#clients.addHolder(this.#bench.view()));
+    const view = { ...this.#bench.view(), boardOf: this.#roles.boardOf };
+    const { actions, ...hit } = this.#faultInjector.perform(step, view);
     const askedUs = this.#nowUs;
     const byHand = actions.filter((action) => this.#isByHand(action));
     for (const { kind, cable } of byHand) {
@@ -368,9 +348,14 @@ class RealTimeRun {
     this.#journal?.addEvent(event);
   }
 
+  #recordOfService(event: RunEvent): void {
+    this.#roles.add(event);
+    this.#record(event);
+  }
+
   /** Queues an action. Resolves when the bench has carried it out, or failed. */
   #queue(action: BenchAction): Promise<void> {
-    this.#clients.machineChanged(action);
+    this.#clients.machineChanged?.(action);
     return this.#actions.add(action);
   }
 

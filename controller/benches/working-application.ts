@@ -2,13 +2,13 @@
 
 import type { Random } from "../../device/random.ts";
 import type { NodeName } from "../../hardware/bench.ts";
+import type { ServiceClient } from "../../sim/services/client.ts";
 import { Application, type ApplicationNote } from "../../sim/services/coordination/applications/application.ts";
 import type { RecordEvent } from "../../sim/services/coordination/applications/operation-recorder.ts";
 import type { ApplicationSettings } from "../../sim/services/coordination/applications/settings.ts";
 import type { CallingClient } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { Time } from "./time.ts";
-import type { RunClient } from "./working-client.ts";
 
 /** The settings of a client. */
 export type WorkingApplicationSettings = {
@@ -27,7 +27,7 @@ export type WorkingApplicationSettings = {
  * Runs the same code as a simulated client. It is not a process of its own: while its board is paused, it neither sends nor
  * receives anything.
  */
-export class WorkingApplication implements RunClient {
+export class WorkingApplication implements ServiceClient {
   readonly name: string;
   readonly application: Application;
 

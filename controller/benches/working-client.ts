@@ -5,22 +5,9 @@ import type { KeyValueOperation } from "../../device/client/key-value-call.ts";
 import type { Random } from "../../device/random.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import { OperationSource } from "../../sim/cluster/workload.ts";
+import type { ServiceClient } from "../../sim/services/client.ts";
 import type { BenchClient, ExperimentWorkload } from "../bench.ts";
 import type { Time } from "./time.ts";
-
-/** A client as a run needs it. */
-export type RunClient = {
-  readonly name: string;
-  /** How often it has reached its aim, such as an answer. */
-  readonly answered: number;
-  /** Whether no operation is open. */
-  readonly isQuiet: boolean;
-  startWork(): void;
-  /** Starts no further operation. An open one continues. */
-  stopWork(): void;
-  /** Lets the other clients have their turn soon. */
-  hurry(): void;
-};
 
 /** The settings of a client. */
 export type WorkingClientSettings = {
@@ -34,7 +21,7 @@ export type WorkingClientSettings = {
 };
 
 /** One client. After an operation with an unknown outcome it continues as a new process in the history. */
-export class WorkingClient implements RunClient {
+export class WorkingClient implements ServiceClient {
   readonly name: string;
   readonly #settings: WorkingClientSettings;
   readonly #operations: OperationSource;
@@ -68,10 +55,6 @@ export class WorkingClient implements RunClient {
   /** Starts no further operation. An open one continues. */
   stopWork(): void {
     this.#isWorking = false;
-  }
-
-  hurry(): void {
-    // Clients with single operations do not wait for each other.
   }
 
   async #work(): Promise<void> {

@@ -73,6 +73,10 @@ const damages: Readonly<Record<string, Damage>> = {
     experiment: "figure-8",
     observed: "Boards hold different texts: the answer changes with the leader.",
   },
+  "syncs-without-asking": {
+    experiment: "zookeeper-follower-cut",
+    observed: "A read after `sync` returns a value that was overwritten before it began.",
+  },
 };
 
 /** The damage of a mutant; `null` if no ready experiment shows any. */

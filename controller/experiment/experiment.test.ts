@@ -143,8 +143,8 @@ describe("the ready experiments", () => {
       path: new URL(folder + file, import.meta.url),
     }));
 
-  it("include seventeen for every bench", () => {
-    expect(filesIn("ready/")).toHaveLength(17);
+  it("include eighteen for every bench", () => {
+    expect(filesIn("ready/")).toHaveLength(18);
   });
 
   it.each([...filesIn("ready/"), ...filesIn("simulated/")])(
@@ -189,7 +189,7 @@ expect:
     ).toMatchInlineSnapshot(`
       "mine.yaml:2:7: \`name\` is \`Mine!\`, but must be a name (lower-case letters, digits and hyphens, starting with a letter, at most 96 characters).
       mine.yaml:3:11: \`duration\` is \`30\`, but must be a duration, such as 300ms, 5s or 2m.
-      mine.yaml:4:13: \`workload.client\` is not a setting; use one of kind, hold, session, tokens, clients, operationsPerSecond, keys, mix, readMode, timeout, retryAfter. Did you mean "clients"?
+      mine.yaml:4:13: \`workload.client\` is not a setting; use one of kind, hold, session, tokens, besideBoards, clients, operationsPerSecond, keys, mix, readMode, timeout, retryAfter. Did you mean "clients"?
       mine.yaml:4:34: \`workload.readMode\` is \`leese\`, but must be one of linearizable, lease, stale. Did you mean "lease"?
       mine.yaml:4:48: \`workload.mix.reads\` is not a setting; use one of read, write, cas, append, add, delete. Did you mean "read"?
       mine.yaml:6:14: \`faults[0].fault\` is \`cutt\`, but must be one of cut, flap, one-way, split, isolate, switch-off, broker-down, noise, power-cut, crash, pause, disk-stall, disk-slow, disk-full, bit-rot, lost-flush, wipe, replace, clock-drift, clock-jump, lie, transfer-leadership, add-member, remove-member, demote-member. Did you mean "cut"?

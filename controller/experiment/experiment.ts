@@ -4,10 +4,11 @@ import { nameOfFile } from "../../device/spelling/words.ts";
 import { type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
 import { adrift } from "../invocation.ts";
-import { type Expectation, parsePromise } from "./file/expectations.ts";
+import type { Expectation } from "./file/expectations.ts";
 import { percentToPpm, resolveFaults } from "./file/faults.ts";
+import { parsePromise } from "./file/promises.ts";
 import { type ExperimentFile, experimentFile } from "./file/schema.ts";
-import { hasLock, resolveWorkload } from "./file/workload.ts";
+import { kindOf, resolveWorkload } from "./file/workload.ts";
 import type { Experiment, RaftSettings } from "./model.ts";
 import { countSteps } from "./schedule.ts";
 
@@ -43,7 +44,7 @@ export function parseExperiment(text: string, fileName: string): Experiment {
     workload: resolveWorkload(file, problems),
     raft: resolveRaft(file, problems),
     faults: resolveFaults(file, durationUs, problems),
-    expect: (file.expect ?? defaultPromises(file)).map(resolveExpectation),
+    expect: (file.expect ?? kindOf(file.workload).expect).map(resolveExpectation),
   };
   checkSize(experiment, problems);
   problems.throwIfAny();
@@ -77,11 +78,6 @@ function resolveRaft(file: ExperimentFile, problems: Problems): RaftSettings {
     trailingEntries: written.trailingEntries ?? null,
     ...(written.entriesInFlightMax === undefined ? {} : { entriesInFlightMax: written.entriesInFlightMax }),
   };
-}
-
-/** All promises of safety that apply to the workload. */
-function defaultPromises(file: ExperimentFile): readonly string[] {
-  return ["linearizable", "exactly-once", ...(hasLock(file) ? ["one-holder", "no-late-writes"] : [])];
 }
 
 function resolveExpectation(written: string | { readonly fails: string }): Expectation {

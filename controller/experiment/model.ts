@@ -2,6 +2,7 @@
 
 import type { ExperimentWorkload } from "../bench.ts";
 import type { BrokerLoss, Manner, NoiseSettings } from "../bench-action.ts";
+import type { RoleName } from "../services/services.ts";
 import type { Expectation } from "./file/expectations.ts";
 
 /** A workload, faults and expectations. It runs unchanged on every kind of bench. */
@@ -102,8 +103,8 @@ type TargetChoice =
   | { readonly kind: "all" }
   /** The boards of the bench in turn, one for each occurrence. */
   | { readonly kind: "next" }
-  /** The board beside which the client with the lock runs. */
-  | { readonly kind: "holder" }
+  /** The board with a role in a service. */
+  | { readonly kind: RoleName }
   /** Names of boards, brokers, switches or cables, depending on the fault. */
   | { readonly kind: "named"; readonly names: readonly string[] };
 

@@ -4,6 +4,7 @@ import { YamlDocument } from "../../device/spelling/yaml-document.ts";
 import { type Path, type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
 import { defaultWorkload } from "../../sim/cluster/workload.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
+import { isRoleName } from "../services/services.ts";
 import { type WorkloadName, workloadNames } from "../workload/names.ts";
 import { checkSize, nameFromFile, resolveDuration } from "./experiment.ts";
 import { resolveFaults } from "./file/faults.ts";
@@ -78,7 +79,9 @@ function resolveKind(written: string | undefined, problems: Problems): WorkloadN
 }
 
 function refuseSettings(file: ExperimentFile, problems: Problems): void {
-  if (file.raft !== undefined) problems.add(["raft"], '"raft" does not apply: your program runs instead of Raft.');
+  for (const key of ["raft", "protocols"] as const) {
+    if (file[key] !== undefined) problems.add([key], `"${key}" does not apply: your program runs instead of Raft.`);
+  }
   if (file.expect !== undefined) {
     problems.add(["expect"], '"expect" does not apply to your own nodes: the workload determines what must hold.');
   }
@@ -120,5 +123,5 @@ function refuseFault({ fault }: ScheduledFault, path: Path, problems: Problems):
 }
 
 function isRole({ kind }: Target): boolean {
-  return kind === "leader" || kind === "follower" || kind === "holder";
+  return kind === "leader" || kind === "follower" || isRoleName(kind);
 }

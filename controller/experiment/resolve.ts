@@ -22,8 +22,6 @@ export function resolveBoards(target: Target, { bench, view, random, times }: Su
   switch (target.kind) {
     case "leader":
       return view.leader === null ? [] : inOrder([view.leader]);
-    case "holder":
-      return inOrder([view.holder ?? ""]);
     case "follower": {
       const followers = inOrder(followersIn(view));
       return followers.length === 0 ? [] : [random.pick(followers)];
@@ -39,7 +37,7 @@ export function resolveBoards(target: Target, { bench, view, random, times }: Su
     case "named":
       return inOrder(target.names);
     default:
-      return target satisfies never;
+      return inOrder([view.boardOf?.(target.kind) ?? ""]);
   }
 }
 

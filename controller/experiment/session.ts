@@ -281,7 +281,8 @@ export class Session {
   #perform(step: Step): void {
     const { world } = this;
     const { fault } = step.occurrence;
-    const { actions, ...hit } = this.#injector.perform(step, viewOf(world));
+    const view = { ...viewOf(world), boardOf: (role: string) => world.services.boardOf(role) };
+    const { actions, ...hit } = this.#injector.perform(step, view);
     const hits = hit.targets.length > 0 || fault.kind === "noise";
     const onEffect = (commanded: Pick<StepEvent, "commandedUs">): void => {
       if (step.kind === "begin" && hits) this.#faults[fault.kind] = (this.#faults[fault.kind] ?? 0) + 1;

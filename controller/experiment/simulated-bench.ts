@@ -16,12 +16,10 @@ export function viewOf(world: World): ClusterView {
   const leader = world.leader;
   const configuration = leader?.replica?.raft?.configuration;
   const voters = configuration?.voters.map(boardOf) ?? world.boards.map((board) => board.name);
-  const holder = world.services.boardOf("holder");
   return {
     boards: world.boards.filter((board) => board.state === "running").map((board) => board.name),
     leader: leader?.name ?? null,
     voters,
-    ...(holder === null ? {} : { holder }),
   };
 }
 

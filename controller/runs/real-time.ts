@@ -207,6 +207,7 @@ export async function startBench(
     bench,
     folder: dirname(resolve(shell.folder, benchFile.name)),
     raft: experiment.raft,
+    protocols: experiment.workload.protocols ?? {},
     person,
     run: randomBytes(6).toString("hex"),
     log: (sentence) => shell.err.write(`${sentence}\n`),

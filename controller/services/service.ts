@@ -1,10 +1,11 @@
 /** What the controller needs of a service: its words in experiments, its clients and its analysis. `services.ts` lists them. */
 
 import type { ZodType } from "zod";
+import type { ProtocolName } from "../../device/gateway/protocols.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
 import type { NodeName } from "../../hardware/model.ts";
 import type { Problems } from "../../hardware/yaml-file.ts";
-import type { ClientPlace, ServiceClient } from "../../sim/services/client.ts";
+import type { ClientPlace, PortWorkload, ServiceClient } from "../../sim/services/client.ts";
 import type { ExperimentWorkload } from "../bench.ts";
 import type { Analyst, AnyEvent } from "./findings.ts";
 
@@ -17,10 +18,8 @@ export type Service<Written = object, Settings = unknown, Event extends AnyEvent
   Event
 > & {
   readonly name: string;
-  /** The name of its port in `board.yaml`. An experiment has the port's settings under the same key. */
-  readonly protocol: string;
-  /** The schema of those settings. */
-  portKeys(fields: Fields): Readonly<Record<string, ZodType>>;
+  /** The protocol of its port. An experiment has the port's settings under `protocols`, as a bench does. */
+  readonly protocol: ProtocolName;
   /** The schema of its own keys under `workload`. No two services may have the same key. */
   workloadKeys(fields: Fields): { readonly [Key in keyof Written]-?: ZodType<Written[Key]> };
   /** Its workloads, by `kind`. */
@@ -51,16 +50,19 @@ export type WorkloadKind<Written = object, Settings = unknown> = {
   readonly expect: readonly string[];
   /** The service's targets that exist with this workload. */
   readonly targets: readonly string[];
-  /** Completes `common`, which has the values of the common keys. Adds what does not fit together to `problems`. */
+  /**
+   * Completes `common`, which has the values of the common keys. With `settings`, the clients use the service's port.
+   * Adds what does not fit together to `problems`.
+   */
   resolve(written: Written, common: ExperimentWorkload, problems: Problems): ExperimentWorkload<Settings>;
   /** The service's own keys, as `resolve` reads them. */
   format(workload: ExperimentWorkload<Settings>): Written;
 };
 
-/** A workload whose clients use a service's port. */
-export type PortWorkload<Settings = unknown> = ExperimentWorkload & { readonly settings: Settings };
-
-/** A board with a role in a service. The board of the sighting with the highest rank has the role. */
+/**
+ * A role that one board has in a service. On real benches, it is the board of the sighting with the highest rank. In the
+ * simulator, `ServicePart.boardOf` finds it.
+ */
 export type Role<Event = AnyEvent> = {
   /** Completes "The target needs ...". */
   readonly needs: string;

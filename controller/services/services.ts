@@ -1,12 +1,15 @@
 /** The services. Adding one to this list adds its workloads, promises and targets to experiments. */
 
 import { coordination } from "./coordination/service.ts";
-import type { Service } from "./service.ts";
+import type { Role, Service, WorkloadKind } from "./service.ts";
 
 const listed = [coordination] as const;
 
+/** Any service of the list. */
+export type AnyService = Service<object, unknown, ServiceEvent>;
+
 /** All services. */
-export const services: readonly Service[] = listed;
+export const services: readonly AnyService[] = listed;
 
 type Listed = (typeof listed)[number];
 type KeyOfEach<Each> = Each extends unknown ? keyof Each : never;
@@ -20,10 +23,18 @@ export type ServicePromise = Listed["promises"][number];
 /** The word of a service's target. */
 export type RoleName = KeyOfEach<Listed["targets"]>;
 
+/** The workloads of all services, by `kind`. */
+export const workloadKinds: ReadonlyMap<string, WorkloadKind> = new Map(
+  services.flatMap(({ workloads }) => Object.entries(workloads)),
+);
+
 /** The words of all services' promises. */
 export const servicePromises: readonly ServicePromise[] = listed.flatMap(({ promises }) => promises);
 
+/** The targets of all services, by their word. */
+export const roles: Readonly<Record<RoleName, Role>> = Object.assign({}, ...listed.map(({ targets }) => targets));
+
 /** Whether a service has this target. */
 export function isRoleName(word: string): word is RoleName {
-  return services.some(({ targets }) => Object.hasOwn(targets, word));
+  return Object.hasOwn(roles, word);
 }

@@ -1,6 +1,7 @@
 /** The workload of simulated clients: operations, keys and rate. */
 
 import type { KeyValueOperation } from "../../device/client/key-value-call.ts";
+import type { ProtocolSettings } from "../../device/gateway/gateway.ts";
 import type { Random } from "../../device/random.ts";
 import type { ReadMode } from "../../device/transport/protocol.ts";
 import type { ApplicationSettings } from "../services/coordination/applications/settings.ts";
@@ -21,6 +22,14 @@ export type Workload = {
   readonly timeoutUs: number;
   /** The time before a client first repeats an unanswered request, in microseconds. */
   readonly retryAfterUs: number;
+  /** The `kind` of a service's workload. Missing: single operations with our own client. */
+  readonly kind?: string;
+  /** Whether each client runs beside a board and shares its cables. Otherwise all run on the controller. */
+  readonly besideBoards?: boolean;
+  /** The settings of clients that use the service's port. Missing: they use our own client. */
+  readonly settings?: unknown;
+  /** The ports that the clients use, by protocol, each with settings that replace those of the bench. */
+  readonly protocols?: Readonly<Record<string, ProtocolSettings>>;
   /** What the clients do together, instead of the operations of the mix. Missing: nothing. */
   readonly application?: ApplicationSettings;
 };

@@ -1,10 +1,14 @@
 /** A client of a service's port. It is pure, so the same code runs on simulated streams and on real sockets. */
 
 import type { Random } from "../../device/random.ts";
-import type { NodeName } from "../../hardware/model.ts";
+import type { Bench, NodeName } from "../../hardware/model.ts";
 import type { HistoryEvent } from "../cluster/history.ts";
+import type { Workload } from "../cluster/workload.ts";
 import type { EventQueue } from "../kernel/queue.ts";
 import type { ClientEnd } from "../network/streams.ts";
+
+/** A workload whose clients use a service's port. */
+export type PortWorkload<Settings = unknown> = Workload & { readonly settings: Settings };
 
 /** A client of a workload, as a run controls it. */
 export type ServiceClient = {
@@ -36,8 +40,8 @@ export type ClientPlace<Event = never> = {
   open(board: NodeName, end: ClientEnd): ClientConnection;
   /** Adds to `history.jsonl`, with the present time. */
   record(event: Omit<HistoryEvent, "atUs">): void;
-  /** Adds to `events.jsonl`, with the present time. */
-  note(event: Untimed<Event>): void;
+  /** Adds to `events.jsonl`. Its `atUs` must be `queue.nowUs`, which a real bench converts to the time of the run. */
+  note(event: Event): void;
 };
 
 /** The client's side of a connection. */
@@ -47,5 +51,14 @@ export type ClientConnection = {
   end(): void;
 };
 
-/** An event without its time. */
-export type Untimed<Event> = Event extends unknown ? Omit<Event, "atUs"> : never;
+/** The board that a client tries first, and beside which it runs if the workload has `besideBoards`. */
+export function boardOfClient({ boards }: Bench, index: number): NodeName {
+  return boards[index % boards.length]?.name ?? "";
+}
+
+/** The names of all boards, in a circle that begins with `first`. */
+export function boardsFrom({ boards }: Bench, first: NodeName): readonly NodeName[] {
+  const names = boards.map(({ name }) => name);
+  const place = names.indexOf(first);
+  return [...names.slice(place), ...names.slice(0, place)];
+}

@@ -9,6 +9,7 @@ import type { Fault } from "../../experiment/model.ts";
 import { painter } from "../../report/paint.ts";
 import { wrapped } from "../../report/text.ts";
 import type { Prepared } from "../../runs/prepare.ts";
+import { isRoleName, roles } from "../../services/services.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
 import { capitalized, listed, seconds } from "../../words.ts";
 import { impossibleLines, stepLines, type TextOptions } from "./plan-text.ts";
@@ -112,7 +113,7 @@ function conditionOf(fault: Fault, boards: readonly string[]): string {
   if (!("target" in fault)) return names;
   if (fault.target.kind === "leader") return `if ${names} leads`;
   if (fault.target.kind === "follower") return `if ${names} is the selected follower`;
-  if (fault.target.kind === "holder") return `if the client beside ${names} has the lock`;
+  if (isRoleName(fault.target.kind)) return roles[fault.target.kind].condition(names);
   if (fault.target.kind === "next") return `when it is the turn of ${names}`;
   return fault.target.kind === "all"
     ? capitalized(names)

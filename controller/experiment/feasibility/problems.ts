@@ -33,10 +33,10 @@ export function problems(
 
 /** Why this kind of bench does not support the workload; `null` if it does. */
 export function workloadProblem({ workload }: Experiment, kind: BenchKind): string | null {
-  if (workload.application === undefined || (kind !== "rack" && kind !== "qemu")) return null;
+  if (workload.besideBoards !== true || (kind !== "rack" && kind !== "qemu")) return null;
   return (
-    `A ${kind === "rack" ? kind : "qemu bench"} does not support the workload "${workload.application.kind}", whose clients run beside the boards: use a simulated, ` +
-    "local or netns bench."
+    `A ${kind === "rack" ? kind : "qemu bench"} does not support the workload "${workload.kind}", whose clients run beside the boards: use a simulated, ` +
+    `local or netns bench${workload.settings === undefined ? "" : ', or write "besideBoards: false"'}.`
   );
 }
 

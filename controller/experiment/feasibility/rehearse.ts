@@ -89,11 +89,6 @@ function meaningsOf(fault: CuttingFault, bench: Bench): readonly (readonly strin
   if (fault.kind === "split" || fault.target.kind === "named") return [null];
   const boards = bench.boards.map(({ name }) => name);
   switch (fault.target.kind) {
-    case "leader":
-    case "follower":
-    case "next":
-    case "holder":
-      return boards.map((board) => [board]);
     case "minority":
       return subsetsOf(boards, Math.ceil(boards.length / 2) - 1);
     case "majority":
@@ -101,7 +96,7 @@ function meaningsOf(fault: CuttingFault, bench: Bench): readonly (readonly strin
     case "all":
       return [boards];
     default:
-      return fault.target satisfies never;
+      return boards.map((board) => [board]);
   }
 }
 

@@ -2,10 +2,11 @@
 
 import type { Path, Problems } from "../../../hardware/yaml-file.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
+import { isRoleName, roles, workloadKinds } from "../../services/services.ts";
 import type { Fault, Schedule, ScheduledFault, Target } from "../model.ts";
 import type { ExperimentFile, FaultEntry } from "./schema.ts";
 import { formatTarget, parseGroups, parseTarget, targetWords } from "./target.ts";
-import { hasLock } from "./workload.ts";
+import { kindOf } from "./workload.ts";
 
 /** Cutters, and the keep-alive of connections, are not fast enough for shorter periods. */
 const flapPeriodUsMin = 20_000;
@@ -31,14 +32,16 @@ export function resolveFaults(file: ExperimentFile, durationUs: number, problems
         'Raft does not tolerate liars. This fault is for your own nodes: add "program:" with the command that starts one.';
       problems.add(path, message);
     }
-    if ("target" in fault && fault.target.kind === "holder" && file.program === undefined && !hasLock(file)) {
-      problems.add(
-        [...path, "target"],
-        'The target "holder" needs clients with a lock: use the workload "lock" or "election".',
-      );
-    }
+    if ("target" in fault && file.program === undefined) checkRole(fault.target, file, [...path, "target"], problems);
     return { fault, schedule, lastsUs, line: problems.lineOf(path) };
   });
+}
+
+/** A service's target exists only with some workloads. */
+function checkRole({ kind: word }: Target, file: ExperimentFile, place: Path, problems: Problems): void {
+  if (!isRoleName(word) || kindOf(file.workload).targets.includes(word)) return;
+  const kinds = [...workloadKinds].flatMap(([kind, { targets }]) => (targets.includes(word) ? [`"${kind}"`] : []));
+  problems.add(place, `The target "${word}" needs ${roles[word].needs}: use the workload ${kinds.join(" or ")}.`);
 }
 
 /** Only names may be in a list: `[leader, pi-1]` would be ambiguous when pi-1 leads. */

@@ -25,6 +25,7 @@ export function formatExperiment(experiment: Experiment): string {
       ...(trailingEntries === null ? {} : { trailingEntries }),
       ...(entriesInFlightMax === undefined ? {} : { entriesInFlightMax }),
     },
+    protocols: workload.protocols,
     faults: faults.map(faultEntry),
     expect: expect.map(({ promise, outcome }) =>
       outcome === "broken" ? { fails: formatPromise(promise) } : formatPromise(promise),

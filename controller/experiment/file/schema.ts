@@ -4,12 +4,14 @@
  */
 
 import * as z from "zod";
+import { protocolsEntry } from "../../../hardware/protocols.ts";
 import { jsonSchemaText } from "../../../hardware/yaml-file.ts";
 import { isDuration, parseDurationUs } from "../../../sim/kernel/duration.ts";
-import { applicationKinds } from "../../../sim/services/coordination/applications/settings.ts";
 import { manners } from "../../bench-action.ts";
+import type { Fields } from "../../services/service.ts";
+import { services, workloadKinds } from "../../services/services.ts";
 import { workloadNames } from "../../workload/names.ts";
-import { isPromise, promisePattern } from "./expectations.ts";
+import { isPromise, promisePattern, safetyWords } from "./promises.ts";
 import { targetWords } from "./target.ts";
 
 const aName = "a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters)";
@@ -44,32 +46,38 @@ function wholeNumber(min: number, max: number) {
 
 const weight = wholeNumber(0, 1000).optional();
 
-const kinds = [...new Set([...applicationKinds, ...workloadNames])];
+const flag = z.boolean({ error: "true or false" });
+
+const fields: Fields = {
+  duration,
+  flag,
+  wholeNumber,
+  oneOf: (words) => z.enum(words, { error: `one of ${words.join(", ")}` }),
+};
+
+/** Only its service reads such a key, so the type of the file does not have it. */
+const serviceKeys: object = Object.fromEntries(services.flatMap((each) => Object.entries(each.workloadKeys(fields))));
+const summaries = [...workloadKinds].map(([kind, { summary }]) => `${kind}: ${summary}`);
 
 const workload = z.strictObject({
-  kind: z
-    .enum(kinds, { error: `one of ${kinds.join(", ")}` })
+  kind: fields
+    .oneOf([...new Set([...workloadKinds.keys(), ...workloadNames])])
     .optional()
     .describe(
-      "What the clients do together: take turns with a lock, elect a leader, or pass items through a queue. Each runs " +
-        "beside a board. Without it, they send single operations. With `program`: one of the workloads of `adrift test`, " +
-        "lin-kv by default",
+      `What the clients do. ${summaries.join("; ")}. Without it, they send single operations with Adrift's client. ` +
+        "With `program`: one of the workloads of `adrift test`, lin-kv by default",
     ),
-  hold: duration.optional().describe("With lock: how long a client keeps it, at least 100ms. 2s by default"),
-  session: duration
+  ...serviceKeys,
+  besideBoards: flag
     .optional()
-    .describe("After which time the next client gets the lock of a silent one, 1s to 1m. 3s by default"),
-  tokens: z
-    .boolean({ error: "true or false" })
-    .optional()
-    .describe("Whether boards refuse the writes of a client that has lost its lock. true by default"),
+    .describe("For clients of a port: whether each runs beside a board and shares its cables. false by default"),
   clients: wholeNumber(1, 100)
     .optional()
     .describe("The number of clients; each has one operation open at a time. 5 by default"),
   operationsPerSecond: number(0.1, 10_000)
     .optional()
     .describe(
-      "Operations per second of all clients together, while they get answers. 20 by default; with `kind`, of each " +
+      "Operations per second of all clients together, while they get answers. 20 by default; with a lock or a queue, of each " +
         "client while it works, and 4 by default",
     ),
   keys: wholeNumber(1, 1000)
@@ -92,10 +100,7 @@ const workload = z.strictObject({
 });
 
 const raft = z.strictObject({
-  leaseReads: z
-    .boolean({ error: "true or false" })
-    .optional()
-    .describe("Let the leader answer lease reads by its own clock"),
+  leaseReads: flag.optional().describe("Let the leader answer lease reads by its own clock"),
   clockDriftPercentMax: number(0, 99).optional().describe("With lease reads: the largest clock drift to allow for"),
   snapshotAfterEntries: wholeNumber(1, 1_000_000)
     .optional()
@@ -242,8 +247,7 @@ const fault = z.discriminatedUnion("fault", [
   z.strictObject({ fault: z.literal("demote-member"), ...moments, target }).describe("Turns voters into learners"),
 ]);
 
-const aPromise =
-  "linearizable, exactly-once, one-holder, no-late-writes, or as in: available within 2s of heal, leader within 1s of fault";
+const aPromise = `${safetyWords.join(", ")}, or as in: available within 2s of heal, leader within 1s of fault`;
 const promise = z
   .string({ error: aPromise })
   .refine(isPromise, { error: aPromise })
@@ -269,6 +273,7 @@ export const experimentFile = z
     seed: wholeNumber(0, 4_294_967_295).optional().describe("The seed of simulated runs; random by default"),
     workload: workload.optional(),
     raft: raft.optional(),
+    protocols: protocolsEntry.optional().describe("Settings of the port that the clients use, instead of the bench's"),
     faults: z.array(fault).max(1000).optional().describe("The faults and their times"),
     expect: z
       .array(

@@ -2,6 +2,7 @@
 
 import { plainWord } from "../../../device/spelling/words.ts";
 import type { Bench } from "../../../hardware/model.ts";
+import { isRoleName, roles } from "../../services/services.ts";
 import type { Experiment, ScheduledFault, Target } from "../model.ts";
 
 const wordKinds = {
@@ -11,19 +12,19 @@ const wordKinds = {
   majority: "majority",
   all: "all",
   "the next board": "next",
-  holder: "holder",
 } as const satisfies Record<string, Target["kind"]>;
 
 /** The words for boards that are determined only when the fault begins. */
-export const targetWords: readonly string[] = Object.keys(wordKinds);
+export const targetWords: readonly string[] = [...Object.keys(wordKinds), ...Object.keys(roles)];
 
 /** Parses a target. `problems` checks its names. */
 export function parseTarget(written: string | readonly string[]): Target {
   if (typeof written !== "string") return { kind: "named", names: written };
   const typed = plainWord(written);
   const word = targetWords.find((each) => withoutArticle(each) === withoutArticle(typed));
-  if (word === undefined || !isTargetWord(word)) return { kind: "named", names: typed.split(/ ?, ?/) };
-  return word === written.trim() ? { kind: wordKinds[word] } : { kind: wordKinds[word], unlessNamed: typed };
+  const kind = word === undefined ? undefined : kindOfWord(word);
+  if (kind === undefined) return { kind: "named", names: typed.split(/ ?, ?/) };
+  return word === written.trim() ? { kind } : { kind, unlessNamed: typed };
 }
 
 function withoutArticle(word: string): string {
@@ -43,14 +44,14 @@ export function preferNames(experiment: Experiment, { boards, cables }: Bench): 
   return { ...experiment, faults };
 }
 
-function isTargetWord(word: string): word is keyof typeof wordKinds {
-  return targetWords.includes(word);
+function kindOfWord(word: string): Exclude<Target["kind"], "named"> | undefined {
+  return isRoleName(word) ? word : Object.entries(wordKinds).find(([each]) => each === word)?.[1];
 }
 
 /** Formats a target for a file. */
 export function formatTarget(target: Target): string {
   if (target.kind === "named") return target.names.join(", ");
-  return targetWords.find((word) => isTargetWord(word) && wordKinds[word] === target.kind) ?? target.kind;
+  return targetWords.find((word) => kindOfWord(word) === target.kind) ?? target.kind;
 }
 
 /**

@@ -13,7 +13,6 @@ import type { BenchAction } from "../../bench-action.ts";
 import type { Time } from "../../benches/time.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { RealRun, RunEvent } from "../../experiment/run-result.ts";
-import type { AnyEvent } from "../../services/findings.ts";
 import { serviceOf } from "../../services/service.ts";
 import { services } from "../../services/services.ts";
 import { FilmBuilder } from "../film/builder.ts";
@@ -72,7 +71,7 @@ export class LiveRecorder {
     this.#builder = new FilmBuilder(experiment, bench.bench, services);
     this.#boards = new BoardFollower((event) => this.#builder.addEvent(event));
     this.#logs = new SeenLogs(this.#builder);
-    const emit = (event: AnyEvent): void => this.#builder.addEvent(event as RunEvent);
+    const emit = (event: RunEvent): void => this.#builder.addEvent(event);
     this.#watchers = services
       .filter((service) => service !== serviceOf(services, experiment.workload))
       // The film is limited by time.

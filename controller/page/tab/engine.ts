@@ -112,9 +112,7 @@ function scriptOf({ bench, experiment, mutant, conditions }: RunDescription): Wo
   const hasRealCutters = bench.cutters.some(({ driver }) => driver !== "virtual");
   const { workload, expect } = experiment;
   const needsService =
-    workload.kind !== undefined ||
-    workload.application !== undefined ||
-    expect.some(({ promise }) => !commonPromises.includes(promise.kind));
+    workload.kind !== undefined || expect.some(({ promise }) => !commonPromises.includes(promise.kind));
   const isUsual =
     mutant === null && conditions === undefined && !hasRealCutters && !needsService && bench.delays === undefined;
   return isUsual ? "worker.js" : "whole-worker.js";

@@ -1,11 +1,11 @@
 /** The coordination service: locks, elections and queues on the tree, and ZooKeeper's port. */
 
-import { KeyClient } from "../../../sim/services/coordination/key-client.ts";
+import { KeyClient, type KeyClientSettings } from "../../../sim/services/coordination/key-client.ts";
 import type { Service } from "../service.ts";
 import { analyse } from "./analyse.ts";
 import { SeenTree } from "./seen-tree.ts";
 import { type CoordinationEvent, withoutPast } from "./state.ts";
-import { type Settings, type Written, workloadKeys, workloads } from "./workloads.ts";
+import { type Written, workloadKeys, workloads } from "./workloads.ts";
 
 /** The tree's part of `events.jsonl`, in characters: an hour of five busy clients. */
 const treeLengthMax = 5_000_000;
@@ -13,9 +13,6 @@ const treeLengthMax = 5_000_000;
 export const coordination = {
   name: "coordination",
   protocol: "zookeeper",
-  portKeys: ({ flag }) => ({
-    linearizableReads: flag.optional().describe("Whether each read waits as after `sync`. false by default"),
-  }),
   workloadKeys,
   workloads,
   promises: ["one-holder", "no-late-writes"],
@@ -30,7 +27,7 @@ export const coordination = {
           : null,
     },
   },
-  createClient: (workload, place) => new KeyClient(workload, workload.settings.sessionUs, place),
+  createClient: (workload, place) => new KeyClient(workload, place),
   watch(nowUs, emit, lengthMax = treeLengthMax) {
     const tree = new SeenTree({ nowUs, emit, lengthMax });
     return (message) => tree.add(message);
@@ -38,4 +35,4 @@ export const coordination = {
   eventKinds: ["tree", "treeLost", "session", "lock"],
   analyse,
   withoutPast,
-} as const satisfies Service<Written, Settings, CoordinationEvent>;
+} as const satisfies Service<Written, KeyClientSettings, CoordinationEvent>;

@@ -3,6 +3,7 @@
 import { defaultWorkload } from "../../../sim/cluster/workload.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { ApplicationSettings } from "../../../sim/services/coordination/applications/settings.ts";
+import type { KeyClientSettings } from "../../../sim/services/coordination/key-client.ts";
 import { boundedDurationUs, type DurationBounds } from "../bounded-duration.ts";
 import type { Fields, WorkloadKind } from "../service.ts";
 
@@ -12,9 +13,6 @@ export type Written = {
   readonly session?: string | undefined;
   readonly tokens?: boolean | undefined;
 };
-
-/** The settings of ZooKeeper's clients. */
-export type Settings = { readonly sessionUs: number };
 
 /** The schema of `Written`. */
 export function workloadKeys({ duration, flag }: Fields) {
@@ -42,7 +40,7 @@ const roundUsMax = 10_000_000;
 const ofHistory = ["linearizable", "exactly-once"];
 
 /** The workloads, by `kind`. */
-export const workloads: Readonly<Record<string, WorkloadKind<Written, Settings>>> = {
+export const workloads: Readonly<Record<string, WorkloadKind<Written, KeyClientSettings>>> = {
   lock: application("lock", "take turns with a lock", ["hold", "session", "tokens"]),
   election: application("election", "elect a leader", ["session", "tokens"]),
   queue: application("queue", "pass items through a queue", []),
@@ -67,7 +65,7 @@ function application(
   kind: ApplicationSettings["kind"],
   summary: string,
   keys: readonly (keyof Written)[],
-): WorkloadKind<Written, Settings> {
+): WorkloadKind<Written, KeyClientSettings> {
   const hasLock = kind !== "queue";
   return {
     summary,

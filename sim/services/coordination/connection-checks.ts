@@ -75,7 +75,8 @@ export class ConnectionChecks {
     }
     const { asked } = request;
     const synced = this.#syncs.get(xid) ?? 0;
-    if (zxid < synced) this.#wrong("after a sync a client sees all earlier changes", `${zxid}, but not ${synced}`);
+    if (zxid < synced)
+      this.#wrong("after a sync a client sees all earlier changes", `it sees change ${zxid}, but not ${synced}`);
     this.#syncs.delete(xid);
     // Only `exists` also watches a node that does not exist.
     if (!("watch" in asked) || typeof asked.watch !== "boolean" || !asked.watch) return;

@@ -1,11 +1,13 @@
 /** The coordination service of a simulated bench: a gateway on each board, and applications with ZooKeeper's clients. */
 
 import { ZooKeeperGateway } from "../../../device/gateway/zookeeper/index.ts";
+import { zookeeper } from "../../../device/gateway/zookeeper/protocol.ts";
 import type { Applied } from "../../../device/machine/host.ts";
 import { Tree } from "../../../device/machine/tree/index.ts";
 import { controllerNode, type NodeName } from "../../../hardware/model.ts";
 import type { LivenessFailure } from "../../checks/violation.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
+import { portSettingsOf } from "../port-clients.ts";
 import type { BoardFault, RunUntil, ServiceGateway, ServicePart, ServiceWorld } from "../service.ts";
 import { ConnectionChecks } from "./connection-checks.ts";
 import { Locks } from "./locks.ts";
@@ -48,10 +50,11 @@ export class Coordination implements ServicePart {
     this.#world = world;
     const emptyTree = new Tree();
     this.gateway = {
-      protocol: "zookeeper",
+      protocol: zookeeper.name,
       create: ({ machine, createSecret, ...host }) =>
         new ZooKeeperGateway({
           ...host,
+          ...portSettingsOf(world, zookeeper),
           tree() {
             const tree = machine("tree");
             return tree instanceof Tree ? tree : emptyTree;
@@ -104,8 +107,13 @@ export class Coordination implements ServicePart {
     };
   }
 
+  /** The checks of what one client receives. */
+  createChecks(client: string): ConnectionChecks {
+    return new ConnectionChecks(client, this.#history, this.#world.report);
+  }
+
   #createParticipant(name: string, recipe: RecipeName, locks: Locks): Participant {
-    const { boards, queue, random, report, connect } = this.#world;
+    const { boards, queue, random, connect } = this.#world;
     const own = random.fork(name);
     const first = own.between(0, boards.length);
     const place = own.chance(1, 2) ? controllerNode : (boards[first]?.name ?? controllerNode);
@@ -122,7 +130,7 @@ export class Coordination implements ServicePart {
         seenZxid: own.chance(1, 6) ? zxidOfAnotherCluster : 0,
         boards: [...boards.slice(first), ...boards.slice(0, first)].map((board) => board.name),
         open: (board, end) => connect(place, board, end),
-        checks: new ConnectionChecks(name, this.#history, report),
+        checks: this.createChecks(name),
       },
     });
   }

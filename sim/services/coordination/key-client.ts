@@ -6,9 +6,13 @@ import type { Json } from "../../../device/json.ts";
 import { treeError } from "../../../device/machine/tree/index.ts";
 import { keysOf, OperationSource, type Workload } from "../../cluster/workload.ts";
 import { noTicket, type Ticket } from "../../kernel/queue.ts";
-import type { ClientPlace, ServiceClient } from "../client.ts";
+import type { ClientPlace, PortWorkload, ServiceClient } from "../client.ts";
 import { OperationRecorder } from "./applications/operation-recorder.ts";
+import type { ConnectionChecks } from "./connection-checks.ts";
 import { type Answer, StockClient } from "./stock-client.ts";
+
+/** The timeout of each client's session. */
+export type KeyClientSettings = { readonly sessionUs: number };
 
 /** The requests of one operation, one after the other. Returns its result. */
 type Steps<Result> = Generator<Asked, Result, Answer>;
@@ -29,8 +33,8 @@ export class KeyClient implements ServiceClient {
   #timeout: Ticket = noTicket;
   #removing = 0;
 
-  /** Begins to connect. */
-  constructor(workload: Workload, sessionUs: number, place: ClientPlace) {
+  /** Begins to connect. Only the simulator can provide `checks`. */
+  constructor(workload: PortWorkload<KeyClientSettings>, place: ClientPlace, checks?: ConnectionChecks) {
     const { name, random } = place;
     this.name = name;
     this.#workload = workload;
@@ -39,7 +43,8 @@ export class KeyClient implements ServiceClient {
     this.#recorder = new OperationRecorder(name, place.record);
     this.#client = new StockClient({
       ...place,
-      timeoutMs: Math.floor(sessionUs / 1_000),
+      timeoutMs: Math.floor(workload.settings.sessionUs / 1_000),
+      ...(checks && { checks }),
       seenZxid: 0,
       onConnected: () => {
         this.#isConnected = true;

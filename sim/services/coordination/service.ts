@@ -1,10 +1,14 @@
 /** The coordination service in the simulator. */
 
+import { zookeeper } from "../../../device/gateway/zookeeper/protocol.ts";
+import { gatewayLimits } from "../../../device/gateway/zookeeper/settings.ts";
+import { portClients, portWorkloadOf } from "../port-clients.ts";
 import type { SimService } from "../service.ts";
 import type { ApplicationEvent } from "./applications/application.ts";
 import { Applications } from "./applications/applications.ts";
 import { Coordination, type CoordinationSettings } from "./coordination.ts";
 import type { SessionEvent, TreeEvent } from "./events.ts";
+import { KeyClient, type KeyClientSettings } from "./key-client.ts";
 import { coordinationMutants } from "./mutants.ts";
 import { recipeNames } from "./recipes.ts";
 import { type CoordinationRules, coordinationRules } from "./rules.ts";
@@ -28,8 +32,12 @@ export const coordination: SimService<"coordination", CoordinationSettings, Coor
   },
   start(world, settings, rules) {
     const { queue, emit, workload } = world;
+    const ofPort = portWorkloadOf<KeyClientSettings>(world, zookeeper);
+    const served = settings ?? (ofPort && { recipes: [], timeoutMs: gatewayLimits.sessionTimeoutMsMin });
+    const gateways = served && new Coordination(world, served, rules);
     return [
-      settings && new Coordination(world, settings, rules),
+      gateways,
+      ofPort && portClients(world, (place) => new KeyClient(ofPort, place, gateways?.createChecks(place.name))),
       workload.application && new Applications(world, workload.application),
       emit && recordTree(() => queue.nowUs, emit),
     ];

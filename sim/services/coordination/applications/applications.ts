@@ -2,10 +2,11 @@
 
 import type { NodeName } from "../../../../hardware/model.ts";
 import type { SimBoard } from "../../../cluster/sim-board.ts";
+import { boardOfClient } from "../../client.ts";
 import type { BoardFault, ServicePart, ServiceWorld, WorkloadClients } from "../../service.ts";
 import type { Application, ApplicationEvent } from "./application.ts";
 import { ApplicationClient } from "./application-client.ts";
-import { type ApplicationSettings, boardOfClient } from "./settings.ts";
+import type { ApplicationSettings } from "./settings.ts";
 
 /** All applications of a world, and what happens to their machines. */
 export class Applications implements ServicePart {
@@ -43,7 +44,7 @@ export class Applications implements ServicePart {
 const reactions = { start: "restart", powerCut: "kill", pause: "pause", resume: "resume" } as const;
 
 /** The board of the current lock holder, or of the last one if the lock is free; `null` if there was none yet. */
-export function holderAmong(applications: readonly Application[]): NodeName | null {
+function holderAmong(applications: readonly Application[]): NodeName | null {
   const [latest] = applications
     .filter(({ latestToken }) => latestToken > 0)
     .toSorted((one, other) => other.latestToken - one.latestToken);

@@ -1,17 +1,13 @@
 /** What the clients of a run do together, instead of single operations on keys. */
 
-import type { Bench, NodeName } from "../../../../hardware/model.ts";
-
-/**
- * - `lock`: the clients take turns with a lock, and each works on one key while it has the lock.
- * - `election`: the same, but a leader continues for as long as it can.
- * - `queue`: each client adds items to a queue and takes those of others.
- */
-export const applicationKinds = ["lock", "election", "queue"] as const;
-
 /** The settings of an application. */
 export type ApplicationSettings = {
-  readonly kind: (typeof applicationKinds)[number];
+  /**
+   * - `lock`: the clients take turns with a lock, and each works on one key while it has the lock.
+   * - `election`: the same, but a leader continues for as long as it can.
+   * - `queue`: each client adds items to a queue and takes those of others.
+   */
+  readonly kind: "lock" | "election" | "queue";
   /** How long a client keeps the lock. Leaders ignore it. */
   readonly holdUs: number;
   /** How long the cluster waits for a silent client before it gives its lock to the next one. */
@@ -22,8 +18,3 @@ export type ApplicationSettings = {
 
 /** The name of the lock, the election or the queue, and of the key on which a holder works. */
 export const applicationName = "till";
-
-/** The board beside which a client runs. They share a machine, its cable and its power. */
-export function boardOfClient({ boards }: Bench, index: number): NodeName {
-  return boards[index % boards.length]?.name ?? "";
-}
