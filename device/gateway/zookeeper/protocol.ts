@@ -1,8 +1,9 @@
 /** ZooKeeper's protocol, as boards and benches see it. */
 
 import { Tree } from "../../machine/tree/index.ts";
-import type { Protocol } from "../gateway.ts";
+import type { Gateway, GatewayHost, Protocol } from "../gateway.ts";
 import { ZooKeeperGateway } from "./gateway.ts";
+import type { GatewaySettings } from "./settings.ts";
 
 /** The settings under `zookeeper` in `board.yaml`, besides the address. */
 export type ZooKeeperSettings = {
@@ -16,12 +17,18 @@ export const zookeeper: Protocol<ZooKeeperSettings, "zookeeper"> = {
   title: "ZooKeeper's clients",
   port: 2_181,
   defaults: { linearizableReads: false },
-  create({ machine, createSecret, ...host }, { linearizableReads }) {
-    const emptyTree = new Tree();
-    const tree = (): Tree => {
-      const current = machine("tree");
-      return current instanceof Tree ? current : emptyTree;
-    };
-    return new ZooKeeperGateway({ ...host, tree, createPassword: createSecret, linearizableReads });
-  },
+  create: createGateway,
 };
+
+/** Creates the gateway of a board. Only the simulator sets `limits` and `rules`. */
+export function createGateway(
+  { machine, createSecret, ...host }: GatewayHost,
+  settings: Pick<GatewaySettings, "linearizableReads" | "limits" | "rules">,
+): Gateway {
+  const emptyTree = new Tree();
+  const tree = (): Tree => {
+    const current = machine("tree");
+    return current instanceof Tree ? current : emptyTree;
+  };
+  return new ZooKeeperGateway({ ...settings, ...host, tree, createPassword: createSecret });
+}

@@ -1,9 +1,8 @@
 /** The coordination service of a simulated bench: a gateway on each board, and applications with ZooKeeper's clients. */
 
-import { ZooKeeperGateway } from "../../../device/gateway/zookeeper/index.ts";
-import { zookeeper } from "../../../device/gateway/zookeeper/protocol.ts";
+import { createGateway, zookeeper } from "../../../device/gateway/zookeeper/protocol.ts";
 import type { Applied } from "../../../device/machine/host.ts";
-import { Tree } from "../../../device/machine/tree/index.ts";
+import type { Tree } from "../../../device/machine/tree/index.ts";
 import { controllerNode, type NodeName } from "../../../hardware/model.ts";
 import type { LivenessFailure } from "../../checks/violation.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
@@ -48,18 +47,11 @@ export class Coordination implements ServicePart {
     const { report, queue } = world;
     this.#settings = settings;
     this.#world = world;
-    const emptyTree = new Tree();
     this.gateway = {
       protocol: zookeeper.name,
-      create: ({ machine, createSecret, ...host }) =>
-        new ZooKeeperGateway({
-          ...host,
+      create: (host) =>
+        createGateway(host, {
           ...portSettingsOf(world, zookeeper),
-          tree() {
-            const tree = machine("tree");
-            return tree instanceof Tree ? tree : emptyTree;
-          },
-          createPassword: createSecret,
           limits: { sessionTimeoutMsMin: settings.timeoutMs, reportEveryUs: 100_000 },
           rules: rules.gatewayRules,
         }),
