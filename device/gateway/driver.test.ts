@@ -9,6 +9,7 @@ function logging(name: string, log: string[], wakeAtUs = Number.POSITIVE_INFINIT
   const ignore = () => undefined;
   const driven: DrivenGateway = {
     name,
+    protocol: name,
     port: { execute: ({ send }) => log.push(...send.map(() => `${name} sends`)) },
     gateway: {
       connected: ignore,

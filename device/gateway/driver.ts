@@ -2,11 +2,13 @@
 
 import type { Applied } from "../machine/host.ts";
 import type { Reply, Request } from "../transport/protocol.ts";
-import type { Gateway, PortEffects } from "./gateway.ts";
+import type { AddressedMessage, Gateway, GatewayMessage, HttpGet, HttpResult, PortEffects } from "./gateway.ts";
 
 /** A gateway with its client name in the cluster, and the port that executes its output. */
 export type DrivenGateway = {
   readonly name: string;
+  /** The name of its protocol. */
+  readonly protocol: string;
   readonly gateway: Gateway;
   readonly port: { execute(effects: PortEffects): void };
 };
@@ -17,6 +19,10 @@ export type DriverHost = {
   nowUs(): number;
   /** Passes requests to the leader, after each round of drains; there may be none. May call the driver, except `settle`. */
   forward(requests: readonly Request[]): void;
+  /** Sends a message, which the other board passes to its driver's `message`. */
+  send?(protocol: string, message: AddressedMessage): void;
+  /** Starts a request. Its result must be passed to `fetched`, in a later input of the board. */
+  get?(protocol: string, request: HttpGet): void;
 };
 
 /** The gateways of one board, during one boot. */
@@ -54,6 +60,15 @@ export class GatewayDriver {
     this.#gateways.find(({ name }) => name === reply.client)?.gateway.reply(reply, this.#host.nowUs());
   }
 
+  /** Passes on a message of another board. Drops it if this board does not serve the protocol. */
+  message(protocol: string, from: string, message: GatewayMessage): void {
+    this.#gatewayOf(protocol)?.message?.(from, message, this.#host.nowUs());
+  }
+
+  fetched(protocol: string, result: HttpResult): void {
+    this.#gatewayOf(protocol)?.fetched?.(result, this.#host.nowUs());
+  }
+
   applied(index: number, applied: Applied): void {
     for (const { gateway } of this.#gateways) gateway.applied(index, applied);
   }
@@ -66,12 +81,18 @@ export class GatewayDriver {
     for (const { gateway } of this.#gateways) gateway.leaderChanged(this.#host.nowUs());
   }
 
+  #gatewayOf(protocol: string): Gateway | undefined {
+    return this.#gateways.find((each) => each.protocol === protocol)?.gateway;
+  }
+
   /** Executes the output of all gateways, and returns their requests. */
   #drain(): readonly Request[] {
     const requests: Request[] = [];
-    for (const { gateway, port } of this.#gateways) {
+    for (const { protocol, gateway, port } of this.#gateways) {
       const effects = gateway.drain(this.#host.nowUs());
       port.execute(effects);
+      for (const message of effects.messages ?? []) this.#host.send?.(protocol, message);
+      for (const request of effects.gets ?? []) this.#host.get?.(protocol, request);
       for (const request of effects.requests) requests.push(request);
     }
     return requests;

@@ -1,5 +1,6 @@
 /** The interfaces between a board and its endpoints for the clients of other systems. */
 
+import type { Json } from "../json.ts";
 import type { Applied } from "../machine/host.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { Random } from "../random.ts";
@@ -42,6 +43,11 @@ export interface Gateway {
   /** There may be a new leader, so unanswered requests should be repeated soon. */
   leaderChanged(nowUs: number): void;
 
+  /** Handles a message of the same protocol's gateway on the board `from`. The body may be kept, but not changed. */
+  message?(from: string, message: GatewayMessage, nowUs: number): void;
+  /** Handles the result of an `HttpGet`. Each has exactly one. */
+  fetched?(result: HttpResult, nowUs: number): void;
+
   /** When `wake` must next be called, and then `drain`. */
   nextWakeUs(): number;
   /** Handles expired deadlines. */
@@ -51,7 +57,44 @@ export interface Gateway {
 }
 
 /** The other end of a connection. */
-export type Peer = { readonly address: string; readonly port: number };
+export type Peer = {
+  readonly address: string;
+  readonly port: number;
+  /** Where this client reaches the protocol's port of each board. Boards whose address is unknown are missing. */
+  readonly boards?: readonly BoardAddress[];
+};
+
+/** The address of a board's port, as a client must dial it. On a local bench it is a forwarder's. */
+export type BoardAddress = { readonly board: string; readonly host: string; readonly port: number };
+
+/**
+ * A message between the gateways of one protocol on two boards. It may be lost, but is never repeated, and never
+ * arrives after a later one of the same sender. It shares the links with Raft's messages, so a sender must limit its
+ * unacknowledged bytes to about 256 KiB for each board.
+ */
+export type GatewayMessage = { readonly header: Json; readonly body: Uint8Array };
+
+/** A message and the board that it is for. */
+export type AddressedMessage = GatewayMessage & { readonly to: string };
+
+/** A request for a resource of an HTTP server. */
+export type HttpGet = {
+  /** Returns with the result. */
+  readonly id: number;
+  /** The configured URL, such as `http://127.0.0.1:8080/pages`. No request leaves it. */
+  readonly origin: string;
+  /** The resource below it, with one character for each byte. It is not trusted, and the board escapes it. */
+  readonly path: string;
+  /** A larger body is a failure. */
+  readonly bytesMax: number;
+};
+
+/** `missing`: the server answered 404 or 410. `reason` is one line of ASCII. */
+export type HttpResult = { readonly id: number } & (
+  | { readonly kind: "ok"; readonly body: Uint8Array }
+  | { readonly kind: "missing" }
+  | { readonly kind: "failed"; readonly reason: string }
+);
 
 /** What a gateway's port must do. */
 export type PortEffects = {
@@ -65,12 +108,17 @@ export type PortEffects = {
 export type GatewayEffects = PortEffects & {
   /** Requests to the leader, under the gateway's client name. */
   readonly requests: readonly Request[];
+  /** Messages to the same protocol's gateways on other boards. */
+  readonly messages?: readonly AddressedMessage[];
+  readonly gets?: readonly HttpGet[];
 };
 
 /** What a board provides to a gateway. */
 export type GatewayHost = {
   /** The gateway's client name in the cluster. It is different after each start. */
   readonly name: string;
+  /** This board's name, such as `pi-1`. */
+  readonly board: string;
   /** This board's current state machine of that name; `undefined` while its disk is being read. */
   readonly machine: (name: string) => Machine | undefined;
   readonly standing: () => Standing;

@@ -21,7 +21,7 @@ export class BoardPorts implements Ports {
       const gateway = settings.gateway.create(host);
       const port = new SimPort(board, gateway);
       this.#byService.set(settings.service, port);
-      return { name: host.name, gateway, port };
+      return { name: host.name, protocol: settings.gateway.protocol, gateway, port };
     });
     this.driver = new GatewayDriver(driven, {
       nowUs: () => board.monotonicUs,
@@ -90,6 +90,7 @@ function hostOf(board: SimBoard, settings: PortSettings): GatewayHost {
   const secrets = random.fork("passwords");
   return {
     name: `${board.name}.${settings.gateway.protocol}.${board.boots}`,
+    board: board.name,
     machine: (name) => board.replica?.machines?.machines.get(name),
     standing: () => (board.status?.role === "leader" ? "leader" : "follower"),
     random,

@@ -97,6 +97,7 @@ export class Gateways {
     const createSecret = (): string => randomBytes(16).toString("hex");
     const host: GatewayHost = {
       name,
+      board: configuration.board,
       machine: (machine) => replica().machines?.machines.get(machine),
       standing: () => standingOf(replica()),
       random: createRandom(createSecret()),
@@ -108,7 +109,7 @@ export class Gateways {
     };
     const gateway = protocol.create(host, settings);
     const port: GatewayPort = new GatewayPort({ protocol, gateway, nowUs, keys, onInput });
-    return { name, gateway, port, enabled };
+    return { name, protocol: protocol.name, gateway, port, enabled };
   }
 
   #forward(requests: readonly Request[]): void {
