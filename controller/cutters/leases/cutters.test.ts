@@ -41,7 +41,7 @@ test("given a cable cut in one direction, when the other is cut too, then both a
   const device = new Device({});
   const cutters = await open(device);
   await cutters.cut("pi-1", "fromFirstEnd");
-  expect(cutters.state().cables).toMatchObject([{ cable: "pi-1", direction: "fromFirstEnd" }]);
+  expect(device.states.get("pi-1")).toBe("fromFirstEnd");
   await cutters.cut("pi-1", "fromSecondEnd");
   expect(device.states.get("pi-1")).toBe("both");
   expect(await cutters.close()).toEqual({ leftovers: [] });

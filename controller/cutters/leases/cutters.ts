@@ -41,13 +41,6 @@ export type CuttersSettings = {
   readonly log?: (sentence: string) => void;
 };
 
-/** What is cut now, and when each lease expires without another renewal (wall clock). */
-export type CuttersState = {
-  readonly cables: readonly { readonly cable: string; readonly direction: CutDirection; readonly untilMs: number }[];
-  readonly pairs: readonly { readonly from: string; readonly to: string; readonly untilMs: number }[];
-  readonly withoutPower: readonly { readonly board: string; readonly untilMs: number }[];
-};
-
 const defaultLeaseMs = 15_000;
 /** How long a failed heal is retried at the start. */
 const startRetryMs = 5_000;
@@ -199,16 +192,6 @@ export class Cutters {
   watchLinks(onChange: (cable: string, up: boolean) => void): void {
     const watched = this.#parts.bench.cables.map((cable) => ({ cable, cutter: this.#cutterOf(cable) }));
     this.#endLinkWatch = watchLinks(watched, onChange);
-  }
-
-  /** The cuts of this process. */
-  state(): CuttersState {
-    const held = this.#leases.held.map(({ circuit, untilMs }) => ({ ...circuit.target, untilMs }));
-    return {
-      cables: held.filter((each) => each.kind === "cable"),
-      pairs: held.filter((each) => each.kind === "pair"),
-      withoutPower: held.filter((each) => each.kind === "power"),
-    };
   }
 
   /** Heals all cuts and closes the devices, within a limited time. Resolves with what is still cut and what to do. */
