@@ -1,0 +1,34 @@
+/**
+ * What happens in the cache, as in `events.jsonl`. All of it follows from the log, so the controller of a real bench can
+ * derive it from the boards' messages. `atUs`: when the first board applied the entry with the `index`.
+ */
+
+import type { NodeName } from "../../../hardware/model.ts";
+
+/** Another node is the oldest of the cache's election. This ends the previous leader's token. */
+export type CacheLeaderEvent = {
+  readonly atUs: number;
+  readonly kind: "cacheLeader";
+  readonly index: number;
+  /** `null`: no board leads from now on. A later token is higher. */
+  readonly leader: { readonly board: NodeName; readonly token: number } | null;
+};
+
+/** The boards have applied a batch of the leader's changes. Refused and repeated entries have no event. */
+export type CacheBatchEvent = {
+  readonly atUs: number;
+  readonly kind: "cacheBatch";
+  readonly index: number;
+  readonly token: number;
+  /** The batch's position under its token. */
+  readonly number: number;
+  /** The changed keys with the beginning of their new values; `null`: deleted. Only the first keys of a large batch. */
+  readonly keys: readonly (readonly [key: string, value: string | null])[];
+  /** The number of all changed keys. */
+  readonly changed: number;
+  /** How many of them the leader deleted to make room. Evictions are not losses. */
+  readonly evicted: number;
+};
+
+/** Any event of the cache. */
+export type CacheEvent = CacheLeaderEvent | CacheBatchEvent;
