@@ -107,7 +107,9 @@ export class Cutters {
    */
   async cut(name: string, direction: CutDirection): Promise<void> {
     const cable = this.#cable(name);
-    const previous = this.state().cables.find((each) => each.cable === name)?.direction ?? direction;
+    const targets = this.#leases.held.map(({ circuit }) => circuit.target);
+    const previous =
+      targets.filter((each) => each.kind === "cable").find((each) => each.cable === name)?.direction ?? direction;
     const combined = previous === direction ? direction : "both";
     if (combined !== "both" && !this.#cutterOf(cable).cutsOneWay) {
       throw new CutterFailure(
