@@ -97,7 +97,8 @@ export class KeyClient implements ServiceClient {
     const steps = stepsOf(operation, this.#pathOf(operation.key), readMode !== "stale");
     this.#open = { steps, operation };
     this.#timeout = queue.at(queue.nowUs + timeoutUs, () => this.#giveUp("No answer arrived in time."));
-    this.#recorder.begin(operation);
+    // A node is not the key of that name in the store `kv`, which other clients of the same history may use.
+    this.#recorder.begin({ ...operation, key: `/${operation.key}` });
     this.#continue(steps.next());
   }
 
