@@ -7,7 +7,8 @@ import { parseExperiment } from "../experiment/experiment.ts";
 import { coordination } from "../services/coordination/service.ts";
 import { type CoordinationEvent, stateAfter } from "../services/coordination/state.ts";
 import { services } from "../services/services.ts";
-import { type RealOutcome, type RealTimeSettings, runInRealTime } from "./run.ts";
+import { type RealOutcome, runInRealTime } from "./run.ts";
+import type { RealTimeSettings } from "./run-settings.ts";
 import { createStandIn, type StandIn } from "./stand-in-bench.fixture.ts";
 
 const threeBoards = parseBench("boards: 3", "bench.yaml");

@@ -9,66 +9,28 @@ import { messageOf } from "../../device/errors.ts";
 import { createRandom } from "../../device/random.ts";
 import type { LivenessFailure } from "../../sim/checks/liveness.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
-import { dateWaits, type ObservedWait, type Return, recordedBackUs } from "../analysis/date-waits.ts";
+import { type ObservedWait, type Return, recordedBackUs } from "../analysis/date-waits.ts";
 import { flightEvents, mergeEvents } from "../analysis/flight-events.ts";
-import { countElections, isAnnounced, violationIn } from "../analysis/flight-findings.ts";
-import { dateManualStep } from "../analysis/manual-cuts.ts";
 import { BenchFailure, type ExperimentBench } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { BoardStatuses } from "../cluster/agreement.ts";
 import { createFaultInjector, type FaultInjector } from "../experiment/fault-injector.ts";
 import type { Experiment, FaultKind } from "../experiment/model.ts";
-import type { HardwareFailure, LinkEvent, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
+import type { HardwareFailure, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
 import { planExperiment, type Step } from "../experiment/schedule.ts";
 import { faultActions } from "../planner/fault-actions.ts";
 import { serviceOf } from "../services/service.ts";
 import { type AnyService, services } from "../services/services.ts";
 import { ActionQueue, subjectOf } from "./action-queue.ts";
-import { allBrokersLost, brokerLostSince, outageEvents } from "./broker-outages.ts";
+import { allBrokersLost, brokerLostSince } from "./broker-outages.ts";
 import { awaitFirstLeader } from "./first-leader.ts";
 import { HardwareWatch, returnWithinUs } from "./hardware-watch.ts";
+import { mergeRecords } from "./merge-records.ts";
 import { checkRecovery } from "./recovery.ts";
 import { Roles } from "./roles.ts";
 import { connectClients, noClients, type RunClients } from "./run-clients.ts";
-import { type Time, waitUntil } from "./time.ts";
-
-/** The settings of a run in real time. */
-export type RealTimeSettings = {
-  /** Determines the clients' operations, and the boards that targets such as `a follower` select. */
-  readonly seed: number;
-  readonly time: Time;
-  /** Whether the user wants the run to end now. */
-  readonly isInterrupted: () => boolean;
-  /** Called with each step as it happens. */
-  readonly onEvent?: (event: StepEvent | LinkEvent) => void;
-  /** Called when the run begins. The journal stores the records in case this process is killed. */
-  readonly openJournal?: () => Journal | null;
-  /** Ends the faults that the experiment has not caused, before the cluster must recover. */
-  readonly endOtherFaults?: () => Promise<void>;
-  /** Called repeatedly. */
-  readonly progress?: (progress: Progress) => void;
-};
-
-/** Stores the records of a run as they are made. The outcome contains them too, merged with the boards' records. */
-export type Journal = {
-  addOperation(event: HistoryEvent): void;
-  addEvent(event: RunEvent): void;
-  close(): void;
-};
-
-/** The progress of a run. */
-export type Progress =
-  | { readonly kind: "starting" }
-  | { readonly kind: "running"; readonly scheduleUs: number }
-  | Waiting;
-
-/** The schedule is paused, for `forUs` so far: for the hardware's work on a step or, if that is `null`, for a person. */
-type Waiting = {
-  readonly kind: "waiting";
-  readonly scheduleUs: number;
-  readonly forUs: number;
-  readonly hardware: Pick<StepEvent, "step" | "fault" | "targets"> | null;
-};
+import type { Journal, RealTimeSettings, Waiting } from "./run-settings.ts";
+import { waitUntil } from "./time.ts";
 
 /** The run, with its events in order of time. */
 export type RealOutcome = {
@@ -411,27 +373,17 @@ class RealTimeRun {
     // Without a broker, records may be missing.
     const lost = brokerLostSince(this.#bench, this.#zeroUs, this.#zeroUs + durationUs);
     if (lost !== null) this.#fail(lost, undefined, durationUs);
-    const deaths = this.#bench.deaths.map((death) => ({ ...death, atUs: Math.max(0, death.atUs - this.#zeroUs) }));
-    const run: RealRun = {
-      kind: this.#bench.kind,
+    const run = {
       seed,
       durationUs,
-      // Operations that completed after the end are left out.
-      history: this.#history.filter(({ atUs }) => atUs <= durationUs),
-      violation: violationIn(flight),
+      history: this.#history,
       liveness,
-      elections: countElections(flight),
       faults: this.#faults,
       interrupted,
-      deaths: deaths.filter((death) => !isAnnounced(death, flight)),
       lateUsMax: this.#lateUsMax,
     };
-    const died = deaths.map((death): RunEvent => ({ kind: "died", ...death }));
-    const events = this.#events.filter(({ atUs }) => atUs <= durationUs);
-    const dated = dateWaits(this.#waits, mergeEvents(events, flight), this.#bench.bench);
-    const placed = events.map((event) => dated.get(event) ?? dateManualStep(event, flight, this.#bench.bench));
-    const outages = outageEvents(this.#bench, this.#zeroUs, durationUs);
-    return { run, events: mergeEvents([...placed, ...died, ...outages], flight), failure: this.#failure };
+    const records = { zeroUs: this.#zeroUs, run, events: this.#events, waits: this.#waits, flight };
+    return { ...mergeRecords(this.#bench, records), failure: this.#failure };
   }
 }
 

@@ -62,7 +62,7 @@ function inReadyExperiments({ name: mutant, service }: Mutant): FailingStart | n
   if (shown !== undefined) return firstFailing(startIn(shown), seedsMax.known);
   // An experiment that expects a wrong answer fails without a mutant too.
   const fitting = offered.experiments.filter(
-    ({ expect, workload }) => !expectsWrongAnswer(expect) && !service === !workload.application,
+    ({ expect, workload }) => !expectsWrongAnswer(expect) && !service === !workload.kind,
   );
   return fitting.map(startIn).find(fails) ?? null;
 }

@@ -5,7 +5,7 @@
 
 import { BenchFailure, type ExperimentBench } from "../../bench.ts";
 import { ActionQueue } from "../action-queue.ts";
-import type { Journal } from "../run.ts";
+import type { Journal } from "../run-settings.ts";
 import { type Time, waitUntil } from "../time.ts";
 import type { PanelRun } from "./panel-bench.ts";
 

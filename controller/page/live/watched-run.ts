@@ -2,7 +2,7 @@
 
 import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
 import type { ExperimentBench } from "../../bench.ts";
-import type { Journal } from "../../benches/run.ts";
+import type { Journal } from "../../benches/run-settings.ts";
 import { realTime } from "../../benches/time.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import { type LivePage, serveLivePage } from "./live-page.ts";

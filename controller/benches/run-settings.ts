@@ -1,0 +1,43 @@
+/** What a run in real time takes from its caller, and reports to it. */
+
+import type { HistoryEvent } from "../../sim/cluster/history.ts";
+import type { LinkEvent, RunEvent, StepEvent } from "../experiment/run-result.ts";
+import type { Time } from "./time.ts";
+
+/** The settings of a run in real time. */
+export type RealTimeSettings = {
+  /** Determines the clients' operations, and the boards that targets such as `a follower` select. */
+  readonly seed: number;
+  readonly time: Time;
+  /** Whether the user wants the run to end now. */
+  readonly isInterrupted: () => boolean;
+  /** Called with each step as it happens. */
+  readonly onEvent?: (event: StepEvent | LinkEvent) => void;
+  /** Called when the run begins. The journal stores the records in case this process is killed. */
+  readonly openJournal?: () => Journal | null;
+  /** Ends the faults that the experiment has not caused, before the cluster must recover. */
+  readonly endOtherFaults?: () => Promise<void>;
+  /** Called repeatedly. */
+  readonly progress?: (progress: Progress) => void;
+};
+
+/** Stores the records of a run as they are made. The outcome contains them too, merged with the boards' records. */
+export type Journal = {
+  addOperation(event: HistoryEvent): void;
+  addEvent(event: RunEvent): void;
+  close(): void;
+};
+
+/** The progress of a run. */
+export type Progress =
+  | { readonly kind: "starting" }
+  | { readonly kind: "running"; readonly scheduleUs: number }
+  | Waiting;
+
+/** The schedule is paused, for `forUs` so far: for the hardware's work on a step or, if that is `null`, for a person. */
+export type Waiting = {
+  readonly kind: "waiting";
+  readonly scheduleUs: number;
+  readonly forUs: number;
+  readonly hardware: Pick<StepEvent, "step" | "fault" | "targets"> | null;
+};
