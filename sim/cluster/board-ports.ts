@@ -2,7 +2,9 @@
 
 import { GatewayDriver } from "../../device/gateway/driver.ts";
 import type { Gateway, GatewayHost, PortEffects } from "../../device/gateway/gateway.ts";
+import { waitingBytesLimit, waitingBytesMax } from "../../device/gateway/port-limits.ts";
 import type { Random } from "../../device/random.ts";
+import type { EventQueue } from "../kernel/queue.ts";
 import type { Port, Stream } from "../network/streams.ts";
 import type { ServiceGateway } from "../services/service.ts";
 import type { Ports, SimBoard } from "./sim-board.ts";
@@ -15,16 +17,26 @@ export class BoardPorts implements Ports {
   readonly driver: GatewayDriver;
   readonly #byService = new Map<string, SimPort>();
 
-  constructor(board: SimBoard, ports: readonly PortSettings[]) {
+  constructor(board: SimBoard, ports: readonly PortSettings[], queue: EventQueue) {
     const driven = ports.map((settings) => {
-      const host = hostOf(board, settings);
+      const host = hostOf(board, settings, (id, furtherBytes) => port.isCongested(id, furtherBytes));
       const gateway = settings.gateway.create(host);
-      const port = new SimPort(board, gateway);
+      const port: SimPort = new SimPort(board, gateway, queue);
       this.#byService.set(settings.service, port);
       return { name: host.name, protocol: settings.gateway.protocol, gateway, port };
     });
     this.driver = new GatewayDriver(driven, {
       nowUs: () => board.monotonicUs,
+      get: (protocol, request) => {
+        const { gateway } = ports.find((each) => each.gateway.protocol === protocol) ?? {};
+        gateway?.get?.(board, request, (result) =>
+          board.whenAwake(() => {
+            if (board.ports !== this) return;
+            this.driver.fetched(protocol, result);
+            board.arm();
+          }),
+        );
+      },
       forward(requests) {
         const { replica } = board;
         replica?.batch(() => {
@@ -45,6 +57,7 @@ export class BoardPorts implements Ports {
         if (hasPower) stream.reply(null);
         else stream.forget();
       }
+      streams.clear();
     }
     this.#byService.clear();
   }
@@ -55,8 +68,13 @@ class SimPort implements Port {
   readonly streams = new Map<number, Stream>();
   readonly #board: SimBoard;
   readonly #gateway: Gateway;
+  readonly #queue: EventQueue;
+  /** The connections that wait until the gateway may read or their client has read, each with the bytes for the gateway. */
+  readonly #waiting = new Map<Stream, Uint8Array[]>();
+  #isScheduled = false;
 
-  constructor(board: SimBoard, gateway: Gateway) {
+  constructor(board: SimBoard, gateway: Gateway, queue: EventQueue) {
+    this.#queue = queue;
     this.#board = board;
     this.#gateway = gateway;
   }
@@ -67,12 +85,28 @@ class SimPort implements Port {
   }
 
   received(stream: Stream, bytes: Uint8Array): void {
-    this.#gateway.receive(stream.id, bytes, this.#board.monotonicUs);
+    if (!this.streams.has(stream.id)) return;
+    const unread = this.#waiting.get(stream);
+    if (unread !== undefined) unread.push(bytes);
+    else if (this.#mayRead(stream)) this.#gateway.receive(stream.id, bytes, this.#board.monotonicUs);
+    else this.#waiting.set(stream, [bytes]);
   }
 
   disconnected(stream: Stream): void {
     this.streams.delete(stream.id);
+    this.#waiting.delete(stream);
     this.#gateway.disconnected(stream.id);
+  }
+
+  drained(stream: Stream): void {
+    if (this.#waiting.has(stream)) this.#continueSoon();
+  }
+
+  isCongested(id: number, furtherBytes: number): boolean {
+    const stream = this.streams.get(id);
+    if (stream === undefined || stream.unreadBytes + furtherBytes <= waitingBytesMax) return false;
+    if (!this.#waiting.has(stream)) this.#waiting.set(stream, []);
+    return true;
   }
 
   execute({ send, close }: PortEffects): void {
@@ -81,11 +115,43 @@ class SimPort implements Port {
       this.streams.get(connection)?.reply(null);
       this.streams.delete(connection);
     }
+    for (const { connection } of send) {
+      const stream = this.streams.get(connection);
+      if (stream !== undefined && stream.unreadBytes > waitingBytesLimit) this.#reset(stream);
+    }
+    for (const [stream, unread] of this.#waiting) {
+      if (!this.streams.has(stream.id)) this.#waiting.delete(stream);
+      else if (unread.length > 0 && this.#mayRead(stream)) this.#continueSoon();
+    }
+  }
+
+  #mayRead({ id }: Stream): boolean {
+    return this.#gateway.mayRead(id) && !this.isCongested(id, 0);
+  }
+
+  #reset(stream: Stream): void {
+    stream.forget();
+    stream.reply(null);
+    this.disconnected(stream);
+  }
+
+  #continueSoon(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#queue.at(this.#queue.nowUs, () => this.#board.whenAwake(() => this.#continue()));
+  }
+
+  #continue(): void {
+    this.#isScheduled = false;
+    const waiting = [...this.#waiting];
+    this.#waiting.clear();
+    for (const [stream, unread] of waiting) for (const bytes of unread) this.received(stream, bytes);
+    this.#board.arm();
   }
 }
 
-/** A simulated board is never short of time or buffers, and measures nothing. */
-function hostOf(board: SimBoard, settings: PortSettings): GatewayHost {
+/** A simulated board is never short of time, and measures nothing. */
+function hostOf(board: SimBoard, settings: PortSettings, isCongested: GatewayHost["isCongested"]): GatewayHost {
   const random = settings.random.fork(`gateway ${board.name} ${board.boots}`);
   const secrets = random.fork("passwords");
   return {
@@ -95,7 +161,7 @@ function hostOf(board: SimBoard, settings: PortSettings): GatewayHost {
     standing: () => (board.status?.role === "leader" ? "leader" : "follower"),
     random,
     createSecret: () => secrets.between(0, Number.MAX_SAFE_INTEGER).toString(16).padStart(32, "0"),
-    isCongested: () => false,
+    isCongested,
     hasTime: () => true,
     figures: () => ({ uptimeMs: 0, openFiles: null, openFilesMax: null, diskBytes: 0, members: null }),
     warn: () => undefined,

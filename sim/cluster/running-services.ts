@@ -31,11 +31,13 @@ export class RunningServices {
   readonly #ports: PortSettings[] = [];
   /** By board: the ports of its latest process. */
   readonly #opened = new Map<SimBoard, BoardPorts>();
+  readonly #queue: EventQueue;
   #streams = 0;
 
   /** @throws Error if the settings need a service that they do not pass in: the run would silently test something else. */
   constructor(world: Host, settings: WorldSettings, fingerprint: Fingerprint) {
     const { bench, workload, seed, laws, services = [] } = settings;
+    this.#queue = world.queue;
     const settingsByName = new Map<string, unknown>(Object.entries(settings.serviceSettings ?? {}));
     for (const service of services) {
       const { name } = service;
@@ -66,7 +68,7 @@ export class RunningServices {
   /** Creates the gateways of a board whose process starts; `null` if no service has one. */
   openPorts(board: SimBoard): BoardPorts | null {
     if (this.#ports.length === 0) return null;
-    const ports = new BoardPorts(board, this.#ports);
+    const ports = new BoardPorts(board, this.#ports, this.#queue);
     this.#opened.set(board, ports);
     return ports;
   }

@@ -35,6 +35,8 @@ export type Port = {
   connected(stream: Stream): void;
   received(stream: Stream, bytes: Uint8Array): void;
   disconnected(stream: Stream): void;
+  /** The client has read some bytes. */
+  drained(stream: Stream): void;
 };
 
 /** One connection. It opens with the first bytes of the client. */
@@ -75,6 +77,16 @@ export class Stream {
     this.#toBoard.send(bytes);
   }
 
+  /** The bytes of the board that the client has not read yet. */
+  get unreadBytes(): number {
+    return this.#toClient.bytes;
+  }
+
+  /** The client reads nothing for this time. */
+  stall(forUs: number): void {
+    this.#toClient.stalledUntilUs = this.#network.queue.nowUs + forUs;
+  }
+
   /** The client closes the connection. */
   end(): void {
     this.#isClientOpen = false;
@@ -113,6 +125,7 @@ export class Stream {
   #atClient({ bytes, sentUs }: Packet): void {
     this.#network.arrived(this.id, bytes?.length ?? 0);
     if (bytes !== null) {
+      this.#portOf(this.board)?.drained(this);
       this.#client.received(bytes, sentUs);
       return;
     }
@@ -127,6 +140,9 @@ type Packet = { readonly bytes: Uint8Array | null; readonly sentUs: number; read
 
 /** One direction of a connection. */
 class Lane {
+  /** The size of all packets that are not delivered yet. */
+  bytes = 0;
+  stalledUntilUs = 0;
   readonly #network: StreamNetwork;
   readonly #isWhole: () => boolean;
   readonly #deliver: (packet: Packet) => void;
@@ -144,11 +160,13 @@ class Lane {
     const sentUs = queue.nowUs;
     const dueUs = Math.max(this.#packets.at(-1)?.dueUs ?? 0, sentUs + 2 * random.between(hopUsMin, hopUsMax + 1));
     this.#packets.push({ bytes, sentUs, dueUs });
+    this.bytes += bytes?.length ?? 0;
     this.#schedule(dueUs);
   }
 
   clear(): void {
     this.#packets = [];
+    this.bytes = 0;
   }
 
   #schedule(atUs: number): void {
@@ -160,12 +178,17 @@ class Lane {
   readonly #onDue = (): void => {
     this.#isScheduled = false;
     const { queue, random } = this.#network;
+    if (queue.nowUs < this.stalledUntilUs) {
+      this.#schedule(this.stalledUntilUs);
+      return;
+    }
     if (this.#packets.length > 0 && !this.#isWhole()) {
       this.#schedule(queue.nowUs + random.between(retransmitUsMin, retransmitUsMax));
       return;
     }
     for (let next = this.#packets[0]; next !== undefined && next.dueUs <= queue.nowUs; next = this.#packets[0]) {
       this.#packets.shift();
+      this.bytes -= next.bytes?.length ?? 0;
       this.#deliver(next);
     }
     const [next] = this.#packets;

@@ -1,6 +1,6 @@
 /** What a service adds to the simulator: its clients, its checks and its mutants. The world provides the rest. */
 
-import type { Gateway, GatewayHost } from "../../device/gateway/gateway.ts";
+import type { Gateway, GatewayHost, HttpGet, HttpResult } from "../../device/gateway/gateway.ts";
 import type { Applied } from "../../device/machine/host.ts";
 import type { Machine } from "../../device/machine/machine.ts";
 import type { Random } from "../../device/random.ts";
@@ -75,6 +75,8 @@ export type ServiceGateway = {
   readonly protocol: string;
   /** Called whenever a board's process starts. */
   create(host: GatewayHost): Gateway;
+  /** Stands for the HTTP server. Must call `done` once, in a later event. */
+  get?(board: SimBoard, request: HttpGet, done: (result: HttpResult) => void): void;
 };
 
 /** The clients of a workload, by their index. */

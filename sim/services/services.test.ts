@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { Gateway, GatewayHost } from "../../device/gateway/gateway.ts";
+import { waitingBytesMax } from "../../device/gateway/port-limits.ts";
 import { createKeyValue } from "../../device/machine/key-value.ts";
 import { createMachines } from "../../device/machine/machines.ts";
 import type { Request } from "../../device/transport/protocol.ts";
@@ -63,6 +64,30 @@ test("given a second service, then its client reaches its own gateway, which rea
   world.crash("pi-1");
   world.runFor(100_000);
   expect(seen).toEqual(["answered", "crash of pi-1", "closed"]);
+  expect(world.violation).toBeNull();
+});
+
+test("given a client that does not read, then its port is congested and reads nothing, until the client reads again", () => {
+  const receivedAtUs: number[] = [];
+  const world = withSecondService(({ connect, queue }) => ({
+    gateway: {
+      protocol: "flood",
+      create(host) {
+        const send: { connection: number; bytes: Uint8Array }[] = [];
+        const receive = (connection: number): void => {
+          receivedAtUs.push(queue.nowUs);
+          send.push({ connection, bytes: new Uint8Array(waitingBytesMax + 1) });
+        };
+        return { ...relay(host), receive, drain: () => ({ send: send.splice(0), close: [], requests: [] }) };
+      },
+    },
+    poweredOn() {
+      const stream = connect("pi-2", "pi-1", { received: () => undefined, closed: () => undefined });
+      stream.stall(800_000);
+      for (const atUs of [100_000, 200_000]) queue.at(atUs, () => stream.write(Uint8Array.of(1)));
+    },
+  }));
+  expect(receivedAtUs.map((atUs) => Math.floor(atUs / 100_000))).toEqual([1, 8]);
   expect(world.violation).toBeNull();
 });
 

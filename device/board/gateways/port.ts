@@ -4,6 +4,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { tlsOptions } from "../../broker/tls-options.ts";
 import type { Gateway, PortEffects, Protocol } from "../../gateway/gateway.ts";
+import { waitingBytesLimit, waitingBytesMax } from "../../gateway/port-limits.ts";
 import type { Keys } from "../../mqtt/keys.ts";
 import { resetSocket } from "../../mqtt/reset-socket.ts";
 
@@ -21,12 +22,6 @@ export type GatewayPortSettings = {
 
 /** The maximum number of connections. */
 const connectionsMax = 16_384;
-
-/** A connection with more unsent bytes is not served further, since its client does not read either. */
-const waitingBytesMax = 64 * 1_024;
-
-/** A connection with more unsent bytes is closed. Events arrive without a request, so they could collect without end. */
-const waitingBytesLimit = 8 * 1_024 * 1_024;
 
 /** The sockets of one gateway's clients. */
 export class GatewayPort {
