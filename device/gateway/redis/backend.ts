@@ -1,0 +1,84 @@
+/** What a client's connection needs from the cache: the leader's answers, or those of a board between two leaders. */
+
+import type { Reply, Request } from "./resp/index.ts";
+
+/** The cache, as the connections of one board see it. */
+export interface Backend {
+  /**
+   * Serves a new connection. `onSettled` is called after one of its `Pending` has got its reply, never from within a
+   * method of a `Caller`. It must only note that the connection has work, and call no `Caller` itself.
+   */
+  open(onSettled: () => void): Caller;
+  figures(): CacheFigures;
+}
+
+/** One connection's access to the cache. */
+export interface Caller {
+  /** The selected database, 0 at first. */
+  database: number;
+  /**
+   * Executes a command of the table in `commands`, or `WAIT`, `ONCE` or `FETCH`. Any other request, and one of the wrong
+   * length, gets Redis's error. Replies may settle in another order than that of their requests.
+   */
+  execute(request: Request): Reply | Pending;
+  /**
+   * `EXEC`: executes all steps as one change and replies with an array, or with `nullArray` if a watched key has changed.
+   * Ends all watches.
+   */
+  transact(steps: readonly TransactionStep[]): Reply | Pending;
+  /** `WATCH`, in the selected database. */
+  watch(keys: readonly string[]): void;
+  unwatch(): void;
+  /** The connection has ended. */
+  close(): void;
+}
+
+/** A request for `execute`, or a command of the connection itself, such as `SELECT`, which is called in its turn. */
+export type TransactionStep = Request | (() => Reply);
+
+/** A reply that comes later, or never if the gateway closes the connection first. */
+export class Pending {
+  /** `undefined` until it has settled. */
+  reply: Reply | undefined = undefined;
+  /** Whether the command is still to be executed: the connection must not handle its next request until this has settled. */
+  readonly blocks: boolean;
+
+  constructor(blocks: boolean) {
+    this.blocks = blocks;
+  }
+}
+
+/** The names and arities, as in `Command`, of what `execute` accepts besides the table in `commands`. */
+export const leaderCommands = [
+  { name: "wait", arity: 3 },
+  { name: "once", arity: -3 },
+  { name: "fetch", arity: -2 },
+] as const;
+
+/** A board whose node waits in the election. The token is the czxid of that node, at `path`. */
+export type Candidate = { readonly board: string; readonly token: number; readonly path: string };
+
+/** The figures for `INFO`, `ROLE` and Sentinel's queries. Counters start again with each leader. */
+export type CacheFigures = {
+  /** Whether this board leads. If not, it answers only because no leader answers it. */
+  readonly isLeader: boolean;
+  /** By this board's tree. */
+  readonly leader: Candidate | null;
+  /** The other candidates, in the order in which they would take over. */
+  readonly standbys: readonly Candidate[];
+  /** The cache's time. */
+  readonly nowMs: number;
+  /** The number of the last entry that this board has applied. */
+  readonly entries: number;
+  /** The changes that are not in the log yet. */
+  readonly unlogged: number;
+  /** As counted for `maxmemoryBytes`. */
+  readonly usedBytes: number;
+  readonly maxmemoryBytes: number;
+  /** The databases that have keys, and how many of the logged ones have a time to live. */
+  readonly databases: readonly { readonly index: number; readonly keys: number; readonly expires: number }[];
+  readonly hits: number;
+  readonly misses: number;
+  readonly expiredKeys: number;
+  readonly evictedKeys: number;
+};

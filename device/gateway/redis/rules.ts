@@ -1,0 +1,53 @@
+/** The rules of the cache's gateway, each a small function, so that a mutant can replace one. */
+
+import type { Fence } from "../../client/key-value-call.ts";
+import type { CacheSettings } from "./settings.ts";
+
+/** The correct rules. */
+export const redisRules = {
+  /** In `majority` a reply waits until this board has applied every change that it could show. */
+  waitsForLog(mode: CacheSettings["mode"]): boolean {
+    return mode === "majority";
+  },
+
+  /** In `majority` a reply that no later entry confirms waits until a majority has confirmed the leader's node. */
+  asksBeforeReading(mode: CacheSettings["mode"]): boolean {
+    return mode === "majority";
+  },
+
+  /** In `best-effort` a reply is sent only if at most `lagMax` changes, with its own, are not in the log yet. */
+  isWithinLag(unlogged: number, lagMax: CacheSettings["lagMax"]): boolean {
+    return lagMax === "none" || unlogged <= lagMax;
+  },
+
+  /** An entry takes effect only while its leader's node exists. The machine insists on this with `hasToken`. */
+  fenceOf(node: Fence): Fence {
+    return node;
+  },
+
+  /**
+   * A candidate leads when its own board's tree has no older node, however long its predecessor is silent: only then has
+   * the board applied all of that leader's changes.
+   */
+  leads(olderNodes: number, _isLeaderSilent: boolean): boolean {
+    return olderNodes === 0;
+  },
+
+  /** A deposed leader discards the changes that it has not logged: its successor may change the same keys. */
+  discardsCopy(): boolean {
+    return true;
+  },
+
+  /** An expired key is deleted through the log. Otherwise it reappears under a successor whose clock is slow. */
+  logsExpiry(): boolean {
+    return true;
+  },
+
+  /** A reply that is ready waits for the earlier replies of its connection, since clients match them by their order. */
+  waitsForEarlierReplies(earlierHeld: number): boolean {
+    return earlierHeld > 0;
+  },
+};
+
+/** The set of rules that a gateway uses. */
+export type RedisRules = typeof redisRules;
