@@ -1,0 +1,48 @@
+/** Parses arguments as Redis does, with its errors. */
+
+import { type ErrorReply, error, type Request } from "../resp/index.ts";
+
+/** The reply to an unknown option, or to options that exclude each other. */
+export const syntaxError = error("ERR syntax error");
+
+/** The reply to a text that `parseInteger` rejects. */
+export const notAnInteger = error("ERR value is not an integer or out of range");
+
+/** The reply to a command on strings for a hash, or the reverse. */
+export const wrongType = error("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+/** The reply to a request with too few or too many arguments. `name` is in lower case. */
+export function wrongArity(name: string): ErrorReply {
+  return error(`ERR wrong number of arguments for '${name}' command`);
+}
+
+/** Parses an integer of 64 bits without a plus sign or leading zeros. Only one of more than 15 digits becomes a `bigint`. */
+export function parseInteger(text: string): number | bigint | null {
+  if (/^(?:0|-?[1-9]\d{0,14})$/.test(text)) return Number(text);
+  if (!/^-?[1-9]\d{15,18}$/.test(text)) return null;
+  const value = BigInt(text);
+  return fitsInteger(value) ? value : null;
+}
+
+/** Whether a number fits into Redis's integers. */
+export function fitsInteger(value: bigint): boolean {
+  return BigInt.asIntN(64, value) === value;
+}
+
+/** The argument at a position in lower case, for comparison with the names of options. Empty if there is none. */
+export function optionAt(request: Request, at: number): string {
+  return request[at]?.slice(0, 16).toLowerCase() ?? "";
+}
+
+/** Calls `visit` for every `stride`th argument from `first` on, in short steps. */
+export function* eachArgument(
+  request: Request,
+  first: number,
+  stride: number,
+  visit: (argument: string, following: string) => void,
+): Generator<undefined, void, undefined> {
+  for (let at = first, count = 1; at < request.length; at += stride, count += 1) {
+    visit(request[at] ?? "", request[at + 1] ?? "");
+    if (count % 256 === 0) yield;
+  }
+}

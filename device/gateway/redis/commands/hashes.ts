@@ -1,0 +1,122 @@
+/** The commands on hashes. */
+
+import { type ErrorReply, isError, map, ok, type Reply, type Request } from "../resp/index.ts";
+import { eachArgument, optionAt, wrongArity, wrongType } from "./arguments.ts";
+import type { Hash, Keyspace, Steps } from "./keyspace.ts";
+
+const empty: Hash = { size: 0, get: () => undefined, scan: () => ({ names: [], next: 0 }) };
+
+/** A key's hash, which is empty if the key is absent. */
+export function hashAt(keyspace: Keyspace, key: string): Hash | ErrorReply {
+  const value = keyspace.get(key) ?? empty;
+  return typeof value === "string" ? wrongType : value;
+}
+
+/** A field's value, or `null` if the field or its key is absent. */
+export function fieldAt(keyspace: Keyspace, key: string, field: string): string | null | ErrorReply {
+  const hash = hashAt(keyspace, key);
+  return isError(hash) ? hash : (hash.get(field) ?? null);
+}
+
+/** Calls `visit` for every field, in short steps. */
+export function* eachField(
+  hash: Hash,
+  visit: (field: string, value: string) => void,
+): Generator<undefined, void, undefined> {
+  for (let page = hash.scan(0); ; page = hash.scan(page.next)) {
+    for (const field of page.names) visit(field, hash.get(field) ?? "");
+    if (page.next === 0) return;
+    yield;
+  }
+}
+
+/** `HSET key field value …` and `HMSET`, which differ in their replies. */
+export function* set(keyspace: Keyspace, request: Request): Steps {
+  const [, key = ""] = request;
+  const name = optionAt(request, 0);
+  if (request.length % 2 === 1) return wrongArity(name);
+  const sizeBefore = size(keyspace, request);
+  if (isError(sizeBefore)) return sizeBefore;
+  yield* eachArgument(request, 2, 2, (field, value) => keyspace.setField(key, field, value));
+  return name === "hmset" ? ok : Number(size(keyspace, request)) - sizeBefore;
+}
+
+/** `HSETNX key field value` */
+export function setIfAbsent(keyspace: Keyspace, [, key = "", field = "", value = ""]: Request): Reply {
+  const old = fieldAt(keyspace, key, field);
+  if (old === null) keyspace.setField(key, field, value);
+  return isError(old) ? old : Number(old === null);
+}
+
+/** `HDEL key field …` */
+export function* deleteFields(keyspace: Keyspace, request: Request): Steps {
+  const [, key = ""] = request;
+  if (keyspace.typeOf(key) === "string") return wrongType;
+  let count = 0;
+  yield* eachArgument(request, 2, 1, (field) => {
+    if (fieldAt(keyspace, key, field) === null) return;
+    keyspace.deleteField(key, field);
+    count += 1;
+  });
+  return count;
+}
+
+/** `HGET key field` */
+export function get(keyspace: Keyspace, [, key = "", field = ""]: Request): Reply {
+  return fieldAt(keyspace, key, field);
+}
+
+/** `HMGET key field …` */
+export function* getSome(keyspace: Keyspace, request: Request): Steps {
+  const hash = hashAt(keyspace, request[1] ?? "");
+  if (isError(hash)) return hash;
+  const items: Reply[] = [];
+  yield* eachArgument(request, 2, 1, (field) => items.push(hash.get(field) ?? null));
+  return items;
+}
+
+/** `HGETALL key` */
+export function* getAll(keyspace: Keyspace, request: Request): Steps {
+  const items = yield* list(keyspace, request, (field, value) => [field, value]);
+  return isError(items) ? items : map(items);
+}
+
+/** `HKEYS key` */
+export function fields(keyspace: Keyspace, request: Request): Steps {
+  return list(keyspace, request, (field) => [field]);
+}
+
+/** `HVALS key` */
+export function values(keyspace: Keyspace, request: Request): Steps {
+  return list(keyspace, request, (_, value) => [value]);
+}
+
+/** `HEXISTS key field` */
+export function exists(keyspace: Keyspace, [, key = "", field = ""]: Request): Reply {
+  const value = fieldAt(keyspace, key, field);
+  return isError(value) ? value : Number(value !== null);
+}
+
+/** `HLEN key` */
+export function size(keyspace: Keyspace, [, key = ""]: Request): number | ErrorReply {
+  const hash = hashAt(keyspace, key);
+  return isError(hash) ? hash : hash.size;
+}
+
+/** `HSTRLEN key field` */
+export function length(keyspace: Keyspace, [, key = "", field = ""]: Request): Reply {
+  const value = fieldAt(keyspace, key, field) ?? "";
+  return isError(value) ? value : value.length;
+}
+
+function* list(
+  keyspace: Keyspace,
+  [, key = ""]: Request,
+  itemsOf: (field: string, value: string) => readonly string[],
+): Generator<undefined, readonly string[] | ErrorReply, undefined> {
+  const hash = hashAt(keyspace, key);
+  if (isError(hash)) return hash;
+  const items: string[] = [];
+  yield* eachField(hash, (field, value) => items.push(...itemsOf(field, value)));
+  return items;
+}

@@ -1,0 +1,105 @@
+/** The commands on keys of any type. */
+
+import { error, isError, ok, type Reply, type Request, status } from "../resp/index.ts";
+import { eachArgument, notAnInteger, optionAt, parseInteger, syntaxError } from "./arguments.ts";
+import { eachField } from "./hashes.ts";
+import { databaseCount, type Keyspace, type Steps } from "./keyspace.ts";
+
+const noSuchKey = error("ERR no such key");
+
+/** `DEL key …` and `UNLINK` */
+export function deleteAll(keyspace: Keyspace, request: Request): Steps {
+  return count(request, (key) => keyspace.delete(key));
+}
+
+/** `EXISTS key …` */
+export function exists(keyspace: Keyspace, request: Request): Steps {
+  return count(request, (key) => keyspace.typeOf(key) !== undefined);
+}
+
+/** `TOUCH key …`. Unlike `EXISTS`, it counts as a use. */
+export function touch(keyspace: Keyspace, request: Request): Steps {
+  return count(request, (key) => keyspace.get(key) !== undefined);
+}
+
+/** `TYPE key` */
+export function type(keyspace: Keyspace, [, key = ""]: Request): Reply {
+  return status(keyspace.typeOf(key) ?? "none");
+}
+
+/** `RENAME key newKey` */
+export function* rename(keyspace: Keyspace, [, key = "", newKey = ""]: Request): Steps {
+  if (keyspace.typeOf(key) === undefined) return noSuchKey;
+  if (newKey === key) return ok;
+  yield* copyKey(keyspace, key, keyspace, newKey);
+  keyspace.delete(key);
+  return ok;
+}
+
+/** `RENAMENX key newKey` */
+export function* renameIfAbsent(keyspace: Keyspace, request: Request): Steps {
+  const [, key = "", newKey = ""] = request;
+  if (keyspace.typeOf(key) !== undefined && keyspace.typeOf(newKey) !== undefined) return 0;
+  const reply = yield* rename(keyspace, request);
+  return isError(reply) ? reply : 1;
+}
+
+/** `COPY key newKey [DB index] [REPLACE]` */
+export function* copy(keyspace: Keyspace, request: Request): Steps {
+  const [, key = "", newKey = ""] = request;
+  let target = keyspace;
+  let mayReplace = false;
+  for (let at = 3; at < request.length; at += 1) {
+    const option = optionAt(request, at);
+    if (option === "replace") mayReplace = true;
+    else if (option === "db" && at + 1 < request.length) {
+      at += 1;
+      const index = parseInteger(request[at] ?? "");
+      if (index === null) return notAnInteger;
+      if (index < 0 || index >= databaseCount) return error("ERR DB index is out of range");
+      target = keyspace.database(Number(index));
+    } else return syntaxError;
+  }
+  if (target.index === keyspace.index && newKey === key)
+    return error("ERR source and destination objects are the same");
+  if (!mayReplace && target.typeOf(newKey) !== undefined) return 0;
+  return yield* copyKey(keyspace, key, target, newKey);
+}
+
+/** `FLUSHDB [ASYNC | SYNC]` */
+export function flushDatabase(keyspace: Keyspace, request: Request): Reply {
+  if (request.length > 1 && (request.length > 2 || !/^a?sync$/.test(optionAt(request, 1)))) return syntaxError;
+  keyspace.flush();
+  return ok;
+}
+
+/** `FLUSHALL [ASYNC | SYNC]` */
+export function flushAll(keyspace: Keyspace, request: Request): Reply {
+  for (let index = 0; index < databaseCount; index += 1) {
+    const reply = flushDatabase(keyspace.database(index), request);
+    if (isError(reply)) return reply;
+  }
+  return ok;
+}
+
+/** Returns 1, or 0 if the key is absent. */
+function* copyKey(source: Keyspace, key: string, target: Keyspace, newKey: string): Steps {
+  const value = source.get(key);
+  if (value === undefined) return 0;
+  const expiresAtMs = source.expiresAtMs(key) ?? null;
+  if (typeof value === "string") target.set(newKey, value, expiresAtMs);
+  else {
+    target.delete(newKey);
+    yield* eachField(value, (field, text) => target.setField(newKey, field, text));
+    if (expiresAtMs !== null) target.expire(newKey, expiresAtMs);
+  }
+  return 1;
+}
+
+function* count(request: Request, counts: (key: string) => boolean): Steps {
+  let total = 0;
+  yield* eachArgument(request, 1, 1, (key) => {
+    if (counts(key)) total += 1;
+  });
+  return total;
+}

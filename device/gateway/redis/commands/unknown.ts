@@ -1,0 +1,56 @@
+/** Replies to commands that the cache does not have. */
+
+import { type ErrorReply, error, type Request } from "../resp/index.ts";
+
+/** The commands of Redis 8 and Valkey 9 that the cache lacks, by what they belong to. */
+const lacking: Readonly<Record<string, string>> = {
+  lists: `blmove blmpop blpop brpop brpoplpush lindex linsert llen lmove lmpop lpop lpos lpush lpushx lrange lrem lset
+    ltrim rpop rpoplpush rpush rpushx sort sort_ro`,
+  sets: `sadd scard sdiff sdiffstore sinter sintercard sinterstore sismember smembers smismember smove spop srandmember
+    srem sscan sunion sunionstore`,
+  "sorted sets": `bzmpop bzpopmax bzpopmin zadd zcard zcount zdiff zdiffstore zincrby zinter zintercard zinterstore
+    zlexcount zmpop zmscore zpopmax zpopmin zrandmember zrange zrangebylex zrangebyscore zrangestore zrank zrem
+    zremrangebylex zremrangebyrank zremrangebyscore zrevrange zrevrangebylex zrevrangebyscore zrevrank zscan zscore zunion
+    zunionstore`,
+  streams: `xack xackdel xadd xautoclaim xcfgset xclaim xdel xdelex xgroup xidmprecord xinfo xlen xnack xpending xrange
+    xread xreadgroup xrevrange xsetid xtrim`,
+  scripts: "eval eval_ro evalsha evalsha_ro fcall fcall_ro function script",
+  bitmaps: "bitcount bitfield bitfield_ro bitop bitpos getbit setbit",
+  HyperLogLogs: "pfadd pfcount pfdebug pfmerge pfselftest",
+  "geospatial indexes": `geoadd geodist geohash geopos georadius georadius_ro georadiusbymember georadiusbymember_ro
+    geosearch geosearchstore`,
+  "expiry of fields": `hexpire hexpireat hexpiretime hgetex hpersist hpexpire hpexpireat hpexpiretime hpttl hsetex httl`,
+  "cluster mode": "asking cluster clusterscan readonly readwrite restore-asking spublish ssubscribe sunsubscribe",
+  "files or replication of Redis's kind": `bgrewriteaof bgsave dump failover lastsave migrate psync replconf replicaof
+    restore save slaveof sync waitaof`,
+  users: "acl",
+  "such command": `commandlog debug digest hgetdel hotkeys hrandfield increx latency lcs lolwut memory module monitor move
+    msetex object pubsub shutdown slowlog substr swapdb`,
+};
+
+const features = new Map(
+  Object.entries(lacking).flatMap(([feature, names]) => names.split(/\s+/).map((name) => [name, feature])),
+);
+
+/** Redis quotes at most this much of a name, and of its arguments. */
+const quotedMax = 128;
+
+/** The reply to a request whose name is in no table. Clients that probe for a command look for its first words. */
+export function unknownCommand(request: Request): ErrorReply {
+  const name = quotable(request[0] ?? "", quotedMax);
+  const feature = features.get(name.toLowerCase());
+  if (feature !== undefined) {
+    const advice = "See docs/guide/cache.md for its commands.";
+    return error(`ERR unknown command '${name}': Redis has it, but Adrift's cache has no ${feature}. ${advice}`);
+  }
+  let quoted = "";
+  for (let at = 1; at < request.length && quoted.length < quotedMax; at += 1) {
+    quoted += `'${quotable(request[at] ?? "", quotedMax - quoted.length)}' `;
+  }
+  return error(`ERR unknown command '${name}', with args beginning with: ${quoted}`);
+}
+
+/** The beginning of an argument, as C prints it: up to its first zero byte. */
+export function quotable(argument: string, lengthMax = quotedMax): string {
+  return argument.slice(0, lengthMax).split("\0", 1)[0] ?? "";
+}
