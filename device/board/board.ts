@@ -23,6 +23,7 @@ import type { Outcome, PeerMessage, Reply } from "../transport/protocol.ts";
 import { decodeRequests } from "../transport/request-codec.ts";
 import type { BoardClock } from "./board-clock.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
+import { enabledPorts } from "./configuration/enabled-ports.ts";
 import { replicaOptionsOf } from "./configuration/replica-options.ts";
 import { Gateways } from "./gateways/gateways.ts";
 import { Links } from "./links/links.ts";
@@ -112,6 +113,8 @@ export class Board {
     this.#links = new Links({
       configuration,
       boot,
+      machines: createMachines().map(({ name }) => name),
+      hasGateways: enabledPorts(configuration).length > 0,
       keys,
       ownBroker,
       drops: this.drops,
@@ -119,6 +122,8 @@ export class Board {
       status: () => this.status,
       handlers: {
         peer: (messages) => this.#turn.input(() => this.#receive(messages)),
+        gateway: (message) =>
+          this.#turn.input(() => this.#gateways.driver.message(message.protocol, message.from, message)),
         requests: (payload) => this.#queue(payload),
         gone: (board) => this.#turn.input(() => this.#replica.boardGone(board)),
         quota: (board, bytes) => this.#replica.quotaReported(board, bytes),
@@ -133,6 +138,7 @@ export class Board {
       logFolder: settings.logFolder,
       nowUs: () => clock.monotonicUs(),
       replica: () => this.#replica,
+      links: this.#links,
       onInput: () => this.#turn.serveClients(),
       onWake: () => this.#settle(),
       warn: handlers.warn,

@@ -25,10 +25,12 @@ export const rules: readonly Rule[] = [
   { role: "client", may: "subscribe", topics: "board/+/event" },
 
   { role: "board", may: "publish", topics: "raft/+/<self>" },
+  { role: "board", may: "publish", topics: "gateway/+/<self>" },
   { role: "board", may: "publish", topics: "board/<self>/status" },
   { role: "board", may: "publish", topics: "board/<self>/event" },
   { role: "board", may: "publish", topics: "reply/+" },
   { role: "board", may: "subscribe", topics: "raft/<self>/+" },
+  { role: "board", may: "subscribe", topics: "gateway/<self>/+" },
   { role: "board", may: "subscribe", topics: "request/+" },
   { role: "board", may: "subscribe", topics: "board/<self>/request/+" },
 

@@ -121,6 +121,8 @@ export type GatewayHost = {
   readonly board: string;
   /** This board's current state machine of that name; `undefined` while its disk is being read. */
   readonly machine: (name: string) => Machine | undefined;
+  /** Why the leader would accept no command for a machine now: a member must be updated first. Otherwise `null`. */
+  readonly whyNotUsable?: (machine: string) => string | null;
   readonly standing: () => Standing;
   readonly random: Random;
   /** Creates 32 hexadecimal digits that clients cannot predict. */

@@ -9,6 +9,7 @@ import type { Decoded } from "./decoded.ts";
 import { eventEnvelope, peerEnvelope, replyEnvelope, requestEnvelope, statusEnvelope } from "./envelopes.suite.ts";
 import { decodeEvent, encodeEvent } from "./event-codec.ts";
 import { memberPattern } from "./fields.ts";
+import { decodeGateway, encodeGatewayHead } from "./gateway-codec.ts";
 import { decodePeer, encodePeer } from "./peer-codec.ts";
 import { decodeReplies, encodeReplies } from "./reply-codec.ts";
 import { decodeRequests, encodeRequests, machineNamePattern } from "./request-codec.ts";
@@ -71,6 +72,7 @@ test("the file has the code's topics", () => {
   const named = topicsOf("{cluster}");
   const expected = {
     raft: named.raft("{to}", "{from}"),
+    gateway: named.gateway("{to}", "{from}"),
     request: named.request("{client}"),
     boardRequest: named.boardRequest("{board}", "{client}"),
     reply: named.reply("{client}"),
@@ -115,6 +117,14 @@ describe.each(kinds)("payloads of $message", ({ message, samples, decode }) => {
     );
     expect(disagreements).toEqual([]);
   });
+});
+
+test("a payload between gateways begins with a line that matches the schema, as does the example", () => {
+  const [example = ""] = components.messages["gateway"]?.["x-examples"] ?? [];
+  const decoded = decodeGateway(Buffer.from(example), { from: "pi-1", to: "pi-2" });
+  const head = decoded.ok ? encodeGatewayHead(decoded.value) : decoded.detail;
+  expect(head).toBe(`${example.split("\n")[0]}\n`);
+  expect(schemaOf("gatewayFirstLine").safeParse(JSON.parse(head)).error).toBe(undefined);
 });
 
 describe("payloads of raft", () => {

@@ -1,8 +1,8 @@
 /**
  * The payloads of all topics.
  *
- * All payloads are JSON. Raft payloads have one line of JSON and then a line for each entry. An entry's data is copied
- * from the log as text, so it is encoded only once.
+ * All payloads are JSON, except those between gateways (`gateway-codec.ts`). Raft payloads have one line of JSON and then
+ * a line for each entry. An entry's data is copied from the log as text, so it is encoded only once.
  */
 
 import type { Json } from "../json.ts";
@@ -68,6 +68,8 @@ export type StatusEnvelope = Origin & {
   readonly online: boolean;
   /** Whether this broker runs on the board itself, so that requests reach the board fastest through it. */
   readonly ownBroker?: boolean;
+  /** The names of the board's state machines. Omitted by versions that have at most `kv` and `tree`. */
+  readonly machines?: readonly string[];
   /** The board's status; `null` in the will and when the board disconnects. */
   readonly status: BoardStatus | null;
 };

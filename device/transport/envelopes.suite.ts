@@ -250,7 +250,7 @@ const statusWithoutPlace = fc.record({
 
 /** Any status of a board, including wills. */
 export const statusEnvelope: fc.Arbitrary<StatusEnvelope> = fc
-  .tuple(statusWithoutPlace, fc.constantFrom({}, { ownBroker: true }))
+  .tuple(statusWithoutPlace, fc.constantFrom({}, { ownBroker: true }, { machines: ["kv", "tree"] }))
   .map(([status, place]) => ({ ...status, ...place }));
 
 /** Any payload with a record of a flight recorder. */

@@ -126,6 +126,14 @@ export class Fields {
     return [];
   }
 
+  /** A list of texts that match a pattern. */
+  allMatching(name: string, pattern: RegExp, expected: string): readonly string[] {
+    const value = this.#object[name];
+    if (Array.isArray(value) && value.every((item) => typeof item === "string" && pattern.test(item))) return value;
+    this.fail(name, expected);
+    return [];
+  }
+
   /** A sorted list of members without duplicates, as in a configuration. */
   sortedMembers(name: string): readonly string[] {
     const members = this.members(name);

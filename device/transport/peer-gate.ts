@@ -30,7 +30,7 @@ export class PeerGate {
   }
 
   /** Returns why to drop the payload, or `null` to accept it. `nowMs`: this board's monotonic clock. */
-  accept(envelope: PeerEnvelope, nowMs: number): DropReason | null {
+  accept(envelope: Omit<PeerEnvelope, "messages">, nowMs: number): DropReason | null {
     const sender = this.#senders.get(envelope.from);
     if (sender === undefined) return "foreign";
     const overtaken = sender.latest === null ? null : overtakenBy(sender.latest, envelope);

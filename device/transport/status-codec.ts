@@ -1,10 +1,11 @@
 /** The encoding of a board's status, which is retained by the broker, and of its will. */
 
-import { toAsciiJson } from "../json.ts";
+import { type JsonObject, toAsciiJson } from "../json.ts";
 import type { Decoded } from "./decoded.ts";
 import type { BoardStatus, Space, StatusEnvelope } from "./envelope.ts";
 import type { Fields } from "./fields.ts";
 import { openPayload, validated, wrongSender } from "./payload.ts";
+import { machineNamePattern } from "./request-codec.ts";
 import { wireVersion } from "./topics.ts";
 
 /** The maximum size of a status payload. */
@@ -22,9 +23,11 @@ export const roles: readonly BoardStatus["role"][] = [
 ];
 
 /** Encodes a payload. */
-export function encodeStatus({ from, boot, connection, seq, online, ownBroker, status }: StatusEnvelope): string {
+export function encodeStatus(envelope: StatusEnvelope): string {
+  const { from, boot, connection, seq, online, ownBroker, machines, status } = envelope;
+  const abilities: JsonObject = machines === undefined ? {} : { machines };
   const place: { readonly [name: string]: boolean } = ownBroker === undefined ? {} : { ownBroker };
-  return toAsciiJson({ v: wireVersion, from, boot, connection, seq, online, ...place, status });
+  return toAsciiJson({ v: wireVersion, from, boot, connection, seq, online, ...place, ...abilities, status });
 }
 
 /** Decodes a payload from the status topic of `expected.board`. */
@@ -41,6 +44,9 @@ export function decodeStatus(text: string, expected: { readonly board: string })
     seq: fields.whole("seq"),
     online: fields.boolean("online"),
     ...(fields.has("ownBroker") ? { ownBroker: fields.boolean("ownBroker") } : {}),
+    ...(fields.has("machines")
+      ? { machines: fields.allMatching("machines", machineNamePattern, "a list of names") }
+      : {}),
     status: fields.isNull("status") ? null : readStatus(fields.object("status")),
   });
 }

@@ -24,6 +24,9 @@ export type Topics = {
   readonly allRaft: string;
   /** All messages to a board. */
   raftInbox(to: string): string;
+  /** Messages from the gateways of one board to those of another, on the inbox of `to`. */
+  gateway(to: string, from: string): string;
+  gatewayInbox(to: string): string;
   /** A client's requests to the leader. */
   request(client: string): string;
   readonly allRequests: string;
@@ -51,6 +54,8 @@ export function topicsOf(cluster: string): Topics {
     raft: (to, from) => `${root}/raft/${to}/${from}`,
     allRaft: `${root}/raft/+/+`,
     raftInbox: (to) => `${root}/raft/${to}/+`,
+    gateway: (to, from) => `${root}/gateway/${to}/${from}`,
+    gatewayInbox: (to) => `${root}/gateway/${to}/+`,
     request: (client) => `${root}/request/${client}`,
     allRequests: `${root}/request/+`,
     boardRequest: (board, client) => `${root}/board/${board}/request/${client}`,
@@ -68,6 +73,7 @@ export function topicsOf(cluster: string): Topics {
 /** A parsed topic. */
 export type Topic =
   | { readonly kind: "raft"; readonly to: string; readonly from: string }
+  | { readonly kind: "gateway"; readonly to: string; readonly from: string }
   | { readonly kind: "request"; readonly client: string }
   | { readonly kind: "boardRequest"; readonly board: string; readonly client: string }
   | { readonly kind: "reply"; readonly client: string }
@@ -79,6 +85,7 @@ export function parseTopic(cluster: string, topic: string): Topic | null {
   if (root !== "adrift" || name !== cluster || rest.length > 0) return null;
   switch (kind) {
     case "raft":
+    case "gateway":
       return three === undefined && isName(one) && isName(two) ? { kind, to: one, from: two } : null;
     case "request":
     case "reply":

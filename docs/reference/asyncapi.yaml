@@ -8,7 +8,7 @@ info:
   license:
     name: MIT
   description: >-
-    MQTT 3.1.1, QoS 0, retained messages only for the status. Every payload is JSON in ASCII and contains `v`, the version
+    MQTT 3.1.1, QoS 0, retained messages only for the status. Every payload begins with JSON in ASCII, which contains `v`, the version
     of this description, and its origin: `from` (the sender), `boot` (increases with each start of the sender's process)
     and `seq` (increases with each payload of this boot). A receiver ignores unknown fields, and drops and counts payloads
     that are malformed, too large, of another version, from another sender than the one in the topic, or late.
@@ -27,6 +27,17 @@ channels:
       from: { description: The sending board. }
     messages:
       raft: { $ref: "#/components/messages/raft" }
+  gateway:
+    address: adrift/{cluster}/gateway/{to}/{from}
+    description: >-
+      Messages between the endpoints of two boards for another system's protocol, on the broker of the receiver's inbox.
+      They are sent only to boards whose status has `machines`, and wait while the sender's connection is busy.
+    parameters:
+      cluster: { $ref: "#/components/parameters/cluster" }
+      to: { description: The receiving board. }
+      from: { description: The sending board. }
+    messages:
+      gateway: { $ref: "#/components/messages/gateway" }
   request:
     address: adrift/{cluster}/request/{client}
     description: A client's requests to the leader, on any broker.
@@ -74,6 +85,8 @@ channels:
 operations:
   sendToPeer: { action: send, channel: { $ref: "#/channels/raft" } }
   receiveFromPeer: { action: receive, channel: { $ref: "#/channels/raft" } }
+  sendToGateway: { action: send, channel: { $ref: "#/channels/gateway" } }
+  receiveFromGateway: { action: receive, channel: { $ref: "#/channels/gateway" } }
   receiveRequests:
     action: receive
     channel: { $ref: "#/channels/request" }
@@ -111,6 +124,17 @@ components:
           {"term":3,"configuration":{"voters":["pi-1","pi-2","pi-3"],"votersOutgoing":[],"learners":[],"learnersNext":[],"autoLeave":false,"pinned":[]}}
         - |-
           {"v":1,"crc":"11fae3a6","from":"pi-3","boot":8,"connection":2,"seq":1,"atMs":250,"to":"pi-2","messages":[{"type":"join","offer":{"term":3,"index":7,"atUs":5120500},"from":"pi-3.5e0c11d2","to":"pi-2"}]}
+    gateway:
+      title: A message between gateways
+      contentType: application/octet-stream
+      description: >-
+        One line of JSON, which `payload` describes, a line feed, and then any bytes. The protocol's gateway defines
+        `header` and the bytes. `crc` and the size limit are those of messages between boards.
+      payload: { $ref: "#/components/schemas/gatewayFirstLine" }
+      x-examples:
+        - |-
+          {"v":1,"crc":"50918452","from":"pi-1","boot":3,"connection":1,"seq":9,"to":"pi-2","protocol":"redis","header":{"link":"pi-1.redis.5e0c11d2a3f4.1","number":2,"ack":0,"open":[],"data":[[7,4]],"credit":[],"close":[]}}
+          PING
     requests:
       title: Requests of a client
       description: >-
@@ -239,6 +263,20 @@ components:
           $ref: "#/components/schemas/members"
 
     # Between boards
+
+    gatewayFirstLine:
+      type: object
+      required: [v, crc, from, boot, connection, seq, to, protocol, header]
+      properties:
+        v: { const: 1 }
+        crc: { type: string, pattern: "^[0-9a-f]{8}$" }
+        from: { $ref: "#/components/schemas/boardName" }
+        boot: { $ref: "#/components/schemas/whole" }
+        connection: { $ref: "#/components/schemas/whole" }
+        seq: { $ref: "#/components/schemas/whole" }
+        to: { $ref: "#/components/schemas/boardName" }
+        protocol: { description: Its key in `board.yaml`., type: string }
+        header: { description: Any JSON value. }
 
     raftFirstLine:
       type: object
@@ -668,6 +706,10 @@ components:
           description: >-
             Present and true if this broker runs on the board itself. Requests to a leader are fastest over that broker.
           type: boolean
+        machines:
+          description: The board's state machines. Missing in versions that have at most `kv` and `tree`.
+          type: array
+          items: { $ref: "#/components/schemas/machineName" }
         status: { anyOf: [{ $ref: "#/components/schemas/boardStatus" }, { type: "null" }] }
 
     boardStatus:

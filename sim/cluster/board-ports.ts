@@ -1,6 +1,6 @@
 /** The TCP ports of a simulated board during one boot: they connect streams with the gateways of its services. */
 
-import { GatewayDriver } from "../../device/gateway/driver.ts";
+import { type DriverHost, GatewayDriver } from "../../device/gateway/driver.ts";
 import type { Gateway, GatewayHost, PortEffects } from "../../device/gateway/gateway.ts";
 import { waitingBytesLimit, waitingBytesMax } from "../../device/gateway/port-limits.ts";
 import type { Random } from "../../device/random.ts";
@@ -17,7 +17,7 @@ export class BoardPorts implements Ports {
   readonly driver: GatewayDriver;
   readonly #byService = new Map<string, SimPort>();
 
-  constructor(board: SimBoard, ports: readonly PortSettings[], queue: EventQueue) {
+  constructor(board: SimBoard, ports: readonly PortSettings[], queue: EventQueue, send: Required<DriverHost>["send"]) {
     const driven = ports.map((settings) => {
       const host = hostOf(board, settings, (id, furtherBytes) => port.isCongested(id, furtherBytes));
       const gateway = settings.gateway.create(host);
@@ -27,6 +27,7 @@ export class BoardPorts implements Ports {
     });
     this.driver = new GatewayDriver(driven, {
       nowUs: () => board.monotonicUs,
+      send,
       get: (protocol, request) => {
         const { gateway } = ports.find((each) => each.gateway.protocol === protocol) ?? {};
         gateway?.get?.(board, request, (result) =>

@@ -11,6 +11,7 @@ import type { Administration, PeerMessage, Request } from "../../device/transpor
 import type { Bench } from "../../hardware/model.ts";
 import type { Invariants } from "../checks/invariants.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
+import type { GatewayPayload } from "../network/network-types.ts";
 import { carelessRequestAfter } from "./careless-client.ts";
 import { mixMessage } from "./message-fingerprint.ts";
 import { shortenAppend } from "./shorten-append.ts";
@@ -38,6 +39,8 @@ export class Inbound {
   readonly #boards: readonly SimBoard[];
   /** By receiver and sender: the latest boot from which a message arrived. */
   readonly #boots: Uint32Array;
+  /** By receiver and sender: the number of the latest message between their gateways. */
+  readonly #gatewayNumbers = new Map<number, number>();
 
   constructor(settings: InboundSettings) {
     this.#settings = settings;
@@ -56,6 +59,22 @@ export class Inbound {
     const receiver = this.#boards[to];
     if (turns === null || receiver === undefined) this.#passMessage(to, from, message, boot);
     else turns.input(receiver, () => this.#passMessage(to, from, message, boot));
+  }
+
+  /** Drops repeated and overtaken messages, as a real board does. */
+  gatewayMessage(to: number, from: number, { protocol, number, message }: GatewayPayload, boot: number): void {
+    const { turns, fingerprint } = this.#settings;
+    const [receiver, sender] = [this.#boards[to], this.#boards[from]];
+    const place = to * this.#boards.length + from;
+    if (receiver === undefined || sender === undefined || boot < (this.#boots[place] ?? 0)) return;
+    if (number <= (this.#gatewayNumbers.get(place) ?? 0)) return;
+    this.#gatewayNumbers.set(place, number);
+    fingerprint.mixNumber(message.body.length);
+    const pass = (): void => receiver.ports?.driver.message(protocol, sender.name, message);
+    if (turns === null) {
+      pass();
+      receiver.arm();
+    } else turns.input(receiver, pass);
   }
 
   request(board: number, via: number, request: Request | Administration): void {

@@ -5,7 +5,8 @@ import type { NodeName } from "../../hardware/model.ts";
 import type { Invariants } from "../checks/invariants.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
 import type { EventQueue } from "../kernel/queue.ts";
-import { defaultNetworkOptions } from "../network/network-types.ts";
+import type { Network } from "../network/network-interface.ts";
+import { defaultNetworkOptions, type Payloads } from "../network/network-types.ts";
 import { Stream, type StreamNetwork } from "../network/streams.ts";
 import type { BoardFault, ServicePart, ServiceWorld, WorkloadClients } from "../services/service.ts";
 import type { ServiceEvent } from "../services/services.ts";
@@ -18,7 +19,7 @@ type Host = {
   readonly queue: EventQueue;
   readonly boards: readonly SimBoard[];
   readonly invariants: Invariants;
-  readonly network: { connects(from: NodeName, to: NodeName): boolean };
+  readonly network: Pick<Network<Payloads>, "connects" | "sendGateway">;
   board(name: string): SimBoard;
 };
 
@@ -31,13 +32,13 @@ export class RunningServices {
   readonly #ports: PortSettings[] = [];
   /** By board: the ports of its latest process. */
   readonly #opened = new Map<SimBoard, BoardPorts>();
-  readonly #queue: EventQueue;
+  readonly #world: Host;
   #streams = 0;
 
   /** @throws Error if the settings need a service that they do not pass in: the run would silently test something else. */
   constructor(world: Host, settings: WorldSettings, fingerprint: Fingerprint) {
     const { bench, workload, seed, laws, services = [] } = settings;
-    this.#queue = world.queue;
+    this.#world = world;
     const settingsByName = new Map<string, unknown>(Object.entries(settings.serviceSettings ?? {}));
     for (const service of services) {
       const { name } = service;
@@ -68,7 +69,10 @@ export class RunningServices {
   /** Creates the gateways of a board whose process starts; `null` if no service has one. */
   openPorts(board: SimBoard): BoardPorts | null {
     if (this.#ports.length === 0) return null;
-    const ports = new BoardPorts(board, this.#ports, this.#queue);
+    const world = this.#world;
+    const ports = new BoardPorts(board, this.#ports, world.queue, (protocol, message) =>
+      world.network.sendGateway(board.index, world.board(message.to).index, protocol, message),
+    );
     this.#opened.set(board, ports);
     return ports;
   }

@@ -94,6 +94,7 @@ export class World {
       fingerprint: this.#fingerprint,
       listener: {
         onRaft: (to, from, message, boot) => inbound.peerMessage(to, from, message, boot),
+        onGateway: (to, from, payload, boot) => inbound.gatewayMessage(to, from, payload, boot),
         onRequest: (board, broker, client, request) => inbound.request(board, broker * viaBase + client, request),
         onReply: (client, _broker, board, reply) =>
           (this.clients[client - names.length] ?? this.#spareClient)?.receive(reply, names[board] ?? ""),

@@ -1,5 +1,6 @@
 /** The interface of the simulated network: messages of endpoints, and faults of cables and machines. */
 
+import type { GatewayMessage } from "../../device/gateway/gateway.ts";
 import type { Random } from "../../device/random.ts";
 import type { Bench, NodeName } from "../../hardware/model.ts";
 import type { Watch } from "../cluster/watch.ts";
@@ -46,6 +47,8 @@ export interface Network<P extends Payloads> {
 
   /** A board publishes to the inbox of another. */
   sendRaft(from: BoardIndex, to: BoardIndex, message: P["raft"]): void;
+  /** A board's gateway publishes to the inbox of another board. All faults affect it as they do `sendRaft`. */
+  sendGateway(from: BoardIndex, to: BoardIndex, protocol: string, message: GatewayMessage): void;
   /** A client publishes to all boards that subscribe to requests, on every connected broker. */
   publishRequest(client: ClientIndex, request: P["request"]): void;
   /** A client publishes to one board, on that board's inbox. */

@@ -1,5 +1,7 @@
 /** The types of the simulated network: messages, events, options, faults and counters. */
 
+import type { GatewayMessage } from "../../device/gateway/gateway.ts";
+
 /** A board's index in the bench. Boards are the first endpoints, so this is also its `EndpointIndex`. */
 export type BoardIndex = number;
 
@@ -20,10 +22,14 @@ export type Payloads = {
   readonly status: unknown;
 };
 
+/** A message between the gateways of two boards. `number` increases with each one that the network carries. */
+export type GatewayPayload = { readonly protocol: string; readonly number: number; readonly message: GatewayMessage };
+
 /** Callbacks of the network. A callback may send messages. */
 export type NetworkListener<P extends Payloads> = {
   /** `fromBoot` is the sender's boot number: a message of an earlier boot can arrive late. */
   onRaft(to: BoardIndex, from: BoardIndex, message: P["raft"], fromBoot: number): void;
+  onGateway?(to: BoardIndex, from: BoardIndex, payload: GatewayPayload, fromBoot: number): void;
   /** The reply must use the same broker. The same request may arrive over several brokers. */
   onRequest(board: BoardIndex, broker: BrokerIndex, client: ClientIndex, request: P["request"]): void;
   onReply(client: ClientIndex, broker: BrokerIndex, board: BoardIndex, reply: P["reply"], fromBoot: number): void;

@@ -5,6 +5,7 @@
  * `router.ts` (packets).
  */
 
+import type { GatewayMessage } from "../../device/gateway/gateway.ts";
 import type { NodeName } from "../../hardware/model.ts";
 import { Topology } from "../kernel/topology.ts";
 import { Broker, Connection, Endpoint } from "./connection.ts";
@@ -72,6 +73,13 @@ class BenchNetwork<P extends Payloads> implements Network<P> {
     if (connection === undefined) throw new RangeError(`There is no board ${from}.`);
     const fromBoot = connection.endpoint.boot;
     this.#router.publish(connection, { kind: "raft", from, fromBoot, to, body: message });
+  }
+
+  sendGateway(from: BoardIndex, to: BoardIndex, protocol: string, message: GatewayMessage): void {
+    const connection = this.#inboxOf(to).connections[from];
+    if (connection === undefined) throw new RangeError(`There is no board ${from}.`);
+    const body = { protocol, number: this.counters.published + 1, message };
+    this.#router.publish(connection, { kind: "gateway", from, fromBoot: connection.endpoint.boot, to, body });
   }
 
   publishRequest(client: ClientIndex, request: P["request"]): void {

@@ -1,6 +1,6 @@
 /** Packets between endpoints and brokers, and their buffers. */
 
-import type { BoardIndex, EndpointIndex, Payloads } from "./network-types.ts";
+import type { BoardIndex, EndpointIndex, GatewayPayload, Payloads } from "./network-types.ts";
 
 /** The receiver of a packet for all subscribers. */
 export const toSubscribers = -1;
@@ -11,6 +11,7 @@ export const toSubscribers = -1;
  */
 export type Packet<P extends Payloads> =
   | PacketOf<"raft", BoardIndex, P["raft"]>
+  | PacketOf<"gateway", BoardIndex, GatewayPayload>
   | PacketOf<"request", BoardIndex | typeof toSubscribers, P["request"]>
   | PacketOf<"reply", EndpointIndex, P["reply"]>
   /** `null` is the will. */

@@ -92,6 +92,7 @@ export class Router<P extends Payloads> {
     const connections = sender.broker.connections;
     switch (packet.kind) {
       case "raft":
+      case "gateway":
         if (this.#withheld.size > 0 && this.#withheld.has(packet.from * this.#boardCount + packet.to)) {
           this.#lose(packet, "withheld");
           return;
@@ -141,6 +142,10 @@ export class Router<P extends Payloads> {
         listener.onRaft(reader, packet.from, packet.body, packet.fromBoot);
         this.#watch.arrived?.(packet.body);
         return;
+      case "gateway":
+        this.#mix(0, packet.from, reader, broker);
+        listener.onGateway?.(reader, packet.from, packet.body, packet.fromBoot);
+        return;
       case "request":
         this.#mix(2, packet.from, reader, broker);
         listener.onRequest(reader, broker, packet.from, packet.body);
@@ -169,9 +174,16 @@ export class Router<P extends Payloads> {
 
   /** Keeps a packet until the stream is open again. */
   #wait(stream: Stream<P>, packet: Packet<P>): void {
-    const sizeBytes = packet.kind === "subscribe" || packet.body === null ? 0 : this.#sizeBytes(packet.body);
+    const sizeBytes = this.#bytesOf(packet);
     if (!stream.waiting.push(packet, sizeBytes, this.#options.bufferBytesMax)) this.#lose(packet, "bufferFull");
     else if (packet.kind === "raft" && stream.stalled) this.#watch.stopped?.(packet.body);
+  }
+
+  #bytesOf(packet: Packet<P>): number {
+    if (packet.kind === "subscribe" || packet.body === null) return 0;
+    if (packet.kind !== "gateway") return this.#sizeBytes(packet.body);
+    const { header, body } = packet.body.message;
+    return JSON.stringify(header).length + body.length;
   }
 
   #lose(packet: Packet<P>, reason: LossReason): void {

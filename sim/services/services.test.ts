@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { Gateway, GatewayHost } from "../../device/gateway/gateway.ts";
 import { waitingBytesMax } from "../../device/gateway/port-limits.ts";
+import type { Json } from "../../device/json.ts";
 import { createKeyValue } from "../../device/machine/key-value.ts";
 import { createMachines } from "../../device/machine/machines.ts";
 import type { Request } from "../../device/transport/protocol.ts";
@@ -65,6 +66,51 @@ test("given a second service, then its client reaches its own gateway, which rea
   world.runFor(100_000);
   expect(seen).toEqual(["answered", "crash of pi-1", "closed"]);
   expect(world.violation).toBeNull();
+});
+
+/** A world in which pi-1's gateway sends a numbered message to pi-2's every 10 ms. */
+function withMessages(): { world: World; received: Json[] } {
+  const received: Json[] = [];
+  const create = (host: GatewayHost): Gateway => {
+    let nextUs = host.board === "pi-1" ? 0 : Number.POSITIVE_INFINITY;
+    return {
+      ...relay(host),
+      message: (from, { header }) => from === "pi-1" && host.board === "pi-2" && received.push(header),
+      nextWakeUs: () => nextUs,
+      drain(nowUs) {
+        const messages = nowUs < nextUs ? [] : [{ to: "pi-2", header: nowUs, body: Uint8Array.of(1) }];
+        if (messages.length > 0) nextUs = nowUs + 10_000;
+        return { send: [], close: [], requests: [], messages };
+      },
+    };
+  };
+  return { world: withSecondService(() => ({ gateway: { protocol: "relay", create } })), received };
+}
+
+test.each<[string, (network: World["network"], isCut: boolean) => void]>([
+  ["a cut cable", (network, isCut) => (isCut ? network.cutCable("pi-2", "both") : network.healCable("pi-2"))],
+  ["a broker that withholds", (network, isCut) => network.setWithheld("pi-1", "pi-2", isCut)],
+])("given %s, then messages between gateways stop until the heal", (_, cut) => {
+  const { world, received } = withMessages();
+  const flows = (): boolean => {
+    world.runFor(2_000_000);
+    received.length = 0;
+    world.runFor(100_000);
+    return received.length > 0;
+  };
+  const seen = [false, true, false].map((isCut) => {
+    cut(world.network, isCut);
+    return flows();
+  });
+  expect(seen).toEqual([true, false, true]);
+});
+
+test("given a network that repeats and delays, then a gateway receives no message twice or out of order", () => {
+  const { world, received } = withMessages();
+  world.network.setNoise({ lossPpm: 0, duplicationPpm: 300_000, delayPpm: 300_000, delayUsMax: 50_000 });
+  world.runFor(1_000_000);
+  expect(received.length).toBeGreaterThan(100);
+  expect(received).toEqual([...new Set(received.map(Number))].sort((one, other) => one - other));
 });
 
 test("given a client that does not read, then its port is congested and reads nothing, until the client reads again", () => {

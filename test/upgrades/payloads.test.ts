@@ -68,10 +68,11 @@ describe.each(releases)("given the payloads of %s", (release) => {
 
 describe("given pi-1 with format 1", () => {
   const reports: string[] = [];
-  const older = new OlderBoards(
-    (board) => board === "pi-1",
-    (_board, reason) => reports.push(reason),
-  );
+  const older = new OlderBoards({
+    machines: ["kv", "tree"],
+    abilitiesOf: (board) => (board === "pi-1" ? { format: 1 } : {}),
+    report: (_board, reason) => reports.push(reason),
+  });
   const header = { from: "pi-2", to: "pi-1", term: 1 };
   const numbers = { client: "anna", session: 1, request: 1, firstPending: 1, timeMs: 0 };
   const write = { machine: "kv", command: { op: "write", key: "x", value: 1 } };

@@ -10,7 +10,9 @@ import type { Replica } from "../../replica/replica.ts";
 import type { Request } from "../../transport/protocol.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { type EnabledPort, enabledPorts } from "../configuration/enabled-ports.ts";
+import type { Links } from "../links/links.ts";
 import { measureBoard } from "./figures.ts";
+import { HttpWork } from "./http-work.ts";
 import { GatewayPort } from "./port.ts";
 
 /** Settings of a board's gateways. */
@@ -23,9 +25,10 @@ export type GatewaysSettings = {
   readonly nowUs: () => number;
   /** The board's replica. Not called before the constructor has returned. */
   readonly replica: () => Replica;
+  readonly links: Pick<Links, "sendToGateway" | "olderBoards">;
   /** Called when clients have sent something. Must call `serve` soon. */
   readonly onInput: () => void;
-  /** Called when a gateway has something to do because time has passed. Must call `settle` soon. */
+  /** Called when a gateway has something to do because time has passed, or its HTTP work has ended. Must call `settle` soon. */
   readonly onWake: () => void;
   readonly warn: GatewayHost["warn"];
 };
@@ -44,6 +47,7 @@ export class Gateways {
   readonly #settings: GatewaysSettings;
   /** In the order in which they are served. The one that used up a turn's time comes last in the next. */
   readonly #open: OpenGateway[];
+  readonly #http = new HttpWork();
   /** When each message was last logged. */
   readonly #warnedAtUs = new Map<string, number>();
   /** Work waits from this time on, until the next `serve` or `settle`. */
@@ -57,6 +61,13 @@ export class Gateways {
     this.driver = new GatewayDriver([...this.#open], {
       nowUs: settings.nowUs,
       forward: (requests) => this.#forward(requests),
+      send: (protocol, message) => settings.links.sendToGateway(protocol, message),
+      get: (protocol, request) => {
+        void this.#http.get(request).then((result) => {
+          this.driver.fetched(protocol, result);
+          settings.onWake();
+        });
+      },
     });
   }
 
@@ -87,11 +98,12 @@ export class Gateways {
 
   async close(): Promise<void> {
     clearTimeout(this.#timer);
+    this.#http.close();
     await Promise.all(this.#open.map(({ port }) => port.close()));
   }
 
   #create(enabled: EnabledPort): OpenGateway {
-    const { configuration, keys, logFolder, nowUs, replica, onInput } = this.#settings;
+    const { configuration, keys, logFolder, nowUs, replica, links, onInput } = this.#settings;
     const { protocol, settings } = enabled;
     const name = `${configuration.board}.${protocol.name}.${randomBytes(6).toString("hex")}`;
     const createSecret = (): string => randomBytes(16).toString("hex");
@@ -99,6 +111,10 @@ export class Gateways {
       name,
       board: configuration.board,
       machine: (machine) => replica().machines?.machines.get(machine),
+      whyNotUsable: (machine) => {
+        const members = replica().raft?.configuration;
+        return members === undefined ? null : links.olderBoards.whyNotApplicable({ machine, command: null }, members);
+      },
       standing: () => standingOf(replica()),
       random: createRandom(createSecret()),
       createSecret,

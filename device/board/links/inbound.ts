@@ -4,8 +4,9 @@ import type { BoardId } from "../../replica/identity.ts";
 import type { DropReason } from "../../transport/decoded.ts";
 import type { DropCounters } from "../../transport/drop-counters.ts";
 import type { StatusEnvelope } from "../../transport/envelope.ts";
+import { decodeGateway, type GatewayEnvelope } from "../../transport/gateway-codec.ts";
 import { decodePeer } from "../../transport/peer-codec.ts";
-import type { PeerGate } from "../../transport/peer-gate.ts";
+import { PeerGate } from "../../transport/peer-gate.ts";
 import type { PeerMessage } from "../../transport/protocol.ts";
 import { requestBytesMax } from "../../transport/request-codec.ts";
 import { decodeStatus, isOutdated } from "../../transport/status-codec.ts";
@@ -28,6 +29,7 @@ export type InboundSettings = {
 /** Callbacks for valid payloads. */
 export type InboundHandlers = {
   peer(messages: readonly PeerMessage[]): void;
+  gateway?(envelope: GatewayEnvelope): void;
   /** A client sent requests. They are decoded later, since decoding counts towards the client's share of time. */
   requests(payload: RequestPayload): void;
   /** A board is offline, according to the broker of its inbox, or because that broker ended with the board. */
@@ -41,9 +43,12 @@ export class Inbound {
   readonly #settings: InboundSettings;
   /** The latest status of each board, from the broker of its inbox. */
   readonly #statuses = new Map<BoardId, StatusEnvelope>();
+  /** Not the gate of Raft's messages, which may overtake those of gateways. */
+  readonly #gatewayGate: PeerGate;
 
   constructor(settings: InboundSettings) {
     this.#settings = settings;
+    this.#gatewayGate = new PeerGate({ boards: [...settings.inboxes.keys()] });
   }
 
   /** Handles a payload from a broker. Drops retained ones except statuses, since they are outdated. */
@@ -57,6 +62,10 @@ export class Inbound {
     switch (about?.kind) {
       case "raft":
         if (about.to === board) this.#takePeer(about.from, payload);
+        else this.#drop("foreign");
+        return;
+      case "gateway":
+        if (about.to === board) this.#takeGateway(about.from, payload);
         else this.#drop("foreign");
         return;
       case "request":
@@ -85,9 +94,9 @@ export class Inbound {
     }
   }
 
-  /** Whether a board uses format 1, according to its latest status. */
-  usesFormat1(board: BoardId): boolean {
-    return this.#statuses.get(board)?.format === 1;
+  /** The latest status of another board. */
+  statusOf(board: BoardId): StatusEnvelope | undefined {
+    return this.#statuses.get(board);
   }
 
   #takePeer(from: BoardId, payload: Buffer): void {
@@ -96,6 +105,16 @@ export class Inbound {
     const refused = decoded.ok ? gate.accept(decoded.value, nowMs()) : decoded.reason;
     if (refused !== null) this.#drop(refused);
     else if (decoded.ok) handlers.peer(decoded.value.messages);
+  }
+
+  /** Gateways have their own deadlines, so no payload is dropped for its delay. */
+  #takeGateway(from: BoardId, payload: Buffer): void {
+    const { board, handlers, nowMs } = this.#settings;
+    const decoded = decodeGateway(payload, { from, to: board });
+    const atMs = nowMs();
+    const refused = decoded.ok ? this.#gatewayGate.accept({ ...decoded.value, atMs }, atMs) : decoded.reason;
+    if (refused !== null) this.#drop(refused);
+    else if (decoded.ok) handlers.gateway?.(decoded.value);
   }
 
   #takeRequests(payload: RequestPayload): void {

@@ -1,5 +1,6 @@
 /** A board's connections to all brokers of the bench. */
 
+import type { AddressedMessage } from "../../gateway/gateway.ts";
 import { type BrokerConnection, Connection, type ConnectionHandlers, type Published } from "../../mqtt/connection.ts";
 import type { Keys } from "../../mqtt/keys.ts";
 import type { Via } from "../../replica/host.ts";
@@ -7,6 +8,7 @@ import type { BoardId } from "../../replica/identity.ts";
 import type { DropCounters } from "../../transport/drop-counters.ts";
 import type { BoardStatus, FlightRecord } from "../../transport/envelope.ts";
 import { encodeEvent } from "../../transport/event-codec.ts";
+import { encodeGatewayHead, type GatewayEnvelope } from "../../transport/gateway-codec.ts";
 import { encodePeer } from "../../transport/peer-codec.ts";
 import { PeerGate } from "../../transport/peer-gate.ts";
 import type { PeerMessage, Reply } from "../../transport/protocol.ts";
@@ -14,6 +16,7 @@ import { joinReplies } from "../../transport/reply-codec.ts";
 import { encodeStatus } from "../../transport/status-codec.ts";
 import { type Topics, topicsOf } from "../../transport/topics.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
+import { GatewayOutbox } from "./gateway-outbox.ts";
 import { Inbound } from "./inbound.ts";
 import { LargeMessages } from "./large-messages.ts";
 import { OlderBoards } from "./older-boards.ts";
@@ -28,6 +31,10 @@ import { splitMessages } from "./split-messages.ts";
 export type LinksSettings = {
   readonly configuration: Pick<BoardConfiguration, "board" | "cluster" | "boards" | "brokers">;
   readonly boot: number;
+  /** The names of the board's state machines. */
+  readonly machines: readonly string[];
+  /** Whether it serves the protocol of another system. */
+  readonly hasGateways: boolean;
   readonly keys: Keys | null;
   /** The broker on this board, if there is one. */
   readonly ownBroker: OwnBroker | null;
@@ -42,6 +49,7 @@ export type LinksSettings = {
 /** Callbacks of `Links`. */
 export type LinksHandlers = {
   peer(messages: readonly PeerMessage[]): void;
+  gateway(envelope: GatewayEnvelope): void;
   /** A client sent requests. They are not decoded yet. */
   requests(payload: RequestPayload): void;
   /** A board is offline, according to the broker of its inbox. */
@@ -58,6 +66,7 @@ export type LinksHandlers = {
 type Link = {
   readonly broker: string;
   readonly connection: BrokerConnection;
+  readonly gatewayOutbox: GatewayOutbox;
   /** Counts the board's connections to this broker. */
   number: number;
   /** Whether the broker has not yet acknowledged the subscription to clients' requests. */
@@ -104,12 +113,17 @@ export class Links {
           for (const message of messages) this.#large.received(message);
           handlers.peer(messages);
         },
+        gateway: handlers.gateway,
         requests: handlers.requests,
         gone: handlers.gone,
         quota: handlers.quota,
       },
     });
-    this.olderBoards = new OlderBoards((other) => inbound.usesFormat1(other), handlers.outdated);
+    this.olderBoards = new OlderBoards({
+      machines: settings.machines,
+      abilitiesOf: (other) => inbound.statusOf(other),
+      report: handlers.outdated,
+    });
     this.#links = brokers.map(({ name, url }) => this.#open(name, url, inbound));
     const linkTo = new Map(this.#links.map((link) => [link.broker, link]));
     this.#linkToPeer = new Map(
@@ -124,6 +138,19 @@ export class Links {
   send(board: BoardId, message: PeerMessage): void {
     const adapted = this.olderBoards.adapt(board, message);
     if (adapted !== null) this.#large.send(board, adapted);
+  }
+
+  /** Sends a gateway's message to a board's inbox, behind Raft's messages. It may be lost. */
+  sendToGateway(protocol: string, { to, header, body }: AddressedMessage): void {
+    const link = this.#linkToPeer.get(to);
+    if (link === undefined || !this.olderBoards.takesGatewayMessages(to)) return;
+    const isQueued = link.gatewayOutbox.add(body.length, () => {
+      const { from, boot, seq } = this.#origin();
+      const head = encodeGatewayHead({ from, boot, seq, connection: link.number, to, protocol, header, body });
+      const payload = Buffer.concat([Buffer.from(head, "latin1"), body]);
+      this.#count(link.connection.publish(this.#topics.gateway(to, from), payload));
+    });
+    if (!isQueued) this.#count("congested");
   }
 
   /** The route for replies to a client that sent its request through this broker. */
@@ -213,9 +240,16 @@ export class Links {
             will: (number) => ({ topic: this.#topics.status(board), payload: this.#statusPayload(number, null) }),
             handlers: connectionHandlers,
           });
-    const link: Link = { broker, connection, number: 0, awaitsRequests: false };
+    const link: Link = {
+      broker,
+      connection,
+      gatewayOutbox: new GatewayOutbox(connection),
+      number: 0,
+      awaitsRequests: false,
+    };
     if (boards.some(({ name, inbox }) => name === board && inbox === broker)) {
       connection.subscribe(this.#topics.raftInbox(board));
+      if (this.#settings.hasGateways) connection.subscribe(this.#topics.gatewayInbox(board));
     }
     connection.subscribe(this.#topics.boardRequests(board));
     connection.subscribe(this.#topics.allStatus);
@@ -256,7 +290,8 @@ export class Links {
 
   #statusPayload(connection: number, status: BoardStatus | null, isOwnBroker = false): string {
     const broker = isOwnBroker ? { ownBroker: true } : {};
-    return encodeStatus({ ...this.#origin(), connection, online: status !== null, ...broker, status });
+    const { machines } = this.#settings;
+    return encodeStatus({ ...this.#origin(), connection, online: status !== null, ...broker, machines, status });
   }
 
   #origin(): { readonly from: BoardId; readonly boot: number; readonly seq: number } {

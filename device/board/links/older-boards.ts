@@ -1,77 +1,119 @@
 /**
- * What a board may send to boards of format 1, during an update. They have only the machine `kv`, without fences. They
- * would apply any other command differently, and their state would stay different.
+ * What a board may send to boards of older versions, during an update. A board that lacks a machine would refuse its
+ * commands and keep a different state, and would stop at a snapshot that names it. Boards of format 1 have only the
+ * machine `kv`, without fences.
  */
 
-import { isObject, type Json } from "../../json.ts";
+import { isList, isObject, type Json, parseJson } from "../../json.ts";
 import { decodeCommand } from "../../machine/log-command.ts";
 import { refusalName } from "../../machine/refusal.ts";
 import type { Configuration, Entry } from "../../raft/index.ts";
 import type { BoardId } from "../../replica/identity.ts";
+import type { StatusEnvelope } from "../../transport/envelope.ts";
 import { asChunkReply } from "../../transport/format-1.ts";
 import { boardOf } from "../../transport/message-codec.ts";
 import { needsUpdate, type PeerMessage } from "../../transport/protocol.ts";
 
 type Command = { readonly machine: string; readonly command: Json };
 
-/** Keeps from boards of format 1 what they cannot take, and reports it. */
+/** What a board's status shows of its version. */
+export type Abilities = Pick<StatusEnvelope, "format" | "machines">;
+
+/** Settings of `OlderBoards`. */
+export type OlderBoardsSettings = {
+  /** The names of this board's machines. */
+  readonly machines: readonly string[];
+  /** From a board's latest status; `undefined` before the first. */
+  readonly abilitiesOf: (board: BoardId) => Abilities | undefined;
+  readonly report: (board: BoardId, reason: string) => void;
+};
+
+/** The machines of the versions of format 2 whose status does not list them. */
+const unlistedMachines: readonly string[] = ["kv", "tree"];
+
+/** Keeps from older boards what they cannot take, and reports it. */
 export class OlderBoards {
-  readonly #usesFormat1: (board: BoardId) => boolean;
-  readonly #report: (board: BoardId, reason: string) => void;
+  readonly #settings: OlderBoardsSettings;
   /** Each reason is reported once in a boot. */
   readonly #reported = new Set<string>();
 
-  constructor(usesFormat1: (board: BoardId) => boolean, report: (board: BoardId, reason: string) => void) {
-    this.#usesFormat1 = usesFormat1;
-    this.#report = report;
+  constructor(settings: OlderBoardsSettings) {
+    this.#settings = settings;
   }
 
   /** The message as this board understands it; `null` if it must not be sent. */
   adapt(board: BoardId, message: PeerMessage): PeerMessage | null {
-    if (!this.#usesFormat1(board)) return message;
-    const task = impossibleTask(message);
-    if (task === null) return message.type === "snapshotReply" ? asChunkReply(message) : message;
-    this.#explain(board, task);
+    const abilities = this.#settings.abilitiesOf(board);
+    if (this.#settings.machines.every((machine) => abilities?.machines?.includes(machine))) return message;
+    // A board that has just connected may be an older one. Its status follows, and Raft repeats the message.
+    const task = impossibleTask(message, abilities ?? {});
+    if (task === null)
+      return abilities?.format === 1 && message.type === "snapshotReply" ? asChunkReply(message) : message;
+    if (abilities !== undefined) this.#explain(board, task);
     return null;
   }
 
-  /** Why one of these members could not apply a command; otherwise `null`. */
+  /** Whether a board subscribes to the messages of gateways. The broker of an older one would disconnect their sender. */
+  takesGatewayMessages(board: BoardId): boolean {
+    return this.#settings.abilitiesOf(board)?.machines !== undefined;
+  }
+
+  /** Why one of these members could not apply a command; otherwise `null`. A member without a status is no obstacle. */
   whyNotApplicable(command: Command, { voters, votersOutgoing, learners }: Configuration): string | null {
-    if (isOfFormat1(command)) return null;
-    const board = [...voters, ...votersOutgoing, ...learners].map(boardOf).find(this.#usesFormat1);
-    return board === undefined ? null : this.#explain(board, applyNewCommands);
+    // Every version has it, or this board refuses the command itself.
+    if (isOfFormat1(command) || !this.#settings.machines.includes(command.machine)) return null;
+    for (const board of [...voters, ...votersOutgoing, ...learners].map(boardOf)) {
+      const abilities = this.#settings.abilitiesOf(board);
+      const task = abilities === undefined ? null : impossibleCommand(command, abilities);
+      if (task !== null) return this.#explain(board, task);
+    }
+    return null;
   }
 
   #explain(board: BoardId, task: string): string {
     const reason = `${board} ${needsUpdate}, which cannot ${task}: update it with "adrift deploy ${board}"`;
-    if (!this.#reported.has(reason)) this.#report(board, reason);
+    if (!this.#reported.has(reason)) this.#settings.report(board, reason);
     this.#reported.add(reason);
     return reason;
   }
 }
 
-const applyNewCommands = "apply commands for the tree or with a fence";
-
-/** What a board of format 1 would have to do for this message and cannot; otherwise `null`. */
-function impossibleTask(message: PeerMessage): string | null {
+/** What a board would have to do for this message and cannot; otherwise `null`. */
+function impossibleTask(message: PeerMessage, abilities: Abilities): string | null {
+  const isFormat1 = abilities.format === 1;
   switch (message.type) {
     case "append":
-      return message.entries.every(isApplicable) ? null : applyNewCommands;
+      return message.entries.map((entry) => impossibleEntry(entry, abilities)).find((task) => task !== null) ?? null;
     case "snapshot":
-      return "receive a snapshot from this version";
+      if (isFormat1) return "receive a snapshot from this version";
+      return message.part === 0 ? impossibleSnapshot(message.data, abilities) : null;
     case "joinOffer":
-      return "join a leader of this version";
+      return isFormat1 ? "join a leader of this version" : null;
     case "forward":
     case "forwardReply":
-      return "serve the ZooKeeper clients of other boards";
+      return isFormat1 ? "serve the clients of other boards' ports" : null;
     default:
       return null;
   }
 }
 
-function isApplicable(entry: Entry): boolean {
+function impossibleEntry(entry: Entry, abilities: Abilities): string | null {
   const command = entry.kind === "command" ? decodeCommand(entry.data, entry.index) : null;
-  return command === null || command.kind === "register" || (command.kind === "command" && isOfFormat1(command));
+  return command === null || command.kind === "register" ? null : impossibleCommand(command, abilities);
+}
+
+function impossibleCommand(command: Command, { format, machines = unlistedMachines }: Abilities): string | null {
+  if (isOfFormat1(command)) return null;
+  if (!machines.includes(command.machine)) return `apply commands for the machine "${command.machine}"`;
+  return format === 1 ? "apply commands for the tree or with a fence" : null;
+}
+
+/** The first line of a snapshot names its machines. */
+function impossibleSnapshot(firstPart: string, { machines = unlistedMachines }: Abilities): string | null {
+  const head = parseJson(firstPart.split("\n", 1)[0] ?? "");
+  const named = isObject(head) && isList(head["machines"]) ? head["machines"] : [];
+  const unknown = named.map(String).find((machine) => !machines.includes(machine));
+  return unknown === undefined ? null : `receive a snapshot of the machine "${unknown}"`;
 }
 
 function isOfFormat1({ machine, command }: Command): boolean {

@@ -7,6 +7,7 @@
  */
 
 import type { AddressedMessage, Gateway, GatewayHost, GatewayMessage, Peer, PortEffects } from "../../gateway.ts";
+import { waitingBytesLimit, waitingBytesMax } from "../../port-limits.ts";
 import { emptyMessage, endNumber, headerOf } from "./header.ts";
 import { type Endpoint, Link } from "./link.ts";
 import { Stream } from "./stream.ts";
@@ -30,10 +31,6 @@ export type RelayEffects = PortEffects & { readonly messages: readonly Addressed
 
 /** The leader numbers the connections of standbys from here on, far above those of its port. */
 const firstRemoteId = 1_000_000_000_000;
-
-/** The limits of a port: a connection with more unsent bytes is not served further, and at the second it is closed. */
-const waitingBytesMax = 64 * 1_024;
-const waitingBytesLimit = 8 * 1_024 * 1_024;
 
 /** The pause after a link has ended. A new leader refuses links until it has applied its own election. */
 const retryUs = 10_000;
