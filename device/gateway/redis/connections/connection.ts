@@ -1,0 +1,94 @@
+/** The state of one client's connection. */
+
+import type { Peer } from "../../gateway.ts";
+import { type Caller, Pending, type TransactionStep } from "../backend.ts";
+import type { Reply, RespVersion } from "../resp/index.ts";
+import type { RedisRules } from "../rules.ts";
+import { limits } from "./limits.ts";
+import { Replies } from "./replies.ts";
+import { Requests } from "./requests.ts";
+
+/** The commands since `MULTI`. */
+export type Transaction = {
+  readonly steps: TransactionStep[];
+  bytes: number;
+  /** Whether a command was rejected, so that `EXEC` must fail. Further commands are not stored. */
+  isAborted: boolean;
+};
+
+/** What a connection is created with. */
+export type ConnectionSettings = {
+  readonly id: number;
+  readonly clientId: number;
+  readonly peer: Peer;
+  readonly caller: Caller;
+  readonly rules: RedisRules;
+  readonly nowUs: number;
+};
+
+/** One connection. `RESET` restores the initial version, name, transaction, watches and subscriptions. */
+export class Connection {
+  /** Its id at the port or the relay. */
+  readonly id: number;
+  /** The reply to `CLIENT ID`. */
+  readonly clientId: number;
+  readonly peer: Peer;
+  readonly caller: Caller;
+  readonly replies: Replies;
+  readonly connectedUs: number;
+  /** When it last sent bytes. */
+  activeUs: number;
+  /** `null` from `QUIT` or a protocol error on: the connection is closed after its last reply. */
+  requests: Requests | null = new Requests();
+  version: RespVersion = 2;
+  name = "";
+  readonly library = { name: "", version: "" };
+  transaction: Transaction | null = null;
+  /** The watched keys, each after the number of its database, and their size. Empty after `EXEC` and `DISCARD`. */
+  readonly watched = new Set<string>();
+  watchedBytes = 0;
+  /** Its subscriptions and their size. Only `Subscriptions` changes them. */
+  readonly subscribed = { channel: new Set<string>(), pattern: new Set<string>(), bytes: 0 };
+  /** The value of `storedBytes` that the sum of all connections contains. */
+  countedBytes = 0;
+  /** The last reply that blocks the next request while it has not settled. */
+  #blocking: Pending | null = null;
+
+  constructor({ id, clientId, peer, caller, rules, nowUs }: ConnectionSettings) {
+    this.id = id;
+    this.clientId = clientId;
+    this.peer = peer;
+    this.caller = caller;
+    this.replies = new Replies(rules);
+    this.connectedUs = nowUs;
+    this.activeUs = nowUs;
+  }
+
+  get subscriptionCount(): number {
+    return this.subscribed.channel.size + this.subscribed.pattern.size;
+  }
+
+  /** RESP2 cannot mark messages, so a subscriber may send only a few commands. */
+  get isSubscriberOnly(): boolean {
+    return this.version === 2 && this.subscriptionCount > 0;
+  }
+
+  /** What counts for `limits.totalBytes`. Replies do not: they share their values with the cache and with each other. */
+  get storedBytes(): number {
+    const requestBytes = (this.requests?.storedBytes ?? 0) + (this.transaction?.bytes ?? 0);
+    return requestBytes + this.watchedBytes + this.subscribed.bytes;
+  }
+
+  /** Whether it has bytes to handle, and need not wait for earlier replies or for its client. */
+  get hasWork(): boolean {
+    if (this.requests === null || this.requests.unreadBytes === 0) return false;
+    if (this.#blocking !== null && this.#blocking.reply === undefined) return false;
+    return this.replies.heldCount < limits.heldReplies && this.replies.writer.waitingBytes < limits.unsentBytes;
+  }
+
+  /** Adds a reply, in the version of the protocol that applies now. */
+  reply(reply: Reply | Pending): void {
+    this.#blocking = reply instanceof Pending && reply.blocks ? reply : null;
+    this.replies.add(reply, this.version);
+  }
+}

@@ -1,0 +1,40 @@
+/** The bounds on what clients can make a board hold for them. */
+
+import { requestBytesMax } from "../resp/index.ts";
+
+const mebibyte = 1_024 * 1_024;
+
+/** What each stored argument, key, channel or received chunk counts beside its length. */
+export const overheadBytes = 48;
+
+/** The limits of one connection, unless stated otherwise. */
+export const limits = {
+  /** The requests that are handled before the next connection has its turn. */
+  shareRequests: 128,
+  /** Further requests wait while so many replies are held, or so many bytes are unsent. */
+  heldReplies: 1_024,
+  unsentBytes: 65_536,
+  /** Reading stops at so many unhandled bytes. */
+  unreadBytes: 65_536,
+  /** The same, while the client does not read: some libraries send a whole pipeline before they read its first reply. */
+  pipelineBytes: 16 * mebibyte,
+  /** A request such as `CONFIG GET` or `CLIENT SETNAME`, which is handled in one step. */
+  serverRequestBytes: 16_384,
+  transactionBytes: requestBytesMax,
+  watchedBytes: mebibyte,
+  subscriptions: 10_000,
+  channelBytes: 1_024,
+  /** The patterns of all connections, since each `PUBLISH` tries them all. */
+  patternBytes: 65_536,
+  /** A subscriber with more unsent messages is closed. */
+  messageBytes: 8 * mebibyte,
+  /** The requests, transactions, watches and subscriptions of all connections. Above this, the largest one is closed. */
+  totalBytes: 64 * mebibyte,
+} as const;
+
+/** What a list of binary strings counts. */
+export function sizeOf(texts: readonly string[]): number {
+  let bytes = 0;
+  for (const text of texts) bytes += overheadBytes + text.length;
+  return bytes;
+}
