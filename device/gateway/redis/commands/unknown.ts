@@ -14,13 +14,17 @@ const lacking: Readonly<Record<string, string>> = {
     zunionstore`,
   streams: `xack xackdel xadd xautoclaim xcfgset xclaim xdel xdelex xgroup xidmprecord xinfo xlen xnack xpending xrange
     xread xreadgroup xrevrange xsetid xtrim`,
+  arrays: `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop
+    arring arscan arseek arset`,
+  "vector sets": "vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim",
   scripts: "eval eval_ro evalsha evalsha_ro fcall fcall_ro function script",
   bitmaps: "bitcount bitfield bitfield_ro bitop bitpos getbit setbit",
   HyperLogLogs: "pfadd pfcount pfdebug pfmerge pfselftest",
   "geospatial indexes": `geoadd geodist geohash geopos georadius georadius_ro georadiusbymember georadiusbymember_ro
     geosearch geosearchstore`,
   "expiry of fields": `hexpire hexpireat hexpiretime hgetex hpersist hpexpire hpexpireat hpexpiretime hpttl hsetex httl`,
-  "cluster mode": "asking cluster clusterscan readonly readwrite restore-asking spublish ssubscribe sunsubscribe",
+  "cluster mode": `asking cluster clusterscan readonly readwrite restore-asking spublish ssubscribe sunsubscribe
+    trimslots`,
   "files or replication of Redis's kind": `bgrewriteaof bgsave dump failover lastsave migrate psync replconf replicaof
     restore save slaveof sync waitaof`,
   users: "acl",
