@@ -7,7 +7,8 @@ import type { Random } from "../../device/random.ts";
 /**
  * Patterns of requests. A word in lower case is drawn from `choices`; `word?` may be missing, and `word*` may also be repeated.
  */
-export const usualCommands = `GET key, SET key value, SET key number, SET key float, SET key value setOption*, GETSET key value,
+export const usualCommands =
+  `GET key, SET key value, SET key number, SET key float, SET key value setOption*, GETSET key value,
   GETEX key getOption*, GETDEL key, SETNX key value, SETEX key seconds value, PSETEX key ms value, MGET key key*,
   MSET key value pair*, MSETNX key value pair*, APPEND key value, STRLEN key, GETRANGE key number number,
   SETRANGE key offset value, INCR key, DECR key, INCRBY key number, DECRBY key number, INCRBYFLOAT key float, DEL key key?,
@@ -20,7 +21,8 @@ export const usualCommands = `GET key, SET key value, SET key number, SET key fl
   HSTRLEN key field, HSCAN key cursor COUNT 1000 scanOption*, seldom`.split(/,\s+/);
 
 /** The patterns of commands that need a connection. */
-export const connectionCommands = `MULTI, EXEC, EXEC, EXEC, DISCARD, WATCH key key?, UNWATCH, SELECT database, PING value?,
+export const connectionCommands =
+  `MULTI, EXEC, EXEC, EXEC, DISCARD, WATCH key key?, UNWATCH, SELECT database, PING value?,
   ECHO value`.split(/,\s+/);
 
 type Choice = string | ((random: Random) => string);
@@ -77,7 +79,9 @@ export function generate(random: Random, patterns: readonly string[], count: num
   return Array.from({ length: count }, () => {
     const request = expand(random, random.pick(patterns));
     if (!random.chance(1, 10)) return request;
-    return request.length > 1 && random.chance(1, 2) ? request.slice(0, -1) : [...request, random.pick(["x\r\ny", "EX"])];
+    return request.length > 1 && random.chance(1, 2)
+      ? request.slice(0, -1)
+      : [...request, random.pick(["x\r\ny", "EX"])];
   });
 }
 

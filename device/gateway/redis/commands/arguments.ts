@@ -2,6 +2,12 @@
 
 import { type ErrorReply, error, type Request } from "../resp/index.ts";
 
+/** Options may be repeated, but are parsed in one step. So a later argument is never an option. */
+const optionsMax = 1_000;
+
+/** `eachArgument` yields after arguments of this size, where each counts 256 bytes more than its length. */
+const stepBytes = 65_536;
+
 /** The reply to an unknown option, or to options that exclude each other. */
 export const syntaxError = error("ERR syntax error");
 
@@ -31,7 +37,7 @@ export function fitsInteger(value: bigint): boolean {
 
 /** The argument at a position in lower case, for comparison with the names of options. Empty if there is none. */
 export function optionAt(request: Request, at: number): string {
-  return request[at]?.slice(0, 16).toLowerCase() ?? "";
+  return at > optionsMax ? "" : (request[at]?.slice(0, 16).toLowerCase() ?? "");
 }
 
 /** Calls `visit` for every `stride`th argument from `first` on, in short steps. */
@@ -41,8 +47,12 @@ export function* eachArgument(
   stride: number,
   visit: (argument: string, following: string) => void,
 ): Generator<undefined, void, undefined> {
-  for (let at = first, count = 1; at < request.length; at += stride, count += 1) {
-    visit(request[at] ?? "", request[at + 1] ?? "");
-    if (count % 256 === 0) yield;
+  for (let at = first, bytes = 0; at < request.length; at += stride) {
+    const argument = request[at] ?? "";
+    visit(argument, request[at + 1] ?? "");
+    bytes += 256 + argument.length;
+    if (bytes < stepBytes) continue;
+    bytes = 0;
+    yield;
   }
 }

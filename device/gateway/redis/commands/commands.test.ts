@@ -152,6 +152,10 @@ describe("long commands", () => {
     },
   );
 
+  test("endless repetitions of an option are refused", () => {
+    play(`SET k v${" NX".repeat(1_000)} -> ERR syntax error`);
+  });
+
   test("SCAN returns each lasting key once, while other keys come and go", () => {
     const keyspace = filled();
     const found: string[] = [];

@@ -13,7 +13,7 @@ export function splitInline(line: string): string[] | null {
     const quoted = double?.replace(/\\(x[0-9a-fA-F]{2}|.)/gs, unescaped) ?? single?.replaceAll("\\'", "'");
     if (bare === "" && quoted === undefined) return words;
     // A joined string is a copy. A part of the line would keep the whole line in memory as long as the key exists.
-    words.push([...bare, quoted ?? ""].join(""));
+    words.push([...bare, ...(quoted ?? "")].join(""));
   }
 }
 

@@ -11,7 +11,11 @@ const anyRequests = fc.array(fc.array(fc.string({ unit: anyByte, maxLength: 14 }
 /** The sizes of the chunks, which are repeated as needed. */
 const anySplit = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1 });
 const fragment = fc.constantFrom("*1\r\n", "*2\r\n", "$1\r\n", "$0\r\n", "\r\n", ..."*$-01a\r\n \"'\\");
-const anyGarbage = fc.string({ unit: fc.oneof({ arbitrary: fragment, weight: 9 }, anyByte), maxLength: 40, size: "max" });
+const anyGarbage = fc.string({
+  unit: fc.oneof({ arbitrary: fragment, weight: 9 }, anyByte),
+  maxLength: 40,
+  size: "max",
+});
 
 /** The requests in a text, and then how it is malformed, if it is. */
 function parse(text: string, sizes: readonly number[] = [text.length]): readonly (Request | string)[] {

@@ -117,9 +117,9 @@ export class RequestParser {
   }
 
   #parseInline(line: string): Request | Malformed {
+    if (line === "\r\n" || line === "\n") return [];
     if (httpLine.test(line)) return this.#refuse(null);
     if (!line.endsWith("\n")) return this.#refuse("too big inline request");
-    if (line === "\r\n" || line === "\n") return [];
     return splitInline(line.replace(/\r?\n$/, "")) ?? this.#refuse("unbalanced quotes in request");
   }
 
