@@ -28,7 +28,7 @@ export type ProtocolSettings = Readonly<Record<string, unknown>>;
 export interface Gateway {
   /** A client has connected. `id` must be new. */
   connected(id: number, peer: Peer, nowUs: number): void;
-  /** Whether to read further from a connection: one with many unanswered requests must wait. */
+  /** Whether to read further from a connection: one with many unanswered requests, or unread replies, must wait. */
   mayRead(id: number): boolean;
   /** Handles bytes from a client. */
   receive(id: number, bytes: Uint8Array, nowUs: number): void;

@@ -89,7 +89,7 @@ class SimPort implements Port {
     if (!this.streams.has(stream.id)) return;
     const unread = this.#waiting.get(stream);
     if (unread !== undefined) unread.push(bytes);
-    else if (this.#mayRead(stream)) this.#gateway.receive(stream.id, bytes, this.#board.monotonicUs);
+    else if (this.#gateway.mayRead(stream.id)) this.#gateway.receive(stream.id, bytes, this.#board.monotonicUs);
     else this.#waiting.set(stream, [bytes]);
   }
 
@@ -122,12 +122,8 @@ class SimPort implements Port {
     }
     for (const [stream, unread] of this.#waiting) {
       if (!this.streams.has(stream.id)) this.#waiting.delete(stream);
-      else if (unread.length > 0 && this.#mayRead(stream)) this.#continueSoon();
+      else if (unread.length > 0 && this.#gateway.mayRead(stream.id)) this.#continueSoon();
     }
-  }
-
-  #mayRead({ id }: Stream): boolean {
-    return this.#gateway.mayRead(id) && !this.isCongested(id, 0);
   }
 
   #reset(stream: Stream): void {

@@ -70,7 +70,7 @@ export class GatewayPort {
       this.#readable.delete(id);
       const socket = this.#sockets.get(id);
       if (socket === undefined) continue;
-      if (!this.#mayRead(id)) {
+      if (!gateway.mayRead(id)) {
         this.#waiting.add(id);
         continue;
       }
@@ -92,7 +92,7 @@ export class GatewayPort {
     for (const id of close) this.#sockets.get(id)?.destroySoon();
     if (this.#waiting.size === 0) return;
     for (const id of this.#waiting) {
-      if (!this.#mayRead(id)) continue;
+      if (!this.#settings.gateway.mayRead(id)) continue;
       this.#waiting.delete(id);
       this.#wantToRead(id);
     }
@@ -128,10 +128,6 @@ export class GatewayPort {
       this.#waiting.delete(id);
       this.#settings.gateway.disconnected(id);
     });
-  }
-
-  #mayRead(id: number): boolean {
-    return this.#settings.gateway.mayRead(id) && !this.isCongested(id);
   }
 
   #wantToRead(id: number): void {

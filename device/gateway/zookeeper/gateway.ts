@@ -94,6 +94,7 @@ export class ZooKeeperGateway implements Gateway {
   }
 
   mayRead(id: number): boolean {
+    if (this.#settings.isCongested?.(id, 0) === true) return false;
     const connection = this.#connections.get(id);
     return connection === undefined || connection.requests.size + connection.pingsUs.length < this.#limits.requestsMax;
   }

@@ -29,7 +29,7 @@ const lacking: Readonly<Record<string, string>> = {
     restore save slaveof sync waitaof`,
   users: "acl",
   "such command": `commandlog debug digest hgetdel hotkeys hrandfield increx latency lcs lolwut memory module monitor move
-    msetex object pubsub shutdown slowlog substr swapdb`,
+    msetex object shutdown slowlog substr swapdb`,
 };
 
 const features = new Map(

@@ -29,7 +29,7 @@ class Board {
       holdUs: () => 5_000_000,
       server: {
         connected: (id) => this.served.add(id),
-        mayRead: () => true,
+        mayRead: (id) => !this.relay.isCongested(id, 0),
         receive: (connection, bytes) => {
           this.executed += textOf(bytes);
           this.output.send.push({ connection, bytes });

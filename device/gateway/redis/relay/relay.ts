@@ -230,7 +230,7 @@ export class Relay {
         return stream;
       },
       accepted: () => undefined,
-      mayTake: ({ connection }) => server.mayRead(connection) && !this.isCongested(connection, 0),
+      mayTake: ({ connection }) => server.mayRead(connection),
       take: ({ connection }, bytes, atUs) => server.receive(connection, bytes, atUs),
       close: (stream) => this.#closeRemote(stream),
     });
