@@ -9,7 +9,7 @@ import type { Bench, Board, Broker, Delays, Timing } from "./model.ts";
 import { controllerNode } from "./model.ts";
 import { resolvePanel } from "./panel.ts";
 import { outletOf, resolvePowerSources } from "./power.ts";
-import { resolveProtocols } from "./protocols.ts";
+import { checkMemory, resolveProtocols } from "./protocols.ts";
 import type { BenchFile } from "./schema.ts";
 import { unknownName } from "./suggestion.ts";
 import type { Problems } from "./yaml-file.ts";
@@ -60,6 +60,7 @@ export function resolveBench(file: BenchFile, fileName: string, problems: Proble
   const cutters = resolveCutters(file, cables, switches, problems);
   const powerSources = resolvePowerSources(file, boardEntries, problems);
   const panel = file.panel === undefined ? {} : { panel: resolvePanel(file.panel, boards.length, problems) };
+  checkMemory(file, problems);
   problems.throwIfAny();
 
   const cluster = file.cluster ?? name;

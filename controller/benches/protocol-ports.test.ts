@@ -41,8 +41,21 @@ test.each([
   ["zookeeper: 2181", /must be true, false, or a mapping with some of port, linearizableReads/],
   ["zookeeper: { port: 80 }", /must be a port, 1024 to 65535/],
   ["zookeeper: { host: 0.0.0.0 }", /is not a setting; use one of port, linearizableReads/],
+  ["redis: { mode: fast }", /must be one of majority, best-effort/],
+  ["redis: { lagMax: 0 }", /must be a whole number of changes, 1 to 1000000, or none/],
+  ["redis: { sessionMs: 1s }", /must be a whole number of milliseconds, 1000 to 60000/],
+  ["redis: { maxmemory: 64 }", /is not a setting; use one of port, mode, .*maxmemoryMegabytes/],
+  ["redis: { origin: 'file:///pages' }", /must be an http:\/\/ or https:\/\/ URL/],
 ])("given %s in the file, then the error says what is allowed", (entries, message) => {
   expect(() => benchWith(entries)).toThrow(message);
+});
+
+test("given a cache that is larger than the quota, then the bench's file is refused, unless it has the default size", () => {
+  const withQuota = (entries: string) => () => benchWith(entries, "3\nquotaMegabytes: 20");
+  expect(withQuota("redis: { maxmemoryMegabytes: 64 }")).toThrow(
+    /:4:.*A cache of 64 MB does not fit into the quota of 20 MB/,
+  );
+  expect(withQuota("redis: true")).not.toThrow();
 });
 
 describe("on a rack", () => {

@@ -15,6 +15,10 @@ export type Protocol<Settings extends ProtocolSettings = ProtocolSettings, Name 
   /** The port at which its clients expect a server. */
   readonly port: number;
   readonly defaults: Settings;
+  /** Whether it gives its clients the addresses of boards, so that benches must write them into `board.yaml`. */
+  readonly namesAddresses?: boolean;
+  /** Finds a setting that the `quotaMegabytes` of the same file does not allow; otherwise `null`. */
+  checkQuota?(settings: Settings, quotaMegabytes: number): { readonly key: string; readonly message: string } | null;
   create(host: GatewayHost, settings: Settings): Gateway;
 };
 

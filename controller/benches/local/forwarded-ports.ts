@@ -23,6 +23,8 @@ export type ForwardedPorts = {
   portOf(protocol: Protocol, board: NodeName): number;
   /** The addresses for a client on a board or on the controller. */
   addressesFor(protocol: Protocol, from: NodeName): Promise<readonly BoardAddress[]>;
+  /** The addresses for a client on the controller, which are known from the start. */
+  reachedAt(protocol: Protocol): readonly BoardAddress[];
 };
 
 /** Chooses the ports, and opens the controller's forwarders. Those of clients beside a board open when they are needed. */
@@ -51,9 +53,10 @@ export async function placePorts(settings: ForwardedPortsSettings, cabling: Cabl
     return reached;
   }
 
+  const forController = new Map<string, readonly BoardAddress[]>();
   for (const protocol of servedProtocols(bench)) {
     for (const { name } of bench.boards) ports.set(`${protocol.name} ${name}`, await reservePort());
-    await addressesFor(protocol, controllerNode);
+    forController.set(protocol.name, await addressesFor(protocol, controllerNode));
   }
-  return { portOf, addressesFor };
+  return { portOf, addressesFor, reachedAt: ({ name }) => forController.get(name) ?? [] };
 }

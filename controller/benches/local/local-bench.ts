@@ -74,6 +74,7 @@ export function startLocalBench(settings: LocalBenchSettings): Promise<LocalBenc
       endpointOf: ({ name }) => ({ host: "127.0.0.1", port: portOf(name), webSocketPort: null }),
       brokersFor: addressesFor,
       listenAddressOf: (protocol, board) => ({ host: "127.0.0.1", port: ports.portOf(protocol, board) }),
+      reachedAt: ports.reachedAt,
       interfacesOf: () => noInterfaces,
       commandOn: () => [],
       setPower: async (node, on) => cabling.setPower(node, on),

@@ -13,6 +13,7 @@ import { makeFolder } from "../../../device/board/disk/folder.ts";
 import { type FolderLock, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
 import { keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import type { Bench, Board, Broker, NodeName } from "../../../hardware/bench.ts";
+import type { BoardAddress } from "../../bench.ts";
 import { BenchFailure } from "../../bench.ts";
 import { configurePorts, type ServedProtocol } from "../protocol-ports.ts";
 import { writeConfiguration } from "./board-files.ts";
@@ -60,6 +61,8 @@ export type HostLayout = {
   brokersFor(board: NodeName): BoardConfiguration["brokers"];
   /** Where a board listens for the clients of a protocol. */
   listenAddressOf(protocol: ServedProtocol, board: NodeName): ListenAddress;
+  /** Where clients on the controller reach the boards. Empty if that is not known at the start. */
+  reachedAt(protocol: ServedProtocol): readonly BoardAddress[];
   /** The network interfaces that a board watches; empty for all that have a cable. */
   interfacesOf(board: NodeName): readonly string[];
   /** A prefix of the command line, such as one that enters a machine's network namespace. */
@@ -208,7 +211,7 @@ function configurationOf(
     logLevel: settings.logLevel ?? "info",
     leds: [],
     console: null,
-    ...configurePorts(bench, (protocol) => layout.listenAddressOf(protocol, name)),
+    ...configurePorts(bench, (protocol) => layout.listenAddressOf(protocol, name), layout.reachedAt),
     interfaces: layout.interfacesOf(name),
   };
 }

@@ -78,6 +78,7 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
     endpointOf: ({ node }) => endpointAt(node, plan),
     brokersFor: () => brokers,
     listenAddressOf: onAllInterfaces,
+    reachedAt: () => [],
     interfacesOf: (board) => interfacesOf(board, plan),
     commandOn: (machine) => ["ip", "netns", "exec", network.namespaceOf(machine)],
     setPower: (node, on) => power.set(node, on),

@@ -6,6 +6,7 @@ import { folderOption, leaseOption, nameOption, portOption, quotaOption } from "
 import type { ExitWith } from "../program.ts";
 import type { BrokerOptions } from "./broker.ts";
 import type { CutOptions, PartitionOptions } from "./faults.ts";
+import { protocolOptions } from "./protocol-options.ts";
 import type { UpOptions } from "./up.ts";
 
 const defaultLeaseMs = 60_000;
@@ -19,7 +20,7 @@ function leaseFor(): Option {
 
 /** Adds these commands to the program. */
 export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitWith): void {
-  program
+  const upCommand = program
     .command("up")
     .description("run boards and brokers as processes of this machine, until Ctrl-C")
     .option(
@@ -31,6 +32,9 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
     .option("--keys <dir>", "a folder of keys, for TLS with client certificates")
     .option("--quota <megabytes>", "the size beyond which the state may not grow (default: by the memory)", quotaOption)
     .action((options: UpOptions) => exitWith(import("./up.ts").then(({ up }) => up(shell, options))));
+  for (const { name, setting, choices, description } of protocolOptions) {
+    upCommand.addOption(new Option(`--${name} <${setting}>`, description).choices(choices));
+  }
 
   program
     .command("cut")

@@ -11,7 +11,7 @@ import { type LocalBench, type LocalBenchEvent, startLocalBench } from "../../be
 import { connectLocalBench } from "../../benches/local/open.ts";
 import { portsFrom } from "../../benches/local/ports.ts";
 import { offerBench } from "../../benches/panel/offer.ts";
-import { servedProtocols, withAllProtocols } from "../../benches/protocol-ports.ts";
+import { servedProtocols, withAllProtocols, withProtocols } from "../../benches/protocol-ports.ts";
 import { commandText } from "../../command-text.ts";
 import { adrift } from "../../invocation.ts";
 import { type BenchPage, serveBenchPage } from "../../page/live/live-page.ts";
@@ -22,11 +22,12 @@ import { findBenchHere } from "../files.ts";
 import { untilInterrupted } from "../interruption.ts";
 import { pagePort } from "../options.ts";
 import { clientWithKeys, defaultKeyName } from "./client-with-keys.ts";
+import { type ProtocolOptions, protocolsChosenBy } from "./protocol-options.ts";
 import { Ticker } from "./ticker.ts";
 import { removeUpFile, requireNoneRunning, upFilePath, type WrittenUpFile, writeUpFile } from "./up-file.ts";
 
 /** The options of `adrift up`. */
-export type UpOptions = {
+export type UpOptions = ProtocolOptions & {
   readonly bench?: string;
   readonly data?: string;
   readonly port: number;
@@ -40,7 +41,7 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
   const interruption = shell.noteInterruption();
   const { name, text } = findBenchHere(options.bench, shell.folder);
   const bench = {
-    ...withAllProtocols(parseBench(text, name)),
+    ...withProtocols(withAllProtocols(parseBench(text, name)), protocolsChosenBy(options)),
     ...(options.quota === undefined ? {} : { quotaMegabytes: options.quota }),
   };
   await requireNoneRunning(shell.folder);

@@ -15,6 +15,7 @@ export function brokenRules(configuration: BoardConfiguration): readonly BrokenR
     ...inconsistentTiming(configuration),
     ...insecureBrokers(configuration),
     ...insecureGateways(configuration),
+    ...gatewaysBeyondQuota(configuration),
   ];
 }
 
@@ -26,7 +27,8 @@ function duplicateNames({ boards, brokers, founders }: BoardConfiguration): read
   ];
 }
 
-function unknownNames({ board, boards, brokers, founders, serves }: BoardConfiguration): readonly BrokenRule[] {
+function unknownNames(configuration: BoardConfiguration): readonly BrokenRule[] {
+  const { board, boards, brokers, founders, serves } = configuration;
   const boardNames = boards.map(({ name }) => name);
   const brokerNames = brokers.map(({ name }) => name);
   return [
@@ -34,6 +36,11 @@ function unknownNames({ board, boards, brokers, founders, serves }: BoardConfigu
     ...founders.flatMap((name, at) => unknown(["founders", at], "board", name, boardNames)),
     ...boards.flatMap(({ inbox }, at) => unknown(["boards", at, "inbox"], "broker", inbox, brokerNames)),
     ...(serves === null ? [] : unknown(["serves", "broker"], "broker", serves.broker, brokerNames)),
+    ...enabledPorts(configuration).flatMap(({ protocol, settings: { addresses = [] } }) =>
+      addresses.flatMap((each, at) =>
+        unknown([protocol.name, "addresses", at, "board"], "board", each.board, boardNames),
+      ),
+    ),
   ];
 }
 
@@ -82,6 +89,14 @@ function insecureGateways(configuration: BoardConfiguration): readonly BrokenRul
     if (isLoopback(host)) return [];
     const message = `Without keys, ${protocol.title} may connect on loopback only (127.0.0.1), not on ${host}. Create keys with \`adrift init\` and set \`keys\`.`;
     return [{ path: [protocol.name, "host"], message }];
+  });
+}
+
+function gatewaysBeyondQuota(configuration: BoardConfiguration): readonly BrokenRule[] {
+  const { quotaMegabytes = Number.POSITIVE_INFINITY } = configuration;
+  return enabledPorts(configuration).flatMap(({ protocol, settings }) => {
+    const problem = protocol.checkQuota?.(settings, quotaMegabytes) ?? null;
+    return problem === null ? [] : [{ path: [protocol.name, problem.key], message: problem.message }];
   });
 }
 

@@ -1,6 +1,7 @@
 /** The schema of `board.yaml`, with defaults and error messages. */
 
 import * as z from "zod/mini";
+import { cacheDefaults } from "../../gateway/redis/settings.ts";
 import { namePattern } from "../../transport/topics.ts";
 
 const mqttUrlPattern = /^mqtts?:\/\/(?:\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9._-]+)(?::\d+)?$/;
@@ -16,6 +17,11 @@ const led = text("the name of an LED in /sys/class/leds, such as ACT", /^(?!\.{1
 const serialLine = text("the path of a serial line, such as /dev/serial0", /^\/dev\/[^\0]{1,250}$/);
 const milliseconds = count(1, 600_000, "of milliseconds");
 const port = count(0, 65_535, "(a port; 0: any free port)");
+const aLag = "must be a whole number of changes, 1 to 1000000, or none";
+const origin = text(
+  "an http:// or https:// URL without a user, a query or a fragment",
+  /^https?:\/\/[^\s/?#@]+(?:\/[^\s?#]*)?$/,
+).check(z.refine((url) => URL.canParse(url), { error: "must be a URL with a valid host, and a port up to 65535" }));
 
 /** The URL of a broker. */
 export const brokerUrl = text("mqtt://host:port, or mqtts://host:port with keys", mqttUrlPattern).check(
@@ -41,6 +47,20 @@ export const boardFile = mapping({
   brokers: list(mapping({ name, url: brokerUrl }), 1, "brokers, each with name and url"),
   serves: orNull(mapping({ broker: name, host, port, webSocketPort: orNull(port) })),
   zookeeper: protocolPort({ linearizableReads: z._default(flag(), false) }),
+  redis: protocolPort({
+    mode: z._default(word(["majority", "best-effort"]), cacheDefaults.mode),
+    lagMax: z._default(
+      z.union([z.int().check(z.gte(1, { error: aLag }), z.lte(1_000_000, { error: aLag })), z.literal("none")], {
+        error: aLag,
+      }),
+      cacheDefaults.lagMax,
+    ),
+    between: z._default(word(["wait", "work", "stale"]), cacheDefaults.between),
+    sessionMs: orNull(count(1_000, 60_000, "of milliseconds")),
+    maxmemoryMegabytes: z._default(count(1, 1_000_000, "of megabytes"), cacheDefaults.maxmemoryMegabytes),
+    eviction: z._default(word(["volatile-lru", "allkeys-lru", "noeviction"]), cacheDefaults.eviction),
+    origin: orNull(origin),
+  }),
   timing: z._default(
     mapping({
       heartbeatMs: milliseconds,
@@ -86,7 +106,10 @@ export type BoardFile = z.output<typeof boardFile>;
 
 /** The port for a protocol of `gateway/protocols.ts`, with that protocol's own settings. */
 function protocolPort<Settings extends z.core.$ZodShape>(settings: Settings) {
-  return z.optional(z.nullable(mapping({ host, port, ...settings })));
+  const addresses = z.optional(
+    list(mapping({ board: name, host, port }), 0, "addresses, each with board, host and port"),
+  );
+  return z.optional(z.nullable(mapping({ host, port, ...settings, addresses })));
 }
 
 function text(meaning: string, pattern: RegExp) {

@@ -1,13 +1,17 @@
 /** The ports of a board for the protocols of other systems. */
 
+import type { BoardAddress } from "../../gateway/gateway.ts";
 import { type ProtocolName, protocols, type SettingsByProtocol } from "../../gateway/protocols.ts";
 
 /** Where a port listens; port 0: any free port. Without keys, on loopback only. */
 export type ListenAddress = { readonly host: string; readonly port: number };
 
+/** Where clients reach this port of each board. Missing: a client is told only the address that it has used. */
+type Advertised = { readonly addresses?: readonly BoardAddress[] | undefined };
+
 /** The part of a board's configuration that enables ports, by protocol. Missing or `null`: no port. */
 export type PortsConfiguration = {
-  readonly [Name in ProtocolName]?: (ListenAddress & SettingsByProtocol[Name]) | null | undefined;
+  readonly [Name in ProtocolName]?: (ListenAddress & Advertised & SettingsByProtocol[Name]) | null | undefined;
 };
 
 /** A protocol that a board serves. */

@@ -9,7 +9,7 @@ import { createRandom } from "../../random.ts";
 import type { Replica } from "../../replica/replica.ts";
 import type { Request } from "../../transport/protocol.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
-import { type EnabledPort, enabledPorts } from "../configuration/enabled-ports.ts";
+import { type EnabledPort, enabledPorts, type ListenAddress } from "../configuration/enabled-ports.ts";
 import type { Links } from "../links/links.ts";
 import { measureBoard } from "./figures.ts";
 import { HttpWork } from "./http-work.ts";
@@ -124,7 +124,8 @@ export class Gateways {
       warn: (message, details) => this.#warn(message, details),
     };
     const gateway = protocol.create(host, settings);
-    const port: GatewayPort = new GatewayPort({ protocol, gateway, nowUs, keys, onInput });
+    const addressesFor = (own: ListenAddress) => settings.addresses ?? [{ board: configuration.board, ...own }];
+    const port: GatewayPort = new GatewayPort({ protocol, gateway, addressesFor, nowUs, keys, onInput });
     return { name, protocol: protocol.name, gateway, port, enabled };
   }
 

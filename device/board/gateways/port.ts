@@ -3,7 +3,7 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { tlsOptions } from "../../broker/tls-options.ts";
-import type { Gateway, PortEffects, Protocol } from "../../gateway/gateway.ts";
+import type { BoardAddress, Gateway, PortEffects, Protocol } from "../../gateway/gateway.ts";
 import { waitingBytesLimit, waitingBytesMax } from "../../gateway/port-limits.ts";
 import type { Keys } from "../../mqtt/keys.ts";
 import { resetSocket } from "../../mqtt/reset-socket.ts";
@@ -12,6 +12,8 @@ import { resetSocket } from "../../mqtt/reset-socket.ts";
 export type GatewayPortSettings = {
   readonly protocol: Pick<Protocol, "name" | "title">;
   readonly gateway: Gateway;
+  /** The boards' addresses for a client that has connected to this address of this board. */
+  readonly addressesFor?: (own: Omit<BoardAddress, "board">) => readonly BoardAddress[];
   /** Microseconds on the board's monotonic clock. */
   readonly nowUs: () => number;
   /** With keys, clients need a certificate of the bench's authority. */
@@ -112,11 +114,9 @@ export class GatewayPort {
     const id = this.#nextId;
     this.#nextId += 1;
     this.#sockets.set(id, socket);
-    this.#settings.gateway.connected(
-      id,
-      { address: addressOf(socket), port: socket.remotePort ?? 0 },
-      this.#settings.nowUs(),
-    );
+    const { gateway, addressesFor, nowUs } = this.#settings;
+    const boards = addressesFor?.({ host: plain(socket.localAddress), port: socket.localPort ?? 0 }) ?? [];
+    gateway.connected(id, { address: plain(socket.remoteAddress), port: socket.remotePort ?? 0, boards }, nowUs());
     socket.setNoDelay(true);
     socket.on("readable", () => this.#wantToRead(id));
     socket.on("drain", () => this.#wantToRead(id));
@@ -136,7 +136,7 @@ export class GatewayPort {
   }
 }
 
-/** The client's address. A server for IPv4 and IPv6 shows an IPv4 address as part of an IPv6 one. */
-function addressOf({ remoteAddress = "" }: Socket): string {
-  return remoteAddress.replace(/^::ffff:/, "");
+/** A server for IPv4 and IPv6 shows an IPv4 address as part of an IPv6 one. */
+function plain(address = ""): string {
+  return address.replace(/^::ffff:/, "");
 }

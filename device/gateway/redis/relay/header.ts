@@ -43,7 +43,7 @@ export function headerOf({ header, body }: GatewayMessage): Header | null {
 function isHeader(value: Json): value is Header {
   if (!isObject(value)) return false;
   const { link, number, ack, token = 0, open, data, credit, close } = value;
-  if (typeof link !== "string" || !(isCount(number) || number === endNumber)) return false;
+  if (typeof link !== "string" || !(number === endNumber || isCount(number))) return false;
   if (!isCount(ack) || !isCount(token) || !isListOf(open, isOpening)) return false;
   return isListOf(data, isAmount) && isListOf(credit, isAmount) && isListOf(close, isCount);
 }

@@ -1,0 +1,28 @@
+/** The list of the options of `adrift up` that choose a setting of a protocol. It loads no gateway, so `--help` stays quick. */
+
+import type { NeededProtocols } from "../../benches/protocol-ports.ts";
+
+/** `--<name> <choice>` sets `setting` under `protocol`. */
+export const protocolOptions = [
+  {
+    name: "cache",
+    protocol: "redis",
+    setting: "mode",
+    choices: ["majority", "best-effort"],
+    description:
+      "whether the cache replies after a change is in the log, or at once (default: the bench's, or majority)",
+  },
+] as const;
+
+/** The values of these options. */
+export type ProtocolOptions = { readonly [Name in (typeof protocolOptions)[number]["name"]]?: string };
+
+/** The settings that the given options choose. */
+export function protocolsChosenBy(options: ProtocolOptions): NeededProtocols {
+  const chosen: Record<string, Readonly<Record<string, string>>> = {};
+  for (const { name, protocol, setting } of protocolOptions) {
+    const value = options[name];
+    if (value !== undefined) chosen[protocol] = { ...chosen[protocol], [setting]: value };
+  }
+  return chosen;
+}
