@@ -4,7 +4,7 @@ import type { Random } from "../../device/random.ts";
 import type { NodeName } from "../../hardware/bench.ts";
 import type { ServiceClient } from "../../sim/services/client.ts";
 import { Application, type ApplicationNote } from "../../sim/services/coordination/applications/application.ts";
-import type { RecordEvent } from "../../sim/services/coordination/applications/operation-recorder.ts";
+import type { RecordEvent } from "../../sim/services/operation-recorder.ts";
 import type { ApplicationSettings } from "../../sim/services/coordination/applications/settings.ts";
 import type { CallingClient } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";

@@ -7,7 +7,7 @@ import { treeError } from "../../../device/machine/tree/index.ts";
 import { keysOf, OperationSource, type Workload } from "../../cluster/workload.ts";
 import { noTicket, type Ticket } from "../../kernel/queue.ts";
 import type { ClientPlace, PortWorkload, ServiceClient } from "../client.ts";
-import { OperationRecorder } from "./applications/operation-recorder.ts";
+import { OperationRecorder } from "../operation-recorder.ts";
 import type { ConnectionChecks } from "./connection-checks.ts";
 import { type Answer, StockClient } from "./stock-client.ts";
 

@@ -10,7 +10,7 @@ import type { SessionChange, SessionEvent } from "../events.ts";
 import type { ApplicationContext } from "./context.ts";
 import { holdInTurn } from "./holder.ts";
 import { LockBelief, type LockChange } from "./lock-belief.ts";
-import { OperationRecorder, type RecordEvent } from "./operation-recorder.ts";
+import { OperationRecorder, type RecordEvent } from "../../operation-recorder.ts";
 import { workOnQueue } from "./queue-worker.ts";
 import { type RecipePort, RecipeRunner } from "./recipe-runner.ts";
 import { type ApplicationSettings, applicationName } from "./settings.ts";

@@ -1,7 +1,7 @@
 /** Records the operations of one client, which has one open at a time. */
 
-import type { CallOutcome } from "../../../../device/client/client.ts";
-import type { HistoryEvent } from "../../../cluster/history.ts";
+import type { CallOutcome } from "../../device/client/client.ts";
+import type { HistoryEvent } from "../cluster/history.ts";
 
 /** An operation as in a history. */
 export type RecordedOperation = Pick<HistoryEvent, "op" | "key" | "value" | "token">;
