@@ -1,6 +1,7 @@
 /** The verdict of `adrift check` on a history of any format. */
 
 import { judge, type Verdict, type VerdictName } from "./check.ts";
+import { judgeEpochs } from "./epochs.ts";
 import { concurrentOrder, firstTie, type Moment } from "./history/equal-times.ts";
 import type { AnyHistory } from "./history/formats.ts";
 import { HistoryError } from "./history/history.ts";
@@ -80,7 +81,20 @@ function judgeOwn(history: History, file: string, question: Question, nowMs: () 
       return { ...restored(verdict), checks: verdict.checks.map(restored) };
     },
   });
-  return { ...result, model: null, notes: [...notes, ...notesOnOutcomes(result.statistics)] };
+  const ofEpochs = result.verdict === "invalid" ? notesOnEpochs(history, nowMs) : [];
+  return { ...result, model: null, notes: [...notes, ...ofEpochs, ...notesOnOutcomes(result.statistics)] };
+}
+
+/** Explains why a run can be valid although its history is not linearizable. */
+function notesOnEpochs(history: History, nowMs: () => number): readonly string[] {
+  if (history.operations.every(({ epoch }) => epoch === undefined)) return [];
+  const { verdict, reason } = judgeEpochs(history, { nowMs });
+  if (verdict === "invalid") return [`Changes of the leader do not explain this history either. ${reason}`];
+  if (verdict === "unknown") return [];
+  return [
+    `${reason} A service that answers before it replicates may allow that. This depends on its settings and on the ` +
+      "faults, which a history does not contain: see the verdict of the run.",
+  ];
 }
 
 function movedLines(operation: Operation, moved: Moves): Operation {

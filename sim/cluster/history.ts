@@ -15,6 +15,10 @@ export type HistoryEvent = {
   readonly board?: string;
   /** The fencing token of the lock under which the client acted, if any. */
   readonly token?: number;
+  /** The number of the leader that answered or, on an invocation, of the client's latest one. A later leader's is higher. */
+  readonly epoch?: number;
+  /** The leader has confirmed that the operation is replicated. */
+  readonly durable?: true;
   /** World time in microseconds since the start of the run. */
   readonly atUs: number;
 };

@@ -6,6 +6,9 @@ import type { HistoryEvent } from "../cluster/history.ts";
 /** An operation as in a history. */
 export type RecordedOperation = Pick<HistoryEvent, "op" | "key" | "value" | "token">;
 
+/** What a client knows about the leader. */
+export type Source = Pick<HistoryEvent, "board" | "epoch" | "durable">;
+
 /** Receives the events, and adds the time. */
 export type RecordEvent = (event: Omit<HistoryEvent, "atUs">) => void;
 
@@ -26,16 +29,16 @@ export class OperationRecorder {
     return this.#open === null;
   }
 
-  begin(operation: RecordedOperation): void {
+  begin(operation: RecordedOperation, source?: Source): void {
     this.#open = operation;
-    this.#record({ process: this.#process, type: "invoke", ...operation });
+    this.#record({ process: this.#process, type: "invoke", ...operation, ...source });
   }
 
   /** Ends the open operation, if there is one. */
-  end({ type, ...outcome }: CallOutcome): void {
+  end({ type, ...outcome }: CallOutcome, source?: Source): void {
     if (this.#open === null) return;
     const result = "result" in outcome ? { result: outcome.result } : {};
-    this.#record({ process: this.#process, type, ...this.#open, ...result });
+    this.#record({ process: this.#process, type, ...this.#open, ...result, ...source });
     this.#open = null;
     if (type === "info") this.#processes += 1;
   }

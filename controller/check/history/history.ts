@@ -37,6 +37,10 @@ export type HistoryEvent = {
   readonly board?: string | undefined;
   /** The fencing token of the lock under which the client acted, if any. */
   readonly token?: number | undefined;
+  /** The number of the leader that answered or, on an invocation, of the client's latest one. See `epochs.ts`. */
+  readonly epoch?: number | undefined;
+  /** Whether the leader has confirmed that the operation is replicated. */
+  readonly durable?: true | undefined;
   /** Whole microseconds since a fixed moment; never decreases along the history. */
   readonly atUs: number;
 };
@@ -92,12 +96,13 @@ export function parseEvent(text: string, place: string, line: number): HistoryEv
   const board = nameIn(fields["board"]) ?? undefined;
   const token = tokenIn(fields["token"]);
   if (token === null) throw refuse(misfit(fields, "token", "the number of a lock's holder"));
-  const { value, result } = fields;
+  const { value, result, epoch } = fields;
   // Jepsen puts the result of a read into `value`.
-  if (op === "read" && type === "ok" && result === undefined) {
-    return { process, type, op, key, value: undefined, result: value, board, token, atUs };
-  }
-  return { process, type, op, key, value, result, board, token, atUs };
+  const event =
+    op === "read" && type === "ok" && result === undefined
+      ? { process, type, op, key, value: undefined, result: value, board, token, atUs }
+      : { process, type, op, key, value, result, board, token, atUs };
+  return typeof epoch === "number" ? { ...event, epoch, durable: fields["durable"] === true || undefined } : event;
 }
 
 /** A value, shortened for a message or a diagram. */

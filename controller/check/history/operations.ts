@@ -19,6 +19,10 @@ export type Operation = {
   readonly board: string | null;
   /** The fencing token of the client's lock; `null` without one. */
   readonly token: number | null;
+  /** The epochs of its invocation and its answer, and whether it is replicated. Only if the history has them. */
+  readonly sinceEpoch?: number;
+  readonly epoch?: number;
+  readonly durable?: true;
   readonly invokedAtUs: number;
   /** When the client received the reply or gave up; `null` if the history ends before. */
   readonly completedAtUs: number | null;
@@ -123,6 +127,7 @@ export class HistoryBuilder {
       invokeLine: line,
       completeLine: null,
     };
+    if (event.epoch !== undefined) operation.sinceEpoch = event.epoch;
     this.#operations.push(operation);
     entry.operations.push(operation);
     process.open = operation;
@@ -147,6 +152,8 @@ export class HistoryBuilder {
       const problem = resultProblem(event);
       if (problem !== null) throw this.#refuse(line, problem);
       open.result = event.result;
+      if (event.epoch !== undefined) open.epoch = event.epoch;
+      if (event.durable) open.durable = true;
     }
     open.outcome = outcome;
     open.board = event.board ?? null;

@@ -37,15 +37,17 @@ export function isContradictory(history: History): boolean {
  * The first wrong answer of an invalid history, and the verdict on the history up to that answer.
  *
  * @param whole The verdict on all events.
+ * @param check The checker that gave it. Only the search for one order is repeated on beginnings of the history.
  */
 export function firstContradiction(
   events: readonly HistoryEvent[],
   whole: Verdict,
+  check = judge,
 ): { readonly verdict: Verdict; readonly contradiction: Contradiction } | null {
   if (whole.verdict !== "invalid") return null;
   // The operations of the whole verdict were complete at this line, so the first contradiction is there or before.
   const until = lastAnswerOf(whole.operations)?.completeLine ?? events.length;
-  const beginning = judge(historyOf(events.slice(0, shortestContradictory(events, until))));
+  const beginning = check === judge ? judge(historyOf(events.slice(0, shortestContradictory(events, until)))) : whole;
   const { checks, operations, reason, diagram } = beginning.verdict === "invalid" ? beginning : whole;
   const wrong = lastAnswerOf(operations);
   if (wrong === null) return null;
