@@ -1,11 +1,12 @@
 /** Concludes a run: combines its records into the judgement and the data for reports. */
 
 import type { Bench } from "../../hardware/bench.ts";
-import { judge, type Verdict } from "../check/check.ts";
-import { type History, historyOf } from "../check/history/operations.ts";
+import type { Verdict } from "../check/check.ts";
+import { type History, historyOf, type Operation } from "../check/history/operations.ts";
 import { type Contradiction, firstContradiction } from "../check/linearizability/contradiction.ts";
 import type { Experiment } from "../experiment/model.ts";
 import type { RunResult } from "../experiment/run-result.ts";
+import { checkerOf } from "../services/check-history.ts";
 import type { Findings } from "../services/findings.ts";
 import { serviceOf } from "../services/service.ts";
 import { Availability, type Stall } from "./availability.ts";
@@ -51,10 +52,17 @@ export function concludeRun<Run extends RunResult>(
 ): ConcludedRun<Run> {
   const chronicle = chronicler.finish(run.durationUs);
   const history = historyOf(run.history);
-  const services = analyseServices(experiment, chronicle, history);
-  const whole = judge(history);
-  const first = firstContradiction(run.history, whole);
+  const checker = checkerOf([...chronicle.serviceEvents.keys()], { experiment, bench });
+  const whole = checker(history);
+  const first = firstContradiction(run.history, whole, checker);
   const check = first?.verdict ?? whole;
+  const services = analyseServices(chronicle, {
+    experiment,
+    bench,
+    history,
+    check,
+    isSimulated: run.kind === "simulated",
+  });
   const availability = new Availability(history.operations, run.durationUs);
   const { violation, liveness, interrupted } = run;
   const evidence = {
@@ -87,11 +95,20 @@ export function concludeRun<Run extends RunResult>(
   };
 }
 
-function analyseServices(experiment: Experiment, chronicle: Chronicle, history: History): readonly ServiceFindings[] {
-  const { fromUs, endUs, waits, serviceEvents } = chronicle;
+/** The answers whose changes are gone. */
+export function lostAnswersOf({ services }: Pick<ConcludedRun, "services">): readonly Operation[] {
+  return services.flatMap(({ losses = [] }) => losses.flatMap(({ answers }) => answers));
+}
+
+type Checked = Pick<ConcludedRun, "experiment" | "bench" | "history" | "check"> & { readonly isSimulated: boolean };
+
+function analyseServices(chronicle: Chronicle, checked: Checked): readonly ServiceFindings[] {
+  const { fromUs, endUs, waits, serviceEvents, faults, leaderSpans: leaders } = chronicle;
+  const { experiment } = checked;
   const scheduleEndUs = waits.reduce((us, { atUs, commandedUs }) => us + atUs - commandedUs, experiment.durationUs);
   return [...serviceEvents].map(([service, events]) => {
     const workload = serviceOf([service], experiment.workload) === undefined ? null : experiment.workload;
-    return { name: service.name, ...service.analyse(events, { workload, history, fromUs, scheduleEndUs, endUs }) };
+    const run = { ...checked, workload, faults, leaders, fromUs, scheduleEndUs, endUs };
+    return { name: service.name, ...service.analyse(events, run) };
   });
 }

@@ -6,6 +6,7 @@ import { boardOfClient, boardsFrom, type ClientPlace, type ServiceClient } from 
 import type { ApplicationNote } from "../../sim/services/coordination/applications/application.ts";
 import { BenchFailure, type ExperimentBench, type ExperimentWorkload } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
+import { isBesideBoards } from "../experiment/feasibility/problems.ts";
 import { serviceOf } from "../services/service.ts";
 import { type AnyService, type ServiceEvent, services } from "../services/services.ts";
 import { SocketClient } from "./socket-client.ts";
@@ -65,7 +66,10 @@ async function connectToPorts(
   // A history must begin with absent keys, and a rack keeps its state from run to run.
   const prefix = bench.kind === "rack" ? `run-${randomBytes(6).toString("hex")}-` : "";
   const connected = await allOrNone(places, async (place) => {
-    const access = await bench.accessTo(service.protocol, workload.besideBoards === true ? place.board : undefined);
+    const access = await bench.accessTo(
+      service.protocol,
+      isBesideBoards(workload, bench.kind) ? place.board : undefined,
+    );
     const boards = boardsFrom(bench.bench, place.board);
     return new SocketClient(access, (sockets) =>
       service.createClient({ ...workload, settings }, { ...place, ...sockets, boards, prefix }),

@@ -4,9 +4,10 @@ import { findWord } from "../../device/spelling/words.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
 import type { Mutant } from "../../sim/laws.ts";
 import { mutantNamed, mutants } from "../../sim/mutants.ts";
-import { historyOf, isContradictory } from "../check/index.ts";
 import type { Prepared } from "../runs/prepare.ts";
 import { simulateWithProgress } from "../runs/simulated.ts";
+import { hasWrongAnswer } from "../services/check-history.ts";
+import { services } from "../services/services.ts";
 import { type Shell, UserError } from "../shell.ts";
 
 /** @throws {UserError} for an unknown name, with suggestions; `others` are further values that the option accepts. */
@@ -27,7 +28,7 @@ export async function findDamage(prepared: Prepared, mutant: Mutant, shell: Shel
   let withViolation: number | null = null;
   for (let seed = 1; seed <= seedsMax; seed += 1) {
     const run = await simulateWithProgress({ ...prepared, settings: { seed }, mutant }, shell, () => undefined);
-    if (run.interrupted || isContradictory(historyOf(run.history))) return seed;
+    if (run.interrupted || hasWrongAnswer(services, prepared, run.history)) return seed;
     if (run.violation !== null) withViolation ??= seed;
   }
   return withViolation ?? 1;

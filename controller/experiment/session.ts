@@ -19,8 +19,7 @@ import { type Laws, lawful, unprotected } from "../../sim/laws.ts";
 import type { NetworkOptions } from "../../sim/network/network-types.ts";
 import type { ServiceSettings } from "../../sim/services/services.ts";
 import type { BenchAction } from "../bench-action.ts";
-import { historyOf } from "../check/history/operations.ts";
-import { isContradictory } from "../check/linearizability/contradiction.ts";
+import { hasWrongAnswer } from "../services/check-history.ts";
 import { type Act, effectOf } from "./acts.ts";
 import { createFaultInjector, type FaultInjector } from "./fault-injector.ts";
 import { expectsWrongAnswer } from "./file/expectations.ts";
@@ -92,6 +91,8 @@ export class Session {
   readonly #steps: Step[];
   /** `null` if the bench has no delays. */
   readonly #hardware: SlowHardware | null = null;
+  /** Whether a client has observed a wrong answer so far. */
+  readonly hasWrongAnswer: () => boolean;
   #checkpointUs = 0;
   #isDamageShown = false;
   #acts = 0;
@@ -105,6 +106,7 @@ export class Session {
       ...settings.replica,
     };
     this.#settings = settings;
+    this.hasWrongAnswer = () => hasWrongAnswer(parts.services, { experiment, bench }, this.history);
     this.#durationUs = experiment.durationUs;
     this.#random = createRandom(seed).fork("faults");
     this.#injector = createFaultInjector(bench, this.#random.fork("targets"), parts.planner);
@@ -275,7 +277,7 @@ export class Session {
   /** Whether a client has observed the damage that the run is to show. */
   #findDamage(): boolean {
     if (this.#settings.showsDamage !== true || this.world.violation === null) return false;
-    return isContradictory(historyOf(this.history));
+    return this.hasWrongAnswer();
   }
 
   #perform(step: Step): void {

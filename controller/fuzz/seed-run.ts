@@ -4,10 +4,12 @@ import { createDiskTrials } from "../../sim/checks/disks/disk-trials.ts";
 import { watchLimits } from "../../sim/checks/limit-watch.ts";
 import { demandRepairOfLoss } from "../../sim/cluster/unnoticed-loss.ts";
 import type { Laws } from "../../sim/laws.ts";
-import { checkHistory } from "../check/index.ts";
+import { historyOf } from "../check/index.ts";
 import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
 import type { Conditions } from "../experiment/session.ts";
 import { simulate } from "../experiment/simulate.ts";
+import { checkerOf } from "../services/check-history.ts";
+import { services } from "../services/services.ts";
 import { readyBenches } from "./benches.ts";
 import { drawScenario, type Scenario } from "./scenario.ts";
 
@@ -46,15 +48,15 @@ export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
     ...(options.onEvent === undefined ? {} : { onEvent: options.onEvent }),
     ...(options.shouldContinue === undefined ? {} : { shouldContinue: options.shouldContinue }),
   });
-  return { seed, scenario, run, ...judge(run) };
+  return { seed, scenario, run, ...judge(run, scenario) };
 }
 
 /** The conditions that a scenario adds to its experiment. */
 export function conditionsOf(scenario: Scenario): Conditions {
   const { network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax, service } = scenario;
   const conditions = { adversarial: true, network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax };
-  const services = service === null ? {} : { serviceSettings: { [service.name]: service.settings } };
-  return { ...conditions, differences: scenario.differences, ...services };
+  const settings = service === null ? {} : { serviceSettings: { [service.name]: service.settings } };
+  return { ...conditions, differences: scenario.differences, ...settings };
 }
 
 /** The scenario with only the faults of these numbers. */
@@ -66,12 +68,15 @@ export function withFaults(scenario: Scenario, numbers: readonly number[]): Scen
 /** Usually a few hundred configurations suffice. Without this limit, a single history could take many minutes. */
 const limits = { configurationsMax: 3_000_000 };
 
-function judge(run: SimulatedRun): { readonly failure: Failure | null; readonly undecided: boolean } {
+function judge(
+  run: SimulatedRun,
+  scenario: Scenario,
+): { readonly failure: Failure | null; readonly undecided: boolean } {
   if (run.violation !== null) {
     const { invariant, board, detail, atUs } = run.violation;
     return { failure: { by: invariant, detail: `${board}: ${detail}`, atUs }, undecided: false };
   }
-  const verdict = checkHistory(run.history, { limits });
+  const verdict = checkerOf(services, scenario)(historyOf(run.history), { limits });
   if (verdict.verdict === "invalid") {
     return { failure: { by: "linearizable", detail: verdict.reason, atUs: null }, undecided: false };
   }

@@ -44,7 +44,7 @@ ${facts(run, record)}
 ${expectations(run)}
 ${contradictionSection(run)}
 ${trusted(framePlace)}
-<section class="still"><h2>Timeline</h2><div class="scrolled">${timelineSvg(run)}</div>${timelineLegend()}</section>
+<section class="still"><h2>Timeline</h2><div class="scrolled">${timelineSvg(run)}</div>${timelineLegend(run)}</section>
 ${cuts(run)}${hardware(run)}
 ${run.services.flatMap(({ sections }) => sections).map(sectionHtml)}
 <div class="columns">
@@ -119,10 +119,11 @@ function story(run: ConcludedRun): Markup {
     )}</ol>${more}`;
 }
 
-function figures({ check, run, history, longestStall }: ConcludedRun): Markup {
+function figures({ check, run, history, longestStall, services }: ConcludedRun): Markup {
   const { statistics } = check;
   const faults = Object.entries(run.faults).map(([kind, times]) => [`fault: ${kind}`, grouped(times)] as const);
   const rows: readonly Row[] = [
+    ...services.flatMap(({ figures = [] }) => figures.map(({ label, text }): Row => [label, text])),
     ["operations", grouped(history.operations.length)],
     ["ok", grouped(statistics.ok)],
     ["failed", grouped(statistics.fail)],
@@ -171,7 +172,7 @@ function table({ headings, rows }: Table): Block {
 
 function again(record: RunRecord, folder: string): Markup {
   const typed = shellWord(`runs/${folder}`);
-  const check = markup`<p>Check the clients' history again:</p><pre class="command">${adrift} check ${typed}/history.jsonl</pre>`;
+  const check = markup`<p>Check whether the clients' history is linearizable:</p><pre class="command">${adrift} check ${typed}/history.jsonl</pre>`;
   if (record.kind !== "simulated") {
     const files = `adrift run ${typed}/experiment.yaml --bench ${record.kind}:${typed}/bench.yaml`;
     // A rack's keys are stored next to the original bench file.

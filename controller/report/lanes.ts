@@ -1,7 +1,7 @@
 /** Draws a run as text lanes: time runs to the right, with one line for each board and one for the clients' answers. */
 
 import type { BoardSpan, Chronicle } from "../analysis/chronicle.ts";
-import type { ConcludedRun } from "../analysis/conclude.ts";
+import { type ConcludedRun, lostAnswersOf } from "../analysis/conclude.ts";
 import type { Operation } from "../check/history/operations.ts";
 import type { LaneSpan } from "../services/findings.ts";
 import { faultLabel } from "./fault-words.ts";
@@ -49,6 +49,7 @@ export function drawLanes(run: Drawn, columns: number, paint: Paint): readonly s
   const cellUs = Math.max(1, Math.ceil(chronicle.endUs / cells));
   const line = (label: string, text: string): string => `${label.padEnd(labelWidth)}${text}`.trimEnd();
 
+  const lost = lostAnswersOf(run);
   const seen = new Set<MarkName>();
   const lanes = [...chronicle.lanes].map(([name, spans]) => {
     const names = [...cellsOf(spans, cells, cellUs)];
@@ -65,6 +66,7 @@ export function drawLanes(run: Drawn, columns: number, paint: Paint): readonly s
     ...lanes,
     ...serviceLanes.map(({ name, spans }) => line(name, paint("cyan", serviceRow(spans, cells, cellUs)))),
     line("answers", paint("cyan", answersOf(run.history.operations, cells, cellUs))),
+    ...(lost.length === 0 ? [] : [line("lost", paint("red", answersOf(lost, cells, cellUs).replaceAll(/\S/g, "□")))]),
     line("", paint("dim", axisOf(cells, cellUs))),
     ...legendRows(legend, cells, paint).map((row) => line("", row)),
   ];

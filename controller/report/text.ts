@@ -73,6 +73,8 @@ function verdictLines(concluded: ConcludedRun, { columns, paint }: Layout): read
       ...wrapped(detail, columns - 5).map((line) => `    ${line}`),
     ]),
   ];
+  const figures = concluded.services.flatMap(({ figures = [] }) => figures.map(({ label, text }) => [label, text]));
+  if (figures.length > 0) lines.push("", ...alignedRows(figures).map((line) => `  ${line}`));
   if (run.kind !== "simulated") lines.push(...tableLines(cutTable(cuts), "more cut", paint));
   lines.push(...tableLines(hardwareTable(waits), "more step", paint));
   if (waits.length > 0) lines.push("", ...wrapped(hardwareSentence(waits), columns - 1));

@@ -3,7 +3,7 @@
 import { groupBy } from "../../device/lists.ts";
 import type { Stall } from "../analysis/availability.ts";
 import type { BoardSpan, Chronicle, FaultSpan } from "../analysis/chronicle.ts";
-import type { ConcludedRun } from "../analysis/conclude.ts";
+import { type ConcludedRun, lostAnswersOf } from "../analysis/conclude.ts";
 import type { Contradiction, Operation } from "../check/index.ts";
 import type { Lane } from "../services/findings.ts";
 import { count, seconds } from "../words.ts";
@@ -19,6 +19,8 @@ const faultRow = 20;
 const boardLane = 24;
 const serviceLane = 16;
 const clientLane = 13;
+/** Lost answers within this width share a box, which would otherwise be filled by their outlines. */
+const lostStep = 8;
 const gap = 5;
 const axisHeight = 26;
 const labelUnit = 6.4;
@@ -32,6 +34,7 @@ export function timelineSvg(run: ConcludedRun): Markup {
   const rows = layFaults(chronicle.faults, scale);
   const rowCount = Math.min(faultRowsMax, Math.max(0, ...rows.map(({ row }) => row + 1)));
   const clients = clientsOf(history.operations);
+  const lost = new Set(lostAnswersOf(run));
   const boardsTop = rowCount * faultRow + gap * 2;
   const serviceLanes = run.services.flatMap(({ lanes }) => lanes);
   const servicesTop = boardsTop + chronicle.lanes.size * (boardLane + gap) + gap;
@@ -44,7 +47,7 @@ ${rows.filter(({ row }) => row < faultRowsMax).map((fault) => faultMark(fault, s
 ${[...chronicle.lanes].map(([name, spans], at) => boardLaneOf(name, spans, boardsTop + at * (boardLane + gap), scale))}
 ${serviceLanes.map((lane, at) => serviceLaneOf(lane, servicesTop + at * (serviceLane + gap), scale))}
 ${stalls.map((stall) => stallMark(stall, clientsTop - gap, bottom, scale))}
-${clients.map(([name, operations], at) => clientLaneOf(name, operations, clientsTop + at * clientLane, scale))}
+${clients.map(([name, operations], at) => clientLaneOf(name, operations, lost, clientsTop + at * clientLane, scale))}
 ${contradiction === null ? null : wrongMark(contradiction, { boards: [...chronicle.lanes.keys()], boardsTop, bottom }, scale)}
 </svg>`;
 }
@@ -162,28 +165,36 @@ function clientsOf(operations: readonly Operation[]): readonly (readonly [string
 }
 
 /**
- * Draws a tick at the end of each operation, and a bar from its start if it is long enough to be visible. All
- * operations with the same outcome share one path, without duplicates, to keep long runs small.
+ * Draws a tick at the end of each operation, and a bar from its start if it is long enough to be visible. A lost answer is
+ * a hollow box. All operations with the same outcome share one path, without duplicates, to keep long runs small.
  */
-function clientLaneOf(name: string, operations: readonly Operation[], top: number, { x, endUs }: Scale): Markup {
-  const paths = { ok: "", fail: "", info: "" };
+function clientLaneOf(
+  name: string,
+  operations: readonly Operation[],
+  lost: ReadonlySet<Operation>,
+  top: number,
+  { x, endUs }: Scale,
+): Markup {
+  const paths = { ok: "", fail: "", info: "", lost: "" };
   const drawn = new Set<string>();
   const middle = top + clientLane / 2;
-  for (const { outcome, invokedAtUs, completedAtUs } of operations) {
+  for (const operation of operations) {
+    const { outcome, invokedAtUs, completedAtUs } = operation;
     const from = x(invokedAtUs);
     const to = x(completedAtUs ?? endUs);
     const bar = to - from > 1.5 ? `M${from} ${middle}H${to}` : "";
-    const mark = `${bar}M${to} ${top + 2}v${clientLane - 4}`;
+    const box = `M${to - (to % lostStep)} ${top + 2}h${lostStep - 2}v${clientLane - 4}h${2 - lostStep}z`;
+    const mark = lost.has(operation) ? box : `${bar}M${to} ${top + 2}v${clientLane - 4}`;
     if (drawn.has(mark)) continue;
     drawn.add(mark);
-    paths[outcome] += mark;
+    paths[lost.has(operation) ? "lost" : outcome] += mark;
   }
   return markup`<g class="client"><text class="name" x="${gutter - 10}" y="${top + 10}">${name}</text>
-<path class="ok" d="${paths.ok}"/><path class="fail" d="${paths.fail}"/><path class="info" d="${paths.info}"/></g>`;
+<path class="ok" d="${paths.ok}"/><path class="fail" d="${paths.fail}"/><path class="info" d="${paths.info}"/>${paths.lost === "" ? null : markup`<path class="lost" d="${paths.lost}"/>`}</g>`;
 }
 
 /** The legend of the colours. */
-export function timelineLegend(): Markup {
+export function timelineLegend(run: ConcludedRun): Markup {
   const entries = [
     ["state leader", "leads"],
     ["state follower", "follows"],
@@ -194,6 +205,7 @@ export function timelineLegend(): Markup {
     ["tick ok", "ok"],
     ["tick fail", "failed"],
     ["tick info", "outcome unknown"],
+    ...(lostAnswersOf(run).length === 0 ? [] : [["lost", "answered, but lost"]]),
     ["stalled", "no client gets an answer"],
     ["wrong", "a wrong answer"],
   ] as const;

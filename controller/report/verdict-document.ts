@@ -22,6 +22,7 @@ export function verdictDocument(concluded: ConcludedRun) {
     findings: judgement.findings,
     history: { verdict: check.verdict, reason: check.reason, ...check.statistics },
     ...(isInvalid ? { contradiction, operations: check.operations, diagram: check.diagram } : {}),
+    ...figuresOf(concluded),
     stalls,
     longestStall,
     elections: run.elections,
@@ -31,4 +32,16 @@ export function verdictDocument(concluded: ConcludedRun) {
     network: run.kind === "simulated" ? { ...run.network, lost: withFormerLosses(run.network.lost) } : null,
     interrupted: run.interrupted,
   };
+}
+
+/** The figures and losses of each service that has some. */
+function figuresOf({ services }: ConcludedRun) {
+  const entries = services.flatMap(({ name, figures = [], losses = [] }) => {
+    const values = Object.fromEntries(figures.map((figure) => [figure.name, figure.value]));
+    const counted = losses.map(({ board, fromUs, toUs, cause, answers }) => {
+      return { board, fromUs, toUs, cause, changes: answers.length };
+    });
+    return figures.length + losses.length === 0 ? [] : [[name, { ...values, losses: counted }] as const];
+  });
+  return entries.length === 0 ? {} : { services: Object.fromEntries(entries) };
 }

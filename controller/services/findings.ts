@@ -1,7 +1,9 @@
 /** What a service finds in a run. Findings are plain data, which the judge, the reports and the page use unchanged. */
 
+import type { Bench } from "../../hardware/model.ts";
 import type { ExperimentWorkload } from "../bench.ts";
-import type { History } from "../check/history/operations.ts";
+import type { Verdict } from "../check/check.ts";
+import type { History, Operation } from "../check/history/operations.ts";
 import type { StoryLine } from "../story-line.ts";
 
 /** What all events of services have. */
@@ -17,17 +19,38 @@ export type Analyst<Settings, Event extends AnyEvent> = {
   withoutPast(events: readonly Event[], atUs: number): Event[];
 };
 
+/** What is known of a run before it begins. */
+export type PlannedRun = {
+  readonly experiment: {
+    readonly workload: ExperimentWorkload;
+    readonly expect: readonly { readonly promise: { readonly kind: string } }[];
+  };
+  readonly bench: Bench;
+};
+
 /** The run around a service's events. Times are microseconds since its start. */
-export type AnalysedRun<Settings = unknown> = {
+export type AnalysedRun<Settings = unknown> = PlannedRun & {
   /** `null` if the run's workload is not one of this service. */
   readonly workload: ExperimentWorkload<Settings> | null;
   readonly history: History;
+  /** The verdict of the run's checker on the history. */
+  readonly check: Verdict;
+  /** On a real bench, things can fail without a fault of the experiment. */
+  readonly isSimulated: boolean;
+  readonly faults: readonly ActiveFault[];
+  /** When which board led Raft. */
+  readonly leaders: readonly (Period & { readonly board: string })[];
   /** The events are incomplete before this time. Always 0, except on a live bench. */
   readonly fromUs: number;
   /** When the experiment's schedule ends, with its waits for the hardware. */
   readonly scheduleEndUs: number;
   readonly endUs: number;
 };
+
+type Period = { readonly fromUs: number; readonly toUs: number };
+
+/** A period in which a fault was active. Its targets are boards, cables, brokers or switches. */
+export type ActiveFault = Period & { readonly fault: { readonly kind: string }; readonly targets: readonly string[] };
 
 /** The result of an analysis. All lists are empty for a run that did not use the service. */
 export type Findings = {
@@ -38,6 +61,25 @@ export type Findings = {
   readonly lanes: readonly Lane[];
   /** For the HTML report, and for the page if the service has no panel. */
   readonly sections: readonly Section[];
+  /** For all reports, for `verdict.json`, and for the comparison of two runs. */
+  readonly figures?: readonly Figure[];
+  readonly losses?: readonly Loss[];
+};
+
+/** A figure of a run. `verdict.json` has the `value` under the `name`; people see the `text` beside the `label`. */
+export type Figure = {
+  readonly name: string;
+  readonly value: number | string;
+  readonly label: string;
+  readonly text: string;
+};
+
+/** Changes that one board acknowledged during a period, and that are gone. Timelines draw their answers hollow. */
+export type Loss = Period & {
+  readonly board: string;
+  /** Completes "pi-1 answered them ..."; `null` if no fault explains the loss. */
+  readonly cause: string | null;
+  readonly answers: readonly Operation[];
 };
 
 /** The result for a promise, with the reason in whole sentences. */

@@ -7,7 +7,9 @@ import type { NodeName } from "../../hardware/model.ts";
 import type { Problems } from "../../hardware/yaml-file.ts";
 import type { ClientPlace, PortWorkload, ServiceClient } from "../../sim/services/client.ts";
 import type { ExperimentWorkload } from "../bench.ts";
-import type { Analyst, AnyEvent } from "./findings.ts";
+import type { CheckOptions, Verdict } from "../check/check.ts";
+import type { History } from "../check/history/operations.ts";
+import type { Analyst, AnyEvent, PlannedRun } from "./findings.ts";
 
 /**
  * A service. `Written` has its own keys under `workload`, `Settings` is what its clients make of them, and `Event` is
@@ -30,6 +32,8 @@ export type Service<Written = object, Settings = unknown, Event extends AnyEvent
   readonly targets: Readonly<Record<string, Role<Event>>>;
   /** Creates a client of a workload that uses the port. */
   createClient(workload: PortWorkload<Settings>, place: ClientPlace<Event>): ServiceClient;
+  /** Replaces the search for one order of all operations, if a run of its workloads promises something else. */
+  checkerOf?(run: PlannedRun): Checker | null;
   /**
    * Derives events from the messages between real boards. In the simulator, the `SimService` emits them.
    *
@@ -37,6 +41,9 @@ export type Service<Written = object, Settings = unknown, Event extends AnyEvent
    */
   watch(nowUs: () => number, emit: (event: Event) => void, lengthMax?: number): (message: PeerMessage) => void;
 };
+
+/** Gives the verdict on a history. Later events must never make an invalid history valid. */
+export type Checker = (history: History, options?: CheckOptions) => Verdict;
 
 /** One `kind` of workload. */
 export type WorkloadKind<Written = object, Settings = unknown> = {

@@ -24,8 +24,8 @@ export type Workload = {
   readonly retryAfterUs: number;
   /** The `kind` of a service's workload. Missing: single operations with our own client. */
   readonly kind?: string;
-  /** Whether each client runs beside a board and shares its cables. Otherwise all run on the controller. */
-  readonly besideBoards?: boolean;
+  /** Whether each client runs beside a board and shares its cables. Otherwise all run on the controller, as on racks. */
+  readonly besideBoards?: boolean | "ifPossible";
   /** The settings of clients that use the service's port. Missing: they use our own client. */
   readonly settings?: unknown;
   /** The ports that the clients use, by protocol, each with settings that replace those of the bench. */

@@ -28,7 +28,7 @@ export function portClients<Event>(
   { bench, workload, connect, emit }: ServiceWorld<Event>,
   create: (place: ClientPlace<Event>) => ServiceClient,
 ): ServicePart {
-  const nodeOf = (index: number) => (workload.besideBoards === true ? boardOfClient(bench, index) : controllerNode);
+  const nodeOf = (index: number) => (workload.besideBoards ? boardOfClient(bench, index) : controllerNode);
   const clients: ServiceClient[] = [];
   return {
     clients: {

@@ -31,9 +31,14 @@ export function problems(
   });
 }
 
+/** Whether the clients of a workload run beside the boards on this kind of bench. */
+export function isBesideBoards({ besideBoards }: Experiment["workload"], kind: BenchKind): boolean {
+  return Boolean(besideBoards) && kind !== "rack" && kind !== "qemu";
+}
+
 /** Why this kind of bench does not support the workload; `null` if it does. */
 export function workloadProblem({ workload }: Experiment, kind: BenchKind): string | null {
-  if (workload.besideBoards !== true || (kind !== "rack" && kind !== "qemu")) return null;
+  if (workload.besideBoards !== true || isBesideBoards(workload, kind)) return null;
   return (
     `A ${kind === "rack" ? kind : "qemu bench"} does not support the workload "${workload.kind}", whose clients run beside the boards: use a simulated, ` +
     `local or netns bench${workload.settings === undefined ? "" : ', or write "besideBoards: false"'}.`
@@ -62,6 +67,10 @@ export function limitations(experiment: Experiment, kind: BenchKind): readonly s
     const less = limits[kind].inPart[fault];
     return less === undefined ? [] : [`On a ${kind} bench "${fault}" is supported only in part: ${less}.`];
   });
+  const { workload } = experiment;
+  if (workload.besideBoards && !isBesideBoards(workload, kind)) {
+    inPart.push(`On a ${kind} bench the clients run on this machine, so none reaches a board whose cable is cut.`);
+  }
   const asksForMore = Object.values(experiment.raft).some((setting) => setting !== null && setting !== false);
   return kind === "rack" && asksForMore ? [...inPart, ownSettings] : inPart;
 }

@@ -70,7 +70,9 @@ const workload = z.strictObject({
   ...serviceKeys,
   besideBoards: flag
     .optional()
-    .describe("For clients of a port: whether each runs beside a board and shares its cables. false by default"),
+    .describe(
+      "For clients of a port: whether each runs beside a board and shares its cables. By default as suits the kind",
+    ),
   clients: wholeNumber(1, 100)
     .optional()
     .describe("The number of clients; each has one operation open at a time. 5 by default"),

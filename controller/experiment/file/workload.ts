@@ -67,6 +67,7 @@ export function formatWorkload(workload: ExperimentWorkload) {
   const all = {
     ...workload,
     ...kind.format(workload),
+    ...(workload.besideBoards === "ifPossible" && { besideBoards: undefined }),
     timeout: formatDurationUs(workload.timeoutUs),
     retryAfter: formatDurationUs(workload.retryAfterUs),
   };

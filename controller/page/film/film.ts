@@ -7,7 +7,7 @@
 
 import type { Bench } from "../../../hardware/model.ts";
 import type { Recovery } from "../../analysis/recovery.ts";
-import type { AnyEvent, LaneSpan, Section } from "../../services/findings.ts";
+import type { AnyEvent, Figure, LaneSpan, Section } from "../../services/findings.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { Columns, type Rows } from "./columns.ts";
 import { type FilmOperation, OperationList } from "./operation-list.ts";
@@ -137,6 +137,10 @@ export type FilmSummary = {
   readonly roles: readonly FilmRole[];
   /** What the page shows of a service that has no panel. */
   readonly sections: ByService<Section>;
+  /** The figures of the whole run, if a service has some. */
+  readonly figures?: readonly Figure[];
+  /** When each lost answer arrived, by `keyOf` its operation. Only if the answers need not have one order. */
+  readonly lost?: Readonly<Record<string, number>> | undefined;
   readonly story: readonly FilmSentence[];
   /** What followed each fault. */
   readonly recoveries: readonly Recovery[];

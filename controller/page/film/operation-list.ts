@@ -18,6 +18,11 @@ export type FilmOperation = {
   readonly entry: number | null;
 };
 
+/** Identifies an operation of a film. */
+export function keyOf(client: string, fromUs: number, toUs: number | null): string {
+  return `${client} ${fromUs} ${toUs}`;
+}
+
 export class OperationList {
   readonly #all: FilmOperation[] = [];
   readonly #clients = new Set<string>();

@@ -1,14 +1,14 @@
 /** Converts a concluded run to the parts of a film that are replaced as a whole. */
 
 import type { BoardSpan, Chronicle } from "../../analysis/chronicle.ts";
-import type { ConcludedRun } from "../../analysis/conclude.ts";
+import { type ConcludedRun, lostAnswersOf } from "../../analysis/conclude.ts";
 import type { RunFailure } from "../../analysis/judge.ts";
 import { describeTogether } from "../../check/explain.ts";
 import type { Operation } from "../../check/history/operations.ts";
 import { storyOf } from "../../report/story.ts";
 import type { ClientEntries } from "./client-entries.ts";
 import type { FilmContradiction, FilmFailure, FilmOutage, FilmSpan, FilmSummary } from "./film.ts";
-import type { FilmOperation } from "./operation-list.ts";
+import { type FilmOperation, keyOf } from "./operation-list.ts";
 
 /** @param isOver Whether the experiment has ended, so that its expectations are decided. */
 export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[], isOver: boolean): FilmSummary {
@@ -22,6 +22,8 @@ export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[
       .flatMap(({ lanes }) => lanes)
       .flatMap(({ spans }) => spans.map(({ fromUs, toUs, status }) => ({ fromUs, toUs, status }))),
     sections: Object.fromEntries(services.map(({ name, sections }) => [name, sections])),
+    figures: services.flatMap(({ figures = [] }) => figures),
+    lost: lostOf(concluded),
     story: storyOf(concluded),
     recoveries,
     contradiction: contradictionOf(concluded),
@@ -43,8 +45,7 @@ export function filmOperations(
 ): readonly FilmOperation[] {
   const texts = describeTogether(operations);
   return operations.map(({ process, invokedAtUs, completedAtUs, outcome, board }, at) => {
-    // After an unknown outcome, a client continues under another name, such as `c1.2`.
-    const client = process.split(".", 1)[0] ?? process;
+    const client = clientOf(process);
     return {
       client,
       text: texts[at] ?? "",
@@ -55,6 +56,19 @@ export function filmOperations(
       entry: completedAtUs === null ? null : (entries?.find(client, invokedAtUs, completedAtUs) ?? null),
     };
   });
+}
+
+/** After an unknown outcome, a client continues under another name, such as `c1.2`. */
+function clientOf(process: string): string {
+  return process.split(".", 1)[0] ?? process;
+}
+
+function lostOf(concluded: ConcludedRun): FilmSummary["lost"] {
+  if (concluded.check.checks.some(({ name }) => name === "linearizable")) return undefined;
+  const lost = lostAnswersOf(concluded).map(({ process, invokedAtUs, completedAtUs }) => {
+    return [keyOf(clientOf(process), invokedAtUs, completedAtUs), completedAtUs ?? 0];
+  });
+  return Object.fromEntries(lost);
 }
 
 const outcomes = { ok: "ok", fail: "failed", info: "unknown" } as const;

@@ -12,6 +12,7 @@ const marks = [
   ["cut", "A red slit: no message passes between the rows beside it."],
   ["commit", "A number on a bar: the leader has committed this entry."],
   ["entry", "A square: an entry of the log. A hollow one is not committed yet."],
+  ["lost", "A hollow red box among the answers: the change was acknowledged, and is lost."],
 ] as const;
 
 /** The cables of real benches. */

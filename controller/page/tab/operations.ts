@@ -1,7 +1,7 @@
 /** Draws the operations of clients below the boards, and those that contradict each other. */
 
 import type { Film, FilmContradiction } from "../film/film.ts";
-import type { FilmOperation } from "../film/operation-list.ts";
+import { type FilmOperation, keyOf } from "../film/operation-list.ts";
 import { type Drawing, fillDisc, font } from "./drawing.ts";
 import type { Row } from "./layout.ts";
 
@@ -42,6 +42,16 @@ function drawOperation(drawing: Drawing, operation: FilmOperation, { y, gap, tex
   const [from, to] = [Math.max(0, x(operation.fromUs)), x(toUs)];
   // Bars of neighbouring lines do not touch.
   const half = Math.min(4, gap / 2 - 1);
+  if (drawing.film.summary.lost?.[keyOf(operation.client, operation.fromUs, toUs)]) {
+    // Filled, so that the outlines of overlapping answers do not merge.
+    canvas.fillStyle = theme.paper;
+    canvas.strokeStyle = theme.cut;
+    canvas.lineWidth = 1;
+    const box = [to - (to % 8) + 0.5, y - half - 1, 5, 2 * half + 2] as const;
+    canvas.fillRect(...box);
+    canvas.strokeRect(...box);
+    return;
+  }
   if (toUs - operation.fromUs < longUs && (isOpen || operation.outcome === "ok")) {
     canvas.fillStyle = theme["ink-3"];
     canvas.fillRect(x(operation.fromUs) - 1, y - half - 1, Math.max(3, to - from), 2 * half + 2);

@@ -1,7 +1,7 @@
 /** The verdict at the shown moment, and what it is based on. */
 
 import type { ComponentChildren } from "preact";
-import { count } from "../../words.ts";
+import { count, grouped } from "../../words.ts";
 import { type Branch, openingUs } from "./branch.ts";
 import type { Player } from "./player.ts";
 
@@ -57,9 +57,11 @@ function wordsOf({ player, branch }: VerdictProps): Words {
   if (reasons.length > 0) return { isInvalid: true, title: "✕ Invalid", text: reasons.join(" ") };
   if (player.live !== null && branch.run.experiment.workload.clients === 0) return unchecked;
   const answers = operations.answersAt(nowUs);
+  const lost = summary.lost && Object.values(summary.lost).filter((atUs) => atUs <= nowUs).length;
+  const claim = lost === undefined ? "explained by one order" : `${grouped(lost)} of them lost`;
   const text =
     answers === 0
       ? "No client has got an answer yet"
-      : `${count(answers, "answer")}${branch.run.recordedOn === "program" ? "" : ", explained by one order"}`;
+      : `${count(answers, "answer")}${branch.run.recordedOn === "program" ? "" : `, ${claim}`}`;
   return { isInvalid: false, title: isOver ? "✓ Valid" : "✓ Valid so far", text };
 }

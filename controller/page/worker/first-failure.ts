@@ -1,7 +1,5 @@
 /** Finds out how a run with a broken rule fails, without recording a film. */
 
-import { historyOf } from "../../check/history/operations.ts";
-import { isContradictory } from "../../check/linearizability/contradiction.ts";
 import { Session } from "../../experiment/session.ts";
 import { lawsOf } from "./course.ts";
 import type { FailureKind, RunDescription } from "./protocol.ts";
@@ -20,8 +18,8 @@ export function failureKindOf(run: RunDescription, wanted: FailureKind): Failure
     wholeParts,
   );
   while (session.isRunning && (wanted === "wrong answer" || session.world.violation === null)) session.advance();
-  const { history, violation, liveness } = run.conditions?.adversarial ? session.finish() : session.interrupt();
-  if (isContradictory(historyOf(history))) return "wrong answer";
+  const { violation, liveness } = run.conditions?.adversarial ? session.finish() : session.interrupt();
+  if (session.hasWrongAnswer()) return "wrong answer";
   if (violation !== null) return "broken invariant";
   return liveness === null ? null : "no recovery";
 }

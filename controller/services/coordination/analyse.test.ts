@@ -5,7 +5,7 @@ import { mutantNamed } from "../../../sim/mutants.ts";
 import type { LockChange } from "../../../sim/services/coordination/applications/lock-belief.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
 import { type ConcludedRun, concludeRun } from "../../analysis/conclude.ts";
-import { historyOf } from "../../check/history/operations.ts";
+import { checkHistory, historyOf } from "../../check/index.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { simulate } from "../../experiment/simulate.ts";
 import { readyBench, readyExperiment } from "../../ready.ts";
@@ -83,8 +83,12 @@ describe("clients that share a lock", () => {
     const events = eventsOf(chronicle);
     const { lanes, story } = analyse(events, {
       ...chronicle,
+      experiment: parseExperiment(ready("lock-holder-cut"), "a.yaml"),
       workload: null,
       history: historyOf([]),
+      check: checkHistory([]),
+      isSimulated: true,
+      leaders: [],
       scheduleEndUs: 1_000,
     });
     expect(events.length).toBeLessThan(102);

@@ -30,5 +30,13 @@ export type CacheBatchEvent = {
   readonly evicted: number;
 };
 
+/** A client of the workload has reached a leader that is new to it. The only one of these events that needs no log. */
+export type CacheReachedEvent = {
+  readonly atUs: number;
+  readonly kind: "cacheReached";
+  readonly client: string;
+  readonly leader: NonNullable<CacheLeaderEvent["leader"]>;
+};
+
 /** Any event of the cache. */
-export type CacheEvent = CacheLeaderEvent | CacheBatchEvent;
+export type CacheEvent = CacheLeaderEvent | CacheBatchEvent | CacheReachedEvent;

@@ -1,7 +1,7 @@
 /** Describes how two runs differ, and gives figures for how each recovered from its fault. */
 
 import type { Recovery } from "../../../analysis/recovery.ts";
-import { seconds } from "../../../words.ts";
+import { count, seconds } from "../../../words.ts";
 import type { Film } from "../../film/film.ts";
 import type { Both } from "./align.ts";
 
@@ -19,12 +19,19 @@ export function figuresOf({ summary }: Film, recovery: Recovery | null): Figures
 /** Smaller differences are not worth a sentence. */
 const notableUs = 20_000;
 
-/** One or two sentences on what matters most: the verdicts, then how long clients waited for answers. */
+/** One or two sentences on what matters most: the verdicts, then lost answers, then how long clients waited for answers. */
 export function describeDifference([a, b]: Both<Film>, [one, other]: Both<Recovery | null>): string {
   const [first, second] = [isValid(a.summary), isValid(b.summary)];
-  const waits = describeWaits(one, other);
+  const waits = describeLosses([a, b]) ?? describeWaits(one, other);
   if (first === second) return waits ?? "Clients get answers again equally soon.";
   return `Only ${first ? "A" : "B"} is valid. ${waits ?? ""}`.trim();
+}
+
+/** `null` if neither run has lost an answer. */
+function describeLosses(films: Both<Film>): string | null {
+  const [a = 0, b = 0] = films.map(({ summary }) => Object.keys(summary.lost ?? {}).length);
+  const changes = (lost: number): string => (lost === 0 ? "nothing" : count(lost, "acknowledged change"));
+  return a + b === 0 ? null : `A loses ${changes(a)}, B loses ${changes(b)}.`;
 }
 
 /** `null` if clients waited about equally long. */

@@ -1,6 +1,7 @@
 /** The verdicts of two runs and how soon each recovered, side by side. */
 
 import type { Recovery } from "../../../analysis/recovery.ts";
+import { capitalized } from "../../../words.ts";
 import type { Film } from "../../film/film.ts";
 import type { Both } from "./align.ts";
 import { figuresOf } from "./difference.ts";
@@ -16,6 +17,13 @@ const rows = [
 export function Figures({ films, recoveries }: FiguresProps) {
   const a = figuresOf(films[0], recoveries[0]);
   const b = figuresOf(films[1], recoveries[1]);
+  const textOf = ({ summary }: Film, label: string) =>
+    summary.figures?.find((each) => each.label === label)?.text ?? "";
+  const labels = new Set(films.flatMap(({ summary }) => summary.figures ?? []).map(({ label }) => label));
+  // These replace Raft's recovery, which says little about a service whose leader is another board.
+  const ofServices = [...labels].map((label) => [capitalized(label), textOf(films[0], label), textOf(films[1], label)]);
+  const ofRaft = rows.map(([figure, label]) => [label, a[figure], b[figure]]);
+  const shown = labels.size === 0 ? ofRaft : [...ofRaft.slice(0, 1), ...ofServices];
   return (
     <section class="verdict">
       <table>
@@ -27,11 +35,11 @@ export function Figures({ films, recoveries }: FiguresProps) {
           </tr>
         </thead>
         <tbody>
-          {rows.map(([figure, label]) => (
-            <tr key={figure} class={a[figure] === b[figure] ? "" : "differs"}>
+          {shown.map(([label, one, other]) => (
+            <tr key={label} class={one === other ? "" : "differs"}>
               <th scope="row">{label}</th>
-              <td>{a[figure]}</td>
-              <td>{b[figure]}</td>
+              <td>{one}</td>
+              <td>{other}</td>
             </tr>
           ))}
         </tbody>

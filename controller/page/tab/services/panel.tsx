@@ -3,7 +3,7 @@
 import { useErrorBoundary, useState } from "preact/hooks";
 import { messageOf } from "../../../../device/errors.ts";
 import { panels } from "./panels.ts";
-import { Sections } from "./sections.tsx";
+import { Figures, Sections } from "./sections.tsx";
 import type { PanelProps } from "./service-panel.ts";
 
 export function Panel({ player, film }: PanelProps) {
@@ -22,6 +22,7 @@ export function Panel({ player, film }: PanelProps) {
       <button type="button" class="quiet" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         {isOpen ? "hide" : subjects}
       </button>
+      {isOpen && <Figures figures={film.summary.figures ?? []} />}
       {isOpen &&
         shown.map(({ name, Content }) =>
           Content === null ? (
