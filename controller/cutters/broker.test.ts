@@ -50,31 +50,38 @@ describe("the brokers as a cutter", () => {
     await Promise.all(running.splice(0).map((each) => each.close()));
   });
 
-  test("given a withheld pair, then only messages from the one board to the other are lost, until they are delivered again", async () => {
-    const { cutter, ports } = await setUp();
-    const listener = await testClients.connect({ port: ports[1] ?? 0 });
-    await listener.subscribe("adrift/table/raft/+/+");
-    const send = async (to: string, from: string, payload: string) =>
-      await (await testClients.connect({ port: ports[1] ?? 0 })).publish(`adrift/table/raft/${to}/${from}`, payload, {
-        qos: 1,
-      });
+  test.each(["raft", "gateway"])(
+    "given a withheld pair, then only %s messages from the one board to the other are lost, until they are delivered again",
+    async (kind) => {
+      const { cutter, ports } = await setUp();
+      const listener = await testClients.connect({ port: ports[1] ?? 0 });
+      await listener.subscribe(`adrift/table/${kind}/+/+`);
+      const send = async (to: string, from: string, payload: string) =>
+        await (await testClients.connect({ port: ports[1] ?? 0 })).publish(
+          `adrift/table/${kind}/${to}/${from}`,
+          payload,
+          {
+            qos: 1,
+          },
+        );
 
-    await cutter.withhold("pi-1", "pi-2", 60_000);
-    await send("pi-2", "pi-1", "lost");
-    await send("pi-2", "pi-3", "delivered");
-    await send("pi-3", "pi-1", "delivered too");
-    expect(await cutter.readPairs()).toEqual([{ from: "pi-1", to: "pi-2" }]);
-    await cutter.deliver("pi-1", "pi-2");
-    await send("pi-2", "pi-1", "delivered again");
+      await cutter.withhold("pi-1", "pi-2", 60_000);
+      await send("pi-2", "pi-1", "lost");
+      await send("pi-2", "pi-3", "delivered");
+      await send("pi-3", "pi-1", "delivered too");
+      expect(await cutter.readPairs()).toEqual([{ from: "pi-1", to: "pi-2" }]);
+      await cutter.deliver("pi-1", "pi-2");
+      await send("pi-2", "pi-1", "delivered again");
 
-    await expect.poll(() => listener.received).toHaveLength(3);
-    expect(listener.received.map((line) => line.split(" ").slice(1).join(" "))).toEqual([
-      "delivered",
-      "delivered too",
-      "delivered again",
-    ]);
-    expect(await cutter.readPairs()).toEqual([]);
-  });
+      await expect.poll(() => listener.received).toHaveLength(3);
+      expect(listener.received.map((line) => line.split(" ").slice(1).join(" "))).toEqual([
+        "delivered",
+        "delivered too",
+        "delivered again",
+      ]);
+      expect(await cutter.readPairs()).toEqual([]);
+    },
+  );
 
   test("given two cut cables that separate the same boards, then healing one leaves the other cut", async () => {
     if (first === undefined || second === undefined) throw new Error("The bench has cables.");

@@ -50,12 +50,15 @@ describe("permissions", () => {
     }
   });
 
-  test("given any two names, then neither publishes a Raft message as the other", () => {
+  test("given any two names, then neither publishes a message between boards as the other, or reads those of its gateways", () => {
     const names = fc.constantFrom("pi-1", "pi-2", "controller", "ann");
     fc.assert(
       fc.property(names, names, names, (publisher, to, from) => {
         const isOwnName = publisher === from && roleOf(principal(publisher)) === "board";
         expect(mayPublish(principal(publisher), `adrift/c/raft/${to}/${from}`, false)).toBe(isOwnName);
+        expect(mayPublish(principal(publisher), `adrift/c/gateway/${to}/${from}`, false)).toBe(isOwnName);
+        const mayRead = isOwnName || publisher === "controller";
+        expect(maySubscribe(principal(publisher), `adrift/c/gateway/${from}/+`)).toBe(mayRead);
       }),
     );
   });
