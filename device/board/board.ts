@@ -137,6 +137,7 @@ export class Board {
       keys,
       logFolder: settings.logFolder,
       nowUs: () => clock.monotonicUs(),
+      wallMs: () => clock.wallMs(),
       replica: () => this.#replica,
       links: this.#links,
       onInput: () => this.#turn.serveClients(),

@@ -128,6 +128,10 @@ export type GatewayHost = {
   /** Why the leader would accept no command for a machine now: a member must be updated first. Otherwise `null`. */
   readonly whyNotUsable?: (machine: string) => string | null;
   readonly standing: () => Standing;
+  /** What this board knows of the cluster. Call it only while the board has its machines. */
+  readonly cluster: () => ClusterFigures;
+  /** The board's wall clock in milliseconds. It may jump. */
+  readonly wallMs: () => number;
   readonly random: Random;
   /** Creates 32 hexadecimal digits that clients cannot predict. */
   readonly createSecret: () => string;
@@ -143,6 +147,15 @@ export type GatewayHost = {
 
 /** A board's role in the cluster, as its clients may see it. */
 export type Standing = "leader" | "follower" | "none";
+
+/** The size and the limits of a cluster. */
+export type ClusterFigures = {
+  readonly voters: number;
+  /** The estimated heap that all machines take, and its limit. */
+  readonly stateBytes: number;
+  readonly quotaBytes: number;
+  readonly electionTimeoutMaxUs: number;
+};
 
 /** What monitoring tools ask of a server. `null`: the operating system does not provide it. */
 export type BoardFigures = {

@@ -6,7 +6,7 @@
  */
 
 /** The number of buckets: few enough to copy their list, and enough to keep the buckets of a million keys small. */
-const bucketCount = 1_024;
+export const bucketCount = 1_024;
 
 type Bucket<Value> = {
   /** The map's generation when this bucket was created or copied. Views share it unless that is the current one. */
@@ -45,6 +45,12 @@ export class CopyOnWriteMap<Value> {
     if (!this.has(key)) return false;
     this.#size -= 1;
     return this.#changeable(key).delete(key);
+  }
+
+  /** The current content of one bucket, if it has any. A key's bucket never changes, so it can serve as a cursor. */
+  bucket(place: number): ReadonlyMap<string, Value> | undefined {
+    const values = this.#buckets[place]?.values;
+    return values?.size === 0 ? undefined : values;
   }
 
   /** Takes a view of the current keys and values. Their order depends only on the keys. */

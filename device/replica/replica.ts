@@ -112,6 +112,17 @@ export class Replica {
     return this.#running?.quota ?? null;
   }
 
+  /** The size and the limits of the cluster, for gateways. */
+  get cluster() {
+    const { quotaBytes, raft } = this.#settings.options;
+    return {
+      voters: this.raft?.configuration.voters.length ?? 0,
+      stateBytes: this.#machines.sizeBytes(),
+      quotaBytes: this.quota?.bytes ?? quotaBytes,
+      electionTimeoutMaxUs: raft.electionTimeoutMaxUs,
+    };
+  }
+
   /** What this replica holds beside the core's `pending`; `null` until the disk is open. */
   get pending(): Pending | null {
     if (this.#running === null) return null;

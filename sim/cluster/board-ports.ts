@@ -156,6 +156,8 @@ function hostOf(board: SimBoard, settings: PortSettings, isCongested: GatewayHos
     board: board.name,
     machine: (name) => board.replica?.machines?.machines.get(name),
     standing: () => (board.status?.role === "leader" ? "leader" : "follower"),
+    cluster: () => board.replica?.cluster ?? { voters: 0, stateBytes: 0, quotaBytes: 0, electionTimeoutMaxUs: 0 },
+    wallMs: () => board.wallMs,
     random,
     createSecret: () => secrets.between(0, Number.MAX_SAFE_INTEGER).toString(16).padStart(32, "0"),
     isCongested,

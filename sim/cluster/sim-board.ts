@@ -95,6 +95,11 @@ export class SimBoard {
     return this.#settings.options.quotaBytes;
   }
 
+  get wallMs(): number {
+    const { clock, queue } = this.#settings;
+    return Math.floor(clock.wallUs(queue.nowUs) / 1_000);
+  }
+
   get status(): Status | null {
     return this.#replica?.status ?? null;
   }
@@ -113,7 +118,7 @@ export class SimBoard {
       boards: settings.boards,
       clock: {
         monotonicUs: () => clock.monotonicUs(queue.nowUs),
-        wallMs: () => Math.floor(clock.wallUs(queue.nowUs) / 1_000),
+        wallMs: () => this.wallMs,
       },
       disk: disk.mount(),
       wire,

@@ -23,6 +23,7 @@ export type GatewaysSettings = {
   readonly logFolder: string;
   /** Microseconds on the board's monotonic clock. */
   readonly nowUs: () => number;
+  readonly wallMs: () => number;
   /** The board's replica. Not called before the constructor has returned. */
   readonly replica: () => Replica;
   readonly links: Pick<Links, "sendToGateway" | "olderBoards">;
@@ -116,6 +117,8 @@ export class Gateways {
         return members === undefined ? null : links.olderBoards.whyNotApplicable({ machine, command: null }, members);
       },
       standing: () => standingOf(replica()),
+      cluster: () => replica().cluster,
+      wallMs: this.#settings.wallMs,
       random: createRandom(createSecret()),
       createSecret,
       isCongested: (connection, furtherBytes) => port.isCongested(connection, furtherBytes),

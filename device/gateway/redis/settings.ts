@@ -17,7 +17,7 @@ export type CacheSettings = {
   readonly maxmemoryMegabytes: number;
   /** Which keys a full cache evicts: those with a time to live, any, or none. */
   readonly eviction: "volatile-lru" | "allkeys-lru" | "noeviction";
-  /** The URL below which `FETCH` gets missing keys. `null`: `FETCH` is refused. */
+  /** The URL below which `FETCH` gets missing keys. `null`: a missing key is an error. */
   readonly origin: string | null;
 };
 

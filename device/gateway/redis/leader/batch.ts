@@ -1,0 +1,65 @@
+/** The changes that take effect together in the machine. The last value of a key wins, so many increments cost one value. */
+
+import {
+  type Answer,
+  answerOperations,
+  fieldOperations,
+  type Item,
+  itemOperations,
+  type Operation,
+  touchOperations,
+} from "../../../machine/cache/index.ts";
+import type { CopyOnWriteMap } from "../../../machine/copy-on-write-map.ts";
+
+/** What one batch does to one key. It is updated until the batch is sealed. */
+export type Change = {
+  readonly database: number;
+  readonly key: string;
+  readonly batch: number;
+  /** The latest change of each key, to which this one was added. A flush replaces that map. */
+  readonly owner: CopyOnWriteMap<Change>;
+  /** What the key holds afterwards. */
+  item: Item | undefined;
+  /** Whether the log needs the whole item. Otherwise it needs the item's times, and `fields`. */
+  isWhole: boolean;
+  /** The changed fields, and whether each was deleted at some point. A created field moves to the end. */
+  fields: Map<string, boolean> | null;
+  /** Its estimated share of the batch's bytes. */
+  bytes: number;
+  /** Whether a later batch has changed the key again. */
+  isReplaced: boolean;
+};
+
+/** One batch. Those of a token are numbered from 1. */
+export class Batch {
+  readonly number: number;
+  readonly flushes = new Set<number>();
+  changes: Change[] = [];
+  readonly answers: Answer[] = [];
+  /** The estimated size in the log. A batch with 0 need not be logged. */
+  bytes = 0;
+  /** Set by the seal: the leader's time, and the number of all changes by clients up to here. */
+  nowMs = 0;
+  clientChanges = 0;
+
+  constructor(number: number) {
+    this.number = number;
+  }
+
+  *operations(): Generator<Operation> {
+    for (const database of this.flushes) yield ["flush", database];
+    for (const { database, key, item, isWhole, fields } of this.changes) {
+      if (isWhole || item === undefined) {
+        yield* itemOperations(database, key, item);
+        continue;
+      }
+      yield* touchOperations(database, key, item);
+      for (const [field, wasDeleted] of fields ?? []) {
+        const value = typeof item.value === "string" ? undefined : item.value.get(field);
+        if (wasDeleted) yield* fieldOperations(field, null);
+        if (value !== undefined) yield* fieldOperations(field, value);
+      }
+    }
+    for (const answer of this.answers) yield* answerOperations(answer);
+  }
+}

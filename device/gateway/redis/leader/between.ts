@@ -1,0 +1,76 @@
+/** Answers the clients of a board that no leader answers, as `between` says. The relay has already held their commands. */
+
+import type { HttpResult } from "../../gateway.ts";
+import type { Pending } from "../backend.ts";
+import { isSteps } from "../commands/index.ts";
+import { stringAt } from "../commands/values.ts";
+import { type ErrorReply, error, type Reply, type Request } from "../resp/index.ts";
+import type { CacheCaller, Executor } from "./caller.ts";
+import { type Context, machineOf } from "./context.ts";
+import { Copy } from "./copy.ts";
+import { Jobs } from "./jobs.ts";
+import { parseCall } from "./requests.ts";
+import { replyOf, type StartGet, Works } from "./works.ts";
+
+const tryAgain = error("TRYAGAIN this board reaches no leader of the cache; try again, or use another board");
+
+/** The commands of a board that does not lead. None of them changes anything. */
+export class Between implements Executor {
+  readonly jobs: Jobs;
+  readonly #context: Context;
+  readonly #works: Works;
+
+  constructor(context: Context, startGet: StartGet) {
+    this.#context = context;
+    this.jobs = new Jobs(context.host.hasTime, () => true);
+    this.#works = new Works(context, 0, startGet);
+  }
+
+  /** This board's own state. It hides expired keys by this board's clock. */
+  view(): Copy {
+    const { host } = this.#context;
+    const copy = new Copy(machineOf(this.#context), { random: host.random, deletesExpired: false });
+    copy.begin(Math.max(host.wallMs(), copy.machine.nowMs));
+    return copy;
+  }
+
+  execute(caller: CacheCaller, request: Request): Reply | Pending {
+    const { between } = this.#context.settings;
+    const call = parseCall(request);
+    if (call.kind === "error") return call;
+    if (call.kind === "fetch" && between === "work") return this.#works.join(caller, call.key, request);
+    if (between !== "stale" || call.kind === "wait") return this.#refusal();
+    const layer = this.view().database(caller.database);
+    if (call.kind === "fetch") return stringAt(layer, call.key) ?? this.#refusal();
+    if (call.command.access !== "reads" || call.id !== null) return this.#refusal();
+    const result = call.command.run(layer, request);
+    return isSteps(result) ? this.jobs.run(caller, result) : result;
+  }
+
+  transact(caller: CacheCaller): Reply {
+    caller.isDirty = false;
+    return this.#refusal();
+  }
+
+  /** No change can be seen here, so the transaction must fail even if this board leads by then. */
+  watch(caller: CacheCaller): void {
+    caller.isDirty = true;
+  }
+
+  unwatch(): void {
+    // There are no watches here.
+  }
+
+  fetched(result: HttpResult): void {
+    const work = this.#works.get(result.id);
+    if (work === undefined) return;
+    this.#works.end(work);
+    const reply = replyOf(result);
+    for (const { pending } of work.waiting) pending.settle(reply);
+  }
+
+  #refusal(): ErrorReply {
+    const obstacle = this.#context.host.whyNotUsable?.("cache") ?? null;
+    return obstacle === null ? tryAgain : error(`TRYAGAIN the cache cannot be used yet: ${obstacle}`);
+  }
+}

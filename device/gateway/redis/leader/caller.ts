@@ -1,0 +1,74 @@
+/** A connection's state in the backend, and its replies that come later. */
+
+import { type Caller, Pending, type TransactionStep } from "../backend.ts";
+import type { Reply, Request } from "../resp/index.ts";
+
+/** What answers a board's callers: its leader, or else the rules for the time between two leaders. */
+export interface Executor {
+  execute(caller: CacheCaller, request: Request): Reply | Pending;
+  transact(caller: CacheCaller, steps: readonly TransactionStep[]): Reply | Pending;
+  watch(caller: CacheCaller, keys: readonly string[]): void;
+  unwatch(caller: CacheCaller): void;
+}
+
+/** A connection. It may begin before this board leads, but is closed when the board stops leading. */
+export class CacheCaller implements Caller {
+  database = 0;
+  isClosed = false;
+  /** Whether a watched key has changed, so that the next `EXEC` fails. */
+  isDirty = false;
+  /** The last batch that its commands have made or seen, for `WAIT`. */
+  batch = 0;
+  readonly onSettled: () => void;
+  readonly #executor: () => Executor;
+
+  constructor(executor: () => Executor, onSettled: () => void) {
+    this.#executor = executor;
+    this.onSettled = onSettled;
+  }
+
+  execute(request: Request): Reply | Pending {
+    return this.#executor().execute(this, request);
+  }
+
+  transact(steps: readonly TransactionStep[]): Reply | Pending {
+    return this.#executor().transact(this, steps);
+  }
+
+  watch(keys: readonly string[]): void {
+    this.#executor().watch(this, keys);
+  }
+
+  unwatch(): void {
+    this.#executor().unwatch(this);
+    this.isDirty = false;
+  }
+
+  close(): void {
+    this.#executor().unwatch(this);
+    this.isClosed = true;
+  }
+}
+
+/** A `Pending` from the side that settles it. */
+export class Deferred extends Pending {
+  readonly caller: CacheCaller;
+  /** The one that the connection has instead of this, because the command had to wait before it ran. */
+  #outer: Deferred | null = null;
+
+  constructor(caller: CacheCaller, blocks: boolean) {
+    super(blocks);
+    this.caller = caller;
+  }
+
+  /** Settles with a reply, now or when that has settled. */
+  settle(result: Reply | Pending): void {
+    if (result instanceof Deferred) {
+      result.#outer = this;
+    } else if (!(result instanceof Pending)) {
+      this.reply = result;
+      if (this.#outer !== null) this.#outer.settle(result);
+      else if (!this.caller.isClosed) this.caller.onSettled();
+    }
+  }
+}

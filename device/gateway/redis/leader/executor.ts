@@ -1,0 +1,207 @@
+/** Executes commands and transactions on the leader's copy. `HeldReplies` decides when their replies are sent. */
+
+import { overheadBytes } from "../../../machine/cache/index.ts";
+import type { HttpResult } from "../../gateway.ts";
+import type { Pending, TransactionStep } from "../backend.ts";
+import { isSteps, type Steps } from "../commands/index.ts";
+import { stringAt } from "../commands/values.ts";
+import { type ErrorReply, error, isError, nullArray, type Reply, type Request } from "../resp/index.ts";
+import { maxmemoryBytesOf } from "../settings.ts";
+import type { CacheCaller, Executor } from "./caller.ts";
+import type { Clock } from "./clock.ts";
+import type { Context } from "./context.ts";
+import type { Copy } from "./copy.ts";
+import type { Job, Jobs } from "./jobs.ts";
+import type { Growth, Memory } from "./memory.ts";
+import { once } from "./once.ts";
+import { type Call, fetchExpiryOf, growthOf, parseCall } from "./requests.ts";
+import type { Waits } from "./waits.ts";
+import type { Watches } from "./watches.ts";
+import { replyOf, type Work, type Works } from "./works.ts";
+
+/** The parts of a leader that commands use. */
+export type ExecutionParts = {
+  readonly context: Context;
+  readonly copy: Copy;
+  readonly clock: Clock;
+  readonly jobs: Jobs;
+  readonly memory: Memory;
+  readonly watches: Watches;
+  readonly waits: Waits;
+  readonly works: Works;
+  /** Ends the copy's current command. Returns its reply, or holds it. */
+  readonly finish: (caller: CacheCaller, steps: readonly TransactionStep[], reply: Reply) => Reply | Pending;
+};
+
+type CommandCall = Extract<Call, { kind: "command" }>;
+
+const outOfMemory = error("OOM command not allowed when used memory > 'maxmemory'.");
+
+/** A transaction that copies its own keys can grow beyond any estimate. It gets errors from this much above the limit. */
+const excessBytesMax = 32_000_000;
+
+/** The commands of one leader. */
+export class LeaderExecutor implements Executor {
+  readonly #parts: ExecutionParts;
+
+  constructor(parts: ExecutionParts) {
+    this.#parts = parts;
+  }
+
+  execute(caller: CacheCaller, request: Request): Reply | Pending {
+    const { copy, clock, jobs, memory, waits, finish } = this.#parts;
+    const call = parseCall(request);
+    switch (call.kind) {
+      case "error":
+        return call;
+      case "wait":
+        return waits.add(caller, call.replicas, call.timeoutMs, clock.nowUs);
+      case "fetch":
+        return jobs.run(caller, this.#fetch(caller, call.key, request));
+      case "command": {
+        const needsRoom = call.command.access === "grows" || call.id !== null;
+        if (!jobs.isIdle || (needsRoom && !memory.fits(this.#growthOf(caller, call)))) {
+          return jobs.run(caller, this.#runWithRoom(caller, call, request));
+        }
+        copy.begin(clock.nowMs);
+        const result = this.#run(caller, call);
+        return isSteps(result)
+          ? jobs.run(caller, this.#complete(caller, request, result))
+          : finish(caller, [request], result);
+      }
+    }
+  }
+
+  transact(caller: CacheCaller, steps: readonly TransactionStep[]): Reply | Pending {
+    return this.#parts.jobs.run(caller, this.#transact(caller, steps));
+  }
+
+  watch(caller: CacheCaller, keys: readonly string[]): void {
+    const { copy, clock, jobs, watches } = this.#parts;
+    if (!jobs.isRunning) copy.begin(clock.nowMs);
+    for (const key of keys) {
+      // A key that has expired before the watch must not count as changed.
+      if (!jobs.isRunning) copy.database(caller.database).find(key);
+      watches.add(caller, key);
+    }
+  }
+
+  unwatch(caller: CacheCaller): void {
+    this.#parts.watches.remove(caller);
+  }
+
+  fetched(result: HttpResult): void {
+    const work = this.#parts.works.get(result.id);
+    if (work !== undefined) this.#parts.jobs.add(this.#keep(work, replyOf(result)));
+  }
+
+  #run(caller: CacheCaller, { command, request, id }: CommandCall): Reply | Steps {
+    const { copy } = this.#parts;
+    const layer = copy.database(caller.database);
+    copy.isReading = command.access === "reads";
+    return id === null ? command.run(layer, request) : once(copy, id, () => command.run(layer, request));
+  }
+
+  *#complete(caller: CacheCaller, request: Request, steps: Steps): Job {
+    return this.#parts.finish(caller, [request], yield* steps);
+  }
+
+  *#runWithRoom(caller: CacheCaller, call: CommandCall, request: Request): Job {
+    const { copy, clock, finish } = this.#parts;
+    copy.begin(clock.nowMs);
+    const result = (yield* this.#makeRoom(this.#growthOf(caller, call))) ? this.#run(caller, call) : outOfMemory;
+    return finish(caller, [request], isSteps(result) ? yield* result : result);
+  }
+
+  /** A command that needs no room must run in a full cache too: `DEL`, or a `ONCE` that has its reply. */
+  *#makeRoom(growth: Growth): Generator<undefined, boolean, undefined> {
+    return growth.bytes + growth.keys === 0 || (yield* this.#parts.memory.makeRoom(growth));
+  }
+
+  /** A saved reply counts for the quota as two keys do. */
+  #growthOf(caller: CacheCaller, { command, request, id }: CommandCall): Growth {
+    const { copy } = this.#parts;
+    const growth = growthOf(command, request, copy.database(caller.database));
+    if (id === null) return growth;
+    return copy.answer(id) === undefined ? { bytes: growth.bytes, keys: growth.keys + 2 } : { bytes: 0, keys: 0 };
+  }
+
+  *#transact(caller: CacheCaller, steps: readonly TransactionStep[]): Job {
+    const { copy, clock, watches, finish } = this.#parts;
+    copy.begin(clock.nowMs);
+    const calls: (Call | ErrorReply | (() => Reply))[] = [];
+    const growth = { bytes: 0, keys: 0 };
+    for (const step of steps) {
+      const call = typeof step === "function" ? step : parseCall(step);
+      if (calls.push(call) % 256 === 0) yield;
+      if (typeof call === "function" || call.kind !== "command") continue;
+      const { bytes, keys } = this.#growthOf(caller, call);
+      growth.bytes += bytes;
+      growth.keys += keys;
+    }
+    const hasRoom = yield* this.#makeRoom(growth);
+    // The watches of a connection that has closed meanwhile are gone.
+    const isClean = watches.end(caller, copy) && !caller.isClosed;
+    if (!hasRoom)
+      return finish(caller, steps, error(`EXECABORT Transaction discarded because of: ${outOfMemory.text}`));
+    if (!isClean) return finish(caller, steps, nullArray);
+    const replies: Reply[] = [];
+    for (const call of calls) {
+      const result = typeof call === "function" ? call() : this.#runWithin(caller, call);
+      replies.push(isSteps(result) ? yield* result : result);
+      yield;
+    }
+    return finish(caller, steps, replies);
+  }
+
+  /** Runs a command of a transaction, which cannot wait. */
+  #runWithin(caller: CacheCaller, call: Call | ErrorReply): Reply | Steps {
+    const { context, copy, waits } = this.#parts;
+    switch (call.kind) {
+      case "error":
+        return call;
+      case "wait":
+        return copy.ownChanges > 0 ? 0 : waits.count(caller);
+      case "fetch":
+        return error("ERR FETCH is not allowed in a transaction");
+      case "command": {
+        const isFarOver = copy.usedBytes > maxmemoryBytesOf(context.settings) + excessBytesMax;
+        return isFarOver && call.command.access === "grows" ? outOfMemory : this.#run(caller, call);
+      }
+    }
+  }
+
+  *#fetch(caller: CacheCaller, key: string, request: Request): Job {
+    const { copy, clock, works, finish } = this.#parts;
+    copy.begin(clock.nowMs);
+    copy.isReading = true;
+    const layer = copy.database(caller.database);
+    const expiry = fetchExpiryOf(layer, request);
+    const reply = isError(expiry) ? expiry : stringAt(layer, key);
+    if (reply !== null) return finish(caller, [request], reply);
+    // Work whose result cannot be kept would be repeated for every request.
+    if (!(yield* this.#makeRoom({ bytes: overheadBytes + key.length, keys: 1 })))
+      return finish(caller, [request], outOfMemory);
+    return works.join(caller, key, request);
+  }
+
+  /** Stores the result of a work and replies with it, unless a client has set the key meanwhile. */
+  *#keep(work: Work, result: string | null | ErrorReply): Job {
+    const { copy, clock, works, finish } = this.#parts;
+    const { database, key, waiting } = work;
+    const layer = copy.database(database);
+    copy.begin(clock.nowMs);
+    const isValue = typeof result === "string";
+    const hasRoom = isValue && (yield* this.#makeRoom({ bytes: overheadBytes + key.length + result.length, keys: 1 }));
+    works.end(work);
+    copy.isReading = false;
+    for (const { pending, request } of waiting) {
+      copy.begin(clock.nowMs);
+      const present = stringAt(layer, key);
+      const expiry = fetchExpiryOf(layer, request);
+      if (present === null && hasRoom && !isError(expiry)) layer.set(key, result, expiry);
+      pending.settle(finish(pending.caller, [request], present ?? (isValue && !hasRoom ? outOfMemory : result)));
+    }
+    return null;
+  }
+}

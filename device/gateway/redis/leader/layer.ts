@@ -1,0 +1,268 @@
+/** One database of the leader's copy, as the commands use it. */
+
+import { bytesOf, countMax, Hash, Item } from "../../../machine/cache/index.ts";
+import { bucketCount, CopyOnWriteMap } from "../../../machine/copy-on-write-map.ts";
+import type { Keyspace, Page } from "../commands/index.ts";
+import type { Change } from "./batch.ts";
+import type { Copy } from "./copy.ts";
+
+/** The estimated size of an operation in the log, without its strings. */
+const operationBytes = 32;
+
+/** The unlogged changes of one database, over the machine's keys. */
+export class Layer implements Keyspace {
+  readonly index: number;
+  /** Both include expired keys. */
+  keyCount: number;
+  #bytes: number;
+  readonly #copy: Copy;
+  /** The latest change of each key, until the machine has it. */
+  #changes = new CopyOnWriteMap<Change>();
+  /** The last batch that flushes this database. The machine's keys are hidden until it has that batch. */
+  #flushedIn = 0;
+
+  constructor(copy: Copy, index: number) {
+    this.#copy = copy;
+    this.index = index;
+    this.keyCount = this.#stored?.items.size ?? 0;
+    this.#bytes = this.#stored?.bytes ?? 0;
+  }
+
+  database(index: number): Keyspace {
+    return this.#copy.database(index);
+  }
+
+  nowMs(): number {
+    return this.#copy.nowMs;
+  }
+
+  randomBelow(count: number): number {
+    return this.#copy.settings.random.between(0, count);
+  }
+
+  get(key: string): string | Hash | undefined {
+    const item = this.find(key);
+    const { isReading, counts } = this.#copy;
+    if (item === undefined) {
+      if (isReading) counts.misses += 1;
+      return undefined;
+    }
+    if (isReading) counts.hits += 1;
+    item.use = this.#nextUse();
+    return item.value;
+  }
+
+  expiresAtMs(key: string): number | null | undefined {
+    return this.find(key)?.expiresAtMs;
+  }
+
+  typeOf(key: string): "string" | "hash" | undefined {
+    const item = this.find(key);
+    if (item === undefined) return undefined;
+    return typeof item.value === "string" ? "string" : "hash";
+  }
+
+  size(): number {
+    this.#copy.showAll();
+    return this.keyCount;
+  }
+
+  scan(cursor: number): Page {
+    this.#copy.showAll();
+    const found: [string, Item][] = [];
+    let place = cursor;
+    for (; place < bucketCount && found.length === 0; place += 1) this.collect(place, false, found);
+    const names = found.filter(([key, item]) => !this.removeIfExpired(key, item)).map(([key]) => key);
+    return { names, next: place < bucketCount ? place : 0 };
+  }
+
+  set(key: string, value: string, expiresAtMs: number | null): void {
+    this.put(key, new Item(value, expiresAtMs, this.#nextUse()));
+    this.#copy.changes += 1;
+  }
+
+  expire(key: string, expiresAtMs: number | null): void {
+    const before = this.find(key);
+    if (before === undefined) return;
+    this.#change(key, new Item(before.value, expiresAtMs, this.#nextUse()), false);
+    this.#copy.changes += 1;
+  }
+
+  delete(key: string): boolean {
+    if (this.find(key) === undefined) return false;
+    this.put(key, undefined);
+    this.#copy.changes += 1;
+    return true;
+  }
+
+  setField(key: string, field: string, value: string): void {
+    this.#changeField(key, field, value);
+  }
+
+  deleteField(key: string, field: string): void {
+    this.#changeField(key, field, null);
+  }
+
+  flush(): void {
+    const copy = this.#copy;
+    copy.showAll();
+    if (this.keyCount === 0) return;
+    copy.settings.onChange?.(this.index, null);
+    copy.keyCount -= this.keyCount;
+    copy.usedBytes -= this.#bytes;
+    this.keyCount = 0;
+    this.#bytes = 0;
+    this.#changes = new CopyOnWriteMap();
+    this.#flushedIn = copy.open.number;
+    copy.open.flushes.add(this.index);
+    copy.open.bytes += operationBytes;
+    copy.show(copy.open.number);
+    copy.changes += 1;
+  }
+
+  /** What a key holds, unless it has expired. Notes the batch that this depends on. */
+  find(key: string): Item | undefined {
+    const change = this.#changeOf(key);
+    this.#copy.show(change === undefined ? this.#flushedIn : change.batch);
+    const item = change === undefined ? this.#stored?.items.get(key) : change.item;
+    return item === undefined || this.removeIfExpired(key, item) ? undefined : item;
+  }
+
+  /** What a key holds, even if it has expired. Has no effect. */
+  peek(key: string): Item | undefined {
+    const change = this.#changeOf(key);
+    return change === undefined ? this.#stored?.items.get(key) : change.item;
+  }
+
+  /** Replaces whatever a key holds. Does not count as a change by a client. */
+  put(key: string, item: Item | undefined): void {
+    this.#change(key, item, true);
+  }
+
+  /** Returns whether the key, which holds `item`, has expired. */
+  removeIfExpired(key: string, { expiresAtMs }: Item): boolean {
+    if (expiresAtMs === null || expiresAtMs >= this.#copy.nowMs) return false;
+    if (this.#copy.settings.deletesExpired) this.remove(key, "expired");
+    else this.#copy.settings.onRemoved?.(this.index, key, "expired");
+    return true;
+  }
+
+  /** Deletes a key on the leader's own account. Many such deletions need not take effect together. */
+  remove(key: string, reason: "expired" | "evicted"): void {
+    const copy = this.#copy;
+    this.put(key, undefined);
+    copy.counts[reason] += 1;
+    copy.settings.onRemoved?.(this.index, key, reason);
+    if (copy.ownChanges === 0) copy.sealIfLarge();
+  }
+
+  /** Appends the keys of one bucket to `found`, including expired ones. */
+  collect(place: number, onlyExpiring: boolean, found: [key: string, item: Item][]): void {
+    const changes = this.#changes.bucket(place);
+    const stored = (onlyExpiring ? this.#stored?.expiring : this.#stored?.items)?.bucket(place);
+    if (stored !== undefined) for (const pair of stored) if (changes?.has(pair[0]) !== true) found.push(pair);
+    if (changes === undefined) return;
+    for (const { key, item } of changes.values()) {
+      if (item !== undefined && (!onlyExpiring || item.expiresAtMs !== null)) found.push([key, item]);
+    }
+  }
+
+  /** Whether `collect` may find a key with a time to live. */
+  get mayExpire(): boolean {
+    return this.#changes.size > 0 || (this.#stored?.expiring.size ?? 0) > 0;
+  }
+
+  entries(): readonly (readonly [key: string, item: Item])[] {
+    const found: [string, Item][] = [];
+    for (let place = 0; place < bucketCount; place += 1) this.collect(place, false, found);
+    return found;
+  }
+
+  unlogged(): readonly Change[] {
+    return Array.from(this.#changes.view(), ([, change]) => change);
+  }
+
+  /** Whether no flush has followed a change. */
+  has(change: Change): boolean {
+    return change.owner === this.#changes;
+  }
+
+  get #stored() {
+    const { logged, machine } = this.#copy;
+    return this.#flushedIn > logged ? undefined : machine.database(this.index);
+  }
+
+  #changeOf(key: string): Change | undefined {
+    return this.#changes.size === 0 ? undefined : this.#changes.get(key);
+  }
+
+  #nextUse(): number {
+    const { machine } = this.#copy;
+    machine.lastUse = Math.min(machine.lastUse + 1, countMax);
+    return machine.lastUse;
+  }
+
+  #changeField(key: string, field: string, value: string | null): void {
+    const before = this.find(key);
+    const hashBefore = before?.value instanceof Hash ? before.value : Hash.empty;
+    const hash = hashBefore.with(field, value);
+    const item = hash.size === 0 ? undefined : new Item(hash, before?.expiresAtMs ?? null, this.#nextUse());
+    const change = this.#change(key, item, before === undefined || item === undefined);
+    this.#copy.changes += 1;
+    if (change.isWhole) return;
+    change.fields ??= new Map();
+    const wasDeleted = change.fields.get(field);
+    if (hash.size > hashBefore.size) change.fields.delete(field);
+    change.fields.set(field, wasDeleted === true || value === null);
+    const ownBytes = operationBytes + field.length + (value?.length ?? 0);
+    this.#resize(
+      change,
+      change.bytes + (wasDeleted === undefined ? ownBytes : Math.max(0, hash.bytes - hashBefore.bytes)),
+    );
+  }
+
+  /** Records that a key now holds `item`. Returns its change in the open batch. */
+  #change(key: string, item: Item | undefined, isWhole: boolean): Change {
+    const copy = this.#copy;
+    copy.settings.onChange?.(this.index, key);
+    const latest = this.#changeOf(key);
+    const before = latest === undefined ? this.#stored?.items.get(key) : latest.item;
+    const keys = Number(item !== undefined) - Number(before !== undefined);
+    const bytes = bytesOf(key, item) - bytesOf(key, before);
+    this.keyCount += keys;
+    this.#bytes += bytes;
+    copy.keyCount += keys;
+    copy.usedBytes += bytes;
+    const change = latest?.batch === copy.open.number ? latest : this.#addChange(key, latest);
+    change.item = item;
+    change.isWhole ||= isWhole;
+    if (change.isWhole) this.#resize(change, Math.max(operationBytes + key.length, bytesOf(key, item)));
+    copy.show(change.batch);
+    return change;
+  }
+
+  #addChange(key: string, earlier: Change | undefined): Change {
+    const { open } = this.#copy;
+    const change: Change = {
+      database: this.index,
+      key,
+      batch: open.number,
+      owner: this.#changes,
+      item: undefined,
+      isWhole: false,
+      fields: null,
+      bytes: 0,
+      isReplaced: false,
+    };
+    if (earlier !== undefined) earlier.isReplaced = true;
+    this.#changes.set(key, change);
+    open.changes.push(change);
+    this.#resize(change, operationBytes + key.length);
+    return change;
+  }
+
+  #resize(change: Change, bytes: number): void {
+    this.#copy.open.bytes += bytes - change.bytes;
+    change.bytes = bytes;
+  }
+}

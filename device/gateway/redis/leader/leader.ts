@@ -1,0 +1,192 @@
+/** The cache's leader under one token: it executes commands on its copy, logs their results, and replies. */
+
+import type { Client, FinishedCall } from "../../../client/client.ts";
+import { answerLifeMs } from "../../../machine/cache/index.ts";
+import type { AddressedMessage, GatewayMessage } from "../../gateway.ts";
+import type { Candidate, Pending, TransactionStep } from "../backend.ts";
+import type { Execution } from "../observer.ts";
+import type { Reply } from "../resp/index.ts";
+import type { CacheCaller } from "./caller.ts";
+import { Clock } from "./clock.ts";
+import { type Context, machineOf, sessionUsOf } from "./context.ts";
+import { Copy } from "./copy.ts";
+import { LeaderExecutor } from "./executor.ts";
+import { HeldReplies } from "./held.ts";
+import { Jobs } from "./jobs.ts";
+import { Memory } from "./memory.ts";
+import { Waits } from "./waits.ts";
+import { Watches } from "./watches.ts";
+import { type StartGet, Works } from "./works.ts";
+import { Writer } from "./writer.ts";
+
+/** How a leader reaches the cluster and the origin. Queries have their own client, so that they never wait for entries. */
+export type LeaderLinks = { readonly entries: Client; readonly queries: Client; readonly startGet: StartGet };
+
+/** Commands wait while the sealed batches are larger than this, in any mode. */
+const sealedBytesMax = 8_000_000;
+
+/** In `best-effort` no reply waits for an entry, so fewer and larger ones leave more time for commands. */
+const entryEveryUs = 4_000;
+
+const expireEveryUs = 100_000;
+
+/** A leader that has no answer from the cluster for this many session timeouts has probably been replaced. */
+const sessionsOfPatience = 2;
+
+/** One board's leadership, from its election until it learns that its node is gone. */
+export class Leader {
+  readonly node: Candidate;
+  readonly copy: Copy;
+  readonly clock: Clock;
+  readonly executor: LeaderExecutor;
+  readonly #context: Context;
+  readonly #writer: Writer;
+  readonly #held: HeldReplies;
+  readonly #jobs: Jobs;
+  readonly #memory: Memory;
+  readonly #waits: Waits;
+  readonly #patienceUs: number;
+  #sealAtUs = 0;
+  #expireAtUs: number;
+  /** Whether the last sample had many expired keys. */
+  #hasManyExpired = false;
+
+  constructor(context: Context, links: LeaderLinks, node: Candidate, nowUs: number) {
+    const { host, rules, observer } = context;
+    const { token } = node;
+    const watches = new Watches();
+    const copy: Copy = new Copy(machineOf(context), {
+      random: host.random,
+      deletesExpired: rules.logsExpiry(),
+      onChange: (database, key) => watches.changing(copy, database, key),
+      onRemoved: (database, key, reason) => observer?.removed?.(token, database, key, reason),
+      onSealed: (batch) => observer?.sealed?.(token, batch, copy),
+    });
+    this.node = node;
+    this.copy = copy;
+    this.clock = new Clock(host.wallMs, copy.machine.nowMs, nowUs);
+    this.#context = context;
+    this.#writer = new Writer(context, links.entries, node, copy);
+    this.#held = new HeldReplies(context, links.queries, node, copy);
+    this.#jobs = new Jobs(host.hasTime, () => copy.sealedBytes < sealedBytesMax);
+    this.#memory = new Memory(context, copy);
+    this.#waits = new Waits(context, token, copy);
+    this.#patienceUs = sessionsOfPatience * sessionUsOf(context);
+    this.#expireAtUs = nowUs;
+    this.executor = new LeaderExecutor({
+      context,
+      copy,
+      clock: this.clock,
+      jobs: this.#jobs,
+      memory: this.#memory,
+      watches,
+      waits: this.#waits,
+      works: new Works(context, token, links.startGet),
+      finish: (caller, steps, reply) => this.#finish(caller, steps, reply),
+    });
+    // The first entry marks the cache as used, and discards a predecessor's incomplete batch.
+    copy.requireEntry();
+  }
+
+  get nextWakeUs(): number {
+    if (this.#jobs.canContinue) return this.clock.nowUs;
+    const sealAtUs = this.#writer.isIdle && this.copy.open.bytes > 0 ? this.#sealAtUs : Number.POSITIVE_INFINITY;
+    return Math.min(sealAtUs, this.#expireAtUs, this.#waits.nextWakeUs);
+  }
+
+  /**
+   * Whether clients should try another board, because their replies wait for a cluster that has long been silent.
+   * `reportSentUs`: when the unanswered report of the session was sent.
+   */
+  isStalled(reportSentUs: number, nowUs: number): boolean {
+    if (nowUs - Math.min(reportSentUs, this.#writer.waitingSinceUs) <= this.#patienceUs) return false;
+    return (
+      this.#context.settings.mode === "majority" || this.#held.isLagging || this.copy.sealedBytes >= sealedBytesMax
+    );
+  }
+
+  /** Whether this board does not apply the log, although the cluster commits it. */
+  isBehind(nowUs: number): boolean {
+    return nowUs - this.#writer.behindSinceUs > this.#patienceUs;
+  }
+
+  /** Call after this board has applied an entry or a snapshot. Returns `false` if the copy no longer fits the machine. */
+  applied(): boolean {
+    const { copy } = this;
+    const { logged } = copy;
+    copy.rebase(machineOf(this.#context));
+    if (!this.#writer.applied()) return false;
+    this.#memory.measure();
+    if (copy.logged > logged) this.#held.logged();
+    return true;
+  }
+
+  /** Handles the outcome of an entry. Returns the cluster's refusal, or `null`. */
+  entryFinished(call: FinishedCall, nowUs: number): string | null {
+    return this.#writer.finished(call, nowUs);
+  }
+
+  /** Handles the outcome of a query. Returns `false` if this leader's node no longer exists. */
+  queryFinished(call: FinishedCall): boolean {
+    return this.#held.finished(call);
+  }
+
+  message(from: string, message: GatewayMessage): void {
+    this.#waits.message(from, message);
+  }
+
+  /** Continues unfinished work, and sends what is due. */
+  drain(candidates: readonly Candidate[], nowUs: number, messages: AddressedMessage[]): void {
+    this.clock.advance(nowUs);
+    this.#jobs.continue();
+    if (!this.#jobs.isRunning) {
+      this.copy.begin(this.clock.nowMs);
+      if (nowUs >= this.#expireAtUs) this.#expire(nowUs);
+      if (this.#writer.isIdle && this.copy.open.bytes > 0 && (nowUs >= this.#sealAtUs || this.#isUrgent())) {
+        this.copy.seal();
+        this.#sealAtUs = nowUs + entryEveryUs;
+      }
+    }
+    this.#writer.send(nowUs);
+    this.#held.ask(nowUs);
+    this.#waits.settle(candidates, nowUs, messages);
+  }
+
+  /** Whether replies wait for the open batch, or soon will. */
+  #isUrgent(): boolean {
+    const { mode, lagMax } = this.#context.settings;
+    const { changes, loggedChanges } = this.copy;
+    return (
+      mode === "majority" || (lagMax !== "none" && 2 * (changes - loggedChanges) >= lagMax) || this.#waits.needsLog
+    );
+  }
+
+  /** Deletes expired keys, no faster than the log takes the deletions. */
+  #expire(nowUs: number): void {
+    const { copy } = this;
+    while (copy.sealed.size <= 1) {
+      this.#hasManyExpired = this.#memory.expireSome();
+      if (!this.#hasManyExpired || !this.#context.host.hasTime()) break;
+    }
+    this.#expireAtUs = nowUs + (this.#hasManyExpired ? entryEveryUs : expireEveryUs);
+    // The machine removes old replies by the time in the entries.
+    if (copy.nowMs - (copy.machine.oldestAnswer?.atMs ?? copy.nowMs) > answerLifeMs) copy.requireEntry();
+  }
+
+  #finish(caller: CacheCaller, steps: readonly TransactionStep[], reply: Reply): Reply | Pending {
+    const { copy } = this;
+    caller.batch = Math.max(caller.batch, copy.shown);
+    const execution = this.#context.observer === undefined ? null : this.#observe(caller, steps, reply);
+    copy.sealIfLarge();
+    return this.#held.pass(caller, reply, this.#writer.firstUnsent, execution);
+  }
+
+  #observe({ database }: CacheCaller, steps: readonly TransactionStep[], reply: Reply): Execution {
+    const { ownChanges, changes, open } = this.copy;
+    const requests = steps.filter((step) => typeof step !== "function");
+    const batch = ownChanges === 0 ? 0 : open.number;
+    const execution = { token: this.node.token, database, requests, reply, batch, ownChanges, changes };
+    this.#context.observer?.executed?.(execution);
+    return execution;
+  }
+}

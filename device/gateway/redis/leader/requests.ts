@@ -1,0 +1,86 @@
+/** Finds the command of a request, and parses those that only this cache has. */
+
+import { bytesOf, overheadBytes } from "../../../machine/cache/index.ts";
+import { leaderCommands } from "../backend.ts";
+import { optionAt } from "../commands/arguments.ts";
+import { parseExpiry } from "../commands/expiry.ts";
+import {
+  type Command,
+  commands,
+  hasArity,
+  notAnInteger,
+  parseInteger,
+  syntaxError,
+  unknownCommand,
+  wrongArity,
+} from "../commands/index.ts";
+import { type ErrorReply, error, isError, type Request, valueBytesMax } from "../resp/index.ts";
+import type { Layer } from "./layer.ts";
+import type { Growth } from "./memory.ts";
+
+/** A request that can be executed. `id` is that of a `ONCE`, and `request` is then the command within it. */
+export type Call =
+  | { readonly kind: "command"; readonly command: Command; readonly request: Request; readonly id: string | null }
+  | { readonly kind: "wait"; readonly replicas: number; readonly timeoutMs: number }
+  | { readonly kind: "fetch"; readonly key: string; readonly request: Request };
+
+const idBytesMax = 256;
+
+/** Clients send names in upper or lower case, which are then found without a conversion. */
+const byName = new Map(
+  [...commands].flatMap(([name, command]) => [name, name.toUpperCase()].map((each) => [each, command])),
+);
+
+/** Parses a request. The errors do not depend on the cache's state. */
+export function parseCall(request: Request): Call | ErrorReply {
+  const command = byName.get(request[0] ?? "") ?? byName.get(optionAt(request, 0));
+  if (command !== undefined) {
+    return hasArity(command, request) ? { kind: "command", command, request, id: null } : wrongArity(command.name);
+  }
+  const own = leaderCommands.find(({ name }) => name === optionAt(request, 0));
+  if (own === undefined) return unknownCommand(request);
+  if (!hasArity(own, request)) return wrongArity(own.name);
+  switch (own.name) {
+    case "wait":
+      return parseWait(request);
+    case "once":
+      return parseOnce(request);
+    case "fetch":
+      if (request.length !== 2 && (request.length !== 4 || optionAt(request, 2) !== "ex")) return syntaxError;
+      return { kind: "fetch", key: request[1] ?? "", request };
+  }
+}
+
+/** When the result of a `FETCH` would expire. */
+export function fetchExpiryOf(layer: Layer, request: Request): number | null | ErrorReply {
+  return request[3] === undefined ? null : parseExpiry(layer, request, "ex", request[3]);
+}
+
+/** About the most that a command adds to the cache. */
+export function growthOf({ name, access, keys }: Command, request: Request, layer: Layer): Growth {
+  if (access !== "grows") return { bytes: 0, keys: 0 };
+  const pairs = Math.floor(request.length / 2);
+  let bytes = overheadBytes * (keys.step === 2 || name.startsWith("h") ? pairs : 1);
+  for (let at = 1; at < request.length; at += 1) bytes += request[at]?.length ?? 0;
+  if (name === "copy" || name === "setrange") {
+    const [, key = "", offset] = request;
+    const present = bytesOf(key, layer.peek(key));
+    bytes += name === "copy" ? present : Math.max(0, (Number(offset) <= valueBytesMax ? Number(offset) : 0) - present);
+  }
+  return { bytes, keys: keys.step === 2 ? pairs : 1 };
+}
+
+function parseWait([, replicasText = "", timeoutText = ""]: Request): Call | ErrorReply {
+  const [replicas, timeoutMs] = [parseInteger(replicasText), parseInteger(timeoutText)];
+  if (replicas === null) return notAnInteger;
+  if (timeoutMs === null) return error("ERR timeout is not an integer or out of range");
+  if (timeoutMs < 0) return error("ERR timeout is negative");
+  return { kind: "wait", replicas: Number(replicas), timeoutMs: Number(timeoutMs) };
+}
+
+function parseOnce([, id = "", ...request]: Request): Call | ErrorReply {
+  if (id.length > idBytesMax) return error(`ERR the id of ONCE is longer than ${idBytesMax} bytes`);
+  const call = commands.has(optionAt(request, 0)) ? parseCall(request) : null;
+  if (isError(call)) return call;
+  return call?.kind === "command" ? { ...call, id } : error("ERR ONCE needs a command on keys, as in ONCE id INCR key");
+}

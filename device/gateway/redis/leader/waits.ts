@@ -1,0 +1,101 @@
+/**
+ * `WAIT`: how many other boards have a connection's changes at least. Only logged changes count, so the number stays true.
+ * The commit shows that a majority has them. For more, the leader asks the standbys.
+ */
+
+import { isCount, isObject } from "../../../json.ts";
+import type { CacheMachine } from "../../../machine/cache/index.ts";
+import type { AddressedMessage, GatewayMessage } from "../../gateway.ts";
+import type { Candidate, Pending } from "../backend.ts";
+import { type CacheCaller, Deferred } from "./caller.ts";
+import type { Context } from "./context.ts";
+import type { Copy } from "./copy.ts";
+
+type Wait = { readonly pending: Deferred; readonly replicas: number; readonly deadlineUs: number };
+
+const askEveryUs = 20_000;
+const noBody = new Uint8Array(0);
+
+/** A standby's answer to the leader's question whether it has an entry; `null` for any other message, or if it has not. */
+export function confirmEntry(machine: CacheMachine, to: string, { header }: GatewayMessage): AddressedMessage | null {
+  const { asks, token, batch } = isObject(header) ? header : {};
+  if (!isCount(asks) || !isCount(token) || !isCount(batch) || machine.numberOf(token) < asks) return null;
+  return { to, header: { has: batch, token }, body: noBody };
+}
+
+/** The waiting commands at one leader. */
+export class Waits {
+  readonly #context: Context;
+  readonly #token: number;
+  readonly #copy: Copy;
+  readonly #waits = new Set<Wait>();
+  /** The last batch that each standby has confirmed. */
+  readonly #confirmed = new Map<string, number>();
+  #askedBatch = 0;
+  #askAtUs = 0;
+
+  constructor(context: Context, token: number, copy: Copy) {
+    this.#context = context;
+    this.#token = token;
+    this.#copy = copy;
+  }
+
+  /** Whether a command waits for changes that are not logged. */
+  get needsLog(): boolean {
+    for (const { pending } of this.#waits) if (pending.caller.batch > this.#copy.logged) return true;
+    return false;
+  }
+
+  get nextWakeUs(): number {
+    let nextUs = this.#waits.size === 0 ? Number.POSITIVE_INFINITY : this.#askAtUs;
+    for (const { deadlineUs } of this.#waits) nextUs = Math.min(nextUs, deadlineUs);
+    return nextUs;
+  }
+
+  count({ batch }: CacheCaller): number {
+    if (batch > this.#copy.logged) return 0;
+    const confirmed = [...this.#confirmed.values()].filter((has) => has >= batch);
+    return Math.max(Math.floor(this.#context.host.cluster().voters / 2), confirmed.length);
+  }
+
+  /** A timeout of 0 waits for ever. */
+  add(caller: CacheCaller, replicas: number, timeoutMs: number, nowUs: number): number | Pending {
+    const count = this.count(caller);
+    if (count >= replicas) return count;
+    const pending = new Deferred(caller, true);
+    this.#waits.add({
+      pending,
+      replicas,
+      deadlineUs: timeoutMs === 0 ? Number.POSITIVE_INFINITY : nowUs + 1_000 * timeoutMs,
+    });
+    return pending;
+  }
+
+  message(from: string, { header }: GatewayMessage): void {
+    const { has, token } = isObject(header) ? header : {};
+    if (isCount(has) && token === this.#token) this.#confirmed.set(from, has);
+  }
+
+  /** Answers the commands whose wait has ended, and appends the questions that the others need. */
+  settle(candidates: readonly Candidate[], nowUs: number, messages: AddressedMessage[]): void {
+    if (this.#waits.size === 0) return;
+    const { logged, machine } = this.#copy;
+    let wanted = -1;
+    for (const wait of this.#waits) {
+      const { caller } = wait.pending;
+      const count = this.count(caller);
+      if (count >= wait.replicas || nowUs >= wait.deadlineUs || caller.isClosed) {
+        this.#waits.delete(wait);
+        wait.pending.settle(count);
+      } else if (caller.batch <= logged) wanted = Math.max(wanted, caller.batch);
+    }
+    if (nowUs < this.#askAtUs && wanted <= this.#askedBatch) return;
+    this.#askAtUs = nowUs + askEveryUs;
+    this.#askedBatch = Math.max(this.#askedBatch, wanted);
+    const header = { asks: machine.numberOf(this.#token), token: this.#token, batch: logged };
+    for (const { board } of candidates) {
+      const isNeeded = board !== this.#context.host.board && (this.#confirmed.get(board) ?? -1) < wanted;
+      if (isNeeded) messages.push({ to: board, header, body: noBody });
+    }
+  }
+}

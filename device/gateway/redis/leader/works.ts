@@ -1,0 +1,69 @@
+/** The work of `FETCH`: one request to the origin for each missing key, shared by all clients that ask meanwhile. */
+
+import type { HttpGet, HttpResult } from "../../gateway.ts";
+import type { Pending } from "../backend.ts";
+import { type ErrorReply, error, type Request, textOf, valueBytesMax } from "../resp/index.ts";
+import { type CacheCaller, Deferred } from "./caller.ts";
+import type { Context } from "./context.ts";
+import { nameOf } from "./watches.ts";
+
+/** The work for one key, and the commands that wait for it. */
+export type Work = {
+  readonly id: number;
+  readonly database: number;
+  readonly key: string;
+  readonly waiting: { readonly pending: Deferred; readonly request: Request }[];
+};
+
+/** Starts a request to the origin, and returns its id. */
+export type StartGet = (request: Omit<HttpGet, "id">) => number;
+
+/** The work under one token, or with the token 0 between leaders. */
+export class Works {
+  readonly #context: Context;
+  readonly #token: number;
+  readonly #startGet: StartGet;
+  readonly #byName = new Map<string, Work>();
+  readonly #byId = new Map<number, Work>();
+
+  constructor(context: Context, token: number, startGet: StartGet) {
+    this.#context = context;
+    this.#token = token;
+    this.#startGet = startGet;
+  }
+
+  /** Makes a command wait for the work for a key, which begins unless it is under way. */
+  join(caller: CacheCaller, key: string, request: Request): Pending | ErrorReply {
+    const { origin } = this.#context.settings;
+    if (origin === null)
+      return error("ERR FETCH needs an origin: set `origin` under `redis` in the bench or in board.yaml");
+    const { database } = caller;
+    let work = this.#byName.get(nameOf(database, key));
+    if (work === undefined) {
+      work = { id: this.#startGet({ origin, path: key, bytesMax: valueBytesMax }), database, key, waiting: [] };
+      this.#byName.set(nameOf(database, key), work);
+      this.#byId.set(work.id, work);
+      this.#context.observer?.worked?.(this.#token, database, key, "started");
+    }
+    const pending = new Deferred(caller, true);
+    work.waiting.push({ pending, request });
+    return pending;
+  }
+
+  get(id: number): Work | undefined {
+    return this.#byId.get(id);
+  }
+
+  /** From now on, a further `FETCH` of the missing key begins new work. */
+  end({ id, database, key }: Work): void {
+    this.#byId.delete(id);
+    this.#byName.delete(nameOf(database, key));
+    this.#context.observer?.worked?.(this.#token, database, key, "ended");
+  }
+}
+
+/** The reply for the result of a work. */
+export function replyOf(result: HttpResult): string | null | ErrorReply {
+  if (result.kind === "failed") return error(`ERR the origin failed: ${result.reason}`);
+  return result.kind === "ok" ? textOf(result.body) : null;
+}

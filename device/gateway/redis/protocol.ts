@@ -1,0 +1,25 @@
+/** Redis's protocol, as boards and benches see it. */
+
+import type { Gateway, GatewayHost, Protocol } from "../gateway.ts";
+import { RedisGateway } from "./gateway.ts";
+import type { CacheObserver } from "./observer.ts";
+import { type RedisRules, redisRules } from "./rules.ts";
+import { type CacheSettings, cacheDefaults } from "./settings.ts";
+
+/** The entry in the list of protocols. */
+export const redis: Protocol<CacheSettings, "redis"> = {
+  name: "redis",
+  title: "Redis's clients",
+  port: 6_379,
+  defaults: cacheDefaults,
+  create: createGateway,
+};
+
+/** Creates the gateway of a board. Only the simulator sets `rules` and `observer`. */
+export function createGateway(
+  host: GatewayHost,
+  settings: CacheSettings,
+  { rules = redisRules, observer }: { readonly rules?: RedisRules; readonly observer?: CacheObserver } = {},
+): Gateway {
+  return new RedisGateway({ host, settings, rules, observer });
+}

@@ -1,0 +1,281 @@
+/**
+ * The machine `cache`: the keys of the replicated cache. Its leader executes the commands and logs their results, so this
+ * machine only stores them. It never deletes a key by itself, however long ago that has expired.
+ */
+
+import { isCount, isList, isObject, type Json, toAsciiJson } from "../../json.ts";
+import { bucketCount } from "../copy-on-write-map.ts";
+import type { Fitted, Footprint, Machine, MachineResult } from "../machine.ts";
+import { Draft, growthBytesMaxOf } from "./draft.ts";
+import { type CacheEntry, checkEntry, isOperation, type Operation } from "./entry.ts";
+import { type Answer, bytesOf, Database, heapBytesPerKey, type Item, overheadBytes } from "./item.ts";
+import { answerOperations, itemOperations, pack } from "./operations.ts";
+import { type CacheRules, cacheRules } from "./rules.ts";
+
+/** The keys of a machine or of the leader's copy, including expired ones. Reading them changes nothing. */
+export type Contents = {
+  item(database: number, key: string): Item | undefined;
+  entries(): Iterable<readonly [database: number, key: string, item: Item]>;
+};
+
+/** The beginning of the refusal of an entry that does not follow the last one. */
+export const outOfOrder = "The entry is out of order";
+
+/** A saved reply is kept this long by the cache's time, unless there are more than `answersMax`. */
+export const answerLifeMs = 600_000;
+const answersMax = 100_000;
+
+/** The most old replies that one entry removes. */
+const removalsMax = 2_000;
+
+/** The number of tokens whose last number is kept. Only the latest has a node, unless a client forges entries. */
+const tokensMax = 8;
+
+/** Keeps a string of pieces far below the longest that an engine can hold. */
+const piecesMax = 4_096;
+
+/** An incomplete batch may exceed the quota by this much: a large value must be able to replace another. */
+const draftBytesFree = 24_000_000;
+
+/** Each item of a snapshot ends with the operation that reaches this length. */
+const itemLength = 16_000;
+const keysPerItemMax = 64;
+
+/** The cache's state on one board. */
+export class CacheMachine implements Machine, Contents {
+  readonly name = "cache";
+  readonly footprint: Footprint = {
+    sizeBytes: () => this.heapBytes,
+    fit: (command, roomBytes) => this.#fit(command as CacheEntry, roomBytes),
+  };
+  /** The highest `write` or `use` of any item on this board. Not part of the replicated state. */
+  lastUse = 0;
+  readonly #rules: CacheRules;
+  readonly #databases: (Database | undefined)[] = [];
+  /** By id, the oldest first. */
+  readonly #answers = new Map<string, Answer>();
+  #answerBytes = 0;
+  /** The last number of each recent token, the most recent one last. */
+  readonly #numbers = new Map<number, number>();
+  #token = 0;
+  #nowMs = 0;
+  /** The changes of entries with `more` under `#token`. Discarded when another token writes. */
+  #draft = this.#newDraft();
+
+  constructor(rules: CacheRules = cacheRules) {
+    this.#rules = rules;
+  }
+
+  /** The token of the last entry; 0 if the cache was never used. */
+  get token(): number {
+    return this.#token;
+  }
+
+  /** The latest time of any entry. */
+  get nowMs(): number {
+    return this.#nowMs;
+  }
+
+  /** The estimated heap of the saved replies. */
+  get answerBytes(): number {
+    return this.#answerBytes;
+  }
+
+  get oldestAnswer(): Answer | undefined {
+    return this.#answers.values().next().value;
+  }
+
+  /** The estimated heap of all keys and saved replies. */
+  get heapBytes(): number {
+    let bytes = this.#answerBytes;
+    for (const database of this.#databases) bytes += database?.heapBytes ?? 0;
+    return bytes;
+  }
+
+  /** The number of the last entry under a recent token; 0 if there is none. */
+  numberOf(token: number): number {
+    return this.#numbers.get(token) ?? 0;
+  }
+
+  /** A database, for reading only; it may be missing if it is empty. */
+  database(index: number): Omit<Database, "put"> | undefined {
+    return this.#databases[index];
+  }
+
+  item(database: number, key: string): Item | undefined {
+    return this.#databases[database]?.items.get(key);
+  }
+
+  *entries(): Generator<readonly [database: number, key: string, item: Item]> {
+    for (const [index, database] of this.#databases.entries()) {
+      for (let place = 0; database !== undefined && place < bucketCount; place += 1) {
+        for (const [key, item] of database.items.bucket(place) ?? []) yield [index, key, item];
+      }
+    }
+  }
+
+  answer(id: string): Answer | undefined {
+    return this.#answers.get(id);
+  }
+
+  check(command: Json): string | null {
+    const problem = checkEntry(command);
+    if (problem !== null) return problem;
+    const { fence, token } = command as CacheEntry;
+    return this.#rules.hasToken(fence.czxid, token) ? null : 'The "token" of an entry must be the czxid of its fence.';
+  }
+
+  apply(command: Json): MachineResult {
+    const entry = command as CacheEntry;
+    const error = this.check(command) ?? this.#whyRefused(entry);
+    if (error !== null) return { ok: false, error };
+    if (entry.token !== this.#token) this.#draft = this.#newDraft();
+    this.#setNumber(entry.token, entry.number);
+    this.#nowMs = Math.max(this.#nowMs, entry.nowMs);
+    this.#draft.add(entry.changes);
+    if (entry.more !== true) {
+      this.#commit();
+      this.#removeOldAnswers();
+    }
+    return { ok: true, value: null };
+  }
+
+  query(): MachineResult {
+    return {
+      ok: false,
+      error: "The cache answers no queries: only its leader knows which keys have expired. Use its Redis port.",
+    };
+  }
+
+  snapshot(): Iterable<Json> {
+    if (this.#token === 0) return [];
+    const head = { nowMs: this.#nowMs, numbers: [...this.#numbers] };
+    const views = Array.from(this.#databases, (database) => database?.items.view() ?? []);
+    const answers = this.#rules.snapshotAnswers([...this.#answers.values()]);
+    return itemsOf(head, groupsOf(views, answers), this.#draft.fork());
+  }
+
+  restore(item: Json): void {
+    const { nowMs, numbers, changes, more } = isObject(item) ? item : {};
+    if (this.#token === 0 && isCount(nowMs) && isList(numbers) && numbers.every(isNumberOfToken)) {
+      this.#nowMs = nowMs;
+      for (const [token, number] of numbers) this.#setNumber(token, number);
+    } else if (this.#token !== 0 && isList(changes) && changes.every(isOperation)) {
+      this.#draft.add(changes);
+      if (more !== true) this.#commit();
+    } else {
+      throw new Error(`This is not an item of the cache's state: ${toAsciiJson(item).slice(0, 80)}.`);
+    }
+  }
+
+  #whyRefused({ token, number, changes }: CacheEntry): string | null {
+    const last = this.numberOf(token);
+    if (!this.#rules.follows(number, last)) return `${outOfOrder}: ${number} does not follow ${last}.`;
+    let pieces = token === this.#token ? this.#draft.pieceCount : 0;
+    for (const change of changes) if (change[0] === "piece") pieces += 1;
+    return pieces > piecesMax ? `A change of the cache may have at most ${piecesMax} pieces.` : null;
+  }
+
+  #setNumber(token: number, number: number): void {
+    if (token !== this.#token) this.#numbers.delete(token);
+    this.#token = token;
+    this.#numbers.set(token, number);
+    if (this.#numbers.size > tokensMax) this.#numbers.delete(this.#numbers.keys().next().value ?? 0);
+  }
+
+  #newDraft(): Draft {
+    return new Draft((database, key) => this.item(database, key));
+  }
+
+  #commit(): void {
+    const { flushes, puts, answers } = this.#draft;
+    this.#draft = this.#newDraft();
+    for (const index of flushes) this.#databases[index] = undefined;
+    for (const { database, key, item } of puts) {
+      const isEmpty = typeof item?.value === "object" && item.value.size === 0;
+      this.#databases[database] ??= new Database();
+      this.#databases[database].put(key, isEmpty ? undefined : item);
+      this.lastUse = Math.max(this.lastUse, item?.write ?? 0);
+    }
+    for (const answer of answers) {
+      this.#removeAnswer(answer.id);
+      this.#answers.set(answer.id, answer);
+      this.#answerBytes += answerBytesOf(answer);
+    }
+  }
+
+  #removeOldAnswers(): void {
+    let removed = 0;
+    for (const { id, atMs } of this.#answers.values()) {
+      const isOld = removed < removalsMax && this.#nowMs - atMs > answerLifeMs;
+      if (!isOld && this.#answers.size <= answersMax) return;
+      this.#removeAnswer(id);
+      removed += 1;
+    }
+  }
+
+  #removeAnswer(id: string): void {
+    this.#answerBytes -= answerBytesOf(this.#answers.get(id));
+    this.#answers.delete(id);
+  }
+
+  #fit(command: CacheEntry, roomBytes: number): Fitted | null {
+    const before = command.token === this.#token ? this.#draft : this.#newDraft();
+    const growthBytesMax = before.growthBytesMax + growthBytesMaxOf(command.changes);
+    if (command.more === true) return growthBytesMax <= roomBytes + draftBytesFree ? { command, growthBytes: 0 } : null;
+    if (growthBytesMax <= roomBytes) return { command, growthBytes: growthBytesMax };
+    if (this.#whyRefused(command) !== null) return { command, growthBytes: 0 };
+    const draft = before.fork();
+    draft.add(command.changes);
+    const growthBytes = Math.max(0, this.#growthOf(draft));
+    return growthBytes <= roomBytes ? { command, growthBytes } : null;
+  }
+
+  /** Subtracts what a batch replaces, so that a full cache can still overwrite and delete. */
+  #growthOf({ flushes, puts, answers }: Draft): number {
+    let bytes = 0;
+    for (const index of flushes) bytes -= this.#databases[index]?.heapBytes ?? 0;
+    for (const answer of answers) bytes += answerBytesOf(answer);
+    const replaced = new Set<Item | undefined>();
+    for (const { database, key, item } of puts) {
+      const before = flushes.has(database) ? undefined : this.item(database, key);
+      bytes += heapBytesOf(key, item) - (replaced.has(before) ? 0 : heapBytesOf(key, before));
+      replaced.add(before);
+    }
+    return bytes;
+  }
+}
+
+function heapBytesOf(key: string, item: Item | undefined): number {
+  return item === undefined ? 0 : heapBytesPerKey + bytesOf(key, item);
+}
+
+function answerBytesOf(answer: Answer | undefined): number {
+  return answer === undefined ? 0 : overheadBytes + heapBytesPerKey + answer.id.length + answer.reply.length;
+}
+
+function isNumberOfToken(value: Json): value is readonly [token: number, number: number] {
+  return isList(value) && value.length === 2 && value.every(isCount);
+}
+
+/** The operations of each key and each saved reply. */
+function* groupsOf(
+  views: readonly Iterable<readonly [key: string, item: Item]>[],
+  answers: readonly Answer[],
+): Generator<Iterable<Operation>, void> {
+  for (const [database, view] of views.entries())
+    for (const [key, item] of view) yield itemOperations(database, key, item);
+  for (const answer of answers) yield answerOperations(answer);
+}
+
+/** A snapshot is a head and batches of a few keys each. The last batch stays incomplete, as the draft is. */
+function* itemsOf(head: Json, groups: Iterator<Iterable<Operation>, void>, draft: Draft): Generator<Json> {
+  yield head;
+  let next = groups.next();
+  function* someKeys(): Generator<Operation> {
+    for (let count = 0; count < keysPerItemMax && next.done !== true; count += 1, next = groups.next())
+      yield* next.value;
+  }
+  while (next.done !== true) yield* pack(someKeys(), itemLength);
+  for (const { changes } of pack(draft.operations(), itemLength)) if (changes.length > 0) yield { changes, more: true };
+}

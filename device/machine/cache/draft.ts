@@ -1,0 +1,113 @@
+/** The changes of a batch that have not taken effect yet. Each entry is decoded when it arrives, so the last has little to do. */
+
+import { type Bytes, decodeBytes, encodeBytes } from "./bytes.ts";
+import { lengthOf, type Operation } from "./entry.ts";
+import { Hash, overheadBytes } from "./hash.ts";
+import { type Answer, heapBytesPerKey, Item } from "./item.ts";
+import { answerOperations, itemOperations } from "./operations.ts";
+
+/** A key and what it will hold; `undefined`: nothing. */
+export type Put = { readonly database: number; readonly key: string; readonly item: Item | undefined };
+
+/** Returns what a key holds before the batch. */
+type Lookup = (database: number, key: string) => Item | undefined;
+
+/** One batch. Its flushes take effect first. */
+export class Draft {
+  flushes = new Set<number>();
+  puts: Put[] = [];
+  answers: Answer[] = [];
+  /** At least as much as the batch adds to the heap. */
+  growthBytesMax = 0;
+  /** The pieces of the next change. */
+  #pieces: [string[], string[]] = [[], []];
+  readonly #lookup: Lookup;
+
+  constructor(lookup: Lookup) {
+    this.#lookup = lookup;
+  }
+
+  get pieceCount(): number {
+    return this.#pieces[0].length + this.#pieces[1].length;
+  }
+
+  /** Returns a draft with the same changes, which changes independently. */
+  fork(): Draft {
+    const draft = new Draft(this.#lookup);
+    draft.flushes = new Set(this.flushes);
+    draft.puts = [...this.puts];
+    draft.answers = [...this.answers];
+    draft.growthBytesMax = this.growthBytesMax;
+    draft.#pieces = [[...this.#pieces[0]], [...this.#pieces[1]]];
+    return draft;
+  }
+
+  add(operations: readonly Operation[]): void {
+    this.growthBytesMax += growthBytesMaxOf(operations);
+    for (const operation of operations) this.#add(operation);
+  }
+
+  /** The operations that rebuild this draft. */
+  *operations(): Generator<Operation> {
+    for (const database of this.flushes) yield ["flush", database];
+    for (const { database, key, item } of this.puts) yield* itemOperations(database, key, item);
+    for (const answer of this.answers) yield* answerOperations(answer);
+    for (const place of [0, 1] as const)
+      for (const piece of this.#pieces[place]) yield ["piece", place, encodeBytes(piece)];
+  }
+
+  #add(operation: Operation): void {
+    switch (operation[0]) {
+      case "piece":
+        this.#pieces[operation[1]].push(decodeBytes(operation[2]));
+        return;
+      case "flush":
+        this.flushes.add(operation[1]);
+        return;
+      case "delete":
+        this.puts.push({ database: operation[1], key: this.#take(0, operation[2]), item: undefined });
+        return;
+      case "set": {
+        const item = new Item(this.#take(1, operation[3]), operation[4], operation[5]);
+        this.puts.push({ database: operation[1], key: this.#take(0, operation[2]), item });
+        return;
+      }
+      case "hash":
+      case "touch": {
+        const [kind, database, name, expiresAtMs, write] = operation;
+        const key = this.#take(0, name);
+        const value = kind === "hash" ? Hash.empty : this.#lookup(database, key)?.value;
+        this.puts.push({ database, key, item: value === undefined ? value : new Item(value, expiresAtMs, write) });
+        return;
+      }
+      case "field":
+        this.#setField(this.#take(0, operation[1]), operation[2] === null ? null : this.#take(1, operation[2]));
+        return;
+      case "answer":
+        this.answers.push({ id: this.#take(0, operation[1]), reply: this.#take(1, operation[2]), atMs: operation[3] });
+        return;
+      default:
+        operation satisfies never;
+    }
+  }
+
+  /** Does nothing unless the key that was named last holds a hash. */
+  #setField(field: string, value: string | null): void {
+    const last = this.puts.at(-1);
+    if (last?.item === undefined || typeof last.item.value === "string") return;
+    const item = new Item(last.item.value.with(field, value), last.item.expiresAtMs, last.item.write);
+    this.puts[this.puts.length - 1] = { database: last.database, key: last.key, item };
+  }
+
+  #take(place: 0 | 1, last: Bytes): string {
+    const pieces = this.#pieces[place];
+    return pieces.length === 0 ? decodeBytes(last) : [...pieces.splice(0), decodeBytes(last)].join("");
+  }
+}
+
+/** At least as much as these operations add to the heap. */
+export function growthBytesMaxOf(operations: readonly Operation[]): number {
+  let bytes = 0;
+  for (const operation of operations) bytes += lengthOf(operation) + overheadBytes + heapBytesPerKey;
+  return bytes;
+}

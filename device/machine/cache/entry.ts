@@ -1,0 +1,100 @@
+/** The commands of the machine `cache`. They are a stored format: see `docs/reference/data-folder.md`. */
+
+import { isCount, isList, isObject, type Json } from "../../json.ts";
+import { type Bytes, isBytes } from "./bytes.ts";
+
+/** The results of commands that the cache's leader has executed. */
+export type CacheEntry = {
+  /** The leader's node. The host refuses the entry unless it still exists. */
+  readonly fence: { readonly path: string; readonly czxid: number };
+  readonly token: number;
+  /** Counts the entries of a token from 1. */
+  readonly number: number;
+  /** The time of the cache's leader. */
+  readonly nowMs: number;
+  readonly changes: readonly Operation[];
+  /** The changes take effect together with those of the next entry that lacks this. */
+  readonly more?: true;
+};
+
+/** One change. `write` orders the keys by their last write, for eviction. A batch names each key at most once. */
+export type Operation =
+  | readonly ["flush", database: number]
+  | readonly ["delete", database: number, key: Bytes]
+  | readonly ["set", database: number, key: Bytes, value: Bytes, expiresAtMs: number | null, write: number]
+  /** `hash` replaces the key with a hash without fields. `touch` keeps its value. */
+  | readonly ["hash" | "touch", database: number, key: Bytes, expiresAtMs: number | null, write: number]
+  /** Sets or deletes a field of the key that was named last. */
+  | readonly ["field", field: Bytes, value: Bytes | null]
+  /** Saves the reply to a `ONCE`, in RESP3. */
+  | readonly ["answer", id: Bytes, reply: Bytes, atMs: number]
+  /** The next part of the first (0) or second (1) `Bytes` of the following change, which holds the last part. */
+  | readonly ["piece", place: 0 | 1, bytes: Bytes];
+
+/** The number of databases. */
+export const databaseCount = 16;
+
+/** The limit of the cache's time and of write numbers, 2⁴⁸, so that sums with them stay exact. */
+export const countMax = 281_474_976_710_656;
+
+/** Returns what is wrong with a command, or `null`. */
+export function checkEntry(command: Json): string | null {
+  const { fence, token, number, nowMs, changes, more = true, ...rest } = isObject(command) ? command : {};
+  const hasHead = isObject(fence) && isCount(token) && token > 0 && isCount(number) && isBounded(nowMs);
+  if (!hasHead || !isList(changes) || more !== true || Object.keys(rest).length > 0) {
+    return 'An entry of the cache has "fence", "token", "number", "nowMs", "changes", and perhaps "more": true. Only the cache\'s leader writes them: use its Redis port.';
+  }
+  const wrong = changes.findIndex((change) => !isOperation(change));
+  return wrong === -1 ? null : `"changes[${wrong}]" is not a change that this version of Adrift knows.`;
+}
+
+/** Whether a value is an `Operation`. */
+export function isOperation(value: Json): value is Operation {
+  if (!isList(value)) return false;
+  const { length } = value;
+  switch (value[0]) {
+    case "flush":
+      return length === 2 && isDatabase(value[1]);
+    case "delete":
+      return length === 3 && namesKey(value);
+    case "set":
+      return length === 6 && namesKey(value) && isBytes(value[3]) && isExpiry(value[4]) && isBounded(value[5]);
+    case "hash":
+    case "touch":
+      return length === 5 && namesKey(value) && isExpiry(value[3]) && isBounded(value[4]);
+    case "field":
+      return length === 3 && isBytes(value[1]) && (value[2] === null || isBytes(value[2]));
+    case "answer":
+      return length === 4 && isBytes(value[1]) && isBytes(value[2]) && isBounded(value[3]);
+    case "piece":
+      return length === 3 && (value[1] === 0 || value[1] === 1) && isBytes(value[2]);
+    default:
+      return false;
+  }
+}
+
+/** The approximate length of an operation as JSON, without escapes. */
+export function lengthOf(operation: Operation): number {
+  let length = 0;
+  for (const part of operation) {
+    if (typeof part === "string") length += part.length + 3;
+    else length += typeof part === "object" && part !== null ? part.base64.length + 14 : 9;
+  }
+  return length;
+}
+
+function namesKey(operation: readonly Json[]): boolean {
+  return isDatabase(operation[1]) && isBytes(operation[2]);
+}
+
+function isDatabase(value: Json | undefined): boolean {
+  return isCount(value) && value < databaseCount;
+}
+
+function isExpiry(value: Json | undefined): boolean {
+  return value === null || isCount(value);
+}
+
+function isBounded(value: Json | undefined): boolean {
+  return isCount(value) && value <= countMax;
+}

@@ -1,0 +1,69 @@
+/** Encodes changes as operations, for entries and snapshots. Encoding is lazy, so a large value takes many short steps. */
+
+import { type Bytes, encodeBytes, pieceBytes } from "./bytes.ts";
+import { lengthOf, type Operation } from "./entry.ts";
+import type { Answer, Item } from "./item.ts";
+
+/** The operations of one entry, or of one item of a snapshot. */
+export type Part = { readonly changes: readonly Operation[]; readonly more?: true };
+
+/** Divides operations that take effect together into parts of about `lengthMax`. There is at least one part. */
+export function* pack(operations: Iterable<Operation>, lengthMax: number): Generator<Part, void> {
+  let changes: Operation[] = [];
+  let length = 0;
+  for (const operation of operations) {
+    if (length >= lengthMax) {
+      yield { changes, more: true };
+      changes = [];
+      length = 0;
+    }
+    changes.push(operation);
+    length += lengthOf(operation);
+  }
+  yield { changes };
+}
+
+/** The operations that replace whatever a key holds, or delete it. */
+export function itemOperations(database: number, key: string, item: Item | undefined): Iterable<Operation> {
+  // Most keys take this path, which is several times as fast as a generator.
+  if (typeof item?.value === "string" && key.length + item.value.length <= pieceBytes) {
+    return [["set", database, encodeBytes(key), encodeBytes(item.value), item.expiresAtMs, item.write]];
+  }
+  return anyItemOperations(database, key, item);
+}
+
+/** The operations that give a key the times of `item`, and keep its value. */
+export function* touchOperations(database: number, key: string, item: Item): Generator<Operation> {
+  yield ["touch", database, yield* piecesOf(0, key), item.expiresAtMs, item.write];
+}
+
+/** The operations that set or delete a field of the key that was named last. */
+export function* fieldOperations(field: string, value: string | null): Generator<Operation> {
+  yield ["field", yield* piecesOf(0, field), value === null ? null : yield* piecesOf(1, value)];
+}
+
+/** The operations that save a reply. */
+export function* answerOperations({ id, reply, atMs }: Answer): Generator<Operation> {
+  yield ["answer", yield* piecesOf(0, id), yield* piecesOf(1, reply), atMs];
+}
+
+function* anyItemOperations(database: number, key: string, item: Item | undefined): Generator<Operation> {
+  const name = yield* piecesOf(0, key);
+  if (item === undefined) {
+    yield ["delete", database, name];
+  } else if (typeof item.value === "string") {
+    yield ["set", database, name, yield* piecesOf(1, item.value), item.expiresAtMs, item.write];
+  } else {
+    yield ["hash", database, name, item.expiresAtMs, item.write];
+    for (const [field, value] of item.value.entries()) yield* fieldOperations(field, value);
+  }
+}
+
+/** Yields all pieces of a string but the last, which it returns. */
+function* piecesOf(place: 0 | 1, text: string): Generator<Operation, Bytes> {
+  let at = 0;
+  for (; text.length - at > pieceBytes; at += pieceBytes) {
+    yield ["piece", place, encodeBytes(text.slice(at, at + pieceBytes))];
+  }
+  return encodeBytes(text.slice(at));
+}
