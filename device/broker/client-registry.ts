@@ -73,9 +73,7 @@ export class ClientRegistry {
 
   #accountOf(principal: Principal | null): ClientAccount {
     if (principal === null) return new ClientAccount();
-    const known = this.#accounts.get(principal.name);
-    if (known !== undefined) return known;
-    const account = new ClientAccount();
+    const account = this.#accounts.get(principal.name) ?? new ClientAccount();
     this.#accounts.set(principal.name, account);
     return account;
   }

@@ -292,19 +292,17 @@ function certifiedName(socket: Socket): string {
   return typeof name === "string" ? name : "";
 }
 
+/** Why a server cannot listen, by the operating system's code. */
+const listenProblems: Readonly<Record<string, string>> = {
+  EADDRINUSE: "another program uses it. Stop that program, or choose another port.",
+  EADDRNOTAVAIL: "no network interface of this machine has this address. Choose one that `ip address` lists.",
+  EACCES: "ports below 1024 need root privileges. Choose a port from 1024 to 65535.",
+  ENOTFOUND: "this host name cannot be resolved. Use an IP address.",
+};
+
 function whyNotListening(error: Error, name: string, host: string, port: number): BrokerError {
-  const code = errorCode(error);
-  const what = `broker ${name} cannot listen on ${host} port ${port}`;
-  if (code === "EADDRINUSE")
-    return new BrokerError(`${what}: another program uses it. Stop that program, or choose another port.`);
-  if (code === "EADDRNOTAVAIL")
-    return new BrokerError(
-      `${what}: no network interface of this machine has this address. Choose one that \`ip address\` lists.`,
-    );
-  if (code === "EACCES")
-    return new BrokerError(`${what}: ports below 1024 need root privileges. Choose a port from 1024 to 65535.`);
-  if (code === "ENOTFOUND") return new BrokerError(`${what}: this host name cannot be resolved. Use an IP address.`);
-  return new BrokerError(`${what}: ${error.message}`);
+  const problem = listenProblems[errorCode(error)] ?? error.message;
+  return new BrokerError(`broker ${name} cannot listen on ${host} port ${port}: ${problem}`);
 }
 
 /** The part of aedes that its types omit. */

@@ -51,7 +51,7 @@ export async function serveOnLoopback(
       return body === null ? { status: 413, content: "The request is too long.\n" } : receive({ path, headers, body });
     };
     const refusal = refusalOf(isFromForeignPage(headers), method, receive !== null);
-    const { status, headers: own, content } = refusal ?? (await responseOf(answer));
+    const { status, headers: own, content } = refusal ?? (await answer().catch(failureOf));
     response.writeHead(status, { "content-type": "text/plain; charset=utf-8", ...own }).end(content);
   });
   server.on("connection", limitConnections());
@@ -77,12 +77,8 @@ async function readBody(request: IncomingMessage): Promise<string | null> {
   return body;
 }
 
-async function responseOf(respond: () => HttpResponse | Promise<HttpResponse>): Promise<HttpResponse> {
-  try {
-    return await respond();
-  } catch (error) {
-    return { status: 500, content: `${String(error)}\n` };
-  }
+function failureOf(error: unknown): HttpResponse {
+  return { status: 500, content: `${String(error)}\n` };
 }
 
 /** Above the limit, closes the oldest connection, so that half-sent requests do not keep a new one out. */
