@@ -5,16 +5,11 @@ import type { Call } from "./client.ts";
 /** An operation on the machine `kv`, as in a history. */
 export type KeyValueOperation =
   | { readonly op: "read"; readonly key: string }
-  | { readonly op: "delete"; readonly key: string; readonly fence?: Fence }
-  | { readonly op: "write"; readonly key: string; readonly value: Json; readonly fence?: Fence }
-  | {
-      readonly op: "cas";
-      readonly key: string;
-      readonly value: readonly [expected: Json, next: Json];
-      readonly fence?: Fence;
-    }
-  | { readonly op: "append"; readonly key: string; readonly value: string; readonly fence?: Fence }
-  | { readonly op: "add"; readonly key: string; readonly value: number; readonly fence?: Fence };
+  | ({ readonly op: "delete"; readonly key: string } & Fenced)
+  | ({ readonly op: "write"; readonly key: string; readonly value: Json } & Fenced)
+  | ({ readonly op: "cas"; readonly key: string; readonly value: readonly [expected: Json, next: Json] } & Fenced)
+  | ({ readonly op: "append"; readonly key: string; readonly value: string } & Fenced)
+  | ({ readonly op: "add"; readonly key: string; readonly value: number } & Fenced);
 
 /** Options of an operation. With `fence`, it has no effect unless its client still has that lock. */
 export type Fenced = { readonly fence?: Fence };

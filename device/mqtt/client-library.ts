@@ -4,7 +4,7 @@
  */
 
 import { checkCall } from "../client/check-call.ts";
-import { type Call, type CallOutcome, clientOptions, type FinishedCall } from "../client/client.ts";
+import { type Call, type CallOutcome, type Client, clientOptions, type FinishedCall } from "../client/client.ts";
 import { Inquiries, type Inquiry } from "../client/inquiries.ts";
 import { type Fenced, type KeyValueOperation, keyValueCall } from "../client/key-value-call.ts";
 import { createClientPool, requestNumberStride } from "../client/pool.ts";
@@ -54,19 +54,23 @@ export type ClusterClient = {
 /** The library's connections, clock and timer. */
 export type ClientLibraryPort = ClientPort & { close(): Promise<void> };
 
-/** Settings of `ClientLibrary`. */
-export type ClientLibrarySetup = {
-  readonly name: string;
-  readonly port: ClientLibraryPort;
-  readonly random: Random;
-  /** The first request number: random, below 2^50, to distinguish this client from an earlier one of the same name. */
-  readonly firstRequest: number;
+/** The timeouts and limits of a client. */
+export type ClientLimits = {
   /** How long an operation may take in total. Default: 5 s. */
   readonly deadlineMs?: number;
   /** How long to wait for a reply before the first retry. Default: 300 ms. */
   readonly retryAfterMs?: number;
   /** How many operations may be in flight; further ones are queued. Default: 1,024. */
   readonly inFlightMax?: number;
+};
+
+/** Settings of `ClientLibrary`. */
+export type ClientLibrarySetup = ClientLimits & {
+  readonly name: string;
+  readonly port: ClientLibraryPort;
+  readonly random: Random;
+  /** The first request number: random, below 2^50, to distinguish this client from an earlier one of the same name. */
+  readonly firstRequest: number;
 };
 
 /** How many operations may be queued. Further ones fail, to slow down a program that exceeds the cluster's rate. */
@@ -79,7 +83,7 @@ export class ClientLibrary implements ClusterClient {
   readonly name: string;
   readonly tree: TreeNodes;
   readonly #port: ClientLibraryPort;
-  readonly #calls: ReturnType<typeof createClientPool>;
+  readonly #calls: Client;
   readonly #inquiries: Inquiries;
   readonly #recipes: RecipeDriver;
   readonly #random: Random;
@@ -201,12 +205,8 @@ export class ClientLibrary implements ClusterClient {
   async #operate(operation: KeyValueOperation, mode?: ReadMode): Promise<Json> {
     const outcome = await this.submit(keyValueCall(operation, mode));
     const { op, key } = operation;
-    return resultOf(
-      outcome,
-      `${op} ${key}`,
-      `Read ${key} before you do it again.`,
-      op === "read" ? "failed" : "had no effect",
-    );
+    const failed = op === "read" ? "failed" : "had no effect";
+    return resultOf(outcome, `${op} ${key}`, `Read ${key} before you do it again.`, failed);
   }
 
   #settleLater(): void {
@@ -220,17 +220,10 @@ export class ClientLibrary implements ClusterClient {
     this.#isSettling = false;
     if (this.#isClosed) return;
     const { requests, repeated, finished } = this.#calls.drain();
-    if (repeated.length === 0) {
-      this.#publish(requests, null, false);
-    } else {
-      const sentBefore = new Set(repeated);
-      this.#publish(
-        requests.filter((request) => !sentBefore.has(request)),
-        null,
-        false,
-      );
-      this.#publish(repeated, null, true);
-    }
+    const sentBefore = new Set(repeated);
+    const fresh = requests.filter((request) => !sentBefore.has(request));
+    this.#publish(fresh, null, false);
+    this.#publish(repeated, null, true);
     const inquiries = this.#inquiries.drain();
     for (const { board, request } of inquiries.requests) this.#publish([request], board, true);
     resolveFinished(finished, this.#waitingForCalls);

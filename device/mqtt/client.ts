@@ -22,7 +22,7 @@ import { decodeReplies } from "../transport/reply-codec.ts";
 import { clientNamePattern, namePattern, parseTopic, topicsOf } from "../transport/topics.ts";
 import { type BrokerStanding, ClientBrokers } from "./client-brokers.ts";
 import { ConnectError } from "./client-errors.ts";
-import { ClientLibrary, type ClusterClient } from "./client-library.ts";
+import { ClientLibrary, type ClientLimits, type ClusterClient } from "./client-library.ts";
 import { createNodePort } from "./client-port.ts";
 import { Statuses, type StatusListener } from "./client-statuses.ts";
 import { secureContextOf } from "./connection.ts";
@@ -40,7 +40,7 @@ export { ChangesLostError, type TreeNode, type TreeNodes } from "./client-tree.t
 export type { BrokerStanding, ClusterClient, Keys, StatusListener };
 
 /** Options of `connect`. */
-export type ConnectOptions = {
+export type ConnectOptions = ClientLimits & {
   /** The cluster's name: its topics begin with `adrift/<cluster>/`. */
   readonly cluster: string;
   /** All brokers of the bench: `mqtt://host:port`, or `mqtts://host:port` with keys. One of them must be up. */
@@ -48,14 +48,8 @@ export type ConnectOptions = {
   /** Default: the common name of the certificate; without keys, a random name. */
   readonly name?: string;
   readonly keys?: Keys;
-  /** How long an operation may take in total. Default: 5 s. */
-  readonly deadlineMs?: number;
   /** How long to wait for the first broker. Default: `deadlineMs`. */
   readonly connectWithinMs?: number;
-  /** How long to wait for a reply before the first retry. Default: 300 ms. */
-  readonly retryAfterMs?: number;
-  /** How many operations may be in flight; further ones are queued. Default: 1,024. */
-  readonly inFlightMax?: number;
 };
 
 /** A cluster client that is connected over MQTT. */
@@ -95,11 +89,11 @@ const firstRequestMax = 281_474_976_710_655;
  * @throws {ConnectError} if an option is invalid, or if no broker is connected in time.
  */
 export async function connect(options: ConnectOptions): Promise<ConnectedClient> {
-  const { cluster, brokers: urls, keys = null, deadlineMs = defaultDeadlineMs, inFlightMax, retryAfterMs } = options;
-  const { connectWithinMs = deadlineMs } = options;
+  const { cluster, brokers: urls, keys = null, deadlineMs = defaultDeadlineMs, connectWithinMs = deadlineMs } = options;
   if (keys !== null) validateKeys(keys);
   const name = options.name ?? (keys === null ? `c-${randomBytes(6).toString("hex")}` : certifiedName(keys));
-  validateOptions(options, name);
+  const problem = problemOf(options, name);
+  if (problem !== null) throw new ConnectError("options", problem);
 
   const statuses = new Statuses(cluster);
   const brokerListeners = new Set<BrokerListener>();
@@ -130,13 +124,11 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
     },
   });
   const library = new ClientLibrary({
+    ...options,
     name,
     port: createNodePort(clientBrokers),
     random: createRandom(randomBytes(16).toString("hex")),
     firstRequest: randomInt(1, firstRequestMax),
-    deadlineMs,
-    ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
-    ...(inFlightMax === undefined ? {} : { inFlightMax }),
   });
 
   function receiveOther(topic: string, payload: string): void {
@@ -151,16 +143,14 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
     }
   }
 
-  function onBroker(listener: BrokerListener): () => void {
-    brokerListeners.add(listener);
-    return () => brokerListeners.delete(listener);
-  }
-
   const client = Object.assign(library, {
     brokers: () => clientBrokers.brokers,
     answeredBy: () => answeredBy,
     onStatus: (listener: StatusListener) => statuses.addListener(listener),
-    onBroker,
+    onBroker(listener: BrokerListener) {
+      brokerListeners.add(listener);
+      return () => brokerListeners.delete(listener);
+    },
     onEvent(listener: EventListener) {
       eventListeners.push(listener);
       clientBrokers.subscribe(topicsOf(cluster).allEvents);
@@ -178,18 +168,16 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
   );
 }
 
-async function isUpInTime(client: ConnectedClient, withinMs: number): Promise<boolean> {
-  let stop = (): void => {};
-  let timer: NodeJS.Timeout | undefined;
-  try {
-    return await new Promise<boolean>((resolve) => {
-      stop = client.onBroker((_url, isUp) => isUp && resolve(true));
-      timer = setTimeout(() => resolve(false), withinMs);
-    });
-  } finally {
-    stop();
-    clearTimeout(timer);
-  }
+function isUpInTime(client: ConnectedClient, withinMs: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => end(false), withinMs);
+    const stop = client.onBroker((_url, isUp) => isUp && end(true));
+    function end(isUp: boolean): void {
+      stop();
+      clearTimeout(timer);
+      resolve(isUp);
+    }
+  });
 }
 
 function failuresOf(brokers: readonly BrokerStanding[]): string {
@@ -203,32 +191,24 @@ function failuresOf(brokers: readonly BrokerStanding[]): string {
 /** Matches the failures that mean that the broker was reached and closed the connection. */
 const closedByBroker = /ECONNRESET|EPIPE|closed the connection/;
 
-function validateOptions({ cluster, brokers, keys }: ConnectOptions, name: string): void {
-  if (!namePattern.test(cluster))
-    throw new ConnectError("options", `${JSON.stringify(cluster)} is not a valid cluster name.`);
+/** What is wrong with the options; `null` if nothing is. */
+function problemOf({ cluster, brokers, keys }: ConnectOptions, name: string): string | null {
+  if (!namePattern.test(cluster)) return `${JSON.stringify(cluster)} is not a valid cluster name.`;
   if (!clientNamePattern.test(name)) {
-    throw new ConnectError(
-      "options",
-      `${JSON.stringify(name)} is not a valid client name: use up to 64 letters, digits, dots, hyphens and underscores.`,
-    );
+    return `${JSON.stringify(name)} is not a valid client name: use up to 64 letters, digits, dots, hyphens and underscores.`;
   }
-  if (brokers.length === 0)
-    throw new ConnectError("options", "No broker is given: add at least one, such as mqtt://127.0.0.1:1883.");
-  for (const url of brokers) validateUrl(url, keys !== undefined);
-}
-
-function validateUrl(url: string, hasKeys: boolean): void {
-  const protocol = URL.canParse(url) ? new URL(url).protocol : null;
-  if (protocol !== "mqtt:" && protocol !== "mqtts:") {
-    throw new ConnectError(
-      "options",
-      `${JSON.stringify(url)} is not the URL of a broker: write mqtt://HOST:PORT, or mqtts://HOST:PORT with keys.`,
-    );
+  if (brokers.length === 0) return "No broker is given: add at least one, such as mqtt://127.0.0.1:1883.";
+  for (const url of brokers) {
+    const protocol = URL.canParse(url) ? new URL(url).protocol : null;
+    if (protocol !== "mqtt:" && protocol !== "mqtts:") {
+      return `${JSON.stringify(url)} is not the URL of a broker: write mqtt://HOST:PORT, or mqtts://HOST:PORT with keys.`;
+    }
+    if (protocol === "mqtts:" && keys === undefined) return `${url} requires keys, but none are given.`;
+    if (protocol === "mqtt:" && keys !== undefined) {
+      return `${url} is not encrypted, but keys are given: write mqtts://HOST:PORT.`;
+    }
   }
-  if (protocol === "mqtts:" && !hasKeys) throw new ConnectError("options", `${url} requires keys, but none are given.`);
-  if (protocol === "mqtt:" && hasKeys) {
-    throw new ConnectError("options", `${url} is not encrypted, but keys are given: write mqtts://HOST:PORT.`);
-  }
+  return null;
 }
 
 /** Brokers with keys permit a client to publish only under its certificate's common name. */

@@ -28,8 +28,6 @@ export type ConnectionSettings = {
   /** The will that the broker publishes, retained, when this connection ends without a DISCONNECT. */
   readonly will?: (connection: number) => Publication;
   readonly handlers: ConnectionHandlers;
-  /** `publish` drops messages while the socket buffers more bytes than this. Default: 4 MiB. */
-  readonly waitingBytesMax?: number;
 };
 
 /** A message to be retained. */
@@ -71,7 +69,8 @@ const retryAfterMs = [50, 100] as const;
 /** The pause after a working connection ends, at most once a second: the first attempt shows whether the broker is gone. */
 const firstRetryAfterMs = [1, 10] as const;
 const firstRetryEveryMs = 1_000;
-const defaultWaitingBytesMax = 4 * 1024 * 1024;
+/** `publish` drops messages while the socket buffers more bytes than this. */
+const waitingBytesMax = 4 * 1024 * 1024;
 
 const closedDuringConnect =
   "the broker closed the connection before it accepted the client, as a broker with keys does with an unknown certificate";
@@ -117,7 +116,7 @@ export class Connection implements BrokerConnection {
   /** Publishes at QoS 0. Never queues: a message that cannot be sent now is dropped. */
   publish(topic: string, payload: string | Buffer, retain = false): Published {
     if (!this.isUp || this.#socket === null) return "notConnected";
-    if (this.waitingBytes > (this.#settings.waitingBytesMax ?? defaultWaitingBytesMax)) return "congested";
+    if (this.waitingBytes > waitingBytesMax) return "congested";
     this.#client.publish(topic, payload, { qos: 0, retain });
     return "sent";
   }

@@ -13,10 +13,7 @@ export class KeysError extends Error {
 }
 
 /** The paths of a name's keys in a folder. */
-export function keyFiles(
-  folder: string,
-  name: string,
-): { readonly authority: string; readonly certificate: string; readonly privateKey: string } {
+export function keyFiles(folder: string, name: string): Readonly<Record<keyof Keys, string>> {
   return {
     authority: join(folder, "authority.pem"),
     certificate: join(folder, `${name}.pem`),

@@ -5,7 +5,9 @@ import type { Recipe } from "../client/coordination/recipe.ts";
 
 /** Settings of a driver. */
 export type RecipeDriverSettings = {
+  /** Sends a call. Never rejects. */
   readonly submit: (call: Call) => Promise<CallOutcome>;
+  /** The client's monotonic clock. */
   readonly nowUs: () => number;
   /** Called when `nextWakeUs` may have changed. */
   readonly onPause: () => void;
@@ -13,20 +15,16 @@ export type RecipeDriverSettings = {
 
 /** Executes recipes, and ends them when the client is closed. */
 export class RecipeDriver {
-  readonly #settings: RecipeDriverSettings;
+  readonly submit: RecipeDriverSettings["submit"];
+  readonly nowUs: () => number;
+  readonly #onPause: () => void;
   readonly #pauses = new Map<() => void, number>();
   #isClosed = false;
 
-  constructor(settings: RecipeDriverSettings) {
-    this.#settings = settings;
-  }
-
-  /** The client's monotonic clock. */
-  readonly nowUs = (): number => this.#settings.nowUs();
-
-  /** Sends a call. Never rejects. */
-  submit(call: Call): Promise<CallOutcome> {
-    return this.#settings.submit(call);
+  constructor({ submit, nowUs, onPause }: RecipeDriverSettings) {
+    this.submit = submit;
+    this.nowUs = nowUs;
+    this.#onPause = onPause;
   }
 
   /** Executes a recipe. Returns `null` if the client is closed before its end. */
@@ -64,7 +62,7 @@ export class RecipeDriver {
   #pause(durationUs: number): Promise<CallOutcome> {
     return new Promise((resolve) => {
       this.#pauses.set(() => resolve(nothing), this.nowUs() + durationUs);
-      this.#settings.onPause();
+      this.#onPause();
     });
   }
 }
