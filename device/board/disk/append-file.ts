@@ -12,6 +12,7 @@
  */
 
 import fs from "node:fs";
+import { promisify } from "node:util";
 import { platform } from "../platform.ts";
 
 /** Called at the end of an operation, with the operating system's error or `null`. */
@@ -50,19 +51,19 @@ export class AppendFile {
     const { O_WRONLY, O_CREAT, O_DSYNC } = fs.constants;
     const file = await openFile(path, O_WRONLY | (create ? O_CREAT : 0));
     try {
-      await toPromise((done) => fs.fsync(file, done));
-      const sizeBytes = await sizeOf(file);
+      await promisify(fs.fsync)(file);
+      const { size } = await promisify(fs.fstat)(file);
       const durableFile = platform.hasDurableWrites ? await openFile(path, O_WRONLY | O_DSYNC) : null;
-      return new AppendFile(file, durableFile, sizeBytes);
+      return new AppendFile(file, durableFile, size);
     } catch (error) {
-      fs.close(file, ignored);
+      fs.close(file, () => {});
       throw error;
     }
   }
 
   /** Appends bytes without a flush: they survive a crash of this process, but not a power failure. */
   write(pieces: readonly Uint8Array[], done: OnDone): void {
-    const position = this.#durableBytes + this.#unflushedBytes;
+    const position = this.writtenBytes;
     for (const piece of pieces) {
       this.#unflushed.push(piece);
       this.#unflushedBytes += piece.length;
@@ -95,15 +96,11 @@ export class AppendFile {
     });
   }
 
-  /** Truncates reserved zeros and closes the file. Errors can be ignored, since all flushed bytes are durable. */
-  close(done: (error: Error | null) => void): void {
-    const close = (): void =>
-      fs.close(this.#file, (error) => {
-        if (this.#durableFile === null) done(error);
-        else fs.close(this.#durableFile, done);
-      });
-    if (this.#sizeBytes > this.writtenBytes) fs.ftruncate(this.#file, this.writtenBytes, close);
-    else close();
+  /** Truncates reserved zeros and closes the file. Ignores errors, since all flushed bytes are durable. */
+  async close(): Promise<void> {
+    const { writtenBytes } = this;
+    if (this.#sizeBytes > writtenBytes) await promisify(fs.ftruncate)(this.#file, writtenBytes).catch(() => {});
+    for (const file of [this.#file, this.#durableFile]) if (file !== null) await closeFile(file).catch(() => {});
   }
 
   /** The zeros to add to a write that ends at `endBytes`; `null` if it fits into reserved space, or is not small. */
@@ -134,23 +131,13 @@ export function writeAll(file: number, pieces: readonly Uint8Array[], position: 
   else fs.writev(file, pieces, position, proceed);
 }
 
-/** Converts an operation with a callback to a promise. */
-export function toPromise(start: (done: OnDone) => void): Promise<void> {
-  return new Promise((resolve, reject) => start((error) => (error === null ? resolve() : reject(error))));
-}
-
 /** Opens a file. A new file is readable by this user only. */
 export function openFile(path: string, flags: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    fs.open(path, flags, 0o600, (error, file) => (error === null ? resolve(file) : reject(error)));
-  });
+  return promisify(fs.open)(path, flags, 0o600);
 }
 
-function sizeOf(file: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    fs.fstat(file, (error, stats) => (error === null ? resolve(stats.size) : reject(error)));
-  });
-}
+/** Closes a file of `openFile`. */
+export const closeFile: (file: number) => Promise<void> = promisify(fs.close);
 
 function withoutFirst(pieces: readonly Uint8Array[], bytes: number): readonly Uint8Array[] {
   let left = bytes;
@@ -160,5 +147,3 @@ function withoutFirst(pieces: readonly Uint8Array[], bytes: number): readonly Ui
     return skipped === piece.length ? [] : [piece.subarray(skipped)];
   });
 }
-
-function ignored(): void {}

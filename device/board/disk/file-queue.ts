@@ -10,15 +10,15 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { DiskError, DiskResult, Done } from "../../storage/disk.ts";
 import { platform } from "../platform.ts";
-import { AppendFile, toPromise } from "./append-file.ts";
+import { AppendFile } from "./append-file.ts";
 import { diskFailure, success } from "./disk-failure.ts";
 import type { Folder } from "./folder.ts";
 
 /** Bytes to append, and the callbacks of flushes. Without flushes, the write can wait for more bytes. */
 type Write = { readonly kind: "write"; readonly pieces: Uint8Array[]; readonly flushes: Done<null>[] };
 
-/** Any other operation. `run` must not reject. */
-type Step = { readonly kind: "step"; readonly run: () => Promise<void> };
+/** Any other operation. `run` returns the callback to call after it, and must not reject. */
+type Step = { readonly kind: "step"; readonly run: () => Promise<() => void> };
 
 /** Settings of a `FileQueue`. */
 export type FileQueueOptions = {
@@ -34,24 +34,16 @@ export type FileQueueOptions = {
 
 /** The queue of one file. */
 export class FileQueue {
-  readonly #folder: Folder;
-  readonly #name: string;
+  readonly #options: FileQueueOptions;
   readonly #path: string;
-  readonly #observeFlush: (us: number) => void;
-  readonly #onOpened: (queue: FileQueue) => void;
-  readonly #onIdle: () => void;
   readonly #tasks: (Write | Step)[] = [];
   #busy = false;
   #file: AppendFile | null = null;
   #failure: DiskError | null = null;
 
-  constructor({ folder, name, observeFlush, onOpened, onIdle }: FileQueueOptions) {
-    this.#folder = folder;
-    this.#name = name;
-    this.#path = join(folder.path, name);
-    this.#observeFlush = observeFlush;
-    this.#onOpened = onOpened;
-    this.#onIdle = onIdle;
+  constructor(options: FileQueueOptions) {
+    this.#options = options;
+    this.#path = join(options.folder.path, options.name);
   }
 
   /** See `Disk.append`. The bytes are written with the next flush or by `writeOut`. */
@@ -77,12 +69,14 @@ export class FileQueue {
 
   /** See `Disk.replace`. */
   replace(bytes: Uint8Array, done: Done<null>): void {
-    this.#enqueue(() => this.#change("replaced", () => this.#folder.replace(this.#name, bytes), done));
+    const { folder, name } = this.#options;
+    this.#enqueue(() => this.#change("replaced", () => folder.replace(name, bytes), done));
   }
 
   /** See `Disk.remove`. */
   remove(done: Done<null>): void {
-    this.#enqueue(() => this.#change("removed", () => this.#folder.remove(this.#name), done));
+    const { folder, name } = this.#options;
+    this.#enqueue(() => this.#change("removed", () => folder.remove(name), done));
   }
 
   /** Writes appended bytes without waiting for a flush. */
@@ -112,12 +106,7 @@ export class FileQueue {
     return write;
   }
 
-  /** Queues a step. It returns the callback to call after it. */
-  #enqueue(step: () => Promise<() => void>): void {
-    const run = async (): Promise<void> => {
-      const callback = await step();
-      this.#finish(callback);
-    };
+  #enqueue(run: Step["run"]): void {
     this.#tasks.push({ kind: "step", run });
     this.#startNext();
   }
@@ -129,7 +118,7 @@ export class FileQueue {
     if (next.kind === "write" && next.flushes.length === 0 && this.#tasks.length === 1 && !force) return;
     this.#busy = true;
     this.#tasks.shift();
-    if (next.kind === "step") void next.run();
+    if (next.kind === "step") void next.run().then((callback) => this.#finish(callback));
     else this.#write(next);
   }
 
@@ -139,7 +128,8 @@ export class FileQueue {
     this.#startNext();
     // Not within a promise, where an exception of the callback would become an unhandled rejection.
     process.nextTick(callback);
-    if (this.#tasks.length === 0 && !this.#busy && this.#file === null && this.#failure === null) this.#onIdle();
+    if (this.#tasks.length === 0 && !this.#busy && this.#file === null && this.#failure === null)
+      this.#options.onIdle();
   }
 
   #write({ pieces, flushes }: Write): void {
@@ -149,18 +139,11 @@ export class FileQueue {
         for (const done of flushes) done(result);
       });
     };
-    if (this.#failure !== null) {
-      finish(failed(this.#failure));
-      return;
-    }
-    if (this.#file === null) {
-      this.#open({ create: pieces.length > 0 }).then(
-        (file) => this.#writeTo(file, pieces, flushes.length > 0, finish),
-        (error) => finish(failed(diskFailure(this.#path, "opened", error))),
-      );
-      return;
-    }
-    this.#writeTo(this.#file, pieces, flushes.length > 0, finish);
+    const writeTo = (file: AppendFile): void => this.#writeTo(file, pieces, flushes.length > 0, finish);
+    const notOpened = (error: unknown): void => finish(failed(diskFailure(this.#path, "opened", error)));
+    if (this.#failure !== null) finish(failed(this.#failure));
+    else if (this.#file !== null) writeTo(this.#file);
+    else this.#open({ create: pieces.length > 0 }).then(writeTo, notOpened);
   }
 
   #writeTo(file: AppendFile, pieces: readonly Uint8Array[], durably: boolean, finish: Done<null>): void {
@@ -172,7 +155,7 @@ export class FileQueue {
     }
     const startMs = performance.now();
     file.writeDurably(pieces, (error) => {
-      this.#observeFlush((performance.now() - startMs) * 1000);
+      this.#options.observeFlush((performance.now() - startMs) * 1000);
       finish(error === null ? success : failed(diskFailure(this.#path, "flushed", error)));
     });
   }
@@ -180,8 +163,8 @@ export class FileQueue {
   async #open(how: { readonly create: boolean }): Promise<AppendFile> {
     const file = await AppendFile.open(this.#path, how);
     this.#file = file;
-    await this.#folder.flush();
-    this.#onOpened(this);
+    await this.#options.folder.flush();
+    this.#options.onOpened(this);
     return file;
   }
 
@@ -204,7 +187,7 @@ export class FileQueue {
     } catch (error) {
       const failure = diskFailure(this.#path, action, error);
       // It is unknown whether the old or the new file would remain after a power failure.
-      if (this.#folder.failure !== null) this.#failure = failure;
+      if (this.#options.folder.failure !== null) this.#failure = failure;
       return () => done(failed(failure));
     }
     await this.#closeFile();
@@ -215,7 +198,7 @@ export class FileQueue {
   async #closeFile(): Promise<void> {
     const file = this.#file;
     this.#file = null;
-    if (file !== null) await toPromise((done) => file.close(() => done(null)));
+    await file?.close();
   }
 }
 

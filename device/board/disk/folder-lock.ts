@@ -11,12 +11,12 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { close, constants } from "node:fs";
+import { constants } from "node:fs";
 import { link, readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { errorCode } from "../../errors.ts";
 import { platform } from "../platform.ts";
-import { openFile, toPromise } from "./append-file.ts";
+import { closeFile, openFile } from "./append-file.ts";
 import { DataFolderError } from "./data-folder-error.ts";
 import { makeFolder } from "./folder.ts";
 import { isAlive, parseIdentity, thisProcess } from "./process-identity.ts";
@@ -35,7 +35,8 @@ export async function takeFolderLock(folder: string): Promise<FolderLock> {
   try {
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
       const number = await tryToTake(folder, claim);
-      if (number !== null) return { release: () => release(folder, number) };
+      // A release keeps the file, so that numbers increase. Truncating also works on a full disk.
+      if (number !== null) return { release: () => truncate(join(folder, String(number))) };
     }
   } finally {
     await rm(claim, { force: true });
@@ -69,7 +70,7 @@ async function takeByOpening(folder: string, exclusive: number): Promise<FolderL
   // Only error messages need this file.
   await writeFile(join(folder, holderName), JSON.stringify(await thisProcess())).catch(() => undefined);
   let closed: Promise<void> | undefined;
-  return { release: () => (closed ??= toPromise((done) => close(file, done))) };
+  return { release: () => (closed ??= closeFile(file)) };
 }
 
 /** Returns the number of the lock's new file, or `null` if another process changed the lock at the same time. */
@@ -111,11 +112,6 @@ function heldError(folder: string, pid: number | null): DataFolderError {
   return new DataFolderError(
     `${folder}: ${who} holds this lock, so a board runs on this folder. Stop that process, or give this board a folder of its own.`,
   );
-}
-
-/** Truncates the file but keeps it, so that numbers increase. This also works on a full disk. */
-async function release(folder: string, number: number): Promise<void> {
-  await truncate(join(folder, String(number)));
 }
 
 /** The highest number among file names, or 0. */

@@ -3,9 +3,10 @@
 import fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 import { errorCode } from "../../errors.ts";
 import { platform } from "../platform.ts";
-import { openFile, toPromise, writeAll } from "./append-file.ts";
+import { closeFile, openFile, writeAll } from "./append-file.ts";
 
 /** The suffix of an unfinished file that will replace another one. No other file name may end with it. */
 export const unfinishedSuffix = "~";
@@ -51,7 +52,7 @@ export class Folder {
     if (this.failure !== null) throw this.failure;
     if (!platform.canFlushFolders) return;
     try {
-      await toPromise((done) => fs.fsync(this.#folder, done));
+      await promisify(fs.fsync)(this.#folder);
     } catch (error) {
       this.failure = error;
       throw error;
@@ -94,7 +95,7 @@ export class Folder {
   }
 
   close(): Promise<void> {
-    return toPromise((done) => fs.close(this.#folder, done));
+    return closeFile(this.#folder);
   }
 }
 
@@ -125,9 +126,9 @@ async function writeDurably(path: string, bytes: Uint8Array): Promise<void> {
   const { O_WRONLY, O_CREAT, O_TRUNC } = fs.constants;
   const file = await openFile(path, O_WRONLY | O_CREAT | O_TRUNC);
   try {
-    await toPromise((done) => writeAll(file, [bytes], 0, done));
-    await toPromise((done) => fs.fdatasync(file, done));
+    await promisify(writeAll)(file, [bytes], 0);
+    await promisify(fs.fdatasync)(file);
   } finally {
-    await toPromise((done) => fs.close(file, done));
+    await closeFile(file);
   }
 }

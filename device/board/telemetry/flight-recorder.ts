@@ -146,37 +146,26 @@ export class FlightRecorder {
 
   async #write(): Promise<void> {
     for (const file of [this.#older, this.#newer]) {
-      const lost = await writeRest(file);
-      this.#lost += lost;
+      const rest = restOf(file);
+      if (rest === null) continue;
+      try {
+        await writeFile(file.path, rest.text, { flag: rest.flag });
+        file.isNew = false;
+        file.isTorn = false;
+      } catch {
+        // The write may have been partial.
+        file.isTorn = true;
+        this.#lost += rest.lines;
+      }
+      file.written += rest.lines;
     }
   }
 }
 
-/** Writes the pending lines of a file. Returns how many of them were lost. */
-async function writeRest(file: FlightFile): Promise<number> {
-  const rest = restOf(file);
-  if (rest === null) return 0;
-  let lost = 0;
-  try {
-    await writeFile(file.path, rest.text, { flag: rest.flag });
-    file.isNew = false;
-    file.isTorn = false;
-  } catch {
-    // The write may have been partial.
-    file.isTorn = true;
-    lost = rest.lines;
-  }
-  file.written += rest.lines;
-  return lost;
-}
+type Rest = { readonly text: string; readonly flag: "w" | "a"; readonly lines: number };
 
 /** The pending lines of a file, with the flag for the write; `null` if there are none. */
-function restOf({
-  lines,
-  written,
-  isNew,
-  isTorn,
-}: FlightFile): { readonly text: string; readonly flag: "w" | "a"; readonly lines: number } | null {
+function restOf({ lines, written, isNew, isTorn }: FlightFile): Rest | null {
   const rest = lines.slice(written);
   if (rest.length === 0) return null;
   const text = rest.map((line) => line.text).join("");

@@ -51,28 +51,15 @@ export function createMetrics(source: MetricsSource): Metrics {
   addProcess(registry, eventLoop);
 
   const registers = [registry];
-  const elections = new Counter({
-    name: "adrift_elections_total",
-    help: "Elections that this board started",
-    registers,
-  });
-  const leaderChanges = new Counter({
-    name: "adrift_leader_changes_total",
-    help: "New leaders that this board has seen",
-    registers,
-  });
-  const commits = new Histogram({
-    name: "adrift_commit_seconds",
-    help: "Time from the start of an entry's save on this board until it is applied",
-    buckets: bucketsSeconds,
-    registers,
-  });
-  const flushes = new Histogram({
-    name: "adrift_flush_seconds",
-    help: "Duration of flushes",
-    buckets: bucketsSeconds,
-    registers,
-  });
+  const counter = (name: string, help: string) => new Counter({ name, help, registers });
+  const histogram = (name: string, help: string) => new Histogram({ name, help, buckets: bucketsSeconds, registers });
+  const elections = counter("adrift_elections_total", "Elections that this board started");
+  const leaderChanges = counter("adrift_leader_changes_total", "New leaders that this board has seen");
+  const commits = histogram(
+    "adrift_commit_seconds",
+    "Time from the start of an entry's save on this board until it is applied",
+  );
+  const flushes = histogram("adrift_flush_seconds", "Duration of flushes");
   return {
     observeEvent(happening): void {
       if (happening.kind !== "replica") return;
@@ -88,27 +75,22 @@ export function createMetrics(source: MetricsSource): Metrics {
   };
 }
 
+const statusGauges: readonly (readonly [name: string, help: string, read: (status: BoardStatus) => number | null])[] = [
+  ["adrift_term", "The current term", ({ term }) => term],
+  ["adrift_commit_index", "The last committed entry", ({ commitIndex }) => commitIndex],
+  ["adrift_applied_index", "The last applied entry", ({ appliedIndex }) => appliedIndex],
+  ["adrift_last_index", "The last entry of the log", ({ lastIndex }) => lastIndex],
+  ["adrift_state_bytes", "The estimated memory that the state takes", ({ space }) => space?.stateBytes ?? null],
+  ["adrift_quota_bytes", "The size beyond which the state may not grow", ({ space }) => space?.quotaBytes ?? null],
+  [
+    "adrift_carrier",
+    "Whether a network interface has a carrier; absent if unknown",
+    ({ carrier }) => (carrier === null ? null : Number(carrier)),
+  ],
+];
+
 function addStatus(registry: Registry, source: MetricsSource): void {
-  addGauge(registry, "adrift_term", "The current term", () => source.status().term);
-  addGauge(registry, "adrift_commit_index", "The last committed entry", () => source.status().commitIndex);
-  addGauge(registry, "adrift_applied_index", "The last applied entry", () => source.status().appliedIndex);
-  addGauge(registry, "adrift_last_index", "The last entry of the log", () => source.status().lastIndex);
-  addGauge(
-    registry,
-    "adrift_state_bytes",
-    "The estimated memory that the state takes",
-    () => source.status().space?.stateBytes ?? null,
-  );
-  addGauge(
-    registry,
-    "adrift_quota_bytes",
-    "The size beyond which the state may not grow",
-    () => source.status().space?.quotaBytes ?? null,
-  );
-  addGauge(registry, "adrift_carrier", "Whether a network interface has a carrier; absent if unknown", () => {
-    const { carrier } = source.status();
-    return carrier === null ? null : Number(carrier);
-  });
+  for (const [name, help, read] of statusGauges) addGauge(registry, name, help, () => read(source.status()));
   addLabelled(registry, "adrift_role", "1 for the board's role, 0 for all others", "role", () => {
     const { role } = source.status();
     return roles.map((each) => [each, Number(each === role)]);
@@ -176,11 +158,11 @@ function addGauge(registry: Registry, name: string, help: string, read: () => nu
 }
 
 /** Adds a gauge with one value for each value of a label. */
-function addLabelled<Label extends string>(
+function addLabelled(
   registry: Registry,
   name: string,
   help: string,
-  label: Label,
+  label: string,
   read: () => readonly (readonly [string, number])[],
 ): void {
   new Gauge<string>({
