@@ -9,9 +9,8 @@ import { type Schedule, trialNames } from "../../sim/hostile/steps.ts";
 import type { Transcript } from "../../sim/hostile/transcript.ts";
 import { renderScheduleReport } from "../report/schedule-html.ts";
 import { type Shell, UserError } from "../shell.ts";
-import { version } from "../version.ts";
-import { reportNotStored } from "./keep.ts";
-import { createRunFolder, pointToLatest, readFrom, runFiles } from "./run-folder.ts";
+import { keepFolder, originOf } from "./keep.ts";
+import { jsonText, readFrom, runFiles } from "./run-folder.ts";
 
 /** The files that only these folders have. */
 export const scheduleFiles = { schedule: "schedule.json", transcript: "transcript.txt" } as const;
@@ -30,24 +29,23 @@ export function keepSchedule(
 ): string | null {
   const { fingerprint, violation } = transcript.outcome;
   const name = mutant === null ? `seed-${seed}` : `${mutant}-seed-${seed}`;
-  const made = { startedAt: startedAt.toISOString(), commandLine: shell.commandLine };
-  const versions = { adrift: version, node: process.version };
   const files = {
-    [runFiles.record]: toJson({ format: 1, kind: "schedule", seed, mutant, fingerprint, ...made, versions }),
-    [runFiles.verdict]: toJson({ verdict: violation === null ? "valid" : "invalid", violation }),
+    [runFiles.record]: jsonText({
+      format: 1,
+      kind: "schedule",
+      seed,
+      mutant,
+      fingerprint,
+      ...originOf(startedAt, shell),
+    }),
+    [runFiles.verdict]: jsonText({ verdict: violation === null ? "valid" : "invalid", violation }),
     [runFiles.report]: renderScheduleReport(name, transcript),
-    [scheduleFiles.schedule]: toJson(schedule),
+    [scheduleFiles.schedule]: jsonText(schedule),
     [scheduleFiles.transcript]: `${transcript.lines.join("\n")}\n`,
   };
-  const runs = join(shell.folder, "runs");
-  try {
-    const folder = createRunFolder(runs, name, startedAt);
+  return keepFolder(name, startedAt, shell, (folder) => {
     for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
-    pointToLatest(runs, folder);
-    return folder;
-  } catch (error) {
-    return reportNotStored(error, shell);
-  }
+  });
 }
 
 /** Reads a stored schedule; `null` if the folder has another kind of run. @throws {UserError} if a file is invalid */
@@ -61,10 +59,6 @@ export function readSchedule(path: string): StoredSchedule | null {
     setup: { ...stored.setup, options: { ...defaultRaftOptions, ...stored.setup.options } },
   };
   return { path, seed, mutant, fingerprint, schedule, transcript: readFrom(path, scheduleFiles.transcript) };
-}
-
-function toJson(value: object): string {
-  return `${JSON.stringify(value, null, 2)}\n`;
 }
 
 function parse<Value>(path: string, file: string, schema: z.ZodType<Value>): Value {

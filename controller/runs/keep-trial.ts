@@ -1,19 +1,16 @@
 /** Stores a trial of a learner's nodes in a folder under `runs/`, beside the runs of experiments. */
 
-import { existsSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { messageOf } from "../../device/errors.ts";
 import { stringifyExact } from "../../device/node/exact-json.ts";
-import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import type { TextFile } from "../ready.ts";
 import { trialDocument } from "../report/trial-document.ts";
 import type { ReportedTrial } from "../report/trial-figures.ts";
 import { renderTrialReport } from "../report/trial-html.ts";
 import type { Shell } from "../shell.ts";
-import { version } from "../version.ts";
 import { registerHistory } from "../workload/registers.ts";
-import { createRunFolder, type KeptRun, LineFile, pointToLatest, readFrom, runFiles } from "./run-folder.ts";
-import { copyLogs } from "./trials.ts";
+import { keepFolder, originOf } from "./keep.ts";
+import { jsonText, type KeptRun, readFrom, runFiles, writeLines } from "./run-folder.ts";
 
 /** The content of `run.json` for a trial. */
 export type TrialRecord = {
@@ -61,27 +58,20 @@ export function keepTrial(
     ...(experiment !== undefined && { programFolder: experiment.folder }),
     seed,
     fingerprint: realTime === null ? result.fingerprint : null,
-    startedAt: startedAt.toISOString(),
-    commandLine: shell.commandLine,
-    versions: { adrift: version, node: process.version },
+    ...originOf(startedAt, shell),
   };
-  const runs = join(shell.folder, "runs");
-  try {
-    const folder = createRunFolder(runs, name, startedAt);
+  return keepFolder(name, startedAt, shell, (folder) => {
     if (experiment !== undefined) writeFileSync(join(folder, runFiles.experiment), experiment.file.text);
     if (bench !== null) writeFileSync(join(folder, runFiles.bench), bench.text);
-    writeFileSync(join(folder, runFiles.record), `${JSON.stringify(record, null, 2)}\n`);
-    writeLines(join(folder, runFiles.events), result.events);
-    writeLines(join(folder, runFiles.history), historyOf(finished, workload));
+    writeFileSync(join(folder, runFiles.record), jsonText(record));
+    writeLines(join(folder, runFiles.events), result.events, stringifyExact);
+    // `adrift check` supports only the history of `lin-kv`.
+    const history = workload === "lin-kv" ? registerHistory(result.calls).events : result.calls;
+    writeLines(join(folder, runFiles.history), history, stringifyExact);
     writeFileSync(join(folder, runFiles.verdict), `${stringifyExact(trialDocument(finished), 2)}\n`);
     writeFileSync(join(folder, runFiles.report), renderTrialReport(finished, { ...record, name }));
-    copyLogs(logFolder, folder);
-    pointToLatest(runs, folder);
-    return folder;
-  } catch (error) {
-    shell.err.write(`This run is not stored: ${messageOf(error)}\n`);
-    return null;
-  }
+    for (const log of readdirSync(logFolder)) if (log !== "start.log") cpSync(join(logFolder, log), join(folder, log));
+  });
 }
 
 /** A trial that was read from its folder. */
@@ -111,15 +101,4 @@ export function readTrial(path: string): StoredTrial | null {
     history: read("history"),
     verdict: read("verdict"),
   };
-}
-
-/** The calls as a history. `adrift check` supports only the history of `lin-kv`. */
-function historyOf({ result: { calls } }: ReportedTrial, workload: string): readonly (HistoryEvent | object)[] {
-  return workload === "lin-kv" ? registerHistory(calls).events : calls;
-}
-
-function writeLines(path: string, items: readonly object[]): void {
-  const file = new LineFile(path);
-  for (const item of items) file.add(stringifyExact(item));
-  file.close();
 }

@@ -13,7 +13,7 @@ import { verdictDocument } from "../report/verdict-document.ts";
 import { services } from "../services/services.ts";
 import type { Shell } from "../shell.ts";
 import { version } from "../version.ts";
-import { noOutcome, RunFolder, type RunJournal } from "./run-folder.ts";
+import { createRunFolder, noOutcome, pointToLatest, RunFolder, type RunJournal } from "./run-folder.ts";
 
 /** A run that has ended, and its folder; `null` if it could not be stored. */
 export type KeptRun<Run extends RunResult = RunResult> = {
@@ -51,8 +51,25 @@ export function keepRun(ending: RunEnding): string | null {
   }
 }
 
-/** Prints why a run cannot be stored. */
-export function reportNotStored(error: unknown, { err }: Pick<Shell, "err">): null {
+/** Creates a folder, lets `fill` write its files, and returns it. If that fails, prints the reason and returns `null`. */
+export function keepFolder(name: string, startedAt: Date, shell: Shell, fill: (folder: string) => void): string | null {
+  const runs = join(shell.folder, "runs");
+  try {
+    const folder = createRunFolder(runs, name, startedAt);
+    fill(folder);
+    pointToLatest(runs, folder);
+    return folder;
+  } catch (error) {
+    return reportNotStored(error, shell);
+  }
+}
+
+/** The last fields of every `run.json`. */
+export function originOf(startedAt: Date, { commandLine }: Pick<Shell, "commandLine">) {
+  return { startedAt: startedAt.toISOString(), commandLine, versions: { adrift: version, node: process.version } };
+}
+
+function reportNotStored(error: unknown, { err }: Pick<Shell, "err">): null {
   err.write(`This run is not stored: ${messageOf(error)}\n`);
   return null;
 }
@@ -103,9 +120,7 @@ function recordOf({ concluded, files, source, seed, startedAt, shell }: RunEndin
     benchFile: basename(files.benchFile.name),
     seed,
     interrupted: run.interrupted,
-    startedAt: startedAt.toISOString(),
-    commandLine: shell.commandLine,
-    versions: { adrift: version, node: process.version },
+    ...originOf(startedAt, shell),
   } as const;
   if (run.kind !== "simulated") {
     const { history: _, ...outcome } = run;

@@ -3,7 +3,6 @@
 import { realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
-import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import { lawful } from "../../sim/laws.ts";
 import { mutantNamed } from "../../sim/mutants.ts";
 import { createNetworkCounters } from "../../sim/network/network-types.ts";
@@ -33,7 +32,7 @@ import { actionsOfStep } from "./step-actions.ts";
  */
 export function openedRunOf(kept: KeptRun, isRepeatable = true): OpenedRun {
   const { record } = kept;
-  if (record.kind !== "simulated") return recorded(kept, { ...record, history: historyIn(kept) });
+  if (record.kind !== "simulated") return recorded(kept, { ...record, history: parseLines(kept, "history") });
   return isRepeatable && !needsCampaign(record) ? simulated(kept, record) : recordedSimulation(kept, record);
 }
 
@@ -61,7 +60,7 @@ function campaignInputs(seed: number, source: Extract<RunSource, { readonly kind
 function recordedSimulation(kept: KeptRun, record: SimulatedRecord): OpenedRun {
   const { virtualUs: durationUs } = record;
   const unrecorded = { ...noOutcome, network: createNetworkCounters(), situations: [] };
-  return recorded(kept, { ...record, ...unrecorded, durationUs, history: historyIn(kept) });
+  return recorded(kept, { ...record, ...unrecorded, durationUs, history: parseLines(kept, "history") });
 }
 
 function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readonly kind: "recorded" }> {
@@ -99,10 +98,6 @@ function judgementIn({ verdict }: KeptRun, { durationUs }: RunResult): Pick<Film
 
 /** Runs store only the commit index of a board's log. That is enough to derive the board's copy of a service's state. */
 const unknownLog = { lastIndex: 0, lastTerm: 0, snapshotIndex: 0, termAt: () => null };
-
-function historyIn(kept: KeptRun): readonly HistoryEvent[] {
-  return parseLines(kept, "history");
-}
 
 /** The name of the run's folder, even if it was opened as `latest`. */
 function nameOf({ path }: KeptRun): string {

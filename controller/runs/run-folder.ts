@@ -73,8 +73,8 @@ export class RunFolder {
    * otherwise `addEvent` and `finish` replace them.
    */
   openJournal({ record, verdict }: { readonly record: RunRecord; readonly verdict: object }): RunJournal {
-    this.#write(runFiles.record, `${JSON.stringify(record, null, 2)}\n`);
-    this.#write(runFiles.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
+    this.#write(runFiles.record, jsonText(record));
+    this.#write(runFiles.verdict, jsonText(verdict));
     pointToLatest(this.#runs, this.path);
     return new RunJournal(this.path);
   }
@@ -87,11 +87,9 @@ export class RunFolder {
     readonly report: string;
   }): void {
     this.#events.close();
-    const history = new LineFile(join(this.path, runFiles.history));
-    for (const event of ending.history) history.add(JSON.stringify(event));
-    history.close();
-    this.#write(runFiles.record, `${JSON.stringify(ending.record, null, 2)}\n`);
-    this.#write(runFiles.verdict, `${JSON.stringify(ending.verdict, null, 2)}\n`);
+    writeLines(join(this.path, runFiles.history), ending.history, JSON.stringify);
+    this.#write(runFiles.record, jsonText(ending.record));
+    this.#write(runFiles.verdict, jsonText(ending.verdict));
     this.#write(runFiles.report, ending.report);
     pointToLatest(this.#runs, this.path);
   }
@@ -145,24 +143,16 @@ export class RunJournal {
 /** Creates the folder of a run in the folder of all runs, with a name that does not exist yet. @throws the error of `node:fs` */
 export function createRunFolder(runs: string, name: string, startedAt: Date): string {
   mkdirSync(runs, { recursive: true });
-  return makeFolder(runs, `${startedAt.toISOString().slice(0, 19).replaceAll(":", "-")}-${name}`);
-}
-
-/** Creates the folder `name` or, if it exists, `name-2`, `name-3`, ... */
-function makeFolder(runs: string, name: string): string {
+  const dated = `${startedAt.toISOString().slice(0, 19).replaceAll(":", "-")}-${name}`;
   for (let number = 1; ; number += 1) {
-    const path = join(runs, number === 1 ? name : `${name}-${number}`);
+    const path = join(runs, number === 1 ? dated : `${dated}-${number}`);
     try {
       mkdirSync(path);
       return path;
     } catch (error) {
-      if (!isTaken(error)) throw error;
+      if (errorCode(error) !== "EEXIST") throw error;
     }
   }
-}
-
-function isTaken(error: unknown): boolean {
-  return errorCode(error) === "EEXIST";
 }
 
 const latestName = "latest";
@@ -276,8 +266,7 @@ export function parseLines<Line>(
 const whatToGive = "Give a folder under runs/, or latest.";
 
 function whyNot(file: string, error: unknown): string {
-  const isMissing = ["ENOENT", "ENOTDIR"].includes(errorCode(error));
-  if (isMissing) return `it has no ${file}`;
+  if (["ENOENT", "ENOTDIR"].includes(errorCode(error))) return `it has no ${file}`;
   return `its ${file} cannot be read (${messageOf(error)})`;
 }
 
@@ -339,7 +328,7 @@ function checkRepeatable(record: Partial<SimulatedRecord>, reject: (why: string)
  * Writes a file line by line, with a buffer. If that fails, for instance because the disk is full, further lines are ignored, so
  * that a run can continue, and `close` throws the error.
  */
-export class LineFile {
+class LineFile {
   readonly #path: string;
   /** `null` before the first write. */
   #descriptor: number | null = null;
@@ -379,3 +368,15 @@ export class LineFile {
 }
 
 const pieceLength = 1 << 20;
+
+/** Writes a file with one line for each item. @throws the error of `node:fs` */
+export function writeLines(path: string, items: readonly object[], lineOf: (item: object) => string): void {
+  const file = new LineFile(path);
+  for (const item of items) file.add(lineOf(item));
+  file.close();
+}
+
+/** The text of a run's JSON file. */
+export function jsonText(value: object): string {
+  return `${JSON.stringify(value, null, 2)}\n`;
+}

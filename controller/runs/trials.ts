@@ -1,6 +1,6 @@
 /** Runs trials of a learner's nodes with one seed after the other, until one fails. */
 
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringifyExact } from "../../device/node/exact-json.ts";
@@ -95,15 +95,8 @@ async function runSeeds(
     const judged = judgeTrial(result, demands);
     if (number === 1 && realTime === null && !result.interrupted) difference = firstDifference(result, await run(seed));
     if (number === runs || judged.verdict !== "valid" || difference !== null) {
-      return {
-        result,
-        judged,
-        costs: measureTrial(result, demands.workload),
-        seed,
-        runs: number,
-        realTime,
-        difference,
-      };
+      const costs = measureTrial(result, demands.workload);
+      return { result, judged, costs, seed, runs: number, realTime, difference };
     }
   }
 }
@@ -133,19 +126,6 @@ function failedStart({ demands, firstSeed }: TrialPlan, { message, lastErrors }:
     fingerprint: "",
   };
   const costs = measureTrial(result, demands.workload);
-  return {
-    result,
-    judged: judgeTrial(result, demands),
-    costs,
-    seed: firstSeed,
-    runs: 1,
-    realTime: null,
-    difference: null,
-  };
-}
-
-/** Copies the nodes' logs into the folder of a run. */
-export function copyLogs(from: string, to: string): void {
-  mkdirSync(to, { recursive: true });
-  for (const log of readdirSync(from)) if (log !== "start.log") cpSync(join(from, log), join(to, log));
+  const judged = judgeTrial(result, demands);
+  return { result, judged, costs, seed: firstSeed, runs: 1, realTime: null, difference: null };
 }
