@@ -103,10 +103,8 @@ export class LogChecks {
   #checkKept(before: View, now: View): void {
     const leaderLog = this.#terms.get(now.term)?.log;
     if (leaderLog === undefined || contains(now.log, before.log) || !contains(leaderLog, before.log)) return;
-    report(
-      "a follower keeps the entries of its leader",
-      `its log ended at ${endOf(before.log)}, now at ${endOf(now.log)}`,
-    );
+    const detail = `its log ended at ${endOf(before.log)}, now at ${endOf(now.log)}`;
+    report("a follower keeps the entries of its leader", detail);
   }
 
   #elected({ term, log }: View): void {

@@ -73,28 +73,18 @@ export class SimFile {
   /** Loses a random part of what was not flushed. Returns whether the file still exists. */
   cutPower(random: Random): boolean {
     if (!this.#named && random.chance(1, 2)) return false;
-    if (this.#length > this.#durableLength) this.#tear(random.pick(tears), random);
+    if (this.#length > this.#durableLength) this.#tear(random);
     this.#durableLength = this.#length;
     this.#named = true;
     return true;
   }
 
-  #tear(tear: Tear, random: Random): void {
-    switch (tear) {
-      case "lost":
-        this.#length = this.#durableLength;
-        break;
-      case "anywhere":
-        this.#length = random.between(this.#durableLength, this.#length);
-        break;
-      case "holes":
-        this.#loseSectors(random);
-        break;
-      case "whole":
-        break;
-      default:
-        tear satisfies never;
-    }
+  /** Loses all bytes that were not flushed, their end, some of their sectors, or none. */
+  #tear(random: Random): void {
+    const tear = random.pick(["lost", "anywhere", "holes", "whole"] as const);
+    if (tear === "lost") this.#length = this.#durableLength;
+    else if (tear === "anywhere") this.#length = random.between(this.#durableLength, this.#length);
+    else if (tear === "holes") this.#loseSectors(random);
   }
 
   /** Loses random sectors: the sectors of one flush reach the disk in any order. */
@@ -129,10 +119,6 @@ export function flipBit(bytes: Uint8Array, offset: number, bit: number): void {
   bytes[offset] = (bytes[offset] ?? 0) ^ (1 << bit);
 }
 
-/** The effect of a power cut on bytes that were not flushed. */
-type Tear = "lost" | "anywhere" | "holes" | "whole";
-
-const tears: readonly Tear[] = ["lost", "anywhere", "holes", "whole"];
 const sectorBytes = 512;
 const bytesMin = 1_024;
 /** The largest room for later appends: a long run has several large files on each board. */

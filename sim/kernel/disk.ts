@@ -103,10 +103,7 @@ export class SimDisk {
     if (this.#flushes === this.#flushesAtMount || (leavesMarks && marks?.overflowed)) return;
     if (leavesMarks) marks?.flushed(marks.length);
     else this.#files.delete("marks");
-    const newest = [...this.#files.keys()]
-      .filter((name) => name.startsWith("log-"))
-      .sort()
-      .at(-1);
+    const newest = [...this.#files.keys()].sort().findLast((name) => name.startsWith("log-"));
     if (newest !== undefined) this.#files.get(newest)?.loseTail();
   }
 
@@ -123,9 +120,7 @@ export class SimDisk {
 
   resume(): void {
     this.#stalled = false;
-    const held = this.#held;
-    this.#held = [];
-    for (const completion of held) this.#schedule(0, completion);
+    for (const completion of this.#held.splice(0)) this.#schedule(0, completion);
   }
 
   /** Delays each flush, replacement and removal by `delayUs`; 0 ends the delay. */

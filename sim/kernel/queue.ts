@@ -81,14 +81,13 @@ export class EventQueue {
 
   /** Executes the next event. Returns false if none waits. */
   step(): boolean {
-    this.dropCancelled();
-    if (this.size === 0) return false;
-    this.takeFirst();
-    return true;
+    return this.stepUntil(Number.POSITIVE_INFINITY);
   }
 
-  /** Executes the first event, which must exist and not be cancelled. */
-  private takeFirst(): void {
+  /** Executes the next event if it is not later than `untilUs`. Returns false if there is none. */
+  stepUntil(untilUs: number): boolean {
+    this.dropCancelled();
+    if (this.size === 0 || (this.heapTimes[0] ?? 0) > untilUs) return false;
     const slot = this.heapSlots[0] ?? 0;
     this.timeUs = this.heapTimes[0] ?? 0;
     this.happenedCount += 1;
@@ -98,13 +97,6 @@ export class EventQueue {
     const b = this.bs[slot] ?? 0;
     this.releaseSlot(slot);
     handler(a, b);
-  }
-
-  /** Executes the next event if it is not later than `untilUs`. Returns false if there is none. */
-  stepUntil(untilUs: number): boolean {
-    this.dropCancelled();
-    if (this.size === 0 || (this.heapTimes[0] ?? 0) > untilUs) return false;
-    this.takeFirst();
     return true;
   }
 

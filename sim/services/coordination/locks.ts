@@ -53,11 +53,8 @@ export class Locks {
       this.#report("at most one client holds a lock", holder.board, detail);
     }
     if (isTrusted && token < lock.latestToken) {
-      this.#report(
-        "fencing tokens increase",
-        holder.board,
-        `${holder.name} holds ${name} with ${token} after ${lock.latestToken}`,
-      );
+      const detail = `${holder.name} holds ${name} with ${token} after ${lock.latestToken}`;
+      this.#report("fencing tokens increase", holder.board, detail);
     }
     lock.holders.set(holder, token);
     lock.latestToken = Math.max(lock.latestToken, token);
@@ -80,9 +77,7 @@ export class Locks {
   }
 
   #lock(name: string): Lock {
-    const known = this.#locks.get(name);
-    if (known !== undefined) return known;
-    const lock: Lock = { holders: new Map(), latestToken: 0, acceptedToken: 0 };
+    const lock = this.#locks.get(name) ?? { holders: new Map(), latestToken: 0, acceptedToken: 0 };
     this.#locks.set(name, lock);
     return lock;
   }

@@ -5,8 +5,7 @@
  * finds out what has become of its earlier requests.
  */
 
-import type { Asked } from "../../../device/gateway/zookeeper/client-codec.ts";
-import { readStat } from "../../../device/gateway/zookeeper/client-codec.ts";
+import { type Asked, readStat } from "../../../device/gateway/zookeeper/client-codec.ts";
 import { treeError } from "../../../device/machine/tree/index.ts";
 import type { Random } from "../../../device/random.ts";
 import type { Answer } from "./stock-client.ts";
@@ -35,7 +34,7 @@ export type RecipeContext = {
   freezeUs(): number;
   /** The client holds a lock. `token` increases with every holder. */
   acquired(lock: string, token: number): void;
-  released(lock: string): void;
+  released(): void;
   /** Writes to a resource outside the tree that the lock protects. */
   writeToResource(lock: string, token: number): void;
   /** Called each time the recipe succeeds. */
@@ -45,14 +44,10 @@ export type RecipeContext = {
 /** All recipes. */
 export const recipes = {
   /** Waits in line for a lock. Each contender watches only the one before it, so that a release wakes one client. */
-  *lock(context: RecipeContext): Recipe {
-    yield* contend(context, "/lock", 150_000);
-  },
+  lock: (context: RecipeContext) => contend(context, "/lock", 150_000),
 
   /** Elects a leader: like `lock`, but the holder keeps it for longer. */
-  *election(context: RecipeContext): Recipe {
-    yield* contend(context, "/election", 1_000_000);
-  },
+  election: (context: RecipeContext) => contend(context, "/election", 1_000_000),
 
   /** Adds an item to a queue and takes the first one, in a transaction that also counts it. */
   *queue(context: RecipeContext): Recipe {
@@ -112,13 +107,7 @@ export const recipes = {
 export type RecipeName = keyof typeof recipes;
 
 /** The names of all recipes. */
-export const recipeNames = [
-  "lock",
-  "election",
-  "queue",
-  "barrier",
-  "register",
-] as const satisfies readonly RecipeName[];
+export const recipeNames: readonly RecipeName[] = ["lock", "election", "queue", "barrier", "register"];
 
 function* ask(to: Asked): Recipe<Answer> {
   const [answer] = yield { kind: "answers", to: [to] };
@@ -171,7 +160,7 @@ function* contend(context: RecipeContext, folder: string, holdUsMax: number): Re
       const us = context.freezeUs();
       yield us > 0 ? { kind: "freeze", us } : { kind: "pause", us: random.between(1_000, holdUsMax) };
     }
-    context.released(folder);
+    context.released();
     yield* ask({ type: "delete", path });
     context.succeeded();
     yield { kind: "pause", us: random.between(1_000, 100_000) };

@@ -227,7 +227,6 @@ export class StockClient {
   #arm(): void {
     const { queue } = this.#settings;
     queue.cancel(this.#wake);
-    this.#wake = noTicket;
     const atUs = this.#nextUs();
     if (atUs !== Number.POSITIVE_INFINITY) this.#wake = queue.at(Math.max(atUs, queue.nowUs), this.#onWake);
   }

@@ -1,6 +1,6 @@
 /** All changes of the cluster's tree, from the first board that applied each. */
 
-import { appendTo } from "../../../device/lists.ts";
+import { appendTo, countLeading } from "../../../device/lists.ts";
 import type { NodeChange } from "../../../device/machine/tree/index.ts";
 import { parentOf } from "../../../device/machine/tree/index.ts";
 
@@ -21,8 +21,6 @@ export class TreeHistory {
   /** The first change after `zxid` that fires such a watch; `null` if there is none. */
   firstChange(kind: "data" | "child", path: string, zxid: number): number | null {
     const zxids = this.#changes[kind].get(path) ?? [];
-    let first: number | null = null;
-    for (let place = zxids.length - 1; place >= 0 && (zxids[place] ?? 0) > zxid; place -= 1) first = zxids[place] ?? 0;
-    return first;
+    return zxids[countLeading(zxids, (each) => each <= zxid)] ?? null;
   }
 }
