@@ -2,7 +2,7 @@
 
 import { magnitudeOf } from "../../device/node/exact-json.ts";
 import { checkCounter } from "../check/workloads/counters.ts";
-import { answered, readOnce, type Workload } from "./workload.ts";
+import { answered, readOnce, requested, type Workload } from "./workload.ts";
 
 /** A counter that only grows. */
 export const growOnlyCounter: Workload = counter(0);
@@ -19,9 +19,7 @@ function counter(deltaMin: number): Workload {
     }),
     judge: (calls) =>
       checkCounter(calls, {
-        adds: calls
-          .filter(({ request }) => request.type === "add")
-          .map((call) => ({ delta: call.request["delta"], call })),
+        adds: requested(calls, "add").map((call) => ({ delta: call.request["delta"], call })),
         reads: answered(calls, "read").map((call) => ({ value: Number(magnitudeOf(call.answer["value"])), call })),
       }),
   };

@@ -5,7 +5,7 @@ import type { Body } from "../../device/node/message.ts";
 import type { Random } from "../../device/random.ts";
 import type { Call } from "../check/workloads/calls.ts";
 import { checkRecords, type Offset, type OffsetAndRecord, type Offsets } from "../check/workloads/records.ts";
-import { answered, type Requests, type Workload, type WorkloadSettings } from "./workload.ts";
+import { answered, type Requests, requested, type Workload, type WorkloadSettings } from "./workload.ts";
 
 /** Clients send records, poll some logs, commit what they got, and now and then choose other logs. */
 export const recordLogs: Workload = {
@@ -19,14 +19,12 @@ export const recordLogs: Workload = {
   start: (random, settings) => new LogRequests(random, settings),
   judge: (calls) =>
     checkRecords(calls, {
-      sends: calls
-        .filter(({ request }) => request.type === "send")
-        .map((call) => ({
-          log: call.request["key"],
-          record: call.request["msg"],
-          offset: call.outcome === "ok" ? magnitudeOf(call.answer?.["offset"]) : null,
-          call,
-        })),
+      sends: requested(calls, "send").map((call) => ({
+        log: call.request["key"],
+        record: call.request["msg"],
+        offset: call.outcome === "ok" ? magnitudeOf(call.answer?.["offset"]) : null,
+        call,
+      })),
       polls: answered(calls, "poll").map((call) => ({ from: offsetsOf(call.request), records: recordsOf(call), call })),
       commits: calls
         .filter(({ request, outcome }) => request.type === "commit_offsets" && outcome !== "fail")

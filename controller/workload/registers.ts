@@ -1,7 +1,7 @@
 /** The workload `lin-kv`: a linearizable key-value store. */
 
 import type { Json } from "../../device/json.ts";
-import { errorCodes } from "../../device/node/message.ts";
+import { type Body, errorCodes } from "../../device/node/message.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import { checkHistory } from "../check/check.ts";
 import { broken, type Call } from "../check/workloads/calls.ts";
@@ -59,8 +59,8 @@ export function registerHistory(calls: readonly Call[]): {
   const unordered = calls.flatMap((call) => {
     const { client: process, request, answer, node: board, outcome, invokedAtUs } = call;
     const completedAtUs = call.completedAtUs ?? call.gaveUpAtUs ?? null;
-    const { type: op, key, value } = operationOf(call);
-    const common = { process, op, key, ...(value !== undefined && { value }) };
+    const { op, value } = operationOf(request);
+    const common = { process, op, key: String(request["key"]), ...(value !== undefined && { value }) };
     const invocation = { event: { ...common, type: "invoke", atUs: invokedAtUs } as const, call };
     if (completedAtUs === null) return [invocation];
     const isRead = request.type === "read";
@@ -82,14 +82,7 @@ export function registerHistory(calls: readonly Call[]): {
   };
 }
 
-function operationOf({ request }: Call) {
-  const key = String(request["key"]);
-  switch (request.type) {
-    case "write":
-      return { type: "write", key, value: request["value"] as Json } as const;
-    case "cas":
-      return { type: "cas", key, value: [request["from"], request["to"]] as Json } as const;
-    default:
-      return { type: "read", key, value: undefined } as const;
-  }
+function operationOf(request: Body): Pick<HistoryEvent, "op" | "value"> {
+  if (request.type === "write") return { op: "write", value: request["value"] };
+  return request.type === "cas" ? { op: "cas", value: [request["from"], request["to"]] } : { op: "read" };
 }

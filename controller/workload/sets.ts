@@ -6,24 +6,23 @@ import { broken, type Call, type Judged, kept, lastFinalCalls } from "../check/w
 import { type BroadcastPromise, broadcastPromises, checkDeliveries } from "../check/workloads/orders.ts";
 import { checkSet } from "../check/workloads/sets.ts";
 import { neighboursOf } from "./topology.ts";
-import { answered, type Requests, readOnce, type Workload } from "./workload.ts";
+import { answered, type Requests, readOnce, requested, type Workload } from "./workload.ts";
 
 /** Nodes pass on messages until every node has all of them. */
 export const broadcast: Workload = {
   answers: { topology: {}, broadcast: {}, read: { messages: "a list" } },
   setup: (nodes, { topology }) => ({ type: "topology", topology: neighboursOf(topology, nodes) }),
   start: (random) => growing(random, (message) => ({ type: "broadcast", message })),
-  growingSet: (calls) => ({ adds: changesOf(calls, "broadcast", "message"), reads: readsOf(calls, "messages") }),
+  growingSet: messagesOf,
   judge: (calls, { promise }) => {
-    const complete = checkSet(calls, {
-      adds: changesOf(calls, "broadcast", "message"),
-      removes: [],
-      reads: readsOf(calls, "messages"),
-      allowsRepeats: promise === null,
-    });
+    const complete = checkSet(calls, { ...messagesOf(calls), removes: [], allowsRepeats: promise === null });
     return promise === null || complete.verdict !== "valid" ? complete : judgeOrder(calls, promise);
   },
 };
+
+function messagesOf(calls: readonly Call[]) {
+  return { adds: changesOf(calls, "broadcast", "message"), reads: readsOf(calls, "messages") };
+}
 
 /** Checks the order of delivery, which is the order in which nodes return their messages. */
 function judgeOrder(calls: readonly Call[], promise: BroadcastPromise): Judged {
@@ -104,7 +103,7 @@ function growing(random: Random, add: (element: number) => Body, repeats = false
 }
 
 function changesOf(calls: readonly Call[], type: string, field: string) {
-  return calls.filter(({ request }) => request.type === type).map((call) => ({ element: call.request[field], call }));
+  return requested(calls, type).map((call) => ({ element: call.request[field], call }));
 }
 
 function readsOf(calls: readonly Call[], field: string) {

@@ -1,7 +1,7 @@
 /** The workload `text`: clients write one text on several nodes. */
 
 import { checkText } from "../check/workloads/texts.ts";
-import { answered, readOnce, type Workload } from "./workload.ts";
+import { answered, readOnce, requested, type Workload } from "./workload.ts";
 
 /** Each letter is inserted once, so that it can be recognized. */
 const letters = Array.from(
@@ -32,9 +32,7 @@ export const sharedText: Workload = {
   },
   judge: (calls) =>
     checkText(calls, {
-      inserts: calls
-        .filter(({ request }) => request.type === "insert")
-        .map((call) => ({ letter: call.request["letter"], call })),
+      inserts: requested(calls, "insert").map((call) => ({ letter: call.request["letter"], call })),
       deletes: calls
         .filter(({ request, outcome }) => request.type === "delete" && outcome !== "fail")
         .map((call) => ({ letter: call.answer?.["letter"] ?? null, call })),

@@ -75,6 +75,11 @@ export function readOnce(previous: Call | null): Body | null {
   return previous === null ? { type: "read" } : null;
 }
 
+/** The calls of one type. */
+export function requested(calls: readonly Call[], type: string): readonly Call[] {
+  return calls.filter(({ request }) => request.type === type);
+}
+
 /** The answered calls of one type. */
 export function answered(calls: readonly Call[], type: string): readonly (Call & { readonly answer: Body })[] {
   return calls.filter(

@@ -128,12 +128,12 @@ function parseObject(text: string, refuse: (problem: string) => HistoryError): F
     parsed = JSON.parse(text) as Json;
   } catch {
     throw refuse(
-      `${excerpt(text)} is not JSON; each line must be one whole JSON object. ` +
+      `${shortened(text, 60)} is not JSON; each line must be one whole JSON object. ` +
         "If the run was interrupted while it wrote its last line, delete that line.",
     );
   }
   if (!isObject(parsed)) {
-    throw refuse(`${excerpt(text)} is not a JSON object; an event looks like ${example}.`);
+    throw refuse(`${shortened(text, 60)} is not a JSON object; an event looks like ${example}.`);
   }
   return parsed;
 }
@@ -188,8 +188,4 @@ export function misfit(fields: Fields, field: string, allowed: string): string {
 
 function oneOf(names: Iterable<string>): string {
   return [...names].map((name) => `"${name}"`).join(" or ");
-}
-
-function excerpt(text: string): string {
-  return shortened(text, 60);
 }

@@ -1,7 +1,6 @@
 /** Finds the keys of a history. Operations on different keys are independent, so each key is checked by itself. */
 
 import type { Json } from "../../../device/json.ts";
-import { groupBy } from "../../../device/lists.ts";
 import { show } from "../history/history.ts";
 import { isPair } from "../history/operations.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
@@ -20,11 +19,6 @@ export function withKeys(operations: readonly JepsenOperation[]): readonly Jepse
     throw new OperationError(first, '"key" is missing, although other operations have one.');
   }
   return operations.some(isReadOfKey) || operations.every(mayHaveKey) ? operations.map(withKey) : operations;
-}
-
-/** The operations of each key, in the order of their invocations. Without keys, all are under `null`. */
-export function byKey(operations: readonly JepsenOperation[]): ReadonlyMap<string | null, readonly JepsenOperation[]> {
-  return groupBy(operations, ({ key }) => key);
 }
 
 /** A read has no argument, so `[key nil]` can only name a key. */

@@ -1,16 +1,16 @@
 /** Checks the operations of a Jepsen history against a model, key by key. */
 
 import type { Json } from "../../../device/json.ts";
+import { groupBy } from "../../../device/lists.ts";
 import { isEqual } from "../../../device/machine/json-equal.ts";
 import { barsOf, countOf } from "../explain.ts";
 import { show, showName } from "../history/history.ts";
 import type { JepsenOperation } from "./event.ts";
-import { byKey } from "./keys.ts";
 import type { Finding, Model, ModelOptions } from "./model.ts";
 
 /** The finding of the first invalid key; otherwise that of the first undecided one; otherwise one for all keys. */
 export function checkKeys(operations: readonly JepsenOperation[], model: Model, options: ModelOptions): Finding {
-  const keys = byKey(operations);
+  const keys = groupBy(operations, ({ key }) => key);
   let decisive: Finding | null = null;
   for (const [key, ofKey] of keys) {
     const finding = model.check(ofKey, options);

@@ -3,14 +3,8 @@
 import type { Json } from "../../../device/json.ts";
 import type { Message } from "../../../device/node/index.ts";
 
-/** The promises of clocks, from weak to strong. */
-const clockPromises = {
-  consistent: "if a leads to b, then a's timestamp is smaller",
-  exact: "a's timestamp is smaller if and only if a leads to b",
-} as const;
-
-/** The name of a promise. */
-export type ClockPromise = keyof typeof clockPromises;
+/** `consistent`: if a leads to b, then a's timestamp is smaller. `exact`: and only then. */
+export type ClockPromise = "consistent" | "exact";
 
 /** One turn of a node. It leads to the node's next turn, and to the turns that its messages start. */
 export type CausalEvent = {

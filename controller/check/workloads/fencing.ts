@@ -1,5 +1,6 @@
 /** Locks with fencing tokens: does the store reject the write of a client that has lost its lock? */
 
+import { countLeading } from "../../../device/lists.ts";
 import { broken, type Call, endOf, type Judged, kept, keyOf, lastFinalCalls, silentNode } from "./calls.ts";
 
 /** What clients did with a lock, and with the value that it protects. */
@@ -22,10 +23,8 @@ export function checkFencing(calls: readonly Call[], { acquires, writes, reads }
   for (const { token, call } of acquires) {
     const before = holders.get(token);
     if (before !== undefined) {
-      return broken(name, `Two clients got the lock with the same token ${token}. Each holder needs a larger one.`, [
-        before,
-        call,
-      ]);
+      const reason = `Two clients got the lock with the same token ${token}. Each holder needs a larger one.`;
+      return broken(name, reason, [before, call]);
     }
     holders.set(token, call);
   }
@@ -88,19 +87,13 @@ function checkEnd(
 function firstOlder<Item extends Tokened>(
   items: readonly Item[],
 ): { readonly before: Item; readonly then: Item } | null {
-  const ended = [...items].sort((one, other) => endOf(one.call) - endOf(other.call));
-  const begun = [...items].sort((one, other) => one.call.invokedAtUs - other.call.invokedAtUs);
+  const ended = items.toSorted((one, other) => endOf(one.call) - endOf(other.call));
   let newest: Item | null = null;
   let passed = 0;
-  for (const then of begun) {
-    for (
-      let next = ended[passed];
-      next !== undefined && endOf(next.call) < then.call.invokedAtUs;
-      next = ended[passed]
-    ) {
-      if (newest === null || next.token > newest.token) newest = next;
-      passed += 1;
-    }
+  for (const then of items.toSorted((one, other) => one.call.invokedAtUs - other.call.invokedAtUs)) {
+    const end = countLeading(ended, ({ call }) => endOf(call) < then.call.invokedAtUs);
+    for (const next of ended.slice(passed, end)) if (newest === null || next.token > newest.token) newest = next;
+    passed = end;
     if (newest !== null && then.token < newest.token) return { before: newest, then };
   }
   return null;

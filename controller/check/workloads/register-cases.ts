@@ -5,29 +5,22 @@ import type { Call, ClientRequest, Judge, SmallCase, SmallRun } from "../../../s
 import { checkHistory } from "../check.ts";
 import type { HistoryEvent } from "../history/history.ts";
 
-/** The promises of registers, from weak to strong. */
-const registerPromises = {
-  majority: "a read sees every write that had finished before",
-  atomic: "all reads and writes happen in one order that every client could have seen",
-} as const;
-
-/** The name of a promise. */
-export type RegisterPromise = keyof typeof registerPromises;
+/**
+ * `majority`: a read sees every write that had finished before. `atomic`: all reads and writes happen in one order that
+ * every client could have seen.
+ */
+export type RegisterPromise = "majority" | "atomic";
 
 /** A write at n1, and meanwhile a read at n2 and then one at n3. A node that dies is one whose messages are all late. */
 export const registerCase: SmallCase = {
   ids: ["n1", "n2", "n3"],
-  clients: [[request("n1", { type: "write", key: "x", value: "new" })], [readAt("n2"), readAt("n3")]],
+  clients: [[{ node: "n1", body: { type: "write", key: "x", value: "new" } }], [readAt("n2"), readAt("n3")]],
   surprises: ["late"],
 };
 
 /** Judges the runs of this case. */
 export function registerJudge(promise: RegisterPromise): Judge {
   return promise === "atomic" ? judgeOrder : judgeFreshness;
-}
-
-function request(node: string, body: ClientRequest["body"]): ClientRequest {
-  return { node, body };
 }
 
 /** A read that begins while the write is on its way. */

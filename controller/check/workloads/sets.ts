@@ -34,12 +34,8 @@ export function checkSet(calls: readonly Call[], { adds, removes, reads, allowsR
       }
       const { adds: added } = known;
       if (added.every((add) => add.call.invokedAtUs > endOf(call))) {
-        return broken(
-          name,
-          `${call.node} returned ${key} before any client added it.`,
-          [call, ...added.map(callOf)],
-          element,
-        );
+        const reason = `${call.node} returned ${key} before any client added it.`;
+        return broken(name, reason, [call, ...added.map(callOf)], element);
       }
       if (!call.isFinal) known.firstRead ??= call;
       if (seen.has(key) && allowsRepeats)

@@ -39,21 +39,16 @@ export function checkText(calls: readonly Call[], { inserts, deletes, reads }: T
   const text = first?.text ?? "";
   const deleted = deletes.find(({ letter }) => letter !== null && text.includes(letter));
   if (first !== undefined && deleted !== undefined) {
-    return broken(name, `The letter "${deleted.letter}" was deleted, but is still there in the end.`, [
-      deleted.call,
-      first.call,
-    ]);
+    const reason = `The letter "${deleted.letter}" was deleted, but is still there in the end.`;
+    return broken(name, reason, [deleted.call, first.call]);
   }
   const known = new Set(deletes.map(({ letter }) => letter));
   const missing = inserts.filter(
     ({ letter, call }) => call.outcome === "ok" && !text.includes(letter) && !known.has(letter),
   );
   const [lost] = missing;
-  if (
-    first !== undefined &&
-    lost !== undefined &&
-    missing.length > deletes.filter(({ letter }) => letter === null).length
-  ) {
+  const unknownDeletes = deletes.filter(({ letter }) => letter === null).length;
+  if (first !== undefined && lost !== undefined && missing.length > unknownDeletes) {
     const reason = `The letter "${lost.letter}" is missing in the end, although ${lost.call.node} acknowledged it and no client deleted it.`;
     return broken(name, reason, [lost.call, first.call], lost.letter);
   }
