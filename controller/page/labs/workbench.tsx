@@ -1,6 +1,7 @@
 /** The learner's code, next to the result of the latest check. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
+import { appendTo } from "../../../device/lists.ts";
 import type { Attempt } from "./attempt.ts";
 import { lineOf } from "./failure-view.tsx";
 import { Markdown } from "./markdown.tsx";
@@ -81,9 +82,7 @@ function markedLines({ result: { value: result } }: Attempt): readonly MarkedLin
   if ("problem" in result) return result.place === null ? [] : [{ line: lineOf(result.place), label: "✕" }];
   const labels = new Map<number, string[]>();
   for (const [at, { place }] of (result.failure?.story ?? []).entries()) {
-    if (place === null) continue;
-    const line = lineOf(place);
-    labels.set(line, [...(labels.get(line) ?? []), String(at + 1)]);
+    if (place !== null) appendTo(labels, lineOf(place), String(at + 1));
   }
   return Array.from(labels, ([line, steps]) => ({ line, label: shortened(steps) }));
 }

@@ -40,6 +40,8 @@ const keptShare = 0.9;
 export class LiveRecorder {
   readonly film: Film;
   readonly cables: LiveCables;
+  /** How many operations have succeeded since the start. */
+  answers = 0;
   readonly #bench: ShownBench;
   readonly #time: Time;
   readonly #limits: FilmLimits;
@@ -54,7 +56,6 @@ export class LiveRecorder {
   /** The processes whose answers are not checked. */
   readonly #unchecked = new Set<string>();
   #openOperations = 0;
-  #answers = 0;
   /** How long the last update took. */
   #updateUs = 0;
   /** What earlier histories have shown. */
@@ -69,9 +70,9 @@ export class LiveRecorder {
     this.#limits = limits;
     this.#zeroUs = time.nowUs();
     this.#builder = new FilmBuilder(experiment, bench.bench, services);
-    this.#boards = new BoardFollower((event) => this.#builder.addEvent(event));
-    this.#logs = new SeenLogs(this.#builder);
     const emit = (event: RunEvent): void => this.#builder.addEvent(event);
+    this.#boards = new BoardFollower(emit);
+    this.#logs = new SeenLogs(this.#builder);
     this.#watchers = services
       .filter((service) => service !== serviceOf(services, experiment.workload))
       // The film is limited by time.
@@ -100,11 +101,6 @@ export class LiveRecorder {
     return this.#openOperations === 0;
   }
 
-  /** How many operations have succeeded since the start. */
-  get answers(): number {
-    return this.#answers;
-  }
-
   addEvent(event: UndatedEvent): void {
     this.#builder.addEvent({ ...event, atUs: this.nowUs });
   }
@@ -128,7 +124,7 @@ export class LiveRecorder {
   addOperation(event: PresentOperation, isChecked = true): void {
     this.#history.push({ ...event, atUs: this.nowUs });
     this.#openOperations += event.type === "invoke" ? 1 : -1;
-    if (event.type === "ok") this.#answers += 1;
+    if (event.type === "ok") this.answers += 1;
     if (!isChecked) this.#unchecked.add(event.process);
   }
 

@@ -119,16 +119,8 @@ export class LiveRun {
 
   async #begin(fault: Fault): Promise<void> {
     const { bench } = this.#bench;
-    const { targets, effects } = effectsOf(
-      fault,
-      {
-        bench,
-        view: this.#bench.view(),
-        random: createRandom("live"),
-        times: 0,
-      },
-      faultActions,
-    );
+    const situation = { bench, view: this.#bench.view(), random: createRandom("live"), times: 0 };
+    const { targets, effects } = effectsOf(fault, situation, faultActions);
     if (effects.length === 0) throw new UserError(`This is not on the bench ${bench.name}.`);
     // An act has exactly one effect per target, so the indexes match.
     const begins = effects.map((effect, at) => this.#beginOn(effect, fault, targets[at] ?? ""));

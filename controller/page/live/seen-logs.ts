@@ -1,6 +1,7 @@
 /** Derives the boards' logs from the messages between them: a leader sends entries, and followers acknowledge them. */
 
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
+import { forgetOldest } from "../../../sim/kernel/forget-oldest.ts";
 import type { FilmBuilder } from "../film/builder.ts";
 
 type SeenLog = { last: number; term: number; committed: number };
@@ -25,15 +26,12 @@ export class SeenLogs {
         this.#update(message.from, { last, committed: message.commit }, message.term, atUs);
         return;
       }
-      case "heartbeat":
-        this.#update(message.from, { last: message.commit, committed: message.commit }, message.term, atUs);
-        this.#update(
-          message.to,
-          { last: message.match, committed: Math.min(message.commit, message.match) },
-          message.term,
-          atUs,
-        );
+      case "heartbeat": {
+        const { from, to, term, commit, match } = message;
+        this.#update(from, { last: commit, committed: commit }, term, atUs);
+        this.#update(to, { last: match, committed: Math.min(commit, match) }, term, atUs);
         return;
+      }
       case "appendAccepted":
         this.#update(message.from, { last: message.matchIndex, committed: 0 }, message.term, atUs);
         return;
@@ -61,7 +59,6 @@ export class SeenLogs {
   #setTerm(index: number, term: number): void {
     this.#terms.delete(index);
     this.#terms.set(index, term);
-    const [oldest] = this.#terms.keys();
-    if (this.#terms.size > termsMax && oldest !== undefined) this.#terms.delete(oldest);
+    forgetOldest(this.#terms, termsMax);
   }
 }

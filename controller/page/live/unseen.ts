@@ -1,5 +1,6 @@
 /** The periods in which nothing was received from a board, whose state is then unknown. */
 
+import { appendTo } from "../../../device/lists.ts";
 import { type FilmSpan, silentAfterUs } from "../film/film.ts";
 
 type Period = { readonly fromUs: number; readonly toUs: number | null };
@@ -11,7 +12,7 @@ export class Unseen {
   /** Something was received from this board. */
   saw(board: string, atUs: number): void {
     const period = this.#silenceOf(board, atUs);
-    if (period !== null) this.#periods.set(board, [...(this.#periods.get(board) ?? []), { ...period, toUs: atUs }]);
+    if (period !== null) appendTo(this.#periods, board, { ...period, toUs: atUs });
     this.#seenUs.set(board, atUs);
   }
 
