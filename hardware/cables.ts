@@ -132,25 +132,16 @@ function freePort(host: Host, surroundings: CableSurroundings, taken: Set<string
     problems.add([...host.path, "switch"], `${host.name}: ${unknownName("switch", host.switch ?? "", names)}`);
     return null;
   }
-  const port = target.ports === null ? lowestFree(target.name, taken) : firstFree(target.name, target.ports, taken);
-  if (port === null) {
-    const message = `All ports of ${target.name} (${listText(target.ports ?? [])}) are in use: there is none for ${host.name}.`;
+  // A switch without declared ports has as many as it needs.
+  const labels = target.ports ?? Array.from({ length: taken.size + 1 }, (_, place) => String(place + 1));
+  const port = labels.map((label) => ({ node: target.name, port: label })).find((each) => !taken.has(portName(each)));
+  if (port === undefined) {
+    const message = `All ports of ${target.name} (${listText(labels)}) are in use: there is none for ${host.name}.`;
     problems.add(host.path, message);
     return null;
   }
   taken.add(portName(port));
   return port;
-}
-
-function firstFree(node: string, ports: readonly string[], taken: ReadonlySet<string>): Port | null {
-  const label = ports.find((each) => !taken.has(portName({ node, port: each })));
-  return label === undefined ? null : { node, port: label };
-}
-
-function lowestFree(node: string, taken: ReadonlySet<string>): Port {
-  let number = 1;
-  while (taken.has(portName({ node, port: String(number) }))) number += 1;
-  return { node, port: String(number) };
 }
 
 function checkCableNames(

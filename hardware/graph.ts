@@ -23,52 +23,41 @@ export type Reachability = {
   receiversOf(sender: NodeName): readonly NodeName[];
 };
 
-/**
- * Calculates the connected parts once; each query then costs a few comparisons.
- *
- * Connected cables and switches form segments (union-find). A machine reaches all nodes on its segments, but does not
- * join segments, because only switches forward frames.
- */
-export function reachability(bench: Bench, damage: Damage): Reachability {
-  const segments = createSegments();
-  const isSwitch = new Set(bench.switches.map((each) => each.name));
-  const plugs = new Map<NodeName, string[]>();
-  const isUp = (node: NodeName) => !damage.downNodes.has(node);
+/** Searches the cables at the first query about a node; later ones cost a few lookups. By default nothing is damaged. */
+export function reachability(bench: Bench, damage: Partial<Damage> = {}): Reachability {
+  const { cutCables = new Set(), downNodes = new Set() } = damage;
+  const switches = new Set(bench.switches.map(({ name }) => name));
+  const machines = [...bench.boards.map(({ name }) => name), ...bench.brokers.map(({ node }) => node), controllerNode];
+  const working = [...switches, ...machines].filter((node) => !downNodes.has(node));
+  const neighbours = new Map(working.map((node) => [node, new Set<NodeName>()]));
+  const connect = (one: NodeName, other: NodeName): void => {
+    if (!neighbours.has(one) || !neighbours.has(other)) return;
+    neighbours.get(one)?.add(other);
+    neighbours.get(other)?.add(one);
+  };
+  for (const { name, ends } of bench.cables) if (!cutCables.has(name)) connect(ends[0].node, ends[1].node);
+  for (const plug of bench.controller.switches) connect(controllerNode, plug);
 
-  for (const board of bench.boards) plugs.set(board.name, []);
-  for (const broker of bench.brokers) if (broker.node === broker.name) plugs.set(broker.name, []);
-  for (const each of bench.switches) plugs.set(each.name, [switchElement(each.name)]);
-  plugs.set(controllerNode, bench.controller.switches.filter(isUp).map(switchElement));
+  const searched = new Map<NodeName, ReadonlySet<NodeName>>();
 
-  for (const cable of bench.cables) {
-    if (damage.cutCables.has(cable.name)) continue;
-    const element = cableElement(cable.name);
-    for (const { node } of cable.ends) {
-      if (!isSwitch.has(node)) plugs.get(node)?.push(element);
-      else if (isUp(node)) segments.join(element, switchElement(node));
+  /** Only switches forward frames. */
+  function reachedFrom(from: NodeName): ReadonlySet<NodeName> {
+    const known = searched.get(from);
+    if (known !== undefined) return known;
+    const found = new Set(neighbours.has(from) ? [from] : []);
+    for (const node of found) {
+      if (node === from || switches.has(node)) for (const next of neighbours.get(node) ?? []) found.add(next);
     }
+    searched.set(from, found);
+    return found;
   }
 
-  const segmentsOf = new Map<NodeName, ReadonlySet<string>>();
-  for (const [node, elements] of plugs) if (isUp(node)) segmentsOf.set(node, new Set(elements.map(segments.find)));
-
-  const brokerNode = new Map(bench.brokers.filter((each) => isUp(each.name)).map((each) => [each.name, each.node]));
-  const inboxes = new Map(bench.boards.map((board) => [board.name, board.inbox]));
-  const brokers = new Set(bench.brokers.map((broker) => broker.name));
-
-  /** The machine of a node: for a broker, the machine on which it runs, or `undefined` while the broker is down. */
-  const machineOf = (name: NodeName) => (brokers.has(name) ? brokerNode.get(name) : name);
+  const brokerNodes = new Map(bench.brokers.map(({ name, node }) => [name, node]));
+  const inboxes = new Map(bench.boards.map(({ name, inbox }) => [name, inbox]));
 
   function reaches(from: NodeName, to: NodeName): boolean {
-    const here = machineOf(from);
-    const there = machineOf(to);
-    if (here === undefined || there === undefined) return false;
-    const mine = segmentsOf.get(here);
-    const theirs = segmentsOf.get(there);
-    if (mine === undefined || theirs === undefined) return false;
-    if (here === there) return true;
-    for (const segment of mine) if (theirs.has(segment)) return true;
-    return false;
+    if (downNodes.has(from) || downNodes.has(to)) return false;
+    return reachedFrom(brokerNodes.get(from) ?? from).has(brokerNodes.get(to) ?? to);
   }
 
   function receives(receiver: NodeName, sender: NodeName): boolean {
@@ -81,33 +70,5 @@ export function reachability(bench: Bench, damage: Damage): Reachability {
     receives,
     receiversOf: (sender) =>
       bench.boards.map((board) => board.name).filter((board) => board !== sender && receives(board, sender)),
-  };
-}
-
-const cableElement = (name: string) => `cable ${name}`;
-const switchElement = (name: NodeName) => `switch ${name}`;
-
-/** Union-find over names, with path halving. */
-function createSegments() {
-  const parents = new Map<string, string>();
-
-  function find(element: string): string {
-    let here = element;
-    for (;;) {
-      const parent = parents.get(here) ?? here;
-      if (parent === here) return here;
-      const grandparent = parents.get(parent) ?? parent;
-      parents.set(here, grandparent);
-      here = grandparent;
-    }
-  }
-
-  return {
-    find,
-    join(one: string, other: string): void {
-      const root = find(one);
-      const otherRoot = find(other);
-      if (root !== otherRoot) parents.set(root, otherRoot);
-    },
   };
 }

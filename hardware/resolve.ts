@@ -14,19 +14,11 @@ import type { BenchFile } from "./schema.ts";
 import { unknownName } from "./suggestion.ts";
 import type { Problems } from "./yaml-file.ts";
 
-type BoardEntry = Named & {
-  readonly inbox?: string | undefined;
-  readonly switch?: string | undefined;
-  readonly address?: string | undefined;
-  readonly power?: string | undefined;
-  readonly console?: string | undefined;
-};
-type BrokerEntry = Named & {
-  readonly board?: string | undefined;
-  readonly switch?: string | undefined;
-  readonly address?: string | undefined;
-};
-type SwitchEntry = Named & { readonly ports?: number | readonly (number | string)[] | undefined };
+/** The long form of a list's items. */
+type EntryOf<List> = List extends readonly (string | infer Entry)[] ? Entry : never;
+type BoardEntry = EntryOf<BenchFile["boards"]>;
+type BrokerEntry = EntryOf<BenchFile["brokers"]>;
+type SwitchEntry = EntryOf<BenchFile["switches"]>;
 
 const timings = {
   lan: { heartbeatMs: 50, electionMinMs: 300, electionMaxMs: 600 },
@@ -86,8 +78,7 @@ export function resolveBench(file: BenchFile, fileName: string, problems: Proble
 
 function placedBoards(file: BenchFile): readonly Placed<BoardEntry>[] {
   if (typeof file.boards !== "number") return placed<BoardEntry>("boards", file.boards, (name) => ({ name }));
-  const count = file.boards;
-  return Array.from({ length: count }, (_, position) => ({
+  return Array.from({ length: file.boards }, (_, position) => ({
     entry: { name: `pi-${position + 1}` },
     path: ["boards"],
   }));
@@ -195,7 +186,7 @@ function portLabels(entry: SwitchEntry): readonly string[] | null {
 
 /** Checks that, with all cables whole, each board reaches each inbox and the controller each broker. */
 function checkConnections(bench: Bench, boardEntries: readonly Placed<BoardEntry>[], problems: Problems): void {
-  const whole = reachability(bench, { cutCables: new Set(), downNodes: new Set() });
+  const whole = reachability(bench);
   for (const [position, board] of bench.boards.entries()) {
     const path = boardEntries[position]?.path ?? ["boards"];
     if (!whole.reaches(board.name, board.inbox)) {

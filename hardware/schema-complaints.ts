@@ -84,7 +84,7 @@ function isOfWrongKind(issue: Issue): boolean {
 function allowedText(issue: z.core.$ZodRawIssue): string {
   switch (issue.code) {
     case "invalid_type":
-      return kindText(issue.expected);
+      return kindTexts[issue.expected] ?? `a ${issue.expected}`;
     case "invalid_value":
       return wordsText(issue.values.map(String));
     case "invalid_union":
@@ -103,22 +103,14 @@ function alternativesText(branches: readonly (readonly Issue[])[]): string {
   return [...new Set(texts)].join(" or ");
 }
 
-function kindText(expected: string): string {
-  switch (expected) {
-    case "object":
-    case "record":
-      return "a mapping";
-    case "array":
-    case "tuple":
-      return "a list";
-    case "int":
-      return "a whole number";
-    case "string":
-      return "text";
-    default:
-      return `a ${expected}`;
-  }
-}
+const kindTexts: Readonly<Record<string, string>> = {
+  object: "a mapping",
+  record: "a mapping",
+  array: "a list",
+  tuple: "a list",
+  int: "a whole number",
+  string: "text",
+};
 
 function sizedText(origin: string): string {
   if (origin === "array") return "a list whose length is ";

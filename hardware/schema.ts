@@ -50,12 +50,9 @@ const service = z
   .max(260)
   .regex(/^(\[[0-9A-Fa-f:]+\]|[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?)(:[0-9]{1,5})?$/, { error: aService });
 
-const aBatchInterval = "a whole number of milliseconds, 0 to 1000";
-const batchMs = z
-  .int({ error: aBatchInterval })
-  .min(0, { error: aBatchInterval })
-  .max(1_000, { error: aBatchInterval })
-  .describe("The interval between small appends to a follower that commits do not need; 0: no batches. Default: 10");
+const batchMs = count(0, 1_000, "of milliseconds").describe(
+  "The interval between small appends to a follower that commits do not need; 0: no batches. Default: 10",
+);
 
 const timing = z
   .union(
@@ -95,54 +92,34 @@ const delays = z
       "no timeouts), or numbers that replace some of the realistic ones",
   );
 
-const aMachine = "a name, or a mapping with a name";
-const board = z.union(
-  [
-    name,
-    z.strictObject({
-      name,
-      inbox: name
-        .optional()
-        .describe("The broker from which it receives its messages; by default the one on this board, or the only one"),
-      switch: name.optional().describe("The switch for its own cable, if `cables` lists none for it"),
-      address: hostAddress.optional().describe("Its host name or IP address, for a rack"),
-      power: powerOutlet.optional().describe("The outlet that feeds it, as in poe:3"),
-      console: shortText.optional().describe("The controller's serial port at the board's console, as in /dev/ttyUSB0"),
-    }),
-  ],
-  { error: aMachine },
-);
+/** A machine's name, or a mapping with its name and these settings. */
+function machine<Settings extends z.core.$ZodShape>(settings: Settings) {
+  return z.union([name, z.strictObject({ name, ...settings })], { error: "a name, or a mapping with a name" });
+}
+const board = machine({
+  inbox: name
+    .optional()
+    .describe("The broker from which it receives its messages; by default the one on this board, or the only one"),
+  switch: name.optional().describe("The switch for its own cable, if `cables` lists none for it"),
+  address: hostAddress.optional().describe("Its host name or IP address, for a rack"),
+  power: powerOutlet.optional().describe("The outlet that feeds it, as in poe:3"),
+  console: shortText.optional().describe("The controller's serial port at the board's console, as in /dev/ttyUSB0"),
+});
 
-const broker = z.union(
-  [
-    name,
-    z.strictObject({
-      name,
-      board: name.optional().describe("The board on which it runs; by default it has its own machine"),
-      switch: name.optional().describe("The switch for its machine's own cable, if `cables` lists none for it"),
-      address: service
-        .optional()
-        .describe("Its host name or IP address, with a port if it is not the default, for a rack"),
-    }),
-  ],
-  { error: aMachine },
-);
+const broker = machine({
+  board: name.optional().describe("The board on which it runs; by default it has its own machine"),
+  switch: name.optional().describe("The switch for its machine's own cable, if `cables` lists none for it"),
+  address: service.optional().describe("Its host name or IP address, with a port if it is not the default, for a rack"),
+});
 
-const switchEntry = z.union(
-  [
-    name,
-    z.strictObject({
-      name,
-      ports: z
-        .union([count(1, 1024, "of ports"), z.array(label).min(1).max(1024)], {
-          error: "a whole number of ports, 1 to 1024, or a list of their labels",
-        })
-        .optional()
-        .describe("The number of its ports, or their labels; by default those that cables use"),
-    }),
-  ],
-  { error: aMachine },
-);
+const switchEntry = machine({
+  ports: z
+    .union([count(1, 1024, "of ports"), z.array(label).min(1).max(1024)], {
+      error: "a whole number of ports, 1 to 1024, or a list of their labels",
+    })
+    .optional()
+    .describe("The number of its ports, or their labels; by default those that cables use"),
+});
 
 const cable = z.strictObject({
   name: name.describe("Its name in faults and commands"),

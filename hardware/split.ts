@@ -34,7 +34,7 @@ export function cablesToSplit(bench: Bench, groups: readonly (readonly NodeName[
 }
 
 function isSplit(bench: Bench, groups: readonly (readonly NodeName[])[], cables: readonly string[]): boolean {
-  const after = reachability(bench, { cutCables: new Set(cables), downNodes: new Set() });
+  const after = reachability(bench, { cutCables: new Set(cables) });
   return groups.every((group) =>
     group.every((sender) => after.receiversOf(sender).every((receiver) => group.includes(receiver))),
   );

@@ -85,8 +85,8 @@ const changes: { readonly [Kind in BenchAction["kind"]]?: "stopped" | "starting"
 };
 
 function witnessesOf(cable: string, bench: Bench): readonly Witness[] {
-  const whole = reachability(bench, { cutCables: new Set(), downNodes: new Set() });
-  const without = reachability(bench, { cutCables: new Set([cable]), downNodes: new Set() });
+  const whole = reachability(bench);
+  const without = reachability(bench, { cutCables: new Set([cable]) });
   const machines = [controllerNode, ...bench.boards.map(({ name }) => name)];
   return bench.brokers.flatMap((broker) =>
     machines

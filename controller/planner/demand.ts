@@ -22,7 +22,7 @@ export type Demand = { readonly apart: readonly Pair[]; readonly together: reado
 
 /** Determines the pairs for a separation. */
 export function demandOf(wish: Separation, bench: Bench): Demand {
-  const { receives } = reachability(bench, { cutCables: new Set(), downNodes: new Set() });
+  const { receives } = reachability(bench);
   const isApart = separates(wish);
   const apart: Pair[] = [];
   const together: Pair[] = [];
@@ -33,6 +33,15 @@ export function demandOf(wish: Separation, bench: Bench): Demand {
     }
   }
   return { apart, together };
+}
+
+/** The groups of boards that a wish separates from each other. */
+export function groupsOf(
+  wish: Exclude<Separation, { kind: "one-way" }>,
+  bench: Bench,
+): readonly (readonly NodeName[])[] {
+  if (wish.kind === "split") return wish.groups;
+  return [wish.boards, bench.boards.map(({ name }) => name).filter((name) => !wish.boards.includes(name))];
 }
 
 function separates(wish: Separation): (from: NodeName, to: NodeName) => boolean {

@@ -75,7 +75,7 @@ const searchLimitReached =
   "cutters to fewer of them, or cut cables by name.";
 
 function possible(solution: Solution, bench: Bench): PossiblePlan {
-  const { reaches, receives } = reachability(bench, { cutCables: new Set(solution.cables), downNodes: new Set() });
+  const { reaches, receives } = reachability(bench, { cutCables: new Set(solution.cables) });
   const isWithheld = (from: NodeName, to: NodeName) =>
     solution.pairs.some((pair) => pair.from === from && pair.to === to);
   const boards = bench.boards.map(({ name }) => name);

@@ -24,7 +24,8 @@ export type Allowed = "physical" | "all";
  * software rules, withheld pairs and cables, and finally cables that are listed earlier.
  */
 export function solve(wish: Wish, bench: Bench): Solution | null | "unknown" {
-  if (wish.kind === "cut") return isAllowed(wish.cables, bench) ? { ...nothing, cables: wish.cables } : null;
+  if (wish.kind === "cut")
+    return obstaclesTo(wish.cables, bench).length === 0 ? { cables: wish.cables, pairs: [], isLeast: true } : null;
   const demand = demandOf(wish, bench);
   const physical = solveWith(demand, bench, "physical");
   if (physical !== null && physical !== "unknown") return physical;
@@ -32,8 +33,6 @@ export function solve(wish: Wish, bench: Bench): Solution | null | "unknown" {
   if (soft === null || soft === "unknown") return physical ?? soft;
   return { ...soft, isLeast: soft.isLeast && physical === null };
 }
-
-const nothing: Solution = { cables: [], pairs: [], isLeast: true };
 
 /** Solves a demand with the allowed means. */
 export function solveWith(demand: Demand, bench: Bench, allowed: Allowed): Solution | null | "unknown" {
@@ -64,17 +63,12 @@ export function solveWith(demand: Demand, bench: Bench, allowed: Allowed): Solut
   };
 }
 
-/** Whether all these cables can be cut together, and healed again. */
-function isAllowed(names: readonly string[], bench: Bench): boolean {
-  return obstaclesTo(names, bench).length === 0;
-}
-
 /** Why these cables cannot all be cut: those without a cutter, and those that could not be healed. */
 export function obstaclesTo(
   names: readonly string[],
   bench: Bench,
 ): readonly { readonly cable: string; readonly why: string }[] {
-  const { reaches } = reachability(bench, { cutCables: new Set(names), downNodes: new Set() });
+  const { reaches } = reachability(bench, { cutCables: new Set(names) });
   return bench.cables
     .filter(({ name }) => names.includes(name))
     .flatMap((cable) => {

@@ -2,10 +2,10 @@
  * Suggests changes of the bench that make a wish possible. Each one is verified by planning it on the changed bench.
  */
 
-import { type Bench, type Cable, type NodeName, reachability } from "../../hardware/bench.ts";
+import { type Bench, type Board, type Cable, type NodeName, reachability } from "../../hardware/bench.ts";
 import { adrift } from "../invocation.ts";
 import { listed } from "../words.ts";
-import type { Separation, Wish } from "./demand.ts";
+import { groupsOf, type Separation, type Wish } from "./demand.ts";
 import { brokerCutter, meansOf } from "./means.ts";
 import { solve } from "./solve.ts";
 
@@ -39,24 +39,16 @@ function isPossible(wish: Wish, bench: Bench): boolean {
 }
 
 function keepsConnections(bench: Bench, before: Bench): boolean {
-  const whole = { cutCables: new Set<string>(), downNodes: new Set<string>() };
-  const [now, then] = [reachability(bench, whole), reachability(before, whole)];
+  const [now, then] = [reachability(bench), reachability(before)];
   return before.boards.every(({ name }) => then.receiversOf(name).every((receiver) => now.receives(receiver, name)));
 }
 
 /** Adds cutters to as few cables without one as necessary. */
 function withCutters(wish: Wish, { text, bench }: Change): readonly Change[] {
-  const isUnable = (cable: Cable) => meansOf(bench, cable).means === null;
-  const solution = solve(
-    wish,
-    withHands(
-      bench,
-      bench.cables.filter(isUnable).map(({ name }) => name),
-    ),
-  );
+  const unable = bench.cables.filter((cable) => meansOf(bench, cable).means === null).map(({ name }) => name);
+  const solution = solve(wish, withHands(bench, unable));
   if (solution === null || solution === "unknown") return [];
-  const needed = bench.cables.filter((cable) => solution.cables.includes(cable.name) && isUnable(cable));
-  const names = needed.map(({ name }) => name);
+  const names = unable.filter((name) => solution.cables.includes(name));
   const changed = withHands(bench, names);
   if (names.length === 0 || !isPossible(wish, changed)) return [];
   const [cables, them] = names.length === 1 ? ["cable", "it"] : ["cables", "them"];
@@ -110,11 +102,8 @@ function brokerPerSwitch(bench: Bench): Change | null {
 }
 
 function brokerPerBoard(bench: Bench): Change | null {
-  if (
-    bench.boards.every(({ name, inbox }) => bench.brokers.some((each) => each.name === inbox && each.node === name))
-  ) {
-    return null;
-  }
+  const hasOwn = ({ name, inbox }: Board) => bench.brokers.some((each) => each.name === inbox && each.node === name);
+  if (bench.boards.every(hasOwn)) return null;
   const own = bench.boards.map(({ name }) => ({ name: `broker-on-${name}`, node: name, address: null }));
   return {
     text: "Run a broker on every board, and make it the board's inbox.",
@@ -130,10 +119,7 @@ function brokerPerBoard(bench: Bench): Change | null {
 function switchPerGroup(wish: Separation, bench: Bench): Change | null {
   const [first] = bench.switches;
   if (wish.kind === "one-way" || first === undefined) return null;
-  const others = bench.boards
-    .map(({ name }) => name)
-    .filter((name) => wish.kind === "isolate" && !wish.boards.includes(name));
-  const groups = (wish.kind === "split" ? wish.groups : [wish.boards, others]).toSorted((a, b) => b.length - a.length);
+  const groups = groupsOf(wish, bench).toSorted((a, b) => b.length - a.length);
   const moved = groups.slice(1).filter((group) => group.length > 1);
   if (moved.length === 0) return null;
   const texts = moved.map((group, number) => {

@@ -2,7 +2,7 @@
 
 import { type Bench, reachability } from "../../hardware/bench.ts";
 import { listed } from "../words.ts";
-import { type Demand, demandOf, type Separation, type Wish } from "./demand.ts";
+import { type Demand, demandOf, groupsOf, type Separation, type Wish } from "./demand.ts";
 import type { Pair } from "./search.ts";
 import { namesOf, obstaclesTo, solveWith } from "./solve.ts";
 import { wiringOf } from "./wiring.ts";
@@ -21,12 +21,9 @@ export function explain(wish: Wish, bench: Bench): readonly string[] {
 /** The most common reason: several sides of a split share one broker as their inbox. */
 function sharedInbox(wish: Separation, bench: Bench): readonly string[] {
   if (wish.kind === "one-way") return [];
-  const names = bench.boards.map(({ name }) => name);
-  const groups =
-    wish.kind === "split" ? wish.groups : [wish.boards, names.filter((name) => !wish.boards.includes(name))];
   const inboxOf = new Map(bench.boards.map(({ name, inbox }) => [name, inbox]));
   for (const { name: inbox } of bench.brokers) {
-    const sides = groups
+    const sides = groupsOf(wish, bench)
       .map((group) => group.filter((board) => inboxOf.get(board) === inbox))
       .filter((side) => side.length > 1);
     if (sides.length < 2) continue;
@@ -74,7 +71,7 @@ function conflictingCuts(demand: Demand, bench: Bench): readonly string[] {
   if (parted === null || parted === "unknown") {
     return ["There are several routes between these boards, and not all of them can be cut and healed again."];
   }
-  const { receives } = reachability(bench, { cutCables: new Set(parted.cables), downNodes: new Set() });
+  const { receives } = reachability(bench, { cutCables: new Set(parted.cables) });
   const lost = demand.together.map((pair) => namesOf(pair, bench)).filter(({ from, to }) => !receives(to, from));
   const some = lost.slice(0, 2).map(({ from, to }) => `${to} would not receive messages from ${from}`);
   return [
@@ -87,7 +84,7 @@ function conflictingCuts(demand: Demand, bench: Bench): readonly string[] {
 function whyNotCut(cables: readonly string[], demand: Demand, bench: Bench): string | null {
   const [first = ""] = cables;
   const the = cables.length === 1 ? `The cable ${first}` : `Of the cables ${listed(cables)}, ${first}`;
-  const { receives } = reachability(bench, { cutCables: new Set(cables), downNodes: new Set() });
+  const { receives } = reachability(bench, { cutCables: new Set(cables) });
   const separated = demand.together.map((pair) => namesOf(pair, bench)).find(({ from, to }) => !receives(to, from));
   if (separated !== undefined) {
     const whole = cables.length === 1 ? "must stay whole" : "and the others cannot all be cut";

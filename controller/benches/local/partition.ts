@@ -53,7 +53,7 @@ export function planPartition(bench: Bench, wanted: readonly Group[]): Partition
 
 /** The groups of boards that can communicate while these cables are cut. */
 export function groupsWith(bench: Bench, cutCables: ReadonlySet<string>): readonly Group[] {
-  const { receives } = reachability(bench, { cutCables, downNodes: new Set() });
+  const { receives } = reachability(bench, { cutCables });
   const left = bench.boards.map(({ name }) => name);
   const groups: Group[] = [];
   for (let first = left.shift(); first !== undefined; first = left.shift()) {

@@ -125,8 +125,8 @@ function rehearseCase(fault: CuttingFault, boards: readonly string[] | null, ben
 function separatesBoards(actions: readonly PlanAction[], bench: Bench): boolean {
   if (actions.some(({ kind }) => kind === "withhold")) return true;
   const cables = actions.flatMap((action) => (action.kind === "cut" ? [action.cable] : []));
-  const before = reachability(bench, { cutCables: new Set(), downNodes: new Set() });
-  const after = reachability(bench, { cutCables: new Set(cables), downNodes: new Set() });
+  const before = reachability(bench);
+  const after = reachability(bench, { cutCables: new Set(cables) });
   return bench.boards.some(({ name }) => after.receiversOf(name).length < before.receiversOf(name).length);
 }
 

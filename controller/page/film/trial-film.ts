@@ -156,7 +156,7 @@ function spansOf({ bench, events }: TrialRecording): readonly (readonly FilmSpan
   for (const event of events) {
     if (changedUs !== null && event.atUs > changedUs) {
       // Several cables may be cut at the same moment, so this waits until time has advanced.
-      const { receiversOf } = reachability(bench, { cutCables, downNodes: new Set() });
+      const { receiversOf } = reachability(bench, { cutCables });
       for (const [name, lane] of lanes) {
         lane.change(changedUs, { isCutOff: lanes.size > 1 && receiversOf(name).length === 0 });
       }

@@ -45,7 +45,7 @@ export function previewCuts(
 
 /** The boards that can exchange messages with each other, the largest group first. */
 export function groupsOf(bench: Bench, cutCables: ReadonlySet<string>): readonly (readonly NodeName[])[] {
-  const { receives } = reachability(bench, { cutCables, downNodes: new Set() });
+  const { receives } = reachability(bench, { cutCables });
   const groups: NodeName[][] = [];
   for (const { name } of bench.boards) {
     const group = groups.find(([first = ""]) => receives(first, name) && receives(name, first));
