@@ -5,7 +5,7 @@ import { broken, type Call, type Judged, kept, lastFinalCalls, silentNode } from
 /** What clients did to a text. Each letter is inserted once. */
 export type TextHistory = {
   readonly inserts: readonly { readonly letter: string; readonly call: Call }[];
-  /** `letter` is the deleted one, `null` if the outcome is unknown. */
+  /** `letter` is the deleted one: `""` if there was none, `null` if the outcome is unknown. */
   readonly deletes: readonly { readonly letter: string | null; readonly call: Call }[];
   /** Answered reads. */
   readonly reads: readonly { readonly text: string; readonly call: Call }[];
@@ -37,7 +37,7 @@ export function checkText(calls: readonly Call[], { inserts, deletes, reads }: T
     return broken(name, reason, [first.call, other.call]);
   }
   const text = first?.text ?? "";
-  const deleted = deletes.find(({ letter }) => letter !== null && text.includes(letter));
+  const deleted = deletes.find(({ letter }) => letter !== null && letter !== "" && text.includes(letter));
   if (first !== undefined && deleted !== undefined) {
     const reason = `The letter "${deleted.letter}" was deleted, but is still there in the end.`;
     return broken(name, reason, [deleted.call, first.call]);
