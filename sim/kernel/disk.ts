@@ -85,13 +85,19 @@ export class SimDisk {
 
   /** Cuts the power. Unflushed bytes are lost, torn or kept with holes; pending operations never complete. */
   cutPower(): void {
-    this.#endBoot();
+    this.crashProcess();
     for (const [name, file] of this.#files) if (!file.cutPower(this.#random)) this.#files.delete(name);
   }
 
   /** Ends the process. Appended bytes remain; pending operations never complete. */
   crashProcess(): void {
-    this.#endBoot();
+    this.#epoch += 1;
+    this.#held = [];
+    for (const change of this.#changes) {
+      const roomForIt = change.bytes === null || !this.#full;
+      if (roomForIt && this.#random.chance(1, 2)) this.#carryOut(change);
+    }
+    this.#changes.clear();
   }
 
   /**
@@ -109,7 +115,7 @@ export class SimDisk {
 
   /** A new, empty card. */
   wipe(): void {
-    this.#endBoot();
+    this.crashProcess();
     this.#files.clear();
   }
 
@@ -222,7 +228,7 @@ export class SimDisk {
       } else {
         file.flushed(length);
         this.#flushes += 1;
-        done(nothing);
+        done(success(null));
       }
     });
   }
@@ -240,7 +246,7 @@ export class SimDisk {
         done(failed(change.file));
       } else {
         this.#carryOut(change);
-        done(nothing);
+        done(success(null));
       }
     });
   }
@@ -290,19 +296,7 @@ export class SimDisk {
     if (this.#stalled) this.#held.push(() => this.#arrive(epoch, completion));
     else completion();
   }
-
-  #endBoot(): void {
-    this.#epoch += 1;
-    this.#held = [];
-    for (const change of this.#changes) {
-      const roomForIt = change.bytes === null || !this.#full;
-      if (roomForIt && this.#random.chance(1, 2)) this.#carryOut(change);
-    }
-    this.#changes.clear();
-  }
 }
-
-const nothing: DiskResult<null> = { ok: true, value: null };
 
 function success<Value>(value: Value): DiskResult<Value> {
   return { ok: true, value };

@@ -67,7 +67,7 @@ export class Participant implements Holder {
 
   #begin(): void {
     if (!this.#isWorking) return;
-    this.#running = recipes[this.#settings.recipe](this.#createContext());
+    this.#running = recipes[this.recipe](this.#createContext());
     this.#continue(this.#running, []);
   }
 

@@ -6,11 +6,11 @@
 import { openSession, type Session } from "../../../../device/client/coordination/session.ts";
 import type { Random } from "../../../../device/random.ts";
 import type { NodeName } from "../../../../hardware/model.ts";
+import { OperationRecorder, type RecordEvent } from "../../operation-recorder.ts";
 import type { SessionChange, SessionEvent } from "../events.ts";
 import type { ApplicationContext } from "./context.ts";
 import { holdInTurn } from "./holder.ts";
 import { LockBelief, type LockChange } from "./lock-belief.ts";
-import { OperationRecorder, type RecordEvent } from "../../operation-recorder.ts";
 import { workOnQueue } from "./queue-worker.ts";
 import { type RecipePort, RecipeRunner } from "./recipe-runner.ts";
 import { type ApplicationSettings, applicationName } from "./settings.ts";
@@ -82,7 +82,9 @@ export class Application {
   start(): void {
     if (this.#state !== "idle") return;
     this.#state = "working";
-    this.#begin();
+    const context = this.#createContext();
+    if (context.settings.kind === "queue") this.#runner.run(workOnQueue(context), () => this.#finish());
+    else this.#useSession(context);
   }
 
   /** From now on it gives up the lock after each number, so that every client soon has its turn. */
@@ -125,12 +127,6 @@ export class Application {
     if (this.#state !== "dead") return;
     this.#state = "idle";
     this.start();
-  }
-
-  #begin(): void {
-    const context = this.#createContext();
-    if (context.settings.kind === "queue") this.#runner.run(workOnQueue(context), () => this.#finish());
-    else this.#useSession(context);
   }
 
   /** Competes for the lock, and opens a new session whenever the previous one ends. */
