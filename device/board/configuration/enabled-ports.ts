@@ -6,7 +6,7 @@ import { type ProtocolName, protocols, type SettingsByProtocol } from "../../gat
 /** Where a port listens; port 0: any free port. Without keys, on loopback only. */
 export type ListenAddress = { readonly host: string; readonly port: number };
 
-/** Where clients reach this port of each board. Missing: a client is told only the address that it has used. */
+/** Where clients reach this port of each board. Missing: a client receives only the address that it has used. */
 type Advertised = { readonly addresses?: readonly BoardAddress[] | undefined };
 
 /** The part of a board's configuration that enables ports, by protocol. Missing or `null`: no port. */
