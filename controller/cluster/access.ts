@@ -8,14 +8,18 @@ import { controllerName } from "../../device/transport/topics.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import { BenchFailure } from "../bench.ts";
 
+/** A broker, and its URL: `mqtt://host:port`, or `mqtts://` with keys. */
+export type BrokerAddress = { readonly name: string; readonly url: string };
+
 /** The brokers of a rack, with their URLs for the controller, and the controller's keys. */
 export type RackAccess = {
-  readonly brokers: readonly { readonly name: string; readonly url: string }[];
+  readonly brokers: readonly BrokerAddress[];
   readonly keys: Keys | null;
 };
 
 const defaultPort = 1_883;
-const defaultSecurePort = 8_883;
+/** The usual port of MQTT over TLS. */
+export const defaultSecurePort = 8_883;
 
 /**
  * Returns the brokers and keys for a bench.
@@ -51,18 +55,22 @@ function keysIn(folder: string): Keys | null {
   }
 }
 
-/** @param address `host` or `host:port`; an IPv6 address with a port is in brackets. */
+/** Splits `host` or `host:port`. An IPv6 address with a port is in brackets, which the result lacks. */
+export function splitAddress(address: string): { readonly host: string; readonly port: number | undefined } {
+  const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]+))(?::([0-9]+))?$/.exec(address) ?? [];
+  return { host: bracketed ?? plain ?? address, port: port === undefined ? undefined : Number(port) };
+}
+
+/** The URL of a broker at `host` or `host:port`. */
 export function urlOf(address: string, isSecure: boolean): string {
-  const [, host = address, port] = /^(\[[^\]]+\]|[^:]+):([0-9]+)$/.exec(address) ?? [];
-  const place = host.includes(":") && !host.startsWith("[") ? `[${host}]` : host;
-  const scheme = isSecure ? "mqtts" : "mqtt";
-  return `${scheme}://${place}:${port ?? (isSecure ? defaultSecurePort : defaultPort)}`;
+  const { host, port = isSecure ? defaultSecurePort : defaultPort } = splitAddress(address);
+  return `${isSecure ? "mqtts" : "mqtt"}://${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 
 /** How to reach a running cluster. */
 export type RunningCluster = {
   readonly cluster: string;
-  readonly brokers: readonly { readonly name: string; readonly url: string }[];
+  readonly brokers: readonly BrokerAddress[];
   /** The folder of keys; `null` if its brokers accept any client. */
   readonly keys: string | null;
   /** The names of its boards; empty if only brokers are known. */

@@ -4,6 +4,7 @@ import type { ConnectedClient } from "../../device/mqtt/client.ts";
 import type { BoardStatus, StatusEnvelope } from "../../device/transport/envelope.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import { readHappening } from "../analysis/flight-events.ts";
+import type { BrokerAddress } from "./access.ts";
 import { askStatus } from "./questions.ts";
 
 /** The known state of one board, as plain JSON. */
@@ -25,7 +26,7 @@ export type BoardRow = {
 /** The cluster whose boards are observed. */
 export type BoardTableSettings = {
   readonly client: Pick<ConnectedClient, "brokers" | "onBroker" | "onStatus" | "onEvent" | "inquire">;
-  readonly brokers: readonly { readonly name: string; readonly url: string }[];
+  readonly brokers: readonly BrokerAddress[];
   /** The boards of the bench, if it is known. Others are added when they are reported. */
   readonly boards?: readonly string[];
   /** A monotonic clock. */

@@ -17,12 +17,10 @@ export type BoardClocksSettings = {
   readonly ask: (board: string) => Promise<BoardTime | null>;
   /** The controller's time line in microseconds; never decreases. */
   readonly nowUs: () => number;
-  /** The largest drift between a board's clock and the controller's, in parts per million. */
-  readonly driftPpmMax?: number;
 };
 
-/** Linux slews a clock by at most 500 ppm, and a crystal is off by less than 100 ppm. */
-const defaultDriftPpmMax = 600;
+/** The largest drift against the controller's clock: Linux slews a clock by at most 500 ppm, and a crystal is off by less than 100. */
+const driftMax = 600 / 1_000_000;
 /** The number of requests per sample. The fastest answer is the most precise. */
 const exchanges = 3;
 /** Above this number, the slower one of each two neighbouring answers is dropped. */
@@ -38,14 +36,12 @@ type Segment = Answer[];
 export class BoardClocks {
   readonly #ask: BoardClocksSettings["ask"];
   readonly #nowUs: () => number;
-  readonly #drift: number;
   /** By board and boot. A clock that stopped or jumped, for instance on a suspended machine, has several segments. */
   readonly #segments = new Map<string, Segment[]>();
 
-  constructor({ ask, nowUs, driftPpmMax = defaultDriftPpmMax }: BoardClocksSettings) {
+  constructor({ ask, nowUs }: BoardClocksSettings) {
     this.#ask = ask;
     this.#nowUs = nowUs;
-    this.#drift = driftPpmMax / 1_000_000;
   }
 
   /** Samples a board's clock, unless the board does not answer. */
@@ -109,7 +105,7 @@ export class BoardClocks {
     for (const answer of segment) {
       const passedUs = boardUs - answer.boardUs;
       // The largest possible drift in the time between, also for a clock that runs fast.
-      const apartUs = (Math.abs(passedUs) * this.#drift) / (1 - this.#drift);
+      const apartUs = (Math.abs(passedUs) * driftMax) / (1 - driftMax);
       fromUs = Math.max(fromUs, answer.fromUs + passedUs - apartUs);
       toUs = Math.min(toUs, answer.toUs + passedUs + apartUs);
     }

@@ -11,18 +11,19 @@ import type { BoardTime, FlightRecord } from "../../device/transport/envelope.ts
 import { boardOf } from "../../device/transport/message-codec.ts";
 import { controllerName } from "../../device/transport/topics.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import type {
-  BenchClient,
-  BenchWatcher,
-  BoardMoment,
-  BoardRecord,
-  CallingClient,
-  ClusterView,
-  ExperimentWorkload,
-  PlacedMoment,
+import {
+  type BenchClient,
+  BenchFailure,
+  type BenchWatcher,
+  type BoardMoment,
+  type BoardRecord,
+  type CallingClient,
+  type ClusterView,
+  type ExperimentWorkload,
+  type PlacedMoment,
 } from "../bench.ts";
-import { BenchFailure } from "../bench.ts";
 import { adrift } from "../invocation.ts";
+import type { BrokerAddress } from "./access.ts";
 import type { BoardStatuses } from "./agreement.ts";
 import { BoardTable } from "./board-table.ts";
 import { BoardClocks } from "./clocks.ts";
@@ -33,7 +34,7 @@ import { askTime, fetchFlight } from "./questions.ts";
 export type ClusterObserverSettings = {
   readonly bench: Bench;
   /** The brokers as the controller reaches them: `mqtt://host:port`. */
-  readonly brokers: readonly { readonly name: string; readonly url: string }[];
+  readonly brokers: readonly BrokerAddress[];
   readonly keys: Keys | null;
   /**
    * The controller's time line, to which the boards' clocks are compared while this is open. Omit it if boards share
@@ -174,7 +175,7 @@ export class ClusterObserver {
   connectCalling(
     name: string,
     { timeoutUs, retryAfterUs }: ExperimentWorkload,
-    brokers: ClusterObserverSettings["brokers"],
+    brokers: readonly BrokerAddress[],
   ): Promise<CallingClient> {
     const { bench, keys } = this.#settings;
     return connect({

@@ -15,7 +15,6 @@ export type { ConsoleStatus } from "../../device/transport/console-codec.ts";
 export type SerialConsoleSettings = {
   /** The controller's end of the line, such as `/dev/ttyUSB0`. */
   readonly path: string;
-  readonly baudRate?: number;
   /** Called for each status. */
   readonly onStatus: (status: ConsoleStatus) => void;
   /** Called with a message once the line becomes unreadable, and with `null` once it works again. */
@@ -30,12 +29,12 @@ export type SerialConsoleReader = {
   close(): Promise<void>;
 };
 
-const defaultBaudRate = 115_200;
+const baudRate = 115_200;
 const defaultRetryMs = 1_000;
 
 /** Starts reading, until closed. Never fails. */
 export function readSerialConsole(settings: SerialConsoleSettings): SerialConsoleReader {
-  const { path, baudRate = defaultBaudRate, onStatus, onTrouble, retryMs = defaultRetryMs } = settings;
+  const { path, onStatus, onTrouble, retryMs = defaultRetryMs } = settings;
   let port: SerialPort | null = null;
   let retry: NodeJS.Timeout | null = null;
   let isTroubled = false;

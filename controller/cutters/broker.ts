@@ -18,16 +18,13 @@ import {
 import type { Bench, Cable } from "../../hardware/bench.ts";
 import { Topology } from "../../sim/kernel/topology.ts";
 import type { CutDirection } from "../../sim/network/network-types.ts";
+import type { RackAccess } from "../cluster/access.ts";
+import { inTime } from "../in-time.ts";
 import { adrift } from "../invocation.ts";
 import { type BoardPair, type CircuitState, CutterFailure, type CutterIdentity, type PairCutter } from "./cutter.ts";
 
-/** The bench, its brokers, and the controller's access to them. */
-export type BrokerCutterSettings = {
-  readonly bench: Bench;
-  readonly brokers: readonly { readonly name: string; readonly url: string }[];
-  /** The controller's keys. Brokers with keys accept requests to withhold messages only from the controller. */
-  readonly keys: Keys | null;
-};
+/** The bench, and the access to its brokers. Those with keys accept requests to withhold messages only from the controller. */
+export type BrokerCutterSettings = RackAccess & { readonly bench: Bench };
 
 const answerMsMax = 2_000;
 
@@ -204,21 +201,16 @@ class BrokerConnection {
     const number = this.#lastNumber;
     // Until the broker confirms the request, `#sendWaiting` repeats it.
     for (const pair of pairs) this.#confirmed.delete(keyOf(pair));
-    let timer: NodeJS.Timeout | undefined;
-    try {
-      const answer = await new Promise<WithheldEnvelope>((resolve, reject) => {
-        this.#waiting.set(number, { text: encodeWithhold({ number, pairs }), answer: resolve });
-        timer = setTimeout(() => reject(this.#timeoutFailure()), answerMsMax);
-        if (this.#connection.isUp) this.#sendWaiting();
-      });
-      for (const { from, to, leaseMs } of pairs) {
-        if (leaseMs > 0) this.#confirmed.set(keyOf({ from, to }), { from, to, endsMs: performance.now() + leaseMs });
-      }
-      return answer;
-    } finally {
-      clearTimeout(timer);
-      this.#waiting.delete(number);
+    const answered = new Promise<WithheldEnvelope>((resolve) => {
+      this.#waiting.set(number, { text: encodeWithhold({ number, pairs }), answer: resolve });
+      if (this.#connection.isUp) this.#sendWaiting();
+    });
+    const answer = await inTime(answered, answerMsMax).finally(() => this.#waiting.delete(number));
+    if (answer === null) throw this.#timeoutFailure();
+    for (const { from, to, leaseMs } of pairs) {
+      if (leaseMs > 0) this.#confirmed.set(keyOf({ from, to }), { from, to, endsMs: performance.now() + leaseMs });
     }
+    return answer;
   }
 
   close(): Promise<void> {

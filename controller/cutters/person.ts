@@ -69,3 +69,6 @@ export function personAtAny(places: readonly Person[]): Person {
 
 /** For processes without a terminal, such as the guardian. */
 export const absentPerson: Person = { ask: () => Promise.resolve("absent") };
+
+/** The part of a `CutterContext` for devices that are used outside a run: no person, no observed cables, no brokers. */
+export const unattended = { person: absentPerson, circuitSeen: () => null, virtual: null, openBrokers: null };

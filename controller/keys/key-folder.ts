@@ -14,6 +14,7 @@ import { readTextFileOrNull } from "../../device/board/text-file.ts";
 import { errorCode } from "../../device/errors.ts";
 import { commonNameOf, keyFiles } from "../../device/mqtt/read-keys.ts";
 import { shellWord } from "../../device/printable.ts";
+import type { Bench } from "../../hardware/bench.ts";
 import { UserError } from "../shell.ts";
 import {
   type Authority,
@@ -26,7 +27,7 @@ import {
   validityFrom,
 } from "./certificates.ts";
 import { createFile, replaceFile } from "./new-file.ts";
-import { authorityFile } from "./roster.ts";
+import { authorityFile, rosterOf } from "./roster.ts";
 
 /** The keys that the folder must contain. */
 export type KeyFolderSettings = {
@@ -60,9 +61,9 @@ type StoredKeys = { readonly certificate: string | null; readonly privateKey: st
  * @throws UserError if existing files do not match, or the folder cannot be read or written.
  */
 export async function fillKeyFolder(folder: string, settings: KeyFolderSettings): Promise<KeyFolderReport> {
-  const report = { made: [] as string[], certified: [] as string[], kept: [] as string[], warnings: [] as string[] };
+  const report: Report = { made: [], certified: [], kept: [], warnings: [] };
   try {
-    createFolder(folder);
+    mkdirSync(folder, { recursive: true, mode: folderMode });
     const authority = await openAuthority(folder, settings, report);
     for (const subject of settings.subjects) await addSubject(folder, subject, authority, settings, report);
   } catch (error) {
@@ -71,11 +72,13 @@ export async function fillKeyFolder(folder: string, settings: KeyFolderSettings)
   return report;
 }
 
-type Report = { [Part in keyof KeyFolderReport]: string[] };
-
-function createFolder(folder: string): void {
-  mkdirSync(folder, { recursive: true, mode: folderMode });
+/** Creates the keys of a bench that exists only for one run. @param hosts further addresses of its machines */
+export async function createRunKeys(folder: string, bench: Bench, hosts: readonly string[]): Promise<void> {
+  const subjects = rosterOf(bench, { clients: [], hosts });
+  await fillKeyFolder(folder, { authorityName: `${bench.name} authority`, subjects, days: 2, now: new Date() });
 }
+
+type Report = { [Part in keyof KeyFolderReport]: string[] };
 
 async function openAuthority(
   folder: string,

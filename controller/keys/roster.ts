@@ -3,6 +3,7 @@
 import { isIP } from "node:net";
 import { clientNamePattern, controllerName } from "../../device/transport/topics.ts";
 import type { Bench } from "../../hardware/bench.ts";
+import { splitAddress } from "../cluster/access.ts";
 import { UserError } from "../shell.ts";
 import type { Subject } from "./certificates.ts";
 
@@ -57,15 +58,9 @@ export function rosterOf(bench: Bench, { clients, hosts }: RosterSettings): read
 function addressesOf({ boards, brokers }: Bench, name: string): readonly string[] {
   const services = brokers.filter(({ node }) => node === name).map(({ address }) => address);
   const board = boards.find((each) => each.name === name)?.address ?? null;
-  const hosts = [...services, board].flatMap((address) => (address === null ? [] : [hostOf(address)]));
+  const hosts = [...services, board].flatMap((address) => (address === null ? [] : [splitAddress(address).host]));
   for (const host of hosts) checkHost(host);
   return hosts;
-}
-
-/** The host of `host` or `host:port`. An IPv6 address with a port has brackets. */
-export function hostOf(address: string): string {
-  const [, bracketed, plain] = /^(?:\[([^\]]+)\](?::[0-9]+)?|([^:]+):[0-9]+)$/.exec(address) ?? [];
-  return bracketed ?? plain ?? address;
 }
 
 function checkClientName(name: string): void {

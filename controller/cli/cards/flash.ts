@@ -9,7 +9,7 @@ import { boardFiles } from "../../setup/cards/board-files.ts";
 import { type DriveList, describeDrive, gigabytes, listDrives } from "../../setup/cards/drives.ts";
 import { titles } from "../../setup/cards/first-boot.ts";
 import { openDrive, openImageFile, type Target } from "../../setup/cards/target.ts";
-import { addFiles, type Card, type CardResult, writeCards } from "../../setup/cards/write-card.ts";
+import { addFilesToCards, type Card, type CardResult, writeCards } from "../../setup/cards/write-card.ts";
 import { type ExitStatus, exitStatus, type Interruption, type Shell, UserError } from "../../shell.ts";
 import { readAnswer } from "../answer.ts";
 import { type Destination, type FlashOptions, type FlashPlan, planFlash } from "./flash-plan.ts";
@@ -133,7 +133,7 @@ async function write(
       },
     ];
   });
-  if (image === null) return await Promise.all(cards.map((card) => addTo(card)));
+  if (image === null) return await addFilesToCards(cards);
   const bars = {
     write: createProgressBar(shell.err, "writing  "),
     verify: createProgressBar(shell.err, "verifying"),
@@ -149,34 +149,19 @@ async function write(
   }
 }
 
-async function addTo(card: Card): Promise<CardResult> {
-  try {
-    await addFiles(card);
-    return { target: card.target, failure: null };
-  } catch (error) {
-    if (error instanceof UserError) return { target: card.target, failure: error };
-    throw error;
-  }
-}
-
 function report(
   { out, err }: Shell,
   { cards, image, founding }: FlashPlan,
   results: readonly CardResult[],
 ): ExitStatus {
-  let failures = 0;
   for (const [at, { target, failure }] of results.entries()) {
-    const board = cards[at]?.board.board ?? "";
-    if (failure === null) {
-      out.write(`${board}: ${target.name} is written and verified.\n`);
-      continue;
-    }
-    failures += 1;
-    err.write(`${board}: ${failure.message}\n`);
-    const destination = cards[at]?.destination;
-    if (destination !== undefined) err.write(whatIsLeft(destination, image !== null));
+    const card = cards[at];
+    if (card === undefined) continue;
+    const { board } = card.board;
+    if (failure === null) out.write(`${board}: ${target.name} is written and verified.\n`);
+    else err.write(`${board}: ${failure.message}\n${whatIsLeft(card.destination, image !== null)}`);
   }
-  if (failures > 0) return exitStatus.failed;
+  if (results.some(({ failure }) => failure !== null)) return exitStatus.failed;
   const missing = founding.missing();
   if (missing.length > 0) out.write(`These first members of the cluster still need a card: ${missing.join(", ")}.\n`);
   out.write(

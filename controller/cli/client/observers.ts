@@ -15,7 +15,7 @@ import { readSerialConsole } from "../../cluster/serial-console.ts";
 import type { OpenCutter } from "../../cutters/cutter.ts";
 import { callDevice, deviceMsMax } from "../../cutters/deadline.ts";
 import { watchLinks } from "../../cutters/link-watch.ts";
-import { absentPerson } from "../../cutters/person.ts";
+import { unattended } from "../../cutters/person.ts";
 import type { Story } from "./story.ts";
 
 /** What the observers need. */
@@ -72,11 +72,10 @@ async function openSwitches(
   if (switches.length === 0) return [];
   const { openCutter } = await import("../../cutters/open-cutter.ts");
   const { rackHosts } = await import("../../cutters/hosts/command-host.ts");
-  const { hostOf } = rackHosts(bench);
-  const context = { bench, folder, hostOf, person: absentPerson, circuitSeen: () => null, virtual: null };
+  const context = { bench, folder, hostOf: rackHosts(bench).hostOf, ...unattended };
   const opened = switches.map(async (cutter) => {
     try {
-      return [await openCutter(cutter, { ...context, openBrokers: null })];
+      return [await openCutter(cutter, context)];
     } catch (error) {
       warn(`The ports of ${cutter.switch} are not watched: ${messageOf(error)}`);
       return [];
@@ -99,13 +98,8 @@ function followLinks(bench: Bench, cutters: readonly OpenCutter[], story: Story)
 
   async function report({ cable, cutter }: (typeof watched)[number], up: boolean): Promise<void> {
     const nowMs = performance.now();
-    if (
-      !up &&
-      (await callDevice(cable.name, deviceMsMax.cutter, (signal) => cutter.read(cable, signal)).catch(
-        () => "whole",
-      )) !== "whole"
-    )
-      commanded.add(cable.name);
+    const readState = () => callDevice(cable.name, deviceMsMax.cutter, (signal) => cutter.read(cable, signal));
+    if (!up && (await readState().catch(() => "whole")) !== "whole") commanded.add(cable.name);
     const isCommanded = commanded.has(cable.name);
     if (up) commanded.delete(cable.name);
     const board = cable.ends.find(({ node }) => bench.boards.some(({ name }) => name === node))?.node ?? null;

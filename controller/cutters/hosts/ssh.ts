@@ -4,6 +4,7 @@
  */
 
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { lstatSync, mkdirSync } from "node:fs";
 import { platform } from "../../../device/board/platform.ts";
 import { commandText } from "../../command-text.ts";
@@ -21,10 +22,7 @@ export function commandOverSsh(place: SshPlace, command: readonly string[]): rea
 /** Closes the connection that stays open between commands. */
 export async function closeSsh(place: SshPlace): Promise<void> {
   const child = spawn("ssh", ["-O", "exit", ...options(), ...destination(place)], { stdio: "ignore" });
-  await new Promise<void>((resolve) => {
-    child.once("error", () => resolve());
-    child.once("close", () => resolve());
-  });
+  await once(child, "close").catch(() => undefined);
 }
 
 /** Why SSH itself failed, and what to do; `null` if SSH worked. */

@@ -37,11 +37,6 @@ export class Guardian {
     return guardian;
   }
 
-  /** For tests. */
-  get pid(): number | undefined {
-    return this.#child.pid;
-  }
-
   /** Detaches the guardian. It exits once nothing is cut, and until then retries for a limited time. */
   release(): void {
     this.#isReleased = true;

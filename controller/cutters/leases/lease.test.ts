@@ -29,6 +29,12 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
+/** When the lease of the only cut ends, as the guardian reads it; 0 without a cut. */
+async function leaseEndMs(): Promise<number> {
+  const [file] = await ledger.list();
+  return file === undefined || file.entry === null ? 0 : file.untilMs;
+}
+
 test("given a cut and a heal, then the ledger entry exists before the device cuts, and until it has healed", async () => {
   const entryCounts: number[] = [];
   const countEntries = async () => void entryCounts.push(entries());
@@ -42,19 +48,17 @@ test("given a cut and a heal, then the ledger entry exists before the device cut
 test("given a cut, then its lease is renewed repeatedly, at the device and in the ledger", async () => {
   const cut = vi.fn(() => Promise.resolve());
   await keeper.cut(circuitWith({ cut, isRenewed: true }));
-  const [before] = keeper.held;
-  const firstMs = before?.untilMs ?? 0;
+  const firstMs = await leaseEndMs();
   await expect.poll(() => cut.mock.calls.length).toBeGreaterThanOrEqual(3);
-  expect(keeper.held[0]?.untilMs).toBeGreaterThan(firstMs);
+  expect(await leaseEndMs()).toBeGreaterThan(firstMs);
 });
 
 test("given a person who needs longer than a lease to pull a cable, then the ledger entry is renewed meanwhile", async () => {
   let pull = () => {};
   const cutting = keeper.cut(circuitWith({ cut: () => new Promise((resolve) => (pull = resolve)), isByHand: true }));
-  const untilMs = (): number => keeper.held[0]?.untilMs ?? 0;
-  await expect.poll(() => untilMs()).toBeGreaterThan(0);
-  const firstMs = untilMs();
-  await expect.poll(() => untilMs()).toBeGreaterThan(firstMs + leaseMs);
+  await expect.poll(leaseEndMs).toBeGreaterThan(0);
+  const firstMs = await leaseEndMs();
+  await expect.poll(leaseEndMs).toBeGreaterThan(firstMs + leaseMs);
   pull();
   await cutting;
 });
@@ -84,8 +88,8 @@ test("given a cut that failed and could not be healed, then renewals do not cut 
   const answer = () => (works ? Promise.resolve() : Promise.reject(new CutterFailure("The relay is gone.")));
   const cut = vi.fn(answer);
   await expect(keeper.cut(circuitWith({ cut, heal: answer, isRenewed: true }))).rejects.toThrow("gone");
-  const untilMs = keeper.held[0]?.untilMs ?? 0;
-  await expect.poll(() => keeper.held[0]?.untilMs).toBeGreaterThan(untilMs + leaseMs);
+  const untilMs = await leaseEndMs();
+  await expect.poll(leaseEndMs).toBeGreaterThan(untilMs + leaseMs);
   expect(cut).toHaveBeenCalledOnce();
   works = true;
 });

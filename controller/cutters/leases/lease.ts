@@ -36,8 +36,6 @@ export type HeldCircuit = {
   readonly circuit: Circuit;
   /** Its ledger entry. */
   readonly path: string | null;
-  /** When the lease expires without a renewal (wall clock). */
-  untilMs: number;
   /** Whether it should stay cut. After a failed heal the device's own lease is not renewed, so that it heals by itself. */
   isWanted: boolean;
 };
@@ -80,7 +78,7 @@ export class LeaseKeeper {
       const before = this.#held.get(key)?.path ?? null;
       const path = await this.#recordCut(circuit);
       // From now on the circuit counts as cut, also after an error, until the device confirms that it is whole.
-      this.#held.set(key, { circuit, path, untilMs: Date.now() + this.#leaseMs, isWanted: true });
+      this.#held.set(key, { circuit, path, isWanted: true });
       if (before !== null) await this.#ledger.remove(before);
       try {
         await circuit.cut(this.#leaseMs, signal);
@@ -186,7 +184,6 @@ export class LeaseKeeper {
       await this.heal(circuit).catch((second) => this.#log(messageOf(second)));
       return;
     }
-    held.untilMs = Date.now() + this.#leaseMs;
     if (!circuit.isRenewed || !held.isWanted) return;
     try {
       await this.call(circuit, async (signal) => {

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { type FolderLock, holderOf, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
 import { messageOf } from "../../../device/errors.ts";
-import type { Bench, Cable, Cutter, PowerSource } from "../../../hardware/bench.ts";
+import type { Bench, Cable, PowerSource } from "../../../hardware/bench.ts";
 import { capitalized } from "../../words.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { CutterContext, HostPlace } from "../cutter-context.ts";
@@ -15,9 +15,28 @@ import type { CutterContext, HostPlace } from "../cutter-context.ts";
 export type DeviceContext = Pick<CutterContext, "bench" | "hostOf">;
 
 /** The devices that cut this cable; none if its cuts end with the bench. */
-export function devicesOfCable(cable: Cable, context: DeviceContext): readonly string[] {
-  const cutter = context.bench.cutters.find(({ name }) => name === cable.cutter.name);
-  return cutter === undefined ? [] : devicesOf(cutter, cable, context);
+export function devicesOfCable(cable: Cable, { bench, hostOf }: DeviceContext): readonly string[] {
+  const cutter = bench.cutters.find(({ name }) => name === cable.cutter.name);
+  if (cutter === undefined) return [];
+  switch (cutter.driver) {
+    case "relay":
+    case "usb-relay":
+      return [`the relays at ${cutter.serialPort}`];
+    case "switch":
+      return [`the switch at ${cutter.address}`];
+    case "gpio":
+      return [`the GPIO chip ${cutter.chip} of ${cutter.host ?? "this machine"}`];
+    case "firewall":
+      return boardsAtEnds(cable, bench).map((board) => `the firewall of ${describePlace(hostOf(board).place)}`);
+    case "hand":
+      return [`the cables of the bench ${bench.name}, by hand`];
+    case "broker":
+      return devicesOfPairs(bench);
+    case "virtual":
+      return [];
+    default:
+      return cutter satisfies never;
+  }
 }
 
 /** The brokers that withhold messages, as one device; none if the bench runs its own brokers, which end with it. */
@@ -89,28 +108,6 @@ export async function takeDevices(folder: string, devices: readonly string[], ti
     throw error;
   }
   return { release };
-}
-
-function devicesOf(cutter: Cutter, cable: Cable, { bench, hostOf }: DeviceContext): readonly string[] {
-  switch (cutter.driver) {
-    case "relay":
-    case "usb-relay":
-      return [`the relays at ${cutter.serialPort}`];
-    case "switch":
-      return [`the switch at ${cutter.address}`];
-    case "gpio":
-      return [`the GPIO chip ${cutter.chip} of ${cutter.host ?? "this machine"}`];
-    case "firewall":
-      return boardsAtEnds(cable, bench).map((board) => `the firewall of ${describePlace(hostOf(board).place)}`);
-    case "hand":
-      return [`the cables of the bench ${bench.name}, by hand`];
-    case "broker":
-      return devicesOfPairs(bench);
-    case "virtual":
-      return [];
-    default:
-      return cutter satisfies never;
-  }
 }
 
 const retryMs = 50;

@@ -11,7 +11,7 @@ import { callDevice, closeCutter, deviceMsMax } from "../deadline.ts";
 import { openHandCutter, personMsMax } from "../hand.ts";
 import { createHosts } from "../hosts/command-host.ts";
 import { openCutter, openPowerSource } from "../open-cutter.ts";
-import { absentPerson } from "../person.ts";
+import { absentPerson, unattended } from "../person.ts";
 import { describeTarget, Ledger, type LedgerEntry, type LedgerRecord } from "./ledger.ts";
 import { takeDevices } from "./ledger-devices.ts";
 
@@ -55,27 +55,23 @@ const lockTimeoutMs = 5_000;
 const settleMs = 300;
 
 async function heal(entry: LedgerEntry, person: Person): Promise<void> {
-  const { bench, folder } = entry;
+  const { what, bench, folder } = entry;
   const { hostOf, close } = createHosts((name) => entry.hosts[name] ?? null);
   const openBrokers = () => Promise.resolve(brokersOf(entry));
+  const context = { ...unattended, bench, folder, person, hostOf, openBrokers };
   try {
-    await healTarget(entry, { bench, folder, person, hostOf, circuitSeen: () => null, virtual: null, openBrokers });
+    switch (what.kind) {
+      case "cable":
+        return await healCable(entry, what.cable, context);
+      case "power":
+        return await switchOn(entry, what.board, context);
+      case "pair":
+        return await deliver(entry, what.from, what.to);
+      default:
+        return what satisfies never;
+    }
   } finally {
     await close();
-  }
-}
-
-async function healTarget(entry: LedgerEntry, context: CutterContext): Promise<void> {
-  const { what } = entry;
-  switch (what.kind) {
-    case "cable":
-      return await healCable(entry, what.cable, context);
-    case "power":
-      return await switchOn(entry, what.board, context);
-    case "pair":
-      return await deliver(entry, what.from, what.to);
-    default:
-      return what satisfies never;
   }
 }
 

@@ -4,7 +4,7 @@ import { messageOf } from "../../../device/errors.ts";
 import { adrift } from "../../invocation.ts";
 import type { Person } from "../cutter-context.ts";
 import { retry } from "../deadline.ts";
-import { defaultLedgerFolder, describeTarget, findAbandoned, readLedger } from "./ledger.ts";
+import { describeTarget, findAbandoned, readLedger } from "./ledger.ts";
 import { cablePulledByHand, healEntry } from "./ledger-heal.ts";
 
 /** A cut whose process has died, or a ledger file that cannot be read. */
@@ -16,7 +16,7 @@ export type LeftoverCut = {
 };
 
 /** Lists the cuts that dead processes left, and the damaged files of the ledger. */
-export async function leftoverCuts(ledgerFolder = defaultLedgerFolder()): Promise<readonly LeftoverCut[]> {
+export async function leftoverCuts(ledgerFolder: string): Promise<readonly LeftoverCut[]> {
   const files = await readLedger(ledgerFolder);
   const left = await findAbandoned(files);
   return [

@@ -1,14 +1,15 @@
 /** The interface between the driver `switch` and the management protocols. */
 
 /** The access to a managed switch. */
-export type ManagedSwitch = {
+type SwitchAccess<Session> = {
   /** Begins a message: `The switch at 192.168.7.2`. */
   readonly name: string;
   /** Lets `use` make requests until the signal is aborted. @throws {CutterFailure} */
-  connect<Result>(signal: AbortSignal, use: (session: SwitchSession) => Promise<Result>): Promise<Result>;
-  /** Ends a connection that is kept between calls. */
-  close(): void;
+  connect<Result>(signal: AbortSignal, use: (session: Session) => Promise<Result>): Promise<Result>;
 };
+
+/** The access to its ports. `close` ends a connection that is kept between calls. */
+export type ManagedSwitch = SwitchAccess<SwitchSession> & { close(): void };
 
 /** A management protocol. Everything is read from the switch. */
 export type SwitchSession = {
@@ -47,12 +48,7 @@ export type SwitchIdentity = {
 };
 
 /** The access to the PoE outlets of a switch. */
-export type PoeSwitch = {
-  /** Begins a message: `The switch at 192.168.7.2`. */
-  readonly name: string;
-  /** Lets `use` make requests until the signal is aborted. @throws {CutterFailure} */
-  connect<Result>(signal: AbortSignal, use: (session: PoeSession) => Promise<Result>): Promise<Result>;
-};
+export type PoeSwitch = SwitchAccess<PoeSession>;
 
 /** A management protocol. Outlets are named as in the bench's file. */
 export type PoeSession = {

@@ -15,9 +15,10 @@ import { text } from "node:stream/consumers";
 import { type ConnectionOptions, connect } from "node:tls";
 import { errorCode, messageOf } from "../../../device/errors.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
+import { splitAddress } from "../../cluster/access.ts";
 import { CutterFailure } from "../cutter.ts";
 import { untilAborted } from "../deadline.ts";
-import { hostAndPort, ipAddressOf } from "./snmp.ts";
+import { ipAddressOf } from "./snmp.ts";
 import { readSecrets } from "./switch-password.ts";
 
 /** An item of the REST API. RouterOS encodes all values as strings, including numbers and booleans. */
@@ -52,7 +53,7 @@ export async function prepareRouterOs(management: SwitchManagement, folder: stri
     );
   }
   const name = `The switch at ${management.address}`;
-  const { host, port } = hostAndPort(management.address, 443);
+  const { host, port = 443 } = splitAddress(management.address);
   const ipAddress = await ipAddressOf(host);
   const common = {
     host: ipAddress,

@@ -8,6 +8,7 @@ import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import snmp, { type Session, type Varbind } from "net-snmp";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
+import { splitAddress } from "../../cluster/access.ts";
 import { CutterFailure } from "../cutter.ts";
 import { untilAborted } from "../deadline.ts";
 import { type Algorithms, findAlgorithms, settingsText, type Trial, userWith } from "./snmp-algorithms.ts";
@@ -55,7 +56,7 @@ const rowsMax = 4_096;
 export async function prepareSnmpAgent(management: SwitchManagement, folder: string): Promise<SnmpAgent> {
   const secrets = await readSecrets(management, folder);
   checkSecrets(management, secrets);
-  const { host, port } = hostAndPort(management.address, 161);
+  const { host, port = 161 } = splitAddress(management.address);
   const ipAddress = await ipAddressOf(host);
   const login = { management, secrets };
   let algorithms: Algorithms | null = null;
@@ -97,24 +98,14 @@ export async function productOf(session: SnmpSession): Promise<string> {
   return String(description ?? "").split(/\r?\n/)[0] ?? "";
 }
 
-/** Splits `host` or `host:port`. An IPv6 address must be in brackets. */
-export function hostAndPort(address: string, defaultPort: number): { readonly host: string; readonly port: number } {
-  const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]+))(?::([0-9]+))?$/.exec(address) ?? [];
-  return { host: bracketed ?? plain ?? address, port: port === undefined ? defaultPort : Number(port) };
-}
-
 /** Resolves a host name; returns an IP address unchanged. @throws {CutterFailure} if the name is unknown */
 export async function ipAddressOf(host: string): Promise<string> {
   if (isIP(host) !== 0) return host;
   try {
     return (await lookup(host)).address;
   } catch (cause) {
-    throw new CutterFailure(
-      `The host name ${host} of a switch cannot be resolved. Write the switch's IP address instead.`,
-      {
-        cause,
-      },
-    );
+    const advice = "Write the switch's IP address instead.";
+    throw new CutterFailure(`The host name ${host} of a switch cannot be resolved. ${advice}`, { cause });
   }
 }
 

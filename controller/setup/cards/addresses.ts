@@ -2,8 +2,8 @@
 
 import { isIP, isIPv4 } from "node:net";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
+import { splitAddress } from "../../cluster/access.ts";
 import { adrift } from "../../invocation.ts";
-import { hostOf } from "../../keys/roster.ts";
 import { UserError } from "../../shell.ts";
 
 type Endpoint = { readonly node: NodeName; readonly what: string; readonly host: string };
@@ -14,7 +14,8 @@ export function checkAddresses(bench: Bench): void {
     address === null ? [] : [{ node: name, what: `the board ${name}`, host: address }],
   );
   const brokers = bench.brokers.flatMap(({ name, node, address }): readonly Endpoint[] => {
-    const place = address === null ? bench.boards.find((board) => board.name === node)?.address : hostOf(address);
+    const place =
+      address === null ? bench.boards.find((board) => board.name === node)?.address : splitAddress(address).host;
     return typeof place === "string" ? [{ node, what: `the broker ${name}`, host: place }] : [];
   });
   for (const place of [...boards, ...brokers]) checkAddress(place);

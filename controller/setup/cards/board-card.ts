@@ -9,7 +9,7 @@ import { formatBoardConfiguration } from "../../../device/board/configuration/fo
 import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, type Board, isOpenedByRelays, type NodeName, relaySpeedMbpsMax } from "../../../hardware/bench.ts";
 import { configurePorts, onAllInterfaces, servedProtocols } from "../../benches/protocol-ports.ts";
-import { rackAccess } from "../../cluster/access.ts";
+import { type BrokerAddress, defaultSecurePort, rackAccess, splitAddress } from "../../cluster/access.ts";
 import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
 import type { CardFile } from "./boot-partition.ts";
@@ -27,7 +27,6 @@ export type BoardCard = {
   readonly keys: readonly CardFile[];
 };
 
-const usualSecurePort = 8_883;
 const keysOnBoard = "/etc/adrift/keys";
 
 /**
@@ -64,17 +63,15 @@ export function boardCard(
   };
 }
 
-type BrokerUrls = readonly { readonly name: string; readonly url: string }[];
-
 function configurationOf(
   bench: Bench,
   { name, console }: Board,
-  brokers: BrokerUrls,
+  brokers: readonly BrokerAddress[],
   founders: readonly NodeName[],
 ): BoardConfiguration {
   const own = bench.brokers.find(({ node }) => node === name);
   const ownUrl = brokers.find((broker) => broker.name === own?.name)?.url;
-  const port = ownUrl === undefined ? usualSecurePort : Number(new URL(ownUrl).port);
+  const port = ownUrl === undefined ? defaultSecurePort : Number(new URL(ownUrl).port);
   checkPorts(bench, name, own === undefined ? null : port);
   return {
     board: name,
@@ -128,7 +125,7 @@ function keysOf(folder: string, name: string): readonly CardFile[] {
 }
 
 /** Checks the brokers' certificates: no board connects to an address that is not in the certificate. */
-function checkCertificates(bench: Bench, folder: string, brokers: BrokerUrls): void {
+function checkCertificates(bench: Bench, folder: string, brokers: readonly BrokerAddress[]): void {
   for (const { name, url } of brokers) {
     const node = bench.brokers.find((broker) => broker.name === name)?.node ?? name;
     const file = keyFiles(join(folder, "keys"), node).certificate;
@@ -140,7 +137,7 @@ function checkCertificates(bench: Bench, folder: string, brokers: BrokerUrls): v
         `${file} is missing or not a certificate. Keys are made by "${adrift} init", in the folder of bench.yaml.`,
       );
     }
-    const host = new URL(url).hostname.replace(/^\[(.*)\]$/, "$1");
+    const { host } = splitAddress(new URL(url).host);
     const holds = isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host);
     if (holds !== undefined) continue;
     throw new UserError(

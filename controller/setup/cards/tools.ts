@@ -1,6 +1,7 @@
 /** Programs of the operating system that read and write cards. */
 
 import { spawn } from "node:child_process";
+import { buffer } from "node:stream/consumers";
 import { UserError } from "../../shell.ts";
 
 /** A program that ran and failed. The message is what it wrote to standard error. */
@@ -10,9 +11,7 @@ export class ToolError extends Error {
 
 /** Runs a program to its end and returns its output. @throws {ToolError} @throws {UserError} if it is not installed */
 export async function runTool(command: readonly string[]): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of streamTool(command)) chunks.push(chunk);
-  return Buffer.concat(chunks).toString("utf8");
+  return (await buffer(streamTool(command))).toString("utf8");
 }
 
 /** As `runTool`, but yields the output as it arrives. Ends the program if the caller stops reading. */

@@ -6,6 +6,7 @@
  */
 
 import { createHash } from "node:crypto";
+import { buffer } from "node:stream/consumers";
 import { UserError } from "../../shell.ts";
 import { type BootPartition, type CardFile, holdsFiles, listRoot, removeFiles, writeFiles } from "./boot-partition.ts";
 import { readSystem, type StockSystem } from "./first-boot.ts";
@@ -43,14 +44,11 @@ export async function writeCards(
   const failures = new Map<Card, UserError>();
   const onEach = async (act: (card: Card) => Promise<void>): Promise<void> => {
     const remaining = cards.filter((card) => !failures.has(card));
-    await Promise.all(
-      remaining.map((card) =>
-        act(card).catch((error: unknown) => {
-          if (!(error instanceof UserError)) throw error;
-          failures.set(card, error);
-        }),
-      ),
-    );
+    const attempts = remaining.map(async (card) => {
+      const failure = await failureOf(act(card));
+      if (failure !== null) failures.set(card, failure);
+    });
+    await Promise.all(attempts);
   };
 
   // From here to the last step the card has no partition table.
@@ -89,6 +87,19 @@ export async function writeCards(
   return cards.map((card) => ({ target: card.target, failure: failures.get(card) ?? null }));
 }
 
+/** Like `addFiles`, for several cards in parallel. A card that fails does not stop the others. */
+export function addFilesToCards(cards: readonly Card[]): Promise<readonly CardResult[]> {
+  return Promise.all(cards.map(async (card) => ({ target: card.target, failure: await failureOf(addFiles(card)) })));
+}
+
+/** The failure of work on a card; `null` without one. Rethrows internal errors. */
+function failureOf(work: Promise<void>): Promise<UserError | null> {
+  return work.then(
+    () => null,
+    (error: unknown) => (error instanceof UserError ? error : Promise.reject(error)),
+  );
+}
+
 /** Adds a board's files to a card that has a system. Nothing else on it changes. @throws {UserError} */
 export async function addFiles({ target, filesFor, onReady }: Card): Promise<void> {
   const boot = bootOf(target, findBootPartition(await readFirstSector(target), target.name));
@@ -110,10 +121,8 @@ async function putFiles(boot: BootPartition, target: Target, files: readonly Car
   if (!(await holdsFiles(boot, files))) throw differs(target);
 }
 
-async function readFirstSector(target: Target): Promise<Buffer> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of target.read(0, sectorBytes)) chunks.push(chunk);
-  return Buffer.concat(chunks);
+function readFirstSector(target: Target): Promise<Buffer> {
+  return buffer(target.read(0, sectorBytes));
 }
 
 async function hashOf(target: Target, sizeBytes: number, onProgress: (part: number) => void): Promise<string> {

@@ -6,6 +6,7 @@ import { messageOf } from "../../../device/errors.ts";
 import { Connection } from "../../../device/mqtt/connection.ts";
 import type { Keys } from "../../../device/mqtt/keys.ts";
 import { controllerName, topicsOf } from "../../../device/transport/topics.ts";
+import { inTime } from "../../in-time.ts";
 
 /** The result of a probe. */
 export type ProbeResult =
@@ -46,29 +47,28 @@ export async function probeBroker(probe: BrokerProbe): Promise<ProbeResult> {
   const echo = new Echo();
   const clients: ProbeClient[] = [];
   try {
-    clients.push(new ProbeClient(probe, (text) => echo.receive(text)), new ProbeClient(probe, () => undefined));
-    const [subscriber, publisher] = clients;
-    if (subscriber === undefined || publisher === undefined) return { kind: "silent" };
+    const subscriber = new ProbeClient(probe, (text) => echo.receive(text));
+    const publisher = new ProbeClient(probe, () => undefined);
+    clients.push(subscriber, publisher);
     const failures = await Promise.all(clients.map((client) => client.failure()));
     const [reason] = failures.filter((failure) => failure !== null);
     if (reason !== undefined) return { kind: "unreachable", reason };
     await subscriber.subscribe(topic);
-    return await measure({
+    return await measure(
       echo,
-      publishBySubscriber: (text) => subscriber.publish(topic, text),
-      publish: (text) => publisher.publish(topic, text),
-    });
+      (text) => subscriber.connection.publish(topic, text),
+      (text) => publisher.connection.publish(topic, text),
+    );
   } catch (error) {
     return { kind: "unreachable", reason: messageOf(error) };
   } finally {
-    await Promise.all(clients.map((client) => client.close()));
+    await Promise.all(clients.map(({ connection }) => connection.close()));
   }
 }
 
-type Measuring = { readonly echo: Echo; readonly publishBySubscriber: OnText; readonly publish: OnText };
 type OnText = (text: string) => void;
 
-async function measure({ echo, publishBySubscriber, publish }: Measuring): Promise<ProbeResult> {
+async function measure(echo: Echo, publishBySubscriber: OnText, publish: OnText): Promise<ProbeResult> {
   const single: number[] = [];
   const slowest: number[] = [];
   for (let turn = 0; turn < bursts; turn += 1) {
@@ -92,7 +92,7 @@ async function measure({ echo, publishBySubscriber, publish }: Measuring): Promi
 
 /** A connection to the broker. */
 class ProbeClient {
-  readonly #connection: Connection;
+  readonly connection: Connection;
   readonly #isUp: Promise<true>;
   #reason = "no answer";
 
@@ -102,7 +102,7 @@ class ProbeClient {
     this.#isUp = new Promise((resolve) => {
       noteUp = () => resolve(true);
     });
-    this.#connection = new Connection({
+    this.connection = new Connection({
       url,
       name: "doctor",
       keys,
@@ -123,15 +123,7 @@ class ProbeClient {
   }
 
   async subscribe(topic: string): Promise<void> {
-    await inTime(new Promise<void>((resolve) => this.#connection.subscribe(topic, resolve)), answerMsMax);
-  }
-
-  publish(topic: string, text: string): void {
-    this.#connection.publish(topic, text);
-  }
-
-  async close(): Promise<void> {
-    await this.#connection.close();
+    await inTime(new Promise<void>((resolve) => this.connection.subscribe(topic, resolve)), answerMsMax);
   }
 }
 
@@ -153,14 +145,6 @@ class Echo {
     publish(text);
     return await inTime(back, answerMsMax);
   }
-}
-
-async function inTime<Value>(promise: Promise<Value>, ms: number): Promise<Value | null> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<null>((resolve) => {
-    timer = setTimeout(() => resolve(null), ms);
-  });
-  return await Promise.race([promise, late]).finally(() => clearTimeout(timer));
 }
 
 function medianOf(numbers: readonly number[]): number {

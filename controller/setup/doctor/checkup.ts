@@ -20,7 +20,7 @@ import { findAbandoned, readLedger } from "../../cutters/leases/ledger.ts";
 import { deviceOfSource, devicesOfCable } from "../../cutters/leases/ledger-devices.ts";
 import { leftoverCuts } from "../../cutters/leases/leftovers.ts";
 import { openCutter, openPowerSource } from "../../cutters/open-cutter.ts";
-import { absentPerson } from "../../cutters/person.ts";
+import { unattended } from "../../cutters/person.ts";
 import { takenByBrltty } from "../../cutters/relay/brltty.ts";
 import { probeBoards } from "./board-probe.ts";
 import { type BoardPlace, cardsUnchecked, judgeBoard, judgeCluster } from "./boards.ts";
@@ -43,9 +43,9 @@ export function machineChecks(ledgerFolder: string): readonly Check[] {
   return [
     { group, where: "Node", run: () => checkNode(process.version) },
     { group, where: "serial adapters", run: async () => checkAdapters(await takenByBrltty()) },
-    { group, where: "what is cut", run: () => checkLeftoverCuts({ cuts: () => leftoverCuts(ledgerFolder) }) },
-    { group, where: "network namespaces", run: () => checkLeftoverNamespaces({ namespaces: netnsLeftovers }) },
-    { group, where: "local benches", run: () => checkStaleBenches({ benches: () => staleBenches(tmpdir()) }) },
+    { group, where: "what is cut", run: () => leftoverCuts(ledgerFolder).then(checkLeftoverCuts) },
+    { group, where: "network namespaces", run: () => netnsLeftovers().then(checkLeftoverNamespaces) },
+    { group, where: "local benches", run: () => staleBenches(tmpdir()).then(checkStaleBenches) },
   ];
 }
 
@@ -69,10 +69,10 @@ export function rackChecks(checkup: RackCheckup): RackChecks {
   const { bench, folder } = checkup;
   const keysFolder = join(folder, "keys");
   const found = keysIn(keysFolder);
-  const brokers = bench.brokers.map(({ name }) => ({ name, ...urlOf(bench, name, found.kind !== "none") }));
+  const brokers = bench.brokers.map(({ name }) => placeOf(bench, name, found.kind !== "none"));
   const urls = brokers.flatMap(({ url }) => url ?? []);
   const hasAddresses = urls.length > 0;
-  const devices = deviceAccess(checkup, { keys: found.kind === "read" ? found.keys : null, brokers });
+  const devices = deviceAccess(checkup, { keys: found.keys, brokers });
   const isOpenToOthers = urls.some((url) => !isLoopback(new URL(url).hostname));
   return {
     checks: [
@@ -91,33 +91,27 @@ export function rackChecks(checkup: RackCheckup): RackChecks {
   };
 }
 
-/** The controller's keys. */
-type FoundKeys =
-  | { readonly kind: "none" }
-  | { readonly kind: "read"; readonly keys: Keys }
-  | { readonly kind: "unusable"; readonly reason: string };
+/** The controller's keys: `null` if there are none, or they are unusable. */
+type FoundKeys = { readonly kind: "none" | "read" | "unusable"; readonly keys: Keys | null };
 
 function keysIn(folder: string): FoundKeys {
-  if (!existsSync(folder)) return { kind: "none" };
+  if (!existsSync(folder)) return { kind: "none", keys: null };
   try {
     return { kind: "read", keys: readKeys(folder, controllerName) };
-  } catch (error) {
-    return { kind: "unusable", reason: messageOf(error) };
+  } catch {
+    // The check of the keys reports the reason.
+    return { kind: "unusable", keys: null };
   }
 }
 
 type BrokerPlace = { readonly name: string; readonly url: string | null; readonly reason: string };
 
-function urlOf(
-  bench: Bench,
-  name: string,
-  isSecure: boolean,
-): { readonly url: string | null; readonly reason: string } {
+function placeOf(bench: Bench, name: string, isSecure: boolean): BrokerPlace {
   try {
     const one = { ...bench, brokers: bench.brokers.filter((broker) => broker.name === name) };
-    return { url: rackBrokers(one, isSecure)[0]?.url ?? null, reason: "" };
+    return { name, url: rackBrokers(one, isSecure)[0]?.url ?? null, reason: "" };
   } catch (error) {
-    return { url: null, reason: messageOf(error) };
+    return { name, url: null, reason: messageOf(error) };
   }
 }
 
@@ -134,7 +128,7 @@ function mqttChecks(
   brokers: readonly BrokerPlace[],
 ): readonly Check[] {
   const { cluster, timing } = bench;
-  const keys = found.kind === "read" ? found.keys : null;
+  const { keys } = found;
   const ofBrokers = brokers.map(({ name, url, reason }): Check => {
     const where = url === null ? name : `${name} (${url})`;
     const run = async (): Promise<readonly Finding[]> => {
@@ -150,9 +144,9 @@ function mqttChecks(
     const reports = await probeBoards({ bench, brokers: places, keys }).catch(() => null);
     if (reports === null) return [unchecked("all", "no broker can be reached", "See the brokers.")];
     const cards = reports.some(({ clock }) => clock !== null) ? [cardsUnchecked()] : [];
-    const placeOf = (name: string): BoardPlace =>
+    const runsAs = (name: string): BoardPlace =>
       bench.boards.some((board) => board.name === name && board.address !== null) ? "service" : "process";
-    const ofBoards = reports.flatMap((each) => judgeBoard(each, version, placeOf(each.board)));
+    const ofBoards = reports.flatMap((each) => judgeBoard(each, version, runsAs(each.board)));
     return [...ofBoards, ...judgeCluster(reports), ...cards];
   };
   return [...ofBrokers, { group: "boards", where: "all", run }];
@@ -201,7 +195,7 @@ function deviceAccess(
   const devices = new Devices(ledgerFolder);
   const { hostOf, close: closeHosts } = rackHosts(bench);
   const openBrokers = () => openBrokersOf(bench, mqtt);
-  const context = { bench, folder, person: absentPerson, hostOf, circuitSeen: () => null, virtual: null, openBrokers };
+  const context = { bench, folder, hostOf, ...unattended, openBrokers };
   return {
     access: {
       take: (device) => devices.take(namesOf(device, context)),

@@ -18,51 +18,35 @@ export type DeviceAccess = {
 };
 
 /** Checks a cutter. @param cables the cables that it opens */
-export async function checkCutter(
+export function checkCutter(
   cutter: Cutter,
   cables: readonly Cable[],
-  access: DeviceAccess,
-): Promise<readonly Finding[]> {
-  const { name } = cutter;
-  const taken = await access.take(cutter);
-  if (taken !== null) return [unchecked(name, taken, null)];
-  try {
-    const open = await access.openCutter(cutter);
-    try {
-      return await checkOpenCutter(cutter, cables, open, access);
-    } finally {
-      await closeCutter(open);
-    }
-  } catch (error) {
-    return [wrong(name, messageOf(error), null)];
-  }
-}
-
-async function checkOpenCutter(
-  cutter: Cutter,
-  cables: readonly Cable[],
-  open: OpenCutter,
   access: DeviceAccess,
 ): Promise<readonly Finding[]> {
   const { name, driver } = cutter;
-  const { device, remarks } = await callDevice(name, deviceMsMax.cutter, (signal) => open.identify(signal));
-  const findings: Finding[] = [];
-  // The state of a cable that only a person pulls cannot be read.
-  for (const cable of driver === "hand" ? [] : cables)
-    findings.push(...(await checkCable(cutter, cable, open, access)));
-  return findings.length > 0 ? findings : [ok(name, wellWords(device, driver, cables), remarks)];
+  return checkDevice(cutter, access, async () => {
+    const open = await access.openCutter(cutter);
+    try {
+      const { device, remarks } = await callDevice(name, deviceMsMax.cutter, (signal) => open.identify(signal));
+      const findings: Finding[] = [];
+      // The state of a cable that only a person pulls cannot be read.
+      for (const cable of driver === "hand" ? [] : cables)
+        findings.push(...(await checkCable(cutter, cable, open, access)));
+      return findings.length > 0 ? findings : [ok(name, wellWords(device, driver, cables), remarks)];
+    } finally {
+      await closeCutter(open);
+    }
+  });
 }
 
 /** Checks a power source. @param outlets the boards that it supplies, with their outlets */
-export async function checkPower(
+export function checkPower(
   source: PowerSource,
   outlets: readonly { readonly board: string; readonly channel: string }[],
   access: DeviceAccess,
 ): Promise<readonly Finding[]> {
   const { name } = source;
-  const taken = await access.take(source);
-  if (taken !== null) return [unchecked(name, taken, null)];
-  try {
+  return checkDevice(source, access, async () => {
     const open = await access.openSource(source);
     const { device, remarks } = await callDevice(name, deviceMsMax.powerSource, (signal) => open.identify(signal));
     const findings: Finding[] = [];
@@ -76,9 +60,18 @@ export async function checkPower(
       }
     }
     return findings.length > 0 ? findings : [ok(name, device, remarks)];
-  } catch (error) {
-    return [wrong(name, messageOf(error), null)];
-  }
+  });
+}
+
+/** Locks a device, and checks it unless a run uses it. */
+async function checkDevice(
+  device: Cutter | PowerSource,
+  access: DeviceAccess,
+  check: () => Promise<readonly Finding[]>,
+) {
+  const taken = await access.take(device);
+  if (taken !== null) return [unchecked(device.name, taken, null)];
+  return await check().catch((error: unknown) => [wrong(device.name, messageOf(error), null)]);
 }
 
 async function checkCable(

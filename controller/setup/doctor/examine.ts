@@ -1,6 +1,7 @@
 /** Runs all checks in parallel, each with a timeout. A check that fails does not affect the others. */
 
 import { messageOf } from "../../../device/errors.ts";
+import { inTime } from "../../in-time.ts";
 import { type Finding, unchecked } from "./finding.ts";
 
 /** A check of one thing, or of several related things. */
@@ -36,19 +37,11 @@ export async function examine(checks: readonly Check[], withinMs = checkMsMax): 
 }
 
 async function runInTime({ where, run }: Check, withinMs: number): Promise<readonly Finding[]> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<readonly Finding[]>((resolve) => {
-    const what = `no answer within ${withinMs / 1_000} s`;
-    timer = setTimeout(
-      () => resolve([unchecked(where, what, "Try again. If that does not help, check it by hand.")]),
-      withinMs,
-    );
-  });
   try {
-    return await Promise.race([Promise.resolve().then(run), late]);
+    const findings = await inTime(Promise.resolve().then(run), withinMs);
+    const advice = "Try again. If that does not help, check it by hand.";
+    return findings ?? [unchecked(where, `no answer within ${withinMs / 1_000} s`, advice)];
   } catch (error) {
     return [unchecked(where, messageOf(error), null)];
-  } finally {
-    clearTimeout(timer);
   }
 }

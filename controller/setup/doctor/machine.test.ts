@@ -18,31 +18,25 @@ describe("this machine", () => {
     ]);
   });
 
-  it("given remains of killed runs, then each is reported with advice", async () => {
-    const cuts = await checkLeftoverCuts({
-      cuts: () =>
-        Promise.resolve([{ what: "the cable pi-1 of the bench rack", advice: '"npx adrift heal" does it now.' }]),
-    });
+  it("given remains of killed runs, then each is reported with advice", () => {
+    const cuts = checkLeftoverCuts([
+      { what: "the cable pi-1 of the bench rack", advice: '"npx adrift heal" does it now.' },
+    ]);
     expect(cuts).toMatchObject([
       { condition: "wrong", what: expect.stringContaining("pi-1"), advice: expect.stringContaining("heal") },
     ]);
     const names = Array.from({ length: 7 }, (_, at) => `adrift-4711-x-${at}`);
-    const namespaces = await checkLeftoverNamespaces({ namespaces: () => Promise.resolve(names) });
+    const namespaces = checkLeftoverNamespaces(names);
     expect(namespaces).toMatchObject([
       { condition: "warning", what: expect.stringMatching(/left 7 \(adrift-4711-x-0.*\.\.\.\)/) },
     ]);
-    const benches = await checkStaleBenches({ benches: () => Promise.resolve(["/tmp/adrift-a", "/tmp/adrift-b"]) });
+    const benches = checkStaleBenches(["/tmp/adrift-a", "/tmp/adrift-b"]);
     expect(conditionsOf(benches)).toEqual(["warning", "warning"]);
   });
 
-  it("given no remains, then all checks are ok", async () => {
-    const nothing = () => Promise.resolve([]);
-    const results = [
-      checkLeftoverCuts({ cuts: nothing }),
-      checkLeftoverNamespaces({ namespaces: nothing }),
-      checkStaleBenches({ benches: nothing }),
-    ];
-    expect(conditionsOf((await Promise.all(results)).flat())).toEqual(["ok", "ok", "ok"]);
+  it("given no remains, then all checks are ok", () => {
+    const results = [checkLeftoverCuts([]), checkLeftoverNamespaces([]), checkStaleBenches([])];
+    expect(conditionsOf(results.flat())).toEqual(["ok", "ok", "ok"]);
   });
 });
 

@@ -1,24 +1,15 @@
 /** Checks this machine: its version of Node, its serial adapters, and remains of earlier runs. */
 
+import type { LeftoverCut } from "../../cutters/leases/leftovers.ts";
 import { brlttyAdvice } from "../../cutters/relay/brltty.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
-
-/** Finds the remains of runs that were killed. */
-export type Leftovers = {
-  /** Cuts that no run will heal, each with advice. */
-  cuts(): Promise<readonly { readonly what: string; readonly advice: string }[]>;
-  /** Names of network namespaces. */
-  namespaces(): Promise<readonly string[]>;
-  /** Folders of benches that ran as processes of this machine. */
-  benches(): Promise<readonly string[]>;
-};
 
 /** The oldest supported Node, as in `package.json`. */
 const nodeFloor = "20.19.0";
 
 /** Checks the version of Node. @param version `v20.19.2` */
 export function checkNode(version: string): readonly Finding[] {
-  if (isAtLeast(version, nodeFloor)) return [ok("Node", version)];
+  if (version.localeCompare(`v${nodeFloor}`, "en", { numeric: true }) >= 0) return [ok("Node", version)];
   return [
     wrong("Node", `this is ${version}, and Adrift needs ${nodeFloor} or later`, "Install a newer one (nodejs.org)."),
   ];
@@ -30,31 +21,21 @@ export function checkAdapters(taken: readonly string[]): readonly Finding[] {
 }
 
 /** Checks for cuts that no run will heal. */
-export async function checkLeftoverCuts({ cuts }: Pick<Leftovers, "cuts">): Promise<readonly Finding[]> {
-  const left = await cuts();
+export function checkLeftoverCuts(left: readonly LeftoverCut[]): readonly Finding[] {
   if (left.length === 0) return [ok("cuts", nothingLeft)];
   return left.map(({ what, advice }) => wrong("cuts", `${what} may still be cut`, advice));
 }
 
 /** Checks for network namespaces whose run has ended. */
-export async function checkLeftoverNamespaces({
-  namespaces,
-}: Pick<Leftovers, "namespaces">): Promise<readonly Finding[]> {
-  const names = await namespaces();
+export function checkLeftoverNamespaces(names: readonly string[]): readonly Finding[] {
   if (names.length === 0) return [ok("network namespaces", nothingLeft)];
   const some = names.slice(0, shownMax).join(", ") + (names.length > shownMax ? ", ..." : "");
-  return [
-    warning(
-      "network namespaces",
-      `a run that was killed left ${names.length} (${some})`,
-      `The next "--bench netns" removes them; by hand: ip netns delete NAME.`,
-    ),
-  ];
+  const advice = 'The next "--bench netns" removes them; by hand: ip netns delete NAME.';
+  return [warning("network namespaces", `a run that was killed left ${names.length} (${some})`, advice)];
 }
 
 /** Checks for folders of benches whose command has ended. */
-export async function checkStaleBenches({ benches }: Pick<Leftovers, "benches">): Promise<readonly Finding[]> {
-  const folders = await benches();
+export function checkStaleBenches(folders: readonly string[]): readonly Finding[] {
   if (folders.length === 0) return [ok("local benches", nothingLeft)];
   const advice = "The next local bench of this user removes it, and ends its remaining processes.";
   return folders.map((folder) => warning("local benches", `one that was killed left ${folder}`, advice));
@@ -62,12 +43,3 @@ export async function checkStaleBenches({ benches }: Pick<Leftovers, "benches">)
 
 const nothingLeft = "none are left of earlier runs";
 const shownMax = 4;
-
-function isAtLeast(version: string, floor: string): boolean {
-  const [one, other] = [version, floor].map((text) => text.replace(/^v/, "").split(".").map(Number));
-  for (const [at, least] of (other ?? []).entries()) {
-    const part = one?.[at] ?? 0;
-    if (part !== least) return part > least;
-  }
-  return true;
-}

@@ -7,7 +7,7 @@ import type { CutterContext } from "../../cutters/cutter-context.ts";
 import { callDevice, openMsMax } from "../../cutters/deadline.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
-import { absentPerson } from "../../cutters/person.ts";
+import { unattended } from "../../cutters/person.ts";
 import { openManagement, outletAt, type SwitchCutterSettings } from "../../cutters/switch/switch.ts";
 import { adrift } from "../../invocation.ts";
 import { listed } from "../../words.ts";
@@ -54,8 +54,7 @@ async function tryCut(
   // Opening the cutters heals all cables and outlets of a bench, so this one has only the cable and its board.
   const boards = whole.boards.filter(({ name }) => cable.ends.some(({ node }) => node === name));
   const bench = { ...whole, boards, cables: [cable], cutters: [cutter] };
-  const absent = { person: absentPerson, circuitSeen: () => null, virtual: null, openBrokers: null };
-  const context = { bench, folder, hostOf: rackHosts(bench).hostOf, ...absent };
+  const context = { bench, folder, hostOf: rackHosts(bench).hostOf, ...unattended };
   const cutters = await openCutters({ bench, context, ledgerFolder });
   let finding = ok(cutter.switch, `${cable.name} kept its power during a cut`);
   try {

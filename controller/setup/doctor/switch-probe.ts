@@ -21,8 +21,6 @@ const dot1dStpPortOperEdgePort = "1.3.6.1.2.1.17.2.19.1.3";
 
 const probeMsMax = 6_000;
 
-type Column = ReadonlyMap<string, SnmpValue>;
-
 /** The ports by their labels. @throws {CutterFailure} if the switch does not answer or rejects us */
 export async function probeSwitch(
   management: SwitchManagement,
@@ -62,17 +60,17 @@ async function readTrees(agent: SnmpSession): Promise<ReadonlyMap<string, Spanni
   const states = await agent.column(dot1dStpPortState);
   const enabled = await agent.column(dot1dStpPortEnable);
   const edges = await agent.column(dot1dStpPortOperEdgePort);
-  return new Map(
-    [...interfaces].map(([port, ifIndex]) => [String(ifIndex), treeAt(port, { protocol, states, enabled, edges })]),
-  );
+  function treeAt(port: string): SpanningTree {
+    const state = states.get(port) ?? null;
+    if (state === null) return "unknown";
+    if (Number(protocol) === protocolUnknown || Number(enabled.get(port)) === enabledNo) return "off";
+    if (Number(edges.get(port)) === truthYes) return "edge";
+    // A port without a link is reported as disabled.
+    if (Number(state) === stateDisabled) return "down";
+    return Number(state) === stateBlocking ? "blocks" : "waits";
+  }
+  return new Map([...interfaces].map(([port, ifIndex]) => [String(ifIndex), treeAt(port)]));
 }
-
-type Trees = {
-  readonly protocol: SnmpValue;
-  readonly states: Column;
-  readonly enabled: Column;
-  readonly edges: Column;
-};
 
 /** Values of `dot1dStpPortState`, `dot1dStpPortEnable`, `TruthValue` and `dot1dStpProtocolSpecification`. */
 const stateDisabled = 1;
@@ -80,16 +78,6 @@ const stateBlocking = 2;
 const enabledNo = 2;
 const truthYes = 1;
 const protocolUnknown = 1;
-
-function treeAt(port: string, { protocol, states, enabled, edges }: Trees): SpanningTree {
-  const state = states.get(port) ?? null;
-  if (state === null) return "unknown";
-  if (Number(protocol) === protocolUnknown || Number(enabled.get(port)) === enabledNo) return "off";
-  if (Number(edges.get(port)) === truthYes) return "edge";
-  // A port without a link is reported as disabled.
-  if (Number(state) === stateDisabled) return "down";
-  return Number(state) === stateBlocking ? "blocks" : "waits";
-}
 
 function speedOf(highMbps: SnmpValue | undefined, bitsPerSecond: SnmpValue | undefined): number | null {
   const mbps = Number(highMbps ?? 0) || Math.round(Number(bitsPerSecond ?? 0) / 1_000_000);

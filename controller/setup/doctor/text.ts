@@ -61,9 +61,8 @@ function groupLines({ name, findings }: Group, options: TextOptions): readonly s
 
 /** Groups findings with the same text. */
 function wellWords(findings: readonly Finding[]): string {
-  const places = new Map<string, string[]>();
-  for (const { where, what } of findings) places.set(what, [...(places.get(what) ?? []), where]);
-  return [...places].map(([what, wheres]) => `${listed([...new Set(wheres)])}: ${what}`).join("; ");
+  const alike = [...groupBy(findings, ({ what }) => what)];
+  return alike.map(([what, each]) => `${listed([...new Set(each.map(({ where }) => where))])}: ${what}`).join("; ");
 }
 
 /** Merges findings with the same text, so that they are reported and counted once. */
