@@ -1,7 +1,7 @@
-/** Faults that a kind of bench supports, but not on every operating system. */
+/** What a kind of bench needs of this machine: programs, and for some faults a certain operating system. */
 
 import { type Platform, platform } from "../../device/board/platform.ts";
-import type { BenchKind } from "../bench.ts";
+import { BenchFailure, type BenchKind } from "../bench.ts";
 import type { Fault } from "../experiment/model.ts";
 
 /** Why this machine cannot inject the fault. Empty if it can. */
@@ -12,4 +12,16 @@ export function systemProblems(
 ): readonly string[] {
   if (fault.kind !== "pause" || kind !== "local" || whyNoPause === null) return [];
   return [`A local bench does not support the fault "pause" on this machine: ${whyNoPause}`];
+}
+
+/** @param packages Debian's package of each program. @throws {BenchFailure} with what is missing, and how to install it */
+export function requirePrograms(
+  kind: BenchKind,
+  packages: Readonly<Record<string, string>>,
+  isInstalled = (program: string) => platform.findProgram(program) !== null,
+): void {
+  const missing = Object.keys(packages).filter((program) => !isInstalled(program));
+  if (missing.length === 0) return;
+  const install = `apt install ${missing.map((program) => packages[program]).join(" ")}`;
+  throw new BenchFailure(`A ${kind} bench needs ${missing.join(" and ")}. On Debian: ${install}`);
 }

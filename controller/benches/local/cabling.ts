@@ -53,7 +53,7 @@ export class Cabling {
    * @returns the forwarder's port
    */
   async addPath(from: NodeName, to: NodeName, brokerPort: number, port: number): Promise<number> {
-    const forwarder = await Forwarder.open({ port, brokerPort: () => brokerPort });
+    const forwarder = await Forwarder.open(port, brokerPort);
     this.#paths.push({ from, to, forwarder });
     this.#updateForwarders();
     return forwarder.port;

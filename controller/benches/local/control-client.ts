@@ -15,15 +15,13 @@ export async function askBench(path: string, request: ControlRequest): Promise<C
   const line = await new Promise<string>((resolve, reject) => {
     const socket = connect(path);
     let text = "";
-    const timer = setTimeout(() => socket.destroy(), answerWithinMs);
-    socket.setEncoding("utf8");
+    socket.setEncoding("utf8").setTimeout(answerWithinMs, () => socket.destroy());
     socket.on("data", (piece: string) => {
       text += piece;
       if (text.endsWith("\n")) socket.end();
     });
     socket.on("error", (error) => reject(new NoBenchError(`No bench listens at ${path}: ${error.message}`)));
     socket.on("close", () => {
-      clearTimeout(timer);
       if (text.endsWith("\n")) resolve(text);
       else reject(new NoBenchError(`The bench at ${path} did not answer.`));
     });

@@ -1,5 +1,6 @@
 /** The socket on which a running bench accepts requests of the same user's processes. */
 
+import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import { platform } from "../../../device/board/platform.ts";
 import { UserError } from "../../shell.ts";
@@ -20,10 +21,7 @@ export class ControlServer {
   /** @param path the `controlAddress` of a folder that only this user can open */
   static async open(path: string, carryOut: (request: ControlRequest) => ControlReply): Promise<ControlServer> {
     const control = new ControlServer(carryOut);
-    await new Promise<void>((resolve, reject) => {
-      control.#server.once("error", reject);
-      control.#server.listen(path, resolve);
-    });
+    await once(control.#server.listen(path), "listening");
     return control;
   }
 

@@ -17,7 +17,7 @@ const dialled: TestSocket[] = [];
 
 beforeEach(async () => {
   broker = await createTestServer();
-  forwarder = await Forwarder.open({ port: 0, brokerPort: () => broker.port });
+  forwarder = await Forwarder.open(0, broker.port);
 });
 
 afterEach(async () => {
@@ -42,7 +42,7 @@ async function pair(): Promise<{ readonly client: TestSocket; readonly server: T
 /** Waits until everything that was sent on whole paths has arrived. */
 async function settle(): Promise<void> {
   const probe = await createTestServer();
-  const through = await Forwarder.open({ port: 0, brokerPort: () => probe.port });
+  const through = await Forwarder.open(0, probe.port);
   for (let round = 0; round < 3; round += 1) {
     const { socket } = await dial(through.port);
     const there = await until(() => probe.sockets[round]);

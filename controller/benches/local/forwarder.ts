@@ -5,14 +5,6 @@ import { BrokerConnections } from "../../../device/broker/broker-connections.ts"
 import { type Directions, type EndName, Link } from "./link.ts";
 import { listen } from "./ports.ts";
 
-/** The settings of a forwarder. */
-export type ForwarderSettings = {
-  /** The port on 127.0.0.1; 0 for a free one. */
-  readonly port: number;
-  /** The broker's port, read for each connection. */
-  readonly brokerPort: () => number;
-};
-
 /** Forwards the open directions. While the path is cut, it accepts new connections but does not forward them. */
 export class Forwarder {
   readonly port: number;
@@ -22,20 +14,19 @@ export class Forwarder {
   readonly #connections = new BrokerConnections(() => {});
   #directions: Directions = { toBroker: true, toClient: true };
 
-  /** Starts to listen. @throws an error with code EADDRINUSE if the port is taken. */
-  static async open(settings: ForwarderSettings): Promise<Forwarder> {
+  /** Listens on a port of 127.0.0.1, or a free one for 0. @throws an error with code EADDRINUSE if it is taken. */
+  static async open(port: number, brokerPort: number): Promise<Forwarder> {
     const server = createServer({ noDelay: true, allowHalfOpen: true });
-    const port = await listen(server, settings.port);
-    return new Forwarder(server, port, settings.brokerPort);
+    return new Forwarder(server, await listen(server, port), brokerPort);
   }
 
-  private constructor(server: Server, port: number, brokerPort: () => number) {
+  private constructor(server: Server, port: number, brokerPort: number) {
     this.#server = server;
     this.port = port;
     server.on("connection", (socket) => this.#connections.queue(socket, () => this.#open(socket, brokerPort)));
   }
 
-  #open(socket: Socket, brokerPort: () => number): void {
+  #open(socket: Socket, brokerPort: number): void {
     const link: Link = new Link(socket, this.#directions, brokerPort, () => this.#links.delete(link));
     this.#links.add(link);
     socket.once("data", () => this.#connections.finishSetup(socket));

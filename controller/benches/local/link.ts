@@ -33,18 +33,17 @@ type End = {
 export class Link {
   readonly #near: End;
   readonly #far: End;
-  readonly #connectFar: () => Socket;
+  readonly #brokerPort: number;
   readonly #onOver: () => void;
 
   /**
    * @param near the client's connection
-   * @param port the broker's port, read when the connection to it is made
    * @param onOver called when both ends are closed
    */
-  constructor(near: Socket, directions: Directions, port: () => number, onOver: () => void) {
+  constructor(near: Socket, directions: Directions, brokerPort: number, onOver: () => void) {
     this.#near = { socket: near, isOpen: directions.toBroker, state: "open", held: [], heldBytes: 0 };
     this.#far = { socket: null, isOpen: directions.toClient, state: "open", held: [], heldBytes: 0 };
-    this.#connectFar = () => connect({ host: "127.0.0.1", port: port(), noDelay: true, allowHalfOpen: true });
+    this.#brokerPort = brokerPort;
     this.#onOver = onOver;
     this.#listen(this.#near, near);
     this.#connectIfOpen();
@@ -76,7 +75,7 @@ export class Link {
   #connectIfOpen(): void {
     const [near, far] = [this.#near, this.#far];
     if (far.socket !== null || far.state !== "open" || near.state === "gone" || !near.isOpen || !far.isOpen) return;
-    far.socket = this.#connectFar();
+    far.socket = connect({ host: "127.0.0.1", port: this.#brokerPort, noDelay: true, allowHalfOpen: true });
     this.#listen(far, far.socket);
     this.#forward(near);
   }

@@ -6,6 +6,7 @@
 
 import { resolve } from "node:path";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
+import type { BrokerAddress } from "../../cluster/access.ts";
 import { startCleanly } from "../start-cleanly.ts";
 import { type CableEvent, Cabling } from "./cabling.ts";
 import { type ForwardedPorts, type ForwardedPortsSettings, placePorts } from "./forwarded-ports.ts";
@@ -48,9 +49,6 @@ export type LocalBench = {
   /** Ends all processes, and removes everything except a given data folder. */
   close(): Promise<unknown>;
 };
-
-/** `mqtt://127.0.0.1:port`, or `mqtts://` with keys. */
-export type BrokerAddress = { readonly name: string; readonly url: string };
 
 /** Boards must not watch this machine's real interfaces, so they get the name of one that does not exist. */
 const noInterfaces: readonly string[] = ["none"];

@@ -16,7 +16,7 @@ export class LogFile {
 
   constructor(path: string) {
     this.path = path;
-    this.#bytes = sizeOf(path);
+    this.#bytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   }
 
   /** The last errors since `follow`, which explain why the process died. */
@@ -64,8 +64,4 @@ function reasonOf(line: string): string | null {
   const { reason, error } = entry;
   if (isText(reason)) return reason;
   return isText(error) ? (error.split("\n")[0] ?? null) : null;
-}
-
-function sizeOf(path: string): number {
-  return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }

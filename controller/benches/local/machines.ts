@@ -2,6 +2,7 @@
 
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure, type Death } from "../../bench.ts";
+import { inTime } from "../../in-time.ts";
 import type { MachineOrder, Machines } from "../real-bench.ts";
 import type { AtEnd } from "../start-cleanly.ts";
 import { realTime } from "../time.ts";
@@ -155,13 +156,7 @@ export class ProcessMachines implements Machines {
   }
 
   async #startInTime(name: NodeName, process: { start(): Promise<boolean> }): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
-    const tooLate = new Promise<boolean>((resolve) => {
-      timer = setTimeout(() => resolve(false), startMsMax);
-    });
-    const runs = await Promise.race([process.start(), tooLate]);
-    clearTimeout(timer);
-    if (runs) return;
+    if (await inTime(process.start(), startMsMax)) return;
     const { path, lastErrors } = this.#processes.logOf(name);
     const errors = lastErrors.length === 0 ? "" : ` Its last errors: ${lastErrors.join(" ")}`;
     throw new BenchFailure(`${name} did not start.${errors}${this.#isKept ? ` Its log is ${path}.` : ""}`);

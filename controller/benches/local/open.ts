@@ -2,12 +2,14 @@
 
 import { withholdLeaseMsMax } from "../../../device/broker/withholding.ts";
 import type { Keys } from "../../../device/mqtt/keys.ts";
-import type { Cable } from "../../../hardware/bench.ts";
+import type { Bench, Cable } from "../../../hardware/bench.ts";
 import type { Death, ExperimentBench } from "../../bench.ts";
+import type { RackAccess } from "../../cluster/access.ts";
 import { openBrokerCutter } from "../../cutters/broker.ts";
 import { withProtocols } from "../protocol-ports.ts";
 import { type BenchSettings, type Cables, connectCluster, createRealBench } from "../real-bench.ts";
 import { type AtEnd, startCleanly } from "../start-cleanly.ts";
+import type { Cabling } from "./cabling.ts";
 import { type LocalBench, startLocalBench } from "./local-bench.ts";
 import { noteDeath } from "./machines.ts";
 
@@ -35,6 +37,14 @@ export async function connectLocalBench(
   atEnd: AtEnd,
 ): Promise<Omit<ExperimentBench, "close">> {
   const access = { brokers, keys };
+  const cables = forwardedCables(bench, cabling, access, atEnd);
+  const cluster = await connectCluster(bench, access, atEnd);
+  const forClients = { brokersBeside: async (board: string) => brokersFor(board), addressesFor, keys };
+  return createRealBench({ kind: "local", bench, machines, cluster, ...cables, ...forClients, deaths });
+}
+
+/** The parts of a bench whose cables are forwarders. */
+export function forwardedCables(bench: Bench, cabling: Cabling, access: RackAccess, atEnd: AtEnd) {
   const brokerCutter = openBrokerCutter({ bench, ...access });
   atEnd(() => brokerCutter.close());
   const cables: Cables = {
@@ -44,10 +54,6 @@ export async function connectLocalBench(
     withhold: (from, to) => brokerCutter.withhold(from, to, withholdLeaseMsMax),
     deliver: (from, to) => brokerCutter.deliver(from, to),
   };
-  const cluster = await connectCluster(bench, access, atEnd);
-  const brokersBeside = async (board: string) => brokersFor(board);
   const stateOf = ({ name }: Cable) => cabling.cuts.find(({ cable }) => cable === name)?.direction ?? "whole";
-  const observed = { cluster, circuits: null, stateOf };
-  const forClients = { brokersBeside, addressesFor, keys };
-  return createRealBench({ kind: "local", bench, machines, cables, ...observed, ...forClients, deaths });
+  return { cables, circuits: null, stateOf };
 }

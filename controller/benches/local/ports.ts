@@ -16,15 +16,10 @@ const given = new Set<number>();
 const claimed = new Set<number>();
 
 /** Starts a server on 127.0.0.1 and returns its port. @throws an error with code EADDRINUSE if it is taken. */
-export function listen(server: Server, port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.once("error", reject);
-    server.listen({ host: "127.0.0.1", port }, () => {
-      server.off("error", reject);
-      const address = server.address();
-      resolve(address !== null && typeof address === "object" ? address.port : port);
-    });
-  });
+export async function listen(server: Server, port: number): Promise<number> {
+  await once(server.listen({ host: "127.0.0.1", port }), "listening");
+  const address = server.address();
+  return address !== null && typeof address === "object" ? address.port : port;
 }
 
 /** A random free port for a process that must find it free again after each restart. */
@@ -45,15 +40,13 @@ export function portsFrom(first: number | null): () => Promise<number> {
   given.delete(first);
   let next = first;
   return async () => {
-    const port = await firstFreePort(next);
-    next = port + 1;
-    return port;
+    const from = next;
+    while (next < Math.min(from + triesMax, 65_536)) {
+      const port = next++;
+      if (await take(port)) return port;
+    }
+    throw new BenchFailure(`All ports from ${from} to ${from + triesMax - 1} on 127.0.0.1 are taken.`);
   };
-}
-
-async function firstFreePort(first: number): Promise<number> {
-  for (let port = first; port < Math.min(first + triesMax, 65_536); port += 1) if (await take(port)) return port;
-  throw new BenchFailure(`All ports from ${first} to ${first + triesMax - 1} on 127.0.0.1 are taken.`);
 }
 
 /** Gives out a port unless it is taken. */

@@ -11,14 +11,14 @@ import type { ListenAddress } from "../../../device/board/configuration/enabled-
 import { folderError } from "../../../device/board/disk/data-folder-error.ts";
 import { makeFolder } from "../../../device/board/disk/folder.ts";
 import { type FolderLock, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
-import { keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
+import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import type { Bench, Board, Broker, NodeName } from "../../../hardware/bench.ts";
 import type { BoardAddress } from "../../bench.ts";
 import { BenchFailure } from "../../bench.ts";
 import { configurePorts, type ServedProtocol } from "../protocol-ports.ts";
 import { writeConfiguration } from "./board-files.ts";
 import { BoardProcess } from "./board-process.ts";
-import { createBrokerProcess } from "./broker-process.ts";
+import { createBrokerProcess, type Endpoint } from "./broker-process.ts";
 import { initCluster } from "./init-cluster.ts";
 import { LogFile } from "./log-file.ts";
 import { findPrograms } from "./programs.ts";
@@ -71,9 +71,6 @@ export type HostLayout = {
   setPower(node: NodeName, on: boolean): Promise<void>;
 };
 
-/** The address and ports of a broker. */
-export type Endpoint = { readonly host: string; readonly port: number; readonly webSocketPort: number | null };
-
 /** The processes of all boards, and of brokers with their own machine. */
 export type Processes = {
   readonly boards: ReadonlyMap<NodeName, BoardProcess>;
@@ -99,7 +96,7 @@ const heapLimit = `--max-old-space-size=${Math.floor(totalmem() / 2 ** 21)}`;
  * @throws {BenchFailure} if a board has several brokers, and errors of the data folder
  */
 export async function createProcesses(settings: MachineSettings, layout: HostLayout): Promise<Processes> {
-  const { bench, onEvent } = settings;
+  const { bench, keys = null, onEvent } = settings;
   const { folder, runFolder, warden } = layout;
   const programs = await findPrograms();
   rejectSeveralBrokers(bench);
@@ -127,7 +124,7 @@ export async function createProcesses(settings: MachineSettings, layout: HostLay
   const brokers = new Map<NodeName, SupervisedProcess>();
   for (const broker of bench.brokers.filter(({ name, node }) => name === node)) {
     const { name } = broker;
-    brokers.set(name, createBrokerProcess(processOf("broker", name), brokerSettingsOf(broker, settings, layout)));
+    brokers.set(name, createBrokerProcess(processOf("broker", name), bench, layout.endpointOf(broker), keys));
   }
   return { boards, brokers, logOf, logFolderOf: (board) => join(folder, board, "log") };
 }
@@ -174,16 +171,6 @@ function rejectSeveralBrokers({ boards, brokers }: Bench): void {
       `${here.join(" and ")} run on ${name}, but a board can run only one broker: give the others their own machine.`,
     );
   }
-}
-
-function brokerSettingsOf(broker: Broker, { bench, keys = null }: MachineSettings, layout: HostLayout) {
-  return {
-    name: broker.name,
-    ...layout.endpointOf(broker),
-    keys: keys === null ? null : readKeys(keys, broker.name),
-    cluster: bench.cluster,
-    boards: bench.boards.map(({ name }) => name),
-  };
 }
 
 function configurationOf(

@@ -37,14 +37,8 @@ export async function createRunFolder(warden: Warden): Promise<string> {
 
 /** Removes the folders of this user's dead benches, and kills their remaining processes. */
 export async function sweepStaleBenches(parent: string): Promise<void> {
-  const names = (await readdir(parent)).filter((name) => name.startsWith(runFolderPrefix));
-  for (const name of names) {
-    try {
-      await sweep(join(parent, name));
-    } catch {
-      // Not a bench of this user, or it cannot be removed. Either way the new bench can start.
-    }
-  }
+  // A new bench can start even if an old one cannot be removed.
+  for (const folder of await staleBenches(parent)) await sweep(folder).catch(() => undefined);
 }
 
 /** Lists the folders of this user's dead benches. */
@@ -58,8 +52,7 @@ export async function staleBenches(parent: string): Promise<readonly string[]> {
 
 async function sweep(folder: string): Promise<void> {
   const processes = await processesLeft(folder);
-  if (processes === null) return;
-  for (const each of processes) if (await isSurelyAlive(each)) process.kill(each.pid, "SIGKILL");
+  for (const each of processes ?? []) if (await isSurelyAlive(each)) process.kill(each.pid, "SIGKILL");
   await rm(folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 50 });
 }
 

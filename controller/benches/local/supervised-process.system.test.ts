@@ -47,11 +47,9 @@ test("given a running process, when the warden cleans up, then the process is no
 function supervise(program: string, changes: ProcessChange[]): SupervisedProcess {
   return new SupervisedProcess({
     command: [process.execPath, "--eval", program],
-    hasChannel: true,
+    channel: {},
     log: new LogFile(join(folder, "program.log")),
     warden,
-    initialMessages: () => [],
-    onMessage: () => undefined,
     onChange: (change) => changes.push(change),
   });
 }

@@ -2,6 +2,7 @@
 
 import { type ChildProcess, type Serializable, spawn } from "node:child_process";
 import { platform } from "../../../device/board/platform.ts";
+import { isObject, type JsonObject } from "../../../device/json.ts";
 import type { LogFile } from "./log-file.ts";
 import type { Warden } from "./warden.ts";
 
@@ -9,16 +10,20 @@ import type { Warden } from "./warden.ts";
 export type ProcessSettings = {
   /** The program and its arguments. */
   readonly command: readonly string[];
-  /** Whether the process reports its start over an IPC channel. Without one, it counts as running once it is spawned. */
-  readonly hasChannel: boolean;
+  /** The process reports its start over this channel. Without one, it counts as running once it is spawned. */
+  readonly channel?: Channel;
   readonly log: LogFile;
   readonly warden: Warden;
-  /** The first messages to the process after each start. */
-  initialMessages(): readonly Serializable[];
-  /** Called with each message of the process. */
-  onMessage(report: unknown): void;
   /** Called when the process starts, stops or dies. */
   onChange(change: ProcessChange): void;
+};
+
+/** The use of a process's IPC channel. */
+type Channel = {
+  /** The first messages to the process after each start. */
+  initialMessages?(): readonly Serializable[];
+  /** Called with each message of the process. */
+  onMessage?(report: JsonObject): void;
 };
 
 /** A change of a process. `reason` and `lines` are for people: how it ended, and its last errors. */
@@ -47,9 +52,9 @@ export class SupervisedProcess {
   #gone: Promise<void> = Promise.resolve();
   #state: ProcessState = "stopped";
   #isWanted = false;
-  #restart: NodeJS.Timeout | null = null;
+  #restart: NodeJS.Timeout | undefined;
   #deathsMs: number[] = [];
-  #whenStarted: { readonly promise: Promise<boolean>; settle(hasStarted: boolean): void } | null = null;
+  #started = Promise.resolve(false);
 
   constructor(settings: ProcessSettings) {
     this.#settings = settings;
@@ -67,20 +72,18 @@ export class SupervisedProcess {
   /** Resolves with `true` when the process runs, with `false` if it dies before. */
   start(): Promise<boolean> {
     this.#isWanted = true;
-    if (this.#restart !== null) clearTimeout(this.#restart);
-    this.#restart = null;
+    clearTimeout(this.#restart);
     if (this.#child === null) {
       this.#deathsMs = [];
       this.#spawn();
     }
-    return this.#whenStarted?.promise ?? Promise.resolve(false);
+    return this.#started;
   }
 
   /** Kills the process without a restart. Resolves when it has ended. */
   async kill(): Promise<void> {
     this.#isWanted = false;
-    if (this.#restart !== null) clearTimeout(this.#restart);
-    this.#restart = null;
+    clearTimeout(this.#restart);
     this.#child?.kill("SIGKILL");
     await this.#gone;
     this.#state = "stopped";
@@ -118,49 +121,51 @@ export class SupervisedProcess {
   }
 
   #spawn(): void {
-    const { command, hasChannel, log, warden } = this.#settings;
+    const { command, channel, log, warden } = this.#settings;
     const [program = "", ...args] = command;
     // Ctrl-C must reach only the controller, which then ends the boards.
     const child = spawn(program, args, {
       ...platform.ownGroup,
-      stdio: ["ignore", "pipe", "pipe", ...(hasChannel ? (["ipc"] as const) : [])],
+      stdio: ["ignore", "pipe", "pipe", ...(channel === undefined ? [] : (["ipc"] as const))],
     });
     this.#child = child;
     this.#state = "starting";
-    this.#whenStarted = createPromise();
-    if (child.pid !== undefined) warden.watch(child.pid);
+    this.#started = this.#awaitStart(child);
+    warden.watchChild(child);
     log.follow(child.stdout, child.stderr);
     let failure: string | null = null;
     child.on("error", (error) => {
       failure = error.message;
     });
-    child.on("message", (report) => this.#onReport(report));
-    if (!hasChannel) child.once("spawn", () => this.#onStarted());
     this.#gone = new Promise((resolve) => {
       child.once("close", (code, signal) => {
-        if (child.pid !== undefined) warden.forget(child.pid);
         this.#onGone(failure ?? endOf(code, signal));
         resolve();
       });
     });
-    for (const message of this.#settings.initialMessages()) this.send(message);
+    for (const message of channel?.initialMessages?.() ?? []) this.send(message);
   }
 
-  #onReport(report: unknown): void {
-    this.#settings.onMessage(report);
-    const hasStarted = typeof report === "object" && report !== null && "type" in report && report.type === "started";
-    if (hasStarted && this.#state !== "stopped") this.#onStarted();
-  }
-
-  #onStarted(): void {
-    if (this.#state === "starting") this.#state = "running";
-    this.#settings.onChange({ kind: "started" });
-    this.#whenStarted?.settle(true);
+  #awaitStart(child: ChildProcess): Promise<boolean> {
+    const { channel, onChange } = this.#settings;
+    return new Promise((resolve) => {
+      const onStarted = (): void => {
+        if (this.#state === "starting") this.#state = "running";
+        onChange({ kind: "started" });
+        resolve(true);
+      };
+      if (channel === undefined) child.once("spawn", onStarted);
+      child.on("message", (report) => {
+        if (!isObject(report)) return;
+        channel?.onMessage?.(report);
+        if (report["type"] === "started" && this.#state !== "stopped") onStarted();
+      });
+      child.once("close", () => resolve(false));
+    });
   }
 
   #onGone(reason: string): void {
     this.#child = null;
-    this.#whenStarted?.settle(false);
     if (!this.#isWanted) {
       this.#state = "stopped";
       this.#settings.onChange({ kind: "stopped" });
@@ -183,12 +188,4 @@ export class SupervisedProcess {
 
 function endOf(code: number | null, signal: NodeJS.Signals | null): string {
   return signal === null ? `it ended with status ${code}` : `it was ended by ${signal}`;
-}
-
-function createPromise() {
-  let settle: (hasStarted: boolean) => void = () => undefined;
-  const promise = new Promise<boolean>((resolve) => {
-    settle = resolve;
-  });
-  return { promise, settle };
 }

@@ -64,16 +64,8 @@ function writeRecord(path) {
  * @param {string | null} ticks
  */
 function identity(pid, ticks) {
-  const machineStart = machineStartNow();
+  const machineStart = textOf("/proc/sys/kernel/random/boot_id")?.trim() ?? null;
   return { pid, start: ticks === null || machineStart === null ? null : { ticks, machineStart } };
-}
-
-function machineStartNow() {
-  try {
-    return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
-  } catch {
-    return null;
-  }
 }
 
 function cleanUp() {
@@ -120,11 +112,7 @@ function ip(...args) {
  * @param {number} pid
  */
 function isWarden(pid) {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("warden-entry.mjs");
-  } catch {
-    return false;
-  }
+  return textOf(`/proc/${pid}/cmdline`)?.includes("warden-entry.mjs") === true;
 }
 
 /** @param {number} pid a process, or a process group if negative */
@@ -142,10 +130,15 @@ function kill(pid) {
  * @param {number} pid
  */
 function startOf(pid) {
+  const line = textOf(`/proc/${pid}/stat`);
+  // The second field is the program's name in parentheses, with any characters. The start time is the 22nd.
+  return line?.slice(line.lastIndexOf(")") + 2).split(" ")[19] ?? null;
+}
+
+/** @param {string} file in /proc, which lacks ended processes and exists only on Linux */
+function textOf(file) {
   try {
-    const line = readFileSync(`/proc/${pid}/stat`, "utf8");
-    // The second field is the program's name in parentheses, with any characters. The start time is the 22nd.
-    return line.slice(line.lastIndexOf(")") + 2).split(" ")[19] ?? null;
+    return readFileSync(file, "utf8");
   } catch {
     return null;
   }

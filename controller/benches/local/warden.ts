@@ -33,7 +33,8 @@ const livesAtLeastMs = 100;
 export class Warden {
   #child: ChildProcess;
   #isReleased = false;
-  readonly #duties = new Map<string, WardenLine>();
+  /** The lines that a warden needs when it replaces one that was killed. */
+  readonly #duties = new Set<string>();
 
   constructor() {
     this.#child = this.#start();
@@ -46,25 +47,30 @@ export class Warden {
 
   /** Registers a process that must not outlive this one, with its process group if it leads one. */
   watch(pid: number): void {
-    this.#duties.set(`process ${pid}`, { watch: pid });
-    this.#send({ watch: pid });
+    this.#register({ watch: pid });
+  }
+
+  /** Registers a child process until it has ended. */
+  watchChild(child: ChildProcess): void {
+    const { pid } = child;
+    if (pid === undefined) return;
+    this.watch(pid);
+    child.once("close", () => this.forget(pid));
   }
 
   forget(pid: number): void {
-    this.#duties.delete(`process ${pid}`);
-    this.#send({ forget: pid });
+    this.#duties.delete(lineOf({ watch: pid }));
+    this.#child.stdin?.write(lineOf({ forget: pid }));
   }
 
   /** Registers a file or folder to remove. */
   remove(path: string): void {
-    this.#duties.set(`path ${path}`, { remove: path });
-    this.#send({ remove: path });
+    this.#register({ remove: path });
   }
 
   /** Registers a JSON file to remove if its `pid` is this process's. */
   removeIfOwned(file: string): void {
-    this.#duties.set(`file ${file}`, { removeIfOwned: file });
-    this.#send({ removeIfOwned: file });
+    this.#register({ removeIfOwned: file });
   }
 
   /**
@@ -72,20 +78,17 @@ export class Warden {
    * own cleanup, after which it ends.
    */
   removeNamespace(name: string): void {
-    this.#duties.set(`namespace ${name}`, { removeNamespace: name });
-    this.#send({ removeNamespace: name });
+    this.#register({ removeNamespace: name });
   }
 
   /** Registers all network namespaces with this prefix. */
   removeNamespacesOf(prefix: string): void {
-    this.#duties.set(`namespaces ${prefix}`, { removeNamespacesOf: prefix });
-    this.#send({ removeNamespacesOf: prefix });
+    this.#register({ removeNamespacesOf: prefix });
   }
 
   /** Sets the file that lists the processes, in case the warden is killed too: see `stale-benches.ts`. */
   record(file: string): void {
-    this.#duties.set("record", { record: file });
-    this.#send({ record: file });
+    this.#register({ record: file });
   }
 
   /** Cleans up now. Resolves when everything is removed. */
@@ -113,12 +116,17 @@ export class Warden {
       if (this.#isReleased) return;
       if (performance.now() - startedMs < livesAtLeastMs) throw new Error(`${program} does not run.`);
       this.#child = this.#start();
-      for (const line of this.#duties.values()) this.#send(line);
+      for (const line of this.#duties) this.#child.stdin?.write(line);
     });
     return child;
   }
 
-  #send(line: WardenLine): void {
-    this.#child.stdin?.write(`${JSON.stringify(line)}\n`);
+  #register(duty: WardenLine): void {
+    this.#duties.add(lineOf(duty));
+    this.#child.stdin?.write(lineOf(duty));
   }
+}
+
+function lineOf(duty: WardenLine): string {
+  return `${JSON.stringify(duty)}\n`;
 }

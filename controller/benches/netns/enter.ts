@@ -116,7 +116,7 @@ function runIn(namespace: string, { signals, warden, server }: Surroundings): Pr
   });
   // From then on, only the inner process accepts connections.
   if (server !== null) child.send("server", server, () => server.close());
-  if (child.pid !== undefined) warden.watch(child.pid);
+  warden.watchChild(child);
   signals.forwardTo(child);
   return new Promise((resolve, reject) => {
     child.once("error", (error) => reject(new BenchFailure(`"nsenter" cannot be started: ${error.message}.`)));

@@ -1,13 +1,13 @@
 /** The hardware of a netns bench: namespaces, cables and switches, with running boards and brokers. */
 
 import { join } from "node:path";
-import type { Bench, NodeName } from "../../../hardware/bench.ts";
+import type { NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure, type Death } from "../../bench.ts";
-import type { RackAccess } from "../../cluster/access.ts";
-import { fillKeyFolder } from "../../keys/key-folder.ts";
-import { rosterOf } from "../../keys/roster.ts";
+import { defaultSecurePort, type RackAccess, urlOf } from "../../cluster/access.ts";
+import { createRunKeys } from "../../keys/key-folder.ts";
+import type { Endpoint } from "../local/broker-process.ts";
 import { noteDeath, type ProcessMachines, startMachines } from "../local/machines.ts";
-import type { Endpoint, HostLayout, MachineEvent } from "../local/processes.ts";
+import type { HostLayout, MachineEvent } from "../local/processes.ts";
 import { createRunFolder } from "../local/stale-benches.ts";
 import type { ProcessChange } from "../local/supervised-process.ts";
 import type { Warden } from "../local/warden.ts";
@@ -48,10 +48,6 @@ export type Hardware = {
   readonly deaths: readonly Death[];
 };
 
-/** The port of every broker. Each has its own address. */
-const brokerPort = 8883;
-const keyDays = 2;
-
 /** Resolves when all processes run. The bench's delays apply from then on. @throws {BenchFailure} if they do not start */
 export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): Promise<Hardware> {
   const { bench, raft, run, warden, snmpExtensions = [] } = settings;
@@ -69,8 +65,9 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
   const power = new Power(plan, network, agents);
 
   const keys = join(folder, "keys");
-  await createKeys(keys, bench, plan);
-  const brokers = bench.brokers.map(({ name, node }) => ({ name, url: urlOf(endpointAt(node, plan)) }));
+  // Brokers and boards require keys from clients on other machines, which the namespaces are.
+  await createRunKeys(keys, bench, addressesIn(plan));
+  const brokers = bench.brokers.map(({ name, node }) => ({ name, url: urlOf(endpointAt(node, plan).host, true) }));
   const layout: HostLayout = {
     folder,
     runFolder: folder,
@@ -106,24 +103,18 @@ async function startAgents(
   return new Map(agents.map((agent) => [agent.name, agent]));
 }
 
-/** Brokers and boards require keys from clients on other machines, which the namespaces are. */
-async function createKeys(folder: string, bench: Bench, { machines }: NetworkPlan): Promise<void> {
-  const hosts = machines.flatMap(({ brokerAddress, interfaces }) => [
+/** The addresses of all machines. */
+function addressesIn({ machines }: NetworkPlan): readonly string[] {
+  return machines.flatMap(({ brokerAddress, interfaces }) => [
     ...(brokerAddress === null ? [] : [brokerAddress]),
     ...interfaces.map(({ address }) => address),
   ]);
-  const subjects = rosterOf(bench, { clients: [], hosts });
-  await fillKeyFolder(folder, { authorityName: `${bench.name} authority`, subjects, days: keyDays, now: new Date() });
-}
-
-function urlOf({ host, port }: Endpoint): string {
-  return `mqtts://${host}:${port}`;
 }
 
 function endpointAt(node: NodeName, { machines }: NetworkPlan): Endpoint {
   const address = machines.find((machine) => machine.node === node)?.brokerAddress;
   if (address === undefined || address === null) throw new BenchFailure(`No broker runs on ${node}.`);
-  return { host: address, port: brokerPort, webSocketPort: null };
+  return { host: address, port: defaultSecurePort, webSocketPort: null };
 }
 
 function interfacesOf(board: NodeName, { machines }: NetworkPlan): readonly string[] {

@@ -1,6 +1,9 @@
 /** Runs commands in network namespaces, such as `ip` of iproute2. */
 
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { text } from "node:stream/consumers";
+import { messageOf } from "../../../device/errors.ts";
 import { BenchFailure } from "../../bench.ts";
 import type { Warden } from "../local/warden.ts";
 
@@ -20,69 +23,33 @@ export class Commands {
 
   /** Runs lines of `ip`, one after the other. @throws {BenchFailure} with the error of `ip` */
   async ip(lines: readonly string[]): Promise<void> {
-    if (lines.length > 0) await run(["ip", "-batch", "-"], textOf(lines), this.#warden);
+    if (lines.length > 0) await this.run(["ip", "-batch", "-"], lines);
   }
 
   /** Runs lines of `ip` in a namespace. @throws {BenchFailure} */
   async ipIn(namespace: string, lines: readonly string[]): Promise<void> {
-    if (lines.length > 0) await run(["ip", "-n", namespace, "-batch", "-"], textOf(lines), this.#warden);
+    if (lines.length > 0) await this.run(["ip", "-n", namespace, "-batch", "-"], lines);
   }
 
   /** Runs a shell script in a namespace, up to the first error. @throws {BenchFailure} */
   async shellIn(namespace: string, lines: readonly string[]): Promise<void> {
-    await run(["ip", "netns", "exec", namespace, "sh", "-e"], textOf(lines), this.#warden);
+    await this.run(["ip", "netns", "exec", namespace, "sh", "-e"], lines);
   }
 
-  /** Runs a command and returns its output. @throws {BenchFailure} */
-  run(command: readonly string[]): Promise<string> {
-    return run(command, "", this.#warden);
+  /** Runs a command with these lines of input, and returns its output. @throws {BenchFailure} */
+  async run(command: readonly string[], lines: readonly string[] = []): Promise<string> {
+    const [program = "", ...args] = command;
+    // Its own session, so that Ctrl-C reaches only the controller, which must still clean up.
+    const child = spawn(program, args, { detached: true });
+    this.#warden.watchChild(child);
+    child.stdin.on("error", () => undefined).end(lines.map((line) => `${line}\n`).join(""));
+    const timer = setTimeout(() => child.kill("SIGKILL"), commandMsMax);
+    const [out, err, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")])
+      .catch((error: unknown) => {
+        throw new BenchFailure(`"${program}" cannot be started: ${messageOf(error)}.`);
+      })
+      .finally(() => clearTimeout(timer));
+    if (status === 0) return out;
+    throw new BenchFailure(`"${command.join(" ")}" failed: ${err.trim() || `status ${status}`}`);
   }
-}
-
-/**
- * Runs a command and returns its output.
- *
- * @param warden kills the command if this process dies
- * @throws {BenchFailure} if it fails, is missing, or does not end
- */
-export async function run(command: readonly string[], input = "", warden: Warden | null = null): Promise<string> {
-  const [program = "", ...args] = command;
-  // Its own session, so that Ctrl-C reaches only the controller, which must still clean up.
-  const child = spawn(program, args, { detached: true, stdio: ["pipe", "pipe", "pipe"] });
-  const { pid } = child;
-  if (pid !== undefined) warden?.watch(pid);
-  try {
-    child.stdin.on("error", () => undefined);
-    child.stdin.end(input);
-    return await ended(child, command);
-  } finally {
-    if (pid !== undefined) warden?.forget(pid);
-  }
-}
-
-async function ended(child: ChildProcessWithoutNullStreams, command: readonly string[]): Promise<string> {
-  let out = "";
-  let err = "";
-  child.stdout.on("data", (text) => {
-    out += text;
-  });
-  child.stderr.on("data", (text) => {
-    err += text;
-  });
-  const timer = setTimeout(() => child.kill("SIGKILL"), commandMsMax);
-  try {
-    return await new Promise((resolve, reject) => {
-      child.once("error", (error) => reject(new BenchFailure(`"${command[0]}" cannot be started: ${error.message}.`)));
-      child.once("close", (status) => {
-        if (status === 0) resolve(out);
-        else reject(new BenchFailure(`"${command.join(" ")}" failed: ${err.trim() || `status ${status}`}`));
-      });
-    });
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-function textOf(lines: readonly string[]): string {
-  return `${lines.join("\n")}\n`;
 }

@@ -29,7 +29,7 @@ export function delayLinks({ plan, network, warden, linkMs }: NegotiationSetting
   const monitor = (node: NodeName) => {
     const args = ["-n", network.namespaceOf(node), "-o", "monitor", "link"];
     const child = spawn("ip", args, { detached: true, stdio: ["ignore", "pipe", "ignore"] });
-    if (child.pid !== undefined) warden.watch(child.pid);
+    warden.watchChild(child);
     createInterface({ input: child.stdout }).on("line", (line) => {
       const [, name, flags = ""] = /^\d+: ([^@:]+)[^<]*<([^>]*)>/.exec(line) ?? [];
       const found = links.find(({ near }) => near.node === node && near.interface === name);

@@ -173,11 +173,8 @@ async function startSsh(tools: string, { boards }: Bench, { network, warden }: H
     ].flatMap((option) => ["-o", option]);
     const server = new SupervisedProcess({
       command: ["ip", "netns", "exec", network.namespaceOf(name), "/usr/sbin/sshd", "-D", "-f", "none", ...options],
-      hasChannel: false,
       log: new LogFile(join(tools, `sshd-${name}.log`)),
       warden,
-      initialMessages: () => [],
-      onMessage: () => undefined,
       onChange: () => undefined,
     });
     atEnd(() => server.kill());

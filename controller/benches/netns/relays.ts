@@ -8,7 +8,7 @@ import { createServer } from "node:net";
 import { fileURLToPath } from "node:url";
 import { type Board, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import type { BoardAddress } from "../../bench.ts";
-import type { BrokerAddress } from "../local/local-bench.ts";
+import type { BrokerAddress } from "../../cluster/access.ts";
 import { listen } from "../local/ports.ts";
 import type { Warden } from "../local/warden.ts";
 import { addressOf, type NetworkPlan } from "./plan-network.ts";
@@ -78,7 +78,7 @@ export class Relays {
       stdio: ["ignore", "ignore", "inherit", "ipc"],
     });
     this.#children.set(board, child);
-    if (child.pid !== undefined) warden.watch(child.pid);
+    warden.watchChild(child);
     return child;
   }
 }

@@ -1,7 +1,7 @@
 /** Checks that this computer supports a netns bench, before anything is created. */
 
-import { spawnSync } from "node:child_process";
 import { BenchFailure } from "../../bench.ts";
+import { requirePrograms } from "../system-limits.ts";
 
 /** @throws {BenchFailure} with what is missing, and what to do */
 export function checkRequirements(): void {
@@ -13,15 +13,5 @@ export function checkRequirements(): void {
       "Only root can create network namespaces. Run the same command with sudo, or use a local bench: --bench local.",
     );
   }
-  const missing = programs.filter(({ command }) => spawnSync(command[0], command.slice(1)).error !== undefined);
-  if (missing.length === 0) return;
-  const names = missing.map(({ command }) => command[0]).join(" and ");
-  const packages = missing.map((each) => each.package).join(" ");
-  throw new BenchFailure(`A netns bench needs ${names}. On Debian: apt install ${packages}`);
+  requirePrograms("netns", { ip: "iproute2", nsenter: "util-linux", snmpd: "snmpd" });
 }
-
-const programs = [
-  { command: ["ip", "-V"], package: "iproute2" },
-  { command: ["nsenter", "-V"], package: "util-linux" },
-  { command: ["snmpd", "-v"], package: "snmpd" },
-] as const;

@@ -11,6 +11,7 @@ import { BenchFailure } from "../../bench.ts";
 import { LogFile } from "../local/log-file.ts";
 import { type ProcessChange, SupervisedProcess } from "../local/supervised-process.ts";
 import type { Warden } from "../local/warden.ts";
+import { realTime, waitUntil } from "../time.ts";
 
 /** The settings of the agent. */
 export type SnmpAgentSettings = {
@@ -28,8 +29,7 @@ export type SnmpAgentSettings = {
 
 const port = 161;
 const userName = "adrift";
-const startMsMax = 10_000;
-const pollEveryMs = 10;
+const startUsMax = 10_000_000;
 
 /** Starts and stops the agent of one switch. */
 export class SnmpAgent {
@@ -43,8 +43,16 @@ export class SnmpAgent {
     const passwordFile = join(folder, "password");
     const [authentication, privacy] = [randomBytes(16).toString("hex"), randomBytes(16).toString("hex")];
     writeFileSync(passwordFile, `${authentication}\n${privacy}\n`, { mode: 0o600 });
-    const configuration = configurationText({ name, address, authentication, privacy }, extensions);
-    writeFileSync(join(folder, "snmpd.conf"), configuration, { mode: 0o600 });
+    const configuration = [
+      `agentAddress udp:${address}:${port}`,
+      `sysName ${name}`,
+      `sysDescr Adrift's switch ${name}: a Linux bridge`,
+      `createUser ${userName} SHA-256 "${authentication}" AES "${privacy}"`,
+      // The standard MIB-2 objects, of which the state of a port can be written.
+      `rwuser ${userName} priv .1.3.6.1.2.1`,
+      ...extensions,
+    ];
+    writeFileSync(join(folder, "snmpd.conf"), `${configuration.join("\n")}\n`, { mode: 0o600 });
     this.management = { protocol: "snmp-v3", address, user: userName, passwordFile };
     this.name = name;
     this.#log = new LogFile(join(folder, "snmpd.log"));
@@ -52,29 +60,15 @@ export class SnmpAgent {
     const environment = ["env", "-C", folder, `SNMP_PERSISTENT_DIR=${join(folder, "state")}`, "MIBS="];
     // The path is relative, because snmpd would split an absolute one at each comma.
     const daemon = ["snmpd", "-f", "-Lo", "-C", "-c", "./snmpd.conf", "-p", join(folder, "snmpd.pid")];
-    this.#process = new SupervisedProcess({
-      command: ["ip", "netns", "exec", namespace, ...environment, ...daemon],
-      hasChannel: false,
-      log: this.#log,
-      warden,
-      initialMessages: () => [],
-      onMessage: () => undefined,
-      onChange,
-    });
+    const command = ["ip", "netns", "exec", namespace, ...environment, ...daemon];
+    this.#process = new SupervisedProcess({ command, log: this.#log, warden, onChange });
   }
 
   /** Starts snmpd. Resolves when it listens. @throws {BenchFailure} after a timeout */
   async start(): Promise<void> {
     await this.#process.start();
-    const untilMs = performance.now() + startMsMax;
-    while (!this.#listens()) {
-      if (performance.now() > untilMs) {
-        throw new BenchFailure(
-          `The management of ${this.name} (snmpd) does not start: ${this.#log.lastErrors.join(" ")}`,
-        );
-      }
-      await new Promise((resolve) => setTimeout(resolve, pollEveryMs));
-    }
+    if (await waitUntil(() => this.#listens(), startUsMax, realTime)) return;
+    throw new BenchFailure(`The management of ${this.name} (snmpd) does not start: ${this.#log.lastErrors.join(" ")}`);
   }
 
   kill(): Promise<void> {
@@ -92,27 +86,4 @@ export class SnmpAgent {
       return false;
     }
   }
-}
-
-type Management = {
-  readonly name: string;
-  readonly address: string;
-  readonly authentication: string;
-  readonly privacy: string;
-};
-
-/** Allows access to the standard MIB-2 objects, of which the state of a port can be written. */
-function configurationText(
-  { name, address, authentication, privacy }: Management,
-  extensions: readonly string[],
-): string {
-  return [
-    `agentAddress udp:${address}:${port}`,
-    `sysName ${name}`,
-    `sysDescr Adrift's switch ${name}: a Linux bridge`,
-    `createUser ${userName} SHA-256 "${authentication}" AES "${privacy}"`,
-    `rwuser ${userName} priv .1.3.6.1.2.1`,
-    ...extensions,
-    "",
-  ].join("\n");
 }

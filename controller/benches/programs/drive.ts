@@ -72,10 +72,10 @@ export class TrialDriver {
   async run(): Promise<void> {
     const { trial } = this;
     try {
-      while (!trial.isOver && !this.interrupted) {
+      while (!trial.load.isOver && !this.interrupted) {
         const isWaiting = !this.#runWorld();
         this.#examine();
-        if (trial.isOver) return;
+        if (trial.load.isOver) return;
         if (this.#isRealTime || isWaiting) await this.#wait(isWaiting);
         await this.#watch();
       }

@@ -19,17 +19,13 @@ export class Interrupted extends Error {
 
 /** Calls a synchronous function. @throws {Interrupted} if it takes too long, or on Ctrl-C */
 export function guarded<Result>(timeoutMs: number, action: () => Result): Result {
-  const call: { result?: Result } = {};
-  Reflect.set(globalThis, entry, () => {
-    call.result = action();
-  });
+  Reflect.set(globalThis, entry, action);
   try {
-    script.runInThisContext({ timeout: timeoutMs, breakOnSigint: true });
+    return script.runInThisContext({ timeout: timeoutMs, breakOnSigint: true });
   } catch (error) {
     const code = errorCode(error);
     if (code === "ERR_SCRIPT_EXECUTION_TIMEOUT") throw new Interrupted(true);
     if (code === "ERR_SCRIPT_EXECUTION_INTERRUPTED") throw new Interrupted(false);
     throw error;
   }
-  return call.result as Result;
 }

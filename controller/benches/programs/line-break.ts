@@ -11,8 +11,12 @@ export function missingLineBreak(node: string, output: string): string | null {
   } catch {
     return null;
   }
-  const shown = object.length > shownLengthMax ? `${object.slice(0, shownLengthMax)}…` : object;
-  return `${node} printed ${shown} without a line break after it. Each message must end with a newline character ("\\n").`;
+  return `${node} printed ${shortened(object)} without a line break after it. Each message must end with a newline character ("\\n").`;
+}
+
+/** A program's output, as far as a message quotes it. */
+export function shortened(output: string): string {
+  return output.length > shownLengthMax ? `${output.slice(0, shownLengthMax)}…` : output;
 }
 
 /** The length of the text up to the brace that closes its first character; 0 if there is none. */

@@ -37,9 +37,8 @@ export class ProcessHost implements Host {
   readonly #start: HostStart;
   readonly #command: ProgramCommand;
   readonly #keepsTurns: boolean;
-  readonly #isPatient: boolean;
+  readonly #tools: HostTools;
   readonly #listener: HostListener;
-  readonly #nextMessageId: () => number;
   readonly #process: ProgramProcess;
   #open: OpenTurn | null = null;
   #hasBegun = false;
@@ -56,9 +55,8 @@ export class ProcessHost implements Host {
     this.#command = command;
     this.#keepsTurns = keepsTurns;
     this.#listener = listener;
-    const { log, warden, onErrorLine, isPatient = false } = tools;
-    this.#isPatient = isPatient;
-    this.#nextMessageId = tools.nextMessageId;
+    this.#tools = tools;
+    const { log, warden, onErrorLine } = tools;
     const environment = { ...command.environment, ADRIFT_SEED: String(start.seed), ADRIFT_AT: String(start.atMs) };
     this.#process = new ProgramProcess(start.id, { ...command, environment }, log, warden, {
       onLine: (line) => this.#receive(line),
@@ -69,7 +67,7 @@ export class ProcessHost implements Host {
 
   turn({ atMs, message }: TurnInput, done: (outcome: Turn | Death) => void): void {
     const next = this.#hasBegun ? message : this.#init();
-    const line = next === null ? null : { ...next, id: this.#nextMessageId() };
+    const line = next === null ? null : { ...next, id: this.#tools.nextMessageId() };
     if (!this.#hasBegun && next !== null) this.#listener.onHandshake?.(next);
     this.#hasBegun = true;
     if (!this.#keepsTurns) {
@@ -79,7 +77,7 @@ export class ProcessHost implements Host {
     }
     const { id } = this.#start;
     const sent = line ?? { src: "bench", dest: id, body: { type: "wake" } };
-    const deadline = this.#isPatient ? undefined : setTimeout(() => this.#fail(endlessTurn(id, sent)), turnMsMax);
+    const deadline = this.#tools.isPatient ? undefined : setTimeout(() => this.#fail(endlessTurn(id, sent)), turnMsMax);
     this.#open = { messages: [], deadline, done };
     this.#process.send(stringifyExact({ ...sent, at: atMs }));
   }

@@ -40,22 +40,22 @@ export function runTrial(settings: TrialSettings, program: NodeProgram, tools: T
 
 /** Runs a trial to its end. An error of the program is part of the result. */
 export async function recordTrial(driver: TrialDriver): Promise<TrialResult> {
-  const end: { failure: NodeFailure | null } = { failure: null };
+  let failure: TrialResult["failure"] = null;
   try {
     await driver.run();
   } catch (error) {
     if (!(error instanceof NodeFailure)) throw error;
-    end.failure = error;
+    failure = { message: error.message, lastErrors: error.lastErrors };
   }
-  const { nodes, beganAtUs, calls, unsentRequests, faults, world } = driver.trial;
+  const { nodes, beganAtUs, load, faults, world } = driver.trial;
   return {
     nodes,
     beganAtUs,
-    calls,
-    unsentRequests,
+    calls: load.calls,
+    unsentRequests: load.unsent,
     events: world.log,
     faults,
-    failure: end.failure === null ? null : { message: end.failure.message, lastErrors: end.failure.lastErrors },
+    failure,
     interrupted: driver.interrupted,
     lagUs: driver.lagUs,
     fingerprint: world.fingerprint,

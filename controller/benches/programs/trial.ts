@@ -6,7 +6,6 @@ import { createRandom, type Random } from "../../../device/random.ts";
 import type { StartNode } from "../../../sim/nodes/node-host.ts";
 import { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { createServices } from "../../../sim/nodes/services.ts";
-import type { Call } from "../../check/workloads/calls.ts";
 import type { NodeFault } from "../../workload/trial-result.ts";
 import { Clients } from "./clients.ts";
 import { DrawnFaults } from "./drawn-faults.ts";
@@ -25,13 +24,13 @@ const startUsMax = 30_000_000;
 export class Trial {
   readonly nodes: readonly string[];
   readonly world: NodeWorld;
+  readonly load: Load;
   /** When the clients began; `null` while nodes start. */
   beganAtUs: number | null = null;
 
   readonly #settings: TrialSettings;
   readonly #traffic: Traffic;
   readonly #clients: Clients;
-  readonly #load: Load;
   readonly #drawn: DrawnFaults;
   readonly #scheduled: ScheduledFaults;
   /** For each node, the client that sends the workload's setup request after each start. */
@@ -62,7 +61,7 @@ export class Trial {
     const executor: Executor = new Executor(world, this.#traffic, liars);
     this.#clients = new Clients(world, workload, (request) => this.#sendRequest(request));
     const requests = workload.start(random.fork("requests"), workloadSettings);
-    this.#load = new Load(settings, { world, clients: this.#clients, requests, liars, random: shared });
+    this.load = new Load(settings, { world, clients: this.#clients, requests, liars, random: shared });
     this.#attachServices(random.fork("services"));
     this.#drawn = new DrawnFaults(settings, world, shared, executor);
     this.#scheduled = new ScheduledFaults(bench, world, random.fork("faults"), executor);
@@ -70,20 +69,6 @@ export class Trial {
       const late = this.#traffic.unreadyNode;
       if (this.beganAtUs === null && late !== undefined) throw new NodeFailure(silence(late, "init"));
     });
-  }
-
-  /** The calls that have ended. */
-  get calls(): readonly Call[] {
-    return this.#load.calls;
-  }
-
-  /** The requests for which no client became free in time. */
-  get unsentRequests(): number {
-    return this.#load.unsent;
-  }
-
-  get isOver(): boolean {
-    return this.#load.isOver;
   }
 
   /** The faults that have begun. */
@@ -111,7 +96,7 @@ export class Trial {
       this.#isPrepared(node);
       return;
     }
-    const client = this.#preparerOf.get(node) ?? this.#load.newClient();
+    const client = this.#preparerOf.get(node) ?? this.load.newClient();
     this.#preparerOf.set(node, client);
     this.#clients.ask({ client, node, body: setup, timeoutUs: startUsMax }, false, ({ outcome, answer }) => {
       if (outcome === "ok") this.#isPrepared(node);
@@ -130,12 +115,12 @@ export class Trial {
     const { queue, nowUs } = this.world;
     const endUs = nowUs + this.#settings.durationUs;
     this.beganAtUs = nowUs;
-    this.#load.schedule(endUs);
+    this.load.schedule(endUs);
     this.#drawn.schedule(endUs);
     this.#scheduled.schedule(this.#settings.steps);
     queue.at(endUs, () => {
       this.#drawn.end();
-      this.#load.finish();
+      this.load.finish();
     });
   }
 

@@ -65,15 +65,12 @@ async function build(image: string, cache: string, settings: ImageSettings): Pro
   });
   const { pid } = child;
   const ended = once(child, "close");
-  if (pid !== undefined) {
-    warden.watch(pid);
-    child.once("close", () => warden.forget(pid));
-    atEnd(async () => {
-      // Unlike the warden's SIGKILL, this lets fakeroot end its daemon.
-      if (child.exitCode === null && child.signalCode === null) process.kill(-pid, "SIGINT");
-      await ended;
-    });
-  }
+  warden.watchChild(child);
+  atEnd(async () => {
+    // Unlike the warden's SIGKILL, this lets fakeroot end its daemon.
+    if (pid !== undefined && child.exitCode === null && child.signalCode === null) process.kill(-pid, "SIGINT");
+    await ended;
+  });
   createInterface({ input: child.stderr }).on("line", log);
   await ended;
   if (child.exitCode !== 0) throw new BenchFailure("The card image for the boards could not be built: see above.");

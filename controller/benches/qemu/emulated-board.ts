@@ -10,7 +10,7 @@ import { type ProcessSettings, SupervisedProcess } from "../local/supervised-pro
 import { realTime, waitUntil } from "../time.ts";
 import { GuestShell } from "./guest-shell.ts";
 import { type Model, machineFiles, qemuCommand } from "./models.ts";
-import { Qmp } from "./qmp.ts";
+import { executeQmp } from "./qmp.ts";
 
 /** The settings of an emulated board. */
 export type EmulatedBoardSettings = Pick<ProcessSettings, "warden" | "onChange"> & {
@@ -51,15 +51,8 @@ export class EmulatedBoard {
     this.#settings = settings;
     this.shell = new GuestShell(name, join(folder, machineFiles.shell));
     this.#log = new LogFile(join(folder, "qemu.log"));
-    this.#process = new SupervisedProcess({
-      command: qemuCommand(model, folder, ports),
-      log: this.#log,
-      warden,
-      onChange,
-      hasChannel: false,
-      initialMessages: () => [],
-      onMessage: () => undefined,
-    });
+    const command = qemuCommand(model, folder, ports);
+    this.#process = new SupervisedProcess({ command, log: this.#log, warden, onChange });
   }
 
   /** Boots the machine. Resolves when the board's program is ready. @throws {BenchFailure} with the machine's last output */
@@ -101,13 +94,8 @@ export class EmulatedBoard {
   }
 
   /** Executes a command of QEMU's machine protocol. @throws {BenchFailure} */
-  async execute(command: string, args: Readonly<Record<string, unknown>>): Promise<unknown> {
-    const qmp = await Qmp.connect(join(this.#settings.folder, machineFiles.qmp));
-    try {
-      return await qmp.execute(command, args);
-    } finally {
-      qmp.close();
-    }
+  execute(command: string, args: Readonly<Record<string, unknown>>): Promise<unknown> {
+    return executeQmp(join(this.#settings.folder, machineFiles.qmp), command, args);
   }
 
   #setLink(): Promise<unknown> {

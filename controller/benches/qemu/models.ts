@@ -1,8 +1,8 @@
 /** The machines that QEMU emulates, as its command lines. */
 
-import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { BenchFailure } from "../../bench.ts";
+import { requirePrograms } from "../system-limits.ts";
 
 /** The files in a board's folder. QEMU emulates no firmware, so it needs the last three outside the card. */
 export const machineFiles = {
@@ -67,21 +67,10 @@ export function qemuCommand(model: Model, folder: string, ports: readonly number
   ];
 }
 
-const packages = { [emulator]: "qemu-system-arm", mcopy: "mtools" };
-
 /** Checks that this computer can emulate boards. @throws {BenchFailure} with what is missing, and what to do */
-export function checkRequirements(system: string = process.platform, isInstalled = canRun): void {
+export function checkRequirements(system: string = process.platform, isInstalled?: (program: string) => boolean): void {
   if (system !== "linux") {
     throw new BenchFailure("A qemu bench needs Linux, to build the card image. Use a local bench: --bench local.");
   }
-  const missing = Object.entries(packages).filter(([program]) => !isInstalled(program));
-  if (missing.length === 0) return;
-  throw new BenchFailure(
-    `A qemu bench needs ${missing.map(([program]) => program).join(" and ")}. ` +
-      `On Debian: apt install ${missing.map(([, name]) => name).join(" ")}`,
-  );
-}
-
-function canRun(program: string): boolean {
-  return spawnSync(program, ["--version"]).error === undefined;
+  requirePrograms("qemu", { [emulator]: "qemu-system-arm", mcopy: "mtools" }, isInstalled);
 }

@@ -5,22 +5,21 @@
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { withholdLeaseMsMax } from "../../../device/broker/withholding.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
-import { type Bench, type Cable, controllerNode, type NodeName } from "../../../hardware/bench.ts";
+import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure, type Death, type ExperimentBench } from "../../bench.ts";
-import { openBrokerCutter } from "../../cutters/broker.ts";
+import type { BrokerAddress } from "../../cluster/access.ts";
 import type { RaftSettings } from "../../experiment/model.ts";
-import { fillKeyFolder } from "../../keys/key-folder.ts";
-import { rosterOf } from "../../keys/roster.ts";
+import { createRunKeys } from "../../keys/key-folder.ts";
 import { UserError } from "../../shell.ts";
 import { count } from "../../words.ts";
 import { createBrokerProcess } from "../local/broker-process.ts";
 import { Cabling } from "../local/cabling.ts";
 import { type ForwardedPorts, placePorts } from "../local/forwarded-ports.ts";
-import { type BrokerAddress, placeBrokers } from "../local/local-bench.ts";
+import { placeBrokers } from "../local/local-bench.ts";
 import { LogFile } from "../local/log-file.ts";
 import { noteDeath } from "../local/machines.ts";
+import { forwardedCables } from "../local/open.ts";
 import { findPrograms } from "../local/programs.ts";
 import { createRunFolder } from "../local/stale-benches.ts";
 import type { ProcessChange, SupervisedProcess } from "../local/supervised-process.ts";
@@ -68,8 +67,6 @@ class StartInterrupted extends UserError {
   override readonly kind = "unknown";
 }
 
-const keyDays = 2;
-
 /** Boots all boards. Resolves when their programs are ready. @throws {BenchFailure} if something is missing or does not start */
 export function openQemuBench(given: QemuSettings): Promise<QemuBench> {
   checkRequirements();
@@ -98,20 +95,17 @@ export function openQemuBench(given: QemuSettings): Promise<QemuBench> {
       boot: (board) => untilInterrupted(boardOf(board).powerOn(), settings),
       replaceCard: (board) => writeCard(board, false),
     });
-    const brokerCutter = openBrokerCutter({ bench, ...access });
-    atEnd(() => brokerCutter.close());
+    const { cables: forwarded, ...observed } = forwardedCables(bench, cabling, access, atEnd);
+    // A cut also takes the carrier of a board's network card.
     const cables: Cables = {
+      ...forwarded,
       cut: (cable, direction) => machines.cut(cable, direction),
       heal: (cable) => machines.heal(cable),
-      withhold: (from, to) => brokerCutter.withhold(from, to, withholdLeaseMsMax),
-      deliver: (from, to) => brokerCutter.deliver(from, to),
     };
     const cluster = await connectCluster(bench, access, atEnd, realTime.nowUs);
-    const stateOf = ({ name }: Cable) => cabling.cuts.find(({ cable }) => cable === name)?.direction ?? "whole";
-    const observed = { cluster, circuits: null, stateOf };
     const forClients = { brokersBeside: null, addressesFor: ports.addressesFor, keys: access.keys };
     return {
-      ...createRealBench({ kind: "qemu", bench, machines, cables, ...observed, ...forClients, deaths }),
+      ...createRealBench({ kind: "qemu", bench, machines, cables, cluster, ...observed, ...forClients, deaths }),
       place: (board, moment) => cluster.place(board, moment),
       boardOf,
     };
@@ -128,8 +122,7 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
   const image = await duringStart(findBaseImage({ program: programs.board, folder, warden, atEnd, log }), settings);
 
   const keys = join(folder, "keys");
-  const subjects = rosterOf(bench, { clients: [], hosts: [guestNetwork.host] });
-  await fillKeyFolder(keys, { authorityName: `${bench.name} authority`, subjects, days: keyDays, now: new Date() });
+  await createRunKeys(keys, bench, [guestNetwork.host]);
   const cabling = new Cabling(bench, () => undefined);
   atEnd(() => cabling.close());
   const { portOf, addressesFor } = await placeBrokers({ bench, forwarders: true, keys }, cabling);
@@ -156,18 +149,9 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
   const brokers = new Map<NodeName, SupervisedProcess>();
   for (const { name } of bench.brokers.filter(({ name, node }) => name === node)) {
     const log = new LogFile(join(folderOf(name), "broker.log"));
-    const broker = createBrokerProcess(
-      { ...machineOf(name), command: [process.execPath, programs.broker], log },
-      {
-        name,
-        host: "127.0.0.1",
-        port: portOf(name),
-        webSocketPort: null,
-        keys: readKeys(keys, name),
-        cluster: bench.cluster,
-        boards: bench.boards.map((board) => board.name),
-      },
-    );
+    const command = [process.execPath, programs.broker];
+    const endpoint = { host: "127.0.0.1", port: portOf(name), webSocketPort: null };
+    const broker = createBrokerProcess({ ...machineOf(name), command, log }, bench, endpoint, keys);
     atEnd(() => broker.kill());
     brokers.set(name, broker);
   }

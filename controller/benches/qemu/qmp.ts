@@ -1,66 +1,49 @@
 /** A client of QEMU's machine protocol (QMP): a line of JSON for each command and each reply, over a Unix socket. */
 
+import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
+import { messageOf } from "../../../device/errors.ts";
 import { BenchFailure } from "../../bench.ts";
+import { inTime } from "../../in-time.ts";
 
 /** QEMU normally answers immediately. */
 const answerMsMax = 10_000;
 
 type Answer = { readonly return: unknown } | { readonly error: { readonly desc: string } };
 
-/** A connection to one QEMU process. */
-export class Qmp {
-  readonly #socket: Socket;
-  /** Commands without a reply yet. Replies come in the order of the commands. */
-  readonly #waiting: ((answer: Answer) => void)[] = [];
-
-  /** Connects to QEMU. @throws {BenchFailure} if QEMU does not listen at the socket */
-  static async connect(path: string): Promise<Qmp> {
-    const socket = connect(path);
-    await new Promise<void>((resolve, reject) => {
-      socket.once("connect", resolve);
-      socket.once("error", (error) => reject(new BenchFailure(`QEMU does not listen at ${path}: ${error.message}.`)));
-    });
-    const qmp = new Qmp(socket);
-    await qmp.execute("qmp_capabilities");
-    return qmp;
-  }
-
-  private constructor(socket: Socket) {
-    this.#socket = socket;
-    socket.on("error", () => undefined);
-    socket.on("close", () => {
-      for (const settle of this.#waiting.splice(0)) settle({ error: { desc: "QEMU has ended" } });
-    });
-    createInterface({ input: socket }).on("line", (line) => this.#onLine(line));
-  }
-
-  /** Executes a command. @throws {BenchFailure} with QEMU's error */
-  async execute(command: string, args: Readonly<Record<string, unknown>> = {}): Promise<unknown> {
-    let timer: NodeJS.Timeout | undefined;
-    const answer = await new Promise<Answer>((resolve) => {
-      timer = setTimeout(() => resolve({ error: { desc: "no answer" } }), answerMsMax);
-      this.#waiting.push(resolve);
-      if (this.#socket.destroyed) resolve({ error: { desc: "QEMU has ended" } });
-      else this.#socket.write(`${JSON.stringify({ execute: command, arguments: args })}\n`);
-    });
-    clearTimeout(timer);
+/** Connects to QEMU's socket, and executes one command. @throws {BenchFailure} with QEMU's error */
+export async function executeQmp(path: string, command: string, args: object = {}): Promise<unknown> {
+  const socket = connect(path).on("error", () => undefined);
+  await once(socket, "connect").catch((error: unknown) => {
+    throw new BenchFailure(`QEMU does not listen at ${path}: ${messageOf(error)}.`);
+  });
+  const answers = answersOn(socket);
+  async function execute(name: string, given: object): Promise<unknown> {
+    socket.write(`${JSON.stringify({ execute: name, arguments: given })}\n`);
+    const answer = (await inTime(answers.next(), answerMsMax))?.value ?? { error: { desc: "no answer" } };
     if ("return" in answer) return answer.return;
-    // A late reply would be attributed to the next command.
-    this.close();
-    throw new BenchFailure(`QEMU did not carry out ${command}: ${answer.error.desc}.`);
+    throw new BenchFailure(`QEMU did not carry out ${name}: ${answer.error.desc}.`);
   }
+  try {
+    await execute("qmp_capabilities", {});
+    return await execute(command, args);
+  } finally {
+    socket.destroy();
+  }
+}
 
-  close(): void {
-    this.#socket.destroy();
+/** The replies on a connection, without the greeting and events. */
+async function* answersOn(socket: Socket): AsyncGenerator<Answer, Answer> {
+  try {
+    for await (const line of createInterface({ input: socket })) {
+      const message: unknown = JSON.parse(line);
+      if (isAnswer(message)) yield message;
+    }
+  } catch {
+    // The connection was reset, or ended within a line.
   }
-
-  /** Ignores the greeting and events, which are not replies. */
-  #onLine(line: string): void {
-    const message: unknown = JSON.parse(line);
-    if (isAnswer(message)) this.#waiting.shift()?.(message);
-  }
+  return { error: { desc: "QEMU has ended" } };
 }
 
 function isAnswer(message: unknown): message is Answer {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { GuestShell } from "./guest-shell.ts";
-import { Qmp } from "./qmp.ts";
+import { executeQmp } from "./qmp.ts";
 
 let folder: string;
 let server: Server;
@@ -33,15 +33,12 @@ function peer(greet: (socket: Socket) => void, onLine: (line: string, socket: So
 describe("QEMU's machine protocol", () => {
   const greet = (socket: Socket): void => void socket.write('{"QMP":{"version":{}}}\n');
 
-  it("given events between replies, then each command gets its own reply", async () => {
+  it("given events between replies, then the command gets its own reply", async () => {
     const path = await peer(greet, (line, socket) => {
       const { execute } = JSON.parse(line);
       socket.write(`{"event":"NIC_RX_FILTER_CHANGED"}\n{"return":${JSON.stringify(`did ${execute}`)}}\n`);
     });
-    const qmp = await Qmp.connect(path);
-    const answers = await Promise.all([qmp.execute("set_link"), qmp.execute("query-status")]);
-    expect(answers).toEqual(["did set_link", "did query-status"]);
-    qmp.close();
+    expect(await executeQmp(path, "set_link")).toBe("did set_link");
   });
 
   it("given a machine that ends during a command, then the command fails with that reason", async () => {
@@ -49,8 +46,7 @@ describe("QEMU's machine protocol", () => {
       if (line.includes("qmp_capabilities")) socket.write('{"return":{}}\n');
       else socket.destroy();
     });
-    const qmp = await Qmp.connect(path);
-    await expect(qmp.execute("set_link")).rejects.toThrow("QEMU did not carry out set_link: QEMU has ended.");
+    await expect(executeQmp(path, "set_link")).rejects.toThrow("QEMU did not carry out set_link: QEMU has ended.");
   });
 });
 
