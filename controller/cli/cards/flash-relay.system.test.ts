@@ -1,7 +1,9 @@
+import { spawnSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { Readable } from "node:stream";
+import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { SimavrBoard, simavrParts } from "../../cutters/relay/avr-board.fixture.ts";
@@ -52,6 +54,13 @@ describe("adrift flash relay, with a fake avrdude", () => {
   test("given no avrdude, then the error says how to install it", async () => {
     vi.stubEnv("PATH", folder);
     await expect(run({ port: "/dev/null", yes: true })).rejects.toThrow(/apt install avrdude/);
+  });
+
+  test("given no avrdude, then the command does not wait for the time limit of the writing", () => {
+    const adrift = fileURLToPath(new URL("../../../bin/adrift.mjs", import.meta.url));
+    const args = [adrift, "flash", "relay", "--port", "/dev/null", "--yes"];
+    const { status } = spawnSync(process.execPath, args, { env: { ...process.env, PATH: folder }, timeout: 50_000 });
+    expect(status).toBe(exitStatus.failed);
   });
 
   test.each([

@@ -1,6 +1,6 @@
 /** `adrift flash relay`: writes the relay firmware to a microcontroller with avrdude, and reads its identity back. */
 
-import { spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -59,7 +59,7 @@ export async function flashRelay(shell: Shell, options: FlashRelayOptions): Prom
     return exitStatus.failed;
   }
   await write(command, options.port);
-  const identity = await askIdentity(options.port);
+  const identity = await (await import("../../cutters/relay/relay.ts")).identifyRelayFirmware(options.port);
   const text = [`Identity: ${identity.device}.`, ...identity.remarks].join("\n");
   return print(shell, options, { ...report, isWritten: true, identity }, `${text}\n`);
 }
@@ -99,21 +99,16 @@ async function isConfirmed(shell: Shell, { json }: FlashRelayOptions): Promise<b
 }
 
 /** @throws {CutterFailure} if avrdude is not installed, or fails */
-async function write(command: readonly string[], port: string): Promise<void> {
-  const [program = "", ...args] = command;
-  const { status, text } = await new Promise<{ status: number | null; text: string }>((resolve, reject) => {
-    const child = spawn(program, args, { stdio: ["ignore", "ignore", "pipe"], timeout: writeMsMax });
-    let output = "";
-    child.stderr.on("data", (piece: Buffer) => {
-      output += piece.toString();
-    });
-    child.once("error", () =>
-      reject(new CutterFailure("avrdude is not installed. On Debian and Raspberry Pi OS: sudo apt install avrdude")),
-    );
-    child.once("close", (code) => resolve({ status: code, text: output }));
+async function write([program = "", ...args]: readonly string[], port: string): Promise<void> {
+  await new Promise<void>((resolve, reject) => {
+    execFile(program, args, { timeout: writeMsMax }, (error, _out, err) => {
+      if (error === null) resolve();
+      else reject(new CutterFailure("syscall" in error ? notInstalled : whyNotWritten(err, port)));
+    }).stdin?.end();
   });
-  if (status !== 0) throw new CutterFailure(whyNotWritten(text, port));
 }
+
+const notInstalled = "avrdude is not installed. On Debian and Raspberry Pi OS: sudo apt install avrdude";
 
 function whyNotWritten(text: string, port: string): string {
   const last = text.trim().split("\n").slice(-8).join("\n");
@@ -130,10 +125,4 @@ function whyNotWritten(text: string, port: string): string {
     return `Another program uses ${port}, such as a run whose bench has these relays: end it first. avrdude reports: ${last}`;
   }
   return `avrdude could not write the firmware: ${last}`;
-}
-
-/** @throws {CutterFailure} if the firmware does not answer */
-async function askIdentity(port: string): Promise<CutterIdentity> {
-  const { identifyRelayFirmware } = await import("../../cutters/relay/relay.ts");
-  return await identifyRelayFirmware(port);
 }
