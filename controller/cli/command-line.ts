@@ -1,8 +1,8 @@
 /** The commands of `adrift`. Each one's module is loaded only when it is called. */
 
-import { Option } from "commander";
+import { Command, Option } from "commander";
 import { adrift } from "../invocation.ts";
-import type { Shell } from "../shell.ts";
+import { exitStatus, type Shell } from "../shell.ts";
 import { version } from "../version.ts";
 import { addCardCommands } from "./cards/commands.ts";
 import type { CheckCommandOptions } from "./check.ts";
@@ -23,12 +23,13 @@ import {
   type RunOptions,
   seedOption,
   servePort,
-  wholeNumber,
+  wholeOption,
 } from "./options.ts";
 import type { PanelOptions } from "./panel.ts";
 import { addPlanCommands } from "./plan/commands.ts";
-import { createProgram } from "./program.ts";
+import { type ExitWith, explain } from "./program.ts";
 import { addRackCommands } from "./rack/commands.ts";
+import { respellArguments } from "./respell-arguments.ts";
 import { addSpeedCommand } from "./speed/commands.ts";
 import { addTestCommand } from "./trial/commands.ts";
 import type { ReplayOptions } from "./trial/replay.ts";
@@ -41,8 +42,14 @@ export type CommandLine = {
 
 /** The command line of a shell. */
 export function createCommandLine(shell: Shell): CommandLine {
-  const { command: program, exitWith, execute } = createProgram("adrift", shell);
-  program
+  let status: number = exitStatus.done;
+  const exitWith: ExitWith = async (ended) => {
+    status = await ended;
+  };
+  const program = new Command("adrift")
+    .configureOutput({ writeOut: (text) => shell.out.write(text), writeErr: (text) => shell.err.write(text) })
+    .configureHelp({ showGlobalOptions: false })
+    .exitOverride()
     .description("A bench on which to learn, teach and test distributed consensus with your own hands.")
     .version(version)
     .addHelpText("after", helpAfter);
@@ -130,7 +137,7 @@ export function createCommandLine(shell: Shell): CommandLine {
     .option(
       "--total-amount <number>",
       "for a bank: the sum of all balances (default: that of the first read)",
-      (text) => wholeNumber(text, 0, 10 ** 15 - 1),
+      wholeOption,
     )
     .option("--allow-negative-balances", "for a bank: accounts may be overdrawn")
     .addOption(
@@ -170,7 +177,13 @@ export function createCommandLine(shell: Shell): CommandLine {
     );
 
   for (const add of commandGroups) add(program, shell, exitWith);
-  return { execute };
+  return {
+    execute: (args) =>
+      program.parseAsync(respellArguments(program, args), { from: "user" }).then(
+        () => status,
+        (error: unknown) => explain(error, shell),
+      ),
+  };
 }
 
 /** A name as Clojure or a person may write it: `:serializable`, `Read committed`. */

@@ -52,16 +52,13 @@ function splitOnce(text: string): readonly [string, string?] {
 
 /** The experiment of this name or in this file. A name with a dot or a slash is always a file. */
 export function findExperiment(given: string, folder: string): TextFile {
-  return find(given, folder, {
-    what: "experiment",
-    known: [...readyExperimentNames(), ...simulatedExperimentNames()],
-    ready: readyExperiment,
-  });
+  const known = [...readyExperimentNames(), ...simulatedExperimentNames()];
+  return find(given, folder, "experiment", known, readyExperiment);
 }
 
 /** The bench of this name or in this file. */
 export function findBench(given: string, folder: string): TextFile {
-  return find(given, folder, { what: "bench", known: readyBenchNames(), ready: readyBench });
+  return find(given, folder, "bench", readyBenchNames(), readyBench);
 }
 
 /** The named bench or, without a name, that of `bench.yaml` in this folder, or else the default one. */
@@ -70,13 +67,13 @@ export function findBenchHere(given: string | undefined, folder: string): TextFi
   return findBench(given ?? here, folder);
 }
 
-type Kind = {
-  readonly what: string;
-  readonly known: readonly string[];
-  readonly ready: (name: string) => TextFile | null;
-};
-
-function find(given: string, folder: string, { what, known, ready }: Kind): TextFile {
+function find(
+  given: string,
+  folder: string,
+  what: string,
+  known: readonly string[],
+  ready: typeof readyBench,
+): TextFile {
   if (given === "")
     throw new UserError(`The name of the ${what} is empty: give a file, or one of ${known.join(", ")}.`);
   const looksLikeFile = /[./\\]/.test(given);

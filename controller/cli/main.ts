@@ -9,6 +9,5 @@ const start = { script, realScript: realpathSync(script), folder: process.cwd(),
 environment["ADRIFT_INVOCATION"] = findInvocation(start);
 
 // The commands read the variable while they load.
-const { createCommandLine } = await import("./command-line.ts");
 const { runProcess } = await import("./process.ts");
-await runProcess("adrift", (shell, args) => createCommandLine(shell).execute(args));
+await runProcess();

@@ -4,9 +4,6 @@ import { InvalidArgumentError } from "commander";
 import { characterAdvice, plainWord } from "../../device/spelling/words.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
 
-/** The limit of seeds in experiment files, too. */
-const seedMax = 4_294_967_295;
-const countMax = 10_000_000;
 const minutesMax = 7 * 24 * 60;
 const leaseMsMax = 86_400_000;
 /** The default port of the page. It is fixed, so that addresses which users keep remain valid. */
@@ -14,20 +11,23 @@ export const pagePort = 2014;
 /** The default port of `maelstrom serve`, which its guide links to. */
 export const servePort = 8080;
 
-/** A seed. */
-export function seedOption(text: string): number {
-  return wholeNumber(text, 0, seedMax);
-}
+/** A seed, with the limit of experiment files. */
+export const seedOption = wholeNumber(0, 4_294_967_295);
 
 /** A count of at least one. */
-export function countOption(text: string): number {
-  return wholeNumber(text, 1, countMax);
-}
+export const countOption = wholeNumber(1, 10_000_000);
 
-/** The number of a change of the tree. */
-export function changeOption(text: string): number {
-  return wholeNumber(text, 0, 999_999_999_999_999);
-}
+/** Any whole number of up to 15 digits. */
+export const wholeOption = wholeNumber(0, 10 ** 15 - 1);
+
+/** A port number. */
+export const portOption = wholeNumber(1, 65_535);
+
+/** The flag `--bench` of commands that use the `bench.yaml` of their folder by default. */
+export const benchHere = [
+  "--bench <bench>",
+  "a bench.yaml, or the name of a ready bench (default: ./bench.yaml, or else five-boards)",
+] as const;
 
 /** A duration in minutes. */
 export function minutesOption(text: string): number {
@@ -41,16 +41,6 @@ export function leaseOption(text: string): number {
   const leaseMs = Math.round(parseDurationUs(text) / 1_000);
   if (leaseMs >= 1 && leaseMs <= leaseMsMax) return leaseMs;
   throw invalidValue("It must be a duration from 1ms to 24h, such as 500ms, 30s or 2m.", text);
-}
-
-/** A quota in megabytes. */
-export function quotaOption(text: string): number {
-  return wholeNumber(text, 1, 1_000_000);
-}
-
-/** A port number. */
-export function portOption(text: string): number {
-  return wholeNumber(text, 1, 65_535);
 }
 
 /** The host of the page, which is served only on this machine. */
@@ -77,12 +67,19 @@ export function namesOption(text: string, earlier: readonly string[] = []): read
   return [...earlier, nameOption(text)];
 }
 
-/** A whole number from `min` to `max`. */
-export function wholeNumber(text: string, min: number, max: number): number {
-  const digits = plainWord(text);
-  const number = /^\d{1,15}$/.test(digits) ? Number(digits) : Number.NaN;
-  if (number >= min && number <= max) return number;
-  throw invalidValue(`It must be a whole number from ${min} to ${max}.`, text);
+/** Collects the values of an option that may be repeated. */
+export function repeatedOption(text: string, earlier: readonly string[] = []): readonly string[] {
+  return [...earlier, text];
+}
+
+/** Returns a parser for a whole number from `min` to `max`. */
+export function wholeNumber(min: number, max: number): (text: string) => number {
+  return (text) => {
+    const digits = plainWord(text);
+    const number = /^\d{1,15}$/.test(digits) ? Number(digits) : Number.NaN;
+    if (number >= min && number <= max) return number;
+    throw invalidValue(`It must be a whole number from ${min} to ${max}.`, text);
+  };
 }
 
 /** A time in the option's unit, from a number alone or from a duration such as `90s`; `NaN` if it is neither. */

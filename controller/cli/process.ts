@@ -4,13 +4,11 @@ import { printable } from "../../device/printable.ts";
 import { commandText } from "../command-text.ts";
 import { exitStatus, type Interruption, type Shell, type Stream } from "../shell.ts";
 import { createOutputFilter } from "../terminal.ts";
+import { createCommandLine } from "./command-line.ts";
 import { explain } from "./program.ts";
 
-/** Runs a command with this process's arguments. `name` is what the user typed before them. */
-export async function runProcess(
-  name: string,
-  execute: (shell: Shell, args: readonly string[]) => Promise<number>,
-): Promise<void> {
+/** Runs the command that this process's arguments name. */
+export async function runProcess(): Promise<void> {
   // Node closes all sockets before it exits by itself, and can wait indefinitely for one that was reset.
   process.once("beforeExit", () => process.exit());
   const args = process.argv.slice(2);
@@ -20,12 +18,12 @@ export async function runProcess(
     err: streamOf(process.stderr, filter),
     input: process.stdin,
     folder: process.cwd(),
-    commandLine: commandText([name, ...args]),
+    commandLine: commandText(["adrift", ...args]),
     noteInterruption,
   };
   // Node would print the error unfiltered, and exit with the status that means "invalid".
   process.on("uncaughtException", (error) => process.exit(explain(error, shell)));
-  process.exitCode = await execute(shell, args);
+  process.exitCode = await createCommandLine(shell).execute(args);
 }
 
 function streamOf(stream: NodeJS.WriteStream, filter: (text: string) => string): Stream {

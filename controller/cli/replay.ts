@@ -6,7 +6,6 @@ import { commandText } from "../command-text.ts";
 import type { RunEvent, SimulatedRecord, SimulatedRun } from "../experiment/run-result.ts";
 import { runSeed } from "../fuzz/seed-run.ts";
 import { adrift, asCalled } from "../invocation.ts";
-import { painter } from "../report/paint.ts";
 import { Comparison, type Difference } from "../runs/comparison.ts";
 import { isDrawnDifferently } from "../runs/drawn-run.ts";
 import { inFormerWording } from "../runs/former-wording.ts";
@@ -20,6 +19,7 @@ import { version } from "../version.ts";
 import { seconds } from "../words.ts";
 import { replaySchedule } from "./campaign/replay-schedule.ts";
 import { findMutant } from "./mutant.ts";
+import { comparisonWord, differenceText } from "./replay-text.ts";
 import type { ReplayOptions } from "./trial/replay.ts";
 
 /** Repeats a stored run and prints whether it is identical, or else the first difference and a likely reason. */
@@ -96,31 +96,19 @@ function textOf(
   differences: readonly Difference[],
   { out }: Shell,
 ): string {
-  const paint = painter(out.isColoured);
   const { record, path } = kept;
   const [first] = differences;
-  const title = printable(`${record.experiment} on ${record.bench}, seed ${record.seed}`);
-  if (first === undefined && run.fingerprint === record.fingerprint) {
-    return (
-      `${paint("bold", paint("green", "THE SAME"))}  ${title}\n\n` +
-      `All ${run.history.length} lines of the history, all events and the fingerprint ${run.fingerprint} are identical to those of ${basename(path)}.\n`
-    );
+  const isSame = first === undefined && run.fingerprint === record.fingerprint;
+  const title = `${comparisonWord(isSame, out)}  ${printable(`${record.experiment} on ${record.bench}, seed ${record.seed}`)}\n\n`;
+  if (isSame) {
+    return `${title}All ${run.history.length} lines of the history, all events and the fingerprint ${run.fingerprint} are identical to those of ${basename(path)}.\n`;
   }
-  const lines = [`${paint("bold", paint("red", "DIFFERENT"))}  ${title}`, ""];
-  if (first !== undefined) {
-    lines.push(
-      `The first difference is in line ${first.line} of ${first.file}:`,
-      `  kept  ${first.kept ?? "(the file ends here)"}`,
-      `  now   ${first.now ?? "(the run ends here)"}`,
-      "",
-    );
-  }
-  lines.push(
+  const lines = [
     `fingerprint  kept ${printable(String(record.fingerprint))}, now ${run.fingerprint}`,
     printable(hint(kept)),
     `"${adrift} open ${commandText([path])}" shows the run as it was stored.`,
-  );
-  return `${lines.join("\n")}\n`;
+  ];
+  return `${title}${first === undefined ? "" : differenceText(first)}${lines.join("\n")}\n`;
 }
 
 /** A likely reason for the difference. */

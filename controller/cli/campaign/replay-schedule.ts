@@ -2,12 +2,12 @@
 
 import { transcribe } from "../../../sim/hostile/transcript.ts";
 import { lawful } from "../../../sim/laws.ts";
-import { painter } from "../../report/paint.ts";
 import { Comparison } from "../../runs/comparison.ts";
 import { type StoredSchedule, scheduleFiles } from "../../runs/keep-schedule.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
 import { count } from "../../words.ts";
 import { findMutant } from "../mutant.ts";
+import { comparisonWord, differenceText } from "../replay-text.ts";
 
 /** Repeats a schedule. Prints whether it is identical, and whether it still fails. */
 export function replaySchedule({ out }: Shell, stored: StoredSchedule, options: { readonly json?: true }): ExitStatus {
@@ -22,20 +22,9 @@ export function replaySchedule({ out }: Shell, stored: StoredSchedule, options: 
     const fingerprints = { kept: stored.fingerprint, now: fingerprint };
     out.write(`${JSON.stringify({ same, seed, fingerprints, differences, run: path }, null, 2)}\n`);
   } else {
-    const paint = painter(out.isColoured);
-    const headline = paint("bold", same ? paint("green", "THE SAME") : paint("red", "DIFFERENT"));
-    const text = [
-      `${headline}  the core alone, seed ${seed}, ${count(schedule.steps.length, "step")}`,
-      "",
-      ...differences.flatMap(({ file, line, kept, now }) => [
-        `The first difference is in line ${line} of ${file}:`,
-        `  kept  ${kept ?? "(the file ends here)"}`,
-        `  now   ${now ?? "(the run ends here)"}`,
-        "",
-      ]),
-      violation === null ? "No check fails now." : `It fails: ${violation.invariant}. ${violation.detail}`,
-    ];
-    out.write(`${text.join("\n")}\n`);
+    const title = `${comparisonWord(same, out)}  the core alone, seed ${seed}, ${count(schedule.steps.length, "step")}`;
+    const end = violation === null ? "No check fails now." : `It fails: ${violation.invariant}. ${violation.detail}`;
+    out.write(`${title}\n\n${differences.map(differenceText).join("")}${end}\n`);
   }
   return same ? exitStatus.done : exitStatus.failed;
 }

@@ -17,10 +17,14 @@ export function tableOf(boards: readonly BoardRow[], paint: Paint, columns: numb
   return rows.map((row) => lineOf(row, widths, paint, columns));
 }
 
+/** Whether a board is online, and leads. */
+export function isLeading({ presence, status }: BoardRow): boolean {
+  return presence === "online" && status?.role === "leader";
+}
+
 /** How full the cluster is, according to its leader; `null` if no leader reports it. */
 export function spaceOf(boards: readonly BoardRow[]): string | null {
-  const space = boards.find(({ presence, status }) => presence === "online" && status?.role === "leader")?.status
-    ?.space;
+  const space = boards.find(isLeading)?.status?.space;
   if (space === undefined) return null;
   const { stateBytes, quotaBytes } = space;
   return `The state takes ${megabytesOf(stateBytes, quotaBytes)} (${Math.floor((100 * stateBytes) / quotaBytes)} % of the quota).`;

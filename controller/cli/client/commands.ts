@@ -2,11 +2,11 @@
 
 import { Argument, type Command, Option } from "commander";
 import type { Shell } from "../../shell.ts";
-import { changeOption } from "../options.ts";
+import { repeatedOption, wholeOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { HoldOptions } from "./hold.ts";
 import type { TypedOperation } from "./operate.ts";
-import { type ClientOptions, durationOption, fenceOption, severalOption } from "./options.ts";
+import { type ClientOptions, durationOption, fenceOption } from "./options.ts";
 import type { TreeOptions } from "./tree.ts";
 
 /** Adds these commands to the program. */
@@ -20,7 +20,7 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
     .addOption(new Option("--lease", "trust the leader's clock instead of asking a majority").conflicts("stale"))
     .option("--stale", "read one board's state, which may be outdated")
     .action((key: string, options: ClientOptions & { lease?: true; stale?: true }) =>
-      operate({ op: "read", key, mode: readMode(options) }, options),
+      operate({ op: "read", key, mode: options.stale ? "stale" : options.lease ? "lease" : "linearizable" }, options),
     );
 
   addTextOption(addWriteOptions(program.command("put")))
@@ -65,17 +65,16 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
     .description("show the status of the boards live, until q or Ctrl-C")
     .action((options: ClientOptions) => exitWith(import("./watch.ts").then((module) => module.watch(shell, options))));
 
-  addHoldOptions(program.command("lock"))
-    .description("run a command while holding a lock: adrift lock NAME -- COMMAND")
-    .action((name: string, command: readonly string[], options: HoldOptions) =>
-      exitWith(import("./hold.ts").then(({ hold }) => hold(shell, { kind: "lock", name, command }, options))),
-    );
-
-  addHoldOptions(program.command("elect"))
-    .description("run a command on one machine at a time: adrift elect NAME -- COMMAND")
-    .action((name: string, command: readonly string[], options: HoldOptions) =>
-      exitWith(import("./hold.ts").then(({ hold }) => hold(shell, { kind: "elect", name, command }, options))),
-    );
+  for (const [kind, purpose] of [
+    ["lock", "while holding a lock"],
+    ["elect", "on one machine at a time"],
+  ] as const) {
+    addHoldOptions(program.command(kind))
+      .description(`run a command ${purpose}: adrift ${kind} NAME -- COMMAND`)
+      .action((name: string, command: readonly string[], options: HoldOptions) =>
+        exitWith(import("./hold.ts").then(({ hold }) => hold(shell, { kind, name, command }, options))),
+      );
+  }
 
   addOptions(program.command("tree"))
     .description("read, set, delete or watch the nodes that ZooKeeper's clients see")
@@ -83,7 +82,7 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
     .argument("[path]", "the node", "/")
     .argument("[data]", "for set: its new data")
     .option("--recursive", "for delete: also all nodes below it")
-    .option("--after <zxid>", "for watch: the last change that you have seen", changeOption)
+    .option("--after <zxid>", "for watch: the last change that you have seen", wholeOption)
     .action((action: string, path: string, data: string | undefined, options: TreeOptions) =>
       exitWith(import("./tree.ts").then(({ tree }) => tree(shell, { action, path, data }, options))),
     );
@@ -98,7 +97,7 @@ function addConnectionOptions(command: Command): Command {
   return command
     .addOption(
       new Option("--broker <url>", "a broker, such as mqtt://127.0.0.1:1883; may be repeated")
-        .argParser(severalOption)
+        .argParser(repeatedOption)
         .default([], "those of the cluster that runs in this folder"),
     )
     .option("--cluster <name>", "the cluster's name, with --broker")
@@ -127,15 +126,4 @@ function addHoldOptions(command: Command): Command {
 
 function addTextOption(command: Command): Command {
   return command.option("--text", "take values as text, even where they are JSON");
-}
-
-function readMode({
-  lease,
-  stale,
-}: {
-  readonly lease?: true;
-  readonly stale?: true;
-}): "linearizable" | "lease" | "stale" {
-  if (stale === true) return "stale";
-  return lease === true ? "lease" : "linearizable";
 }

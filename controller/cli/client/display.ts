@@ -1,5 +1,6 @@
 /** How `adrift watch` shows the boards: a table that is redrawn in place, or a line for each change. */
 
+import { isDeepStrictEqual } from "node:util";
 import { printable } from "../../../device/printable.ts";
 import type { BoardRow } from "../../cluster/board-table.ts";
 import { painter } from "../../report/paint.ts";
@@ -29,7 +30,7 @@ export function liveTable(out: Stream): Display {
     show(lines) {
       const story = log.length === 0 ? [] : ["", ...log, ""];
       const table = [...tableOf(lines, paint, out.columns), ...story, paint("dim", footOf(lines))];
-      if (isSame(table, drawn)) return;
+      if (isDeepStrictEqual(table, drawn)) return;
       const back = drawn.length === 0 ? "" : terminal.up(drawn.length);
       const rest = table.length < drawn.length ? terminal.clearRestOfScreen : "";
       out.write(
@@ -90,8 +91,4 @@ function changes(
 
 function footOf(lines: readonly BoardRow[]): string {
   return lines.length === 0 ? "No board has reported its status yet. Press q to quit." : "q quits";
-}
-
-function isSame(one: readonly string[], other: readonly string[]): boolean {
-  return one.length === other.length && one.every((line, at) => line === other[at]);
 }

@@ -5,6 +5,7 @@ import { dirname, join, resolve } from "node:path";
 import { isProcessIdInUse } from "../../../device/board/disk/process-identity.ts";
 import { ConnectError, type ConnectedClient, connect, type Keys } from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
+import { BenchFailure } from "../../bench.ts";
 import { type RunningCluster, rackBrokers } from "../../cluster/access.ts";
 import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
@@ -56,24 +57,27 @@ async function rackIn(base: string, given: string, keys: string | null): Promise
 }
 
 /**
- * Connects to it.
+ * Connects to it for the time of `use`.
  *
  * @throws {UserError} if the options are wrong.
- * @throws {ConnectError} if no broker answers.
+ * @throws {BenchFailure} if no broker answers.
  */
-export async function connectTo(target: RunningCluster, { as, timeout }: ClientOptions): Promise<ConnectedClient> {
+export async function withClient<Result>(
+  target: RunningCluster,
+  { as, timeout }: ClientOptions,
+  use: (client: ConnectedClient) => Promise<Result>,
+): Promise<Result> {
   const keys = keysOf(target, as);
-  try {
-    return await connect({
-      cluster: target.cluster,
-      brokers: target.brokers.map(({ url }) => url),
-      deadlineMs: timeout,
-      ...(keys === null ? {} : { keys }),
-    });
-  } catch (error) {
-    if (error instanceof ConnectError && error.reason === "options") throw new UserError(error.message);
-    throw error;
-  }
+  const client = await connect({
+    cluster: target.cluster,
+    brokers: target.brokers.map(({ url }) => url),
+    deadlineMs: timeout,
+    ...(keys === null ? {} : { keys }),
+  }).catch((error: unknown) => {
+    if (!(error instanceof ConnectError)) throw error;
+    throw error.reason === "options" ? new UserError(error.message) : new BenchFailure(error.message);
+  });
+  return await use(client).finally(() => client.close());
 }
 
 function keysOf({ keys }: RunningCluster, as: string | undefined): Keys | null {

@@ -3,14 +3,14 @@
 import { constants, hostname } from "node:os";
 import { messageOf } from "../../../device/errors.ts";
 import {
-  ConnectError,
   type ConnectedClient,
   type CoordinationSession,
   DefiniteError,
   type Lock,
 } from "../../../device/mqtt/client.ts";
+import { BenchFailure } from "../../bench.ts";
 import { exitStatus, type Shell } from "../../shell.ts";
-import { connectTo, findCluster } from "./find-cluster.ts";
+import { findCluster, withClient } from "./find-cluster.ts";
 import { spawnGuarded } from "./guarded-command.ts";
 import { type ClientOptions, fenceText } from "./options.ts";
 
@@ -30,21 +30,16 @@ export type Held = {
 export async function hold(shell: Shell, held: Held, options: HoldOptions): Promise<number> {
   const cluster = await findCluster(shell.folder, options);
   try {
-    const client = await connectTo(cluster, options);
-    try {
+    return await withClient(cluster, options, async (client) => {
       const first = await client.openSession({ timeoutMs: options.session });
       for (let session = first; ; session = await openPatiently(client, options)) {
         const ended = await runInTurn(shell, held, session);
         if (ended !== null && !(ended.isLost && held.kind === "elect")) return ended.status;
         shell.err.write(`Waiting for ${held.name} again.\n`);
       }
-    } finally {
-      await client.close();
-    }
+    });
   } catch (error) {
-    if (!(error instanceof ConnectError || error instanceof DefiniteError)) throw error;
-    shell.err.write(`${error.message}\n`);
-    return exitStatus.failed;
+    throw error instanceof DefiniteError ? new BenchFailure(error.message) : error;
   }
 }
 

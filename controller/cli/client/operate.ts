@@ -1,12 +1,13 @@
 /** `adrift get`, `put`, `cas`, `append`, `add`, `delete`: one operation on a running cluster. */
 
 import type { Json } from "../../../device/json.ts";
-import { ConnectError, type ConnectedClient, DefiniteError, IndefiniteError } from "../../../device/mqtt/client.ts";
+import { type ConnectedClient, DefiniteError, IndefiniteError } from "../../../device/mqtt/client.ts";
 import { printable } from "../../../device/printable.ts";
 import type { ReadMode } from "../../../device/transport/protocol.ts";
+import { BenchFailure } from "../../bench.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
 import { asData } from "../../terminal.ts";
-import { connectTo, findCluster } from "./find-cluster.ts";
+import { findCluster, withClient } from "./find-cluster.ts";
 import type { ClientOptions } from "./options.ts";
 import { typedNumber, typedText, typedValue } from "./typed.ts";
 
@@ -34,8 +35,12 @@ export async function operate(shell: Shell, typed: TypedOperation, options: Clie
   if (options.json === true) shell.out.write(`${JSON.stringify({ op: typed.op, key: typed.key, ...outcome })}\n`);
   else if (outcome.type === "ok") shell.out.write(`${asData(textOf(typed, outcome.result), shell.out)}\n`);
   else shell.err.write(`${printable(outcome.error)}\n`);
-  return statusOf(typed, outcome);
+  const hasNotSwapped = typed.op === "cas" && outcome.type === "ok" && outcome.result !== true;
+  return hasNotSwapped ? exitStatus.failed : outcomeStatus[outcome.type];
 }
+
+/** The exit status for each outcome. */
+export const outcomeStatus = { ok: exitStatus.done, fail: exitStatus.failed, info: exitStatus.unknown } as const;
 
 type Operation = (client: ConnectedClient) => Promise<Json | undefined>;
 
@@ -72,27 +77,11 @@ function operationOf(typed: TypedOperation, { text, fence }: ClientOptions): Ope
 export async function execute(operation: Operation, shell: Shell, options: ClientOptions): Promise<Outcome> {
   const cluster = await findCluster(shell.folder, options);
   try {
-    const client = await connectTo(cluster, options);
-    try {
-      return { type: "ok", result: (await operation(client)) ?? null };
-    } finally {
-      await client.close();
-    }
+    return { type: "ok", result: (await withClient(cluster, options, operation)) ?? null };
   } catch (error) {
     if (error instanceof IndefiniteError) return { type: "info", error: error.message };
-    if (error instanceof DefiniteError || error instanceof ConnectError) return { type: "fail", error: error.message };
+    if (error instanceof DefiniteError || error instanceof BenchFailure) return { type: "fail", error: error.message };
     throw error;
-  }
-}
-
-function statusOf(typed: TypedOperation, outcome: Outcome): ExitStatus {
-  switch (outcome.type) {
-    case "ok":
-      return typed.op === "cas" && outcome.result !== true ? exitStatus.failed : exitStatus.done;
-    case "fail":
-      return exitStatus.failed;
-    case "info":
-      return exitStatus.unknown;
   }
 }
 

@@ -42,8 +42,3 @@ export function fenceOption(text: string): Fence {
   if (path !== undefined && Number.isSafeInteger(Number(token))) return { path, czxid: Number(token) };
   throw new InvalidArgumentError(`It must be the value of $ADRIFT_FENCE, which "${adrift} lock" sets for its command.`);
 }
-
-/** Collects the values of an option that may be repeated. */
-export function severalOption(text: string, earlier: readonly string[]): readonly string[] {
-  return [...earlier, text];
-}

@@ -1,13 +1,12 @@
 /** `adrift status`: prints the status of the boards of a running cluster. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { ConnectError } from "../../../device/mqtt/client.ts";
 import type { RunningCluster } from "../../cluster/access.ts";
 import { type BoardRow, BoardTable } from "../../cluster/board-table.ts";
 import { painter } from "../../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
-import { spaceOf, tableOf } from "./board-text.ts";
-import { connectTo, findCluster } from "./find-cluster.ts";
+import { isLeading, spaceOf, tableOf } from "./board-text.ts";
+import { findCluster, withClient } from "./find-cluster.ts";
 import type { ClientOptions } from "./options.ts";
 
 /** Retained statuses arrive immediately; this leaves time for boards that report a little later. */
@@ -19,27 +18,14 @@ const answerMsMax = 1_000;
 /** Prints the table. Exits with `done` if an online board leads, otherwise with `failed`. */
 export async function status(shell: Shell, options: ClientOptions): Promise<ExitStatus> {
   const cluster = await findCluster(shell.folder, options);
-  try {
-    const rows = await readBoards(cluster, options);
-    print(rows, cluster, shell, options);
-    return rows.some(isLeading) ? exitStatus.done : exitStatus.failed;
-  } catch (error) {
-    if (!(error instanceof ConnectError)) throw error;
-    shell.err.write(`${error.message}\n`);
-    return exitStatus.failed;
-  }
-}
-
-async function readBoards(cluster: RunningCluster, options: ClientOptions): Promise<readonly BoardRow[]> {
-  const client = await connectTo(cluster, options);
-  try {
+  const rows = await withClient(cluster, options, async (client) => {
     const boards = new BoardTable({ client, ...cluster });
     await pause(listenMs);
     await boards.ask(answerMsMax);
     return boards.rows();
-  } finally {
-    await client.close();
-  }
+  });
+  print(rows, cluster, shell, options);
+  return rows.some(isLeading) ? exitStatus.done : exitStatus.failed;
 }
 
 function print(
@@ -60,8 +46,4 @@ function print(
   const space = spaceOf(rows);
   if (space !== null) out.write(`${space}\n`);
   if (!rows.some(isLeading)) err.write("No board leads.\n");
-}
-
-function isLeading({ presence, status: reported }: BoardRow): boolean {
-  return presence === "online" && reported?.role === "leader";
 }

@@ -1,13 +1,14 @@
 /** `adrift tree`: reads, sets, deletes and watches nodes of the tree. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { ChangesLostError, ConnectError, DefiniteError, type TreeChange } from "../../../device/mqtt/client.ts";
+import { ChangesLostError, DefiniteError, type TreeChange } from "../../../device/mqtt/client.ts";
 import { printable } from "../../../device/printable.ts";
+import { BenchFailure } from "../../bench.ts";
 import { adrift } from "../../invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { asData } from "../../terminal.ts";
-import { connectTo, findCluster } from "./find-cluster.ts";
-import { execute } from "./operate.ts";
+import { findCluster, withClient } from "./find-cluster.ts";
+import { execute, outcomeStatus } from "./operate.ts";
 import type { ClientOptions } from "./options.ts";
 import { typedText } from "./typed.ts";
 
@@ -60,7 +61,7 @@ export async function tree(shell: Shell, given: TreeArguments, options: TreeOpti
   if (options.json === true) shell.out.write(`${JSON.stringify({ op: action, path, ...outcome })}\n`);
   else if (outcome.type === "ok") shell.out.write(printed);
   else shell.err.write(`${printable(outcome.error)}\n`);
-  return { ok: exitStatus.done, fail: exitStatus.failed, info: exitStatus.unknown }[outcome.type];
+  return outcomeStatus[outcome.type];
 }
 
 function existing<Found>(path: string, found: Found | null): Found {
@@ -72,8 +73,7 @@ function existing<Found>(path: string, found: Found | null): Found {
 async function watch(shell: Shell, path: string, { after, ...options }: TreeOptions): Promise<ExitStatus> {
   const cluster = await findCluster(shell.folder, options);
   const interruption = shell.noteInterruption();
-  try {
-    const client = await connectTo(cluster, options);
+  return await withClient(cluster, options, async (client) => {
     let hasEnded = false;
     const untilStopped = async (): Promise<void> => {
       while (!(hasEnded || interruption.isRequested || shell.out.isClosed)) await pause(50);
@@ -84,16 +84,14 @@ async function watch(shell: Shell, path: string, { after, ...options }: TreeOpti
       for await (const change of client.tree.watch(path, after === undefined ? {} : { after })) {
         shell.out.write(`${options.json === true ? JSON.stringify(change) : lineOf(change)}\n`);
       }
+      return exitStatus.done;
+    } catch (error) {
+      throw error instanceof ChangesLostError ? new BenchFailure(error.message) : error;
     } finally {
       hasEnded = true;
       await stopped;
     }
-    return exitStatus.done;
-  } catch (error) {
-    if (!(error instanceof ChangesLostError || error instanceof ConnectError)) throw error;
-    shell.err.write(`${error.message}\n`);
-    return exitStatus.failed;
-  }
+  });
 }
 
 function lineOf({ zxid, kind, path }: TreeChange): string {

@@ -2,11 +2,10 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { ReadStream } from "node:tty";
-import { ConnectError } from "../../../device/mqtt/client.ts";
 import { BoardTable } from "../../cluster/board-table.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
 import { changesInWords, type Display, jsonLines, liveTable } from "./display.ts";
-import { connectTo, findCluster } from "./find-cluster.ts";
+import { findCluster, withClient } from "./find-cluster.ts";
 import { type Observers, startObservers } from "./observers.ts";
 import type { ClientOptions } from "./options.ts";
 import { Story } from "./story.ts";
@@ -19,26 +18,15 @@ export async function watch(shell: Shell, options: ClientOptions): Promise<ExitS
   const display = displayFor(shell, options);
   const quit = listenForQuit(shell);
   try {
-    const client = await connectTo(cluster, options);
-    try {
+    await withClient(cluster, options, async (client) => {
       const boards = new BoardTable({ client, ...cluster });
       const story = new Story((sentence) => display.log(sentence));
       client.onBroker((url, isUp) => story.broker(cluster.brokers.find((each) => each.url === url)?.name ?? url, isUp));
       const warn = (sentence: string): void => shell.err.write(`${sentence}\n`);
       const observers = await startObservers({ cluster, client, story, warn });
-      try {
-        await show({ boards, display, story, observers }, quit);
-      } finally {
-        await observers.end();
-      }
-    } finally {
-      await client.close();
-    }
+      await show({ boards, display, story, observers }, quit).finally(() => observers.end());
+    });
     return exitStatus.done;
-  } catch (error) {
-    if (!(error instanceof ConnectError)) throw error;
-    shell.err.write(`${error.message}\n`);
-    return exitStatus.failed;
   } finally {
     display.end();
     quit.stopListening();

@@ -2,7 +2,7 @@
 
 import { mkdirSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { readTextFile } from "../../../device/board/text-file.ts";
+import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { errorCode } from "../../../device/errors.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
@@ -97,9 +97,8 @@ const heading = `# The bench. After a change, run "adrift init" again: it create
 
 function readOrNull(path: string, shown: string): string | null {
   try {
-    return readTextFile(path);
+    return readTextFileOrNull(path);
   } catch (error) {
-    if (errorCode(error) === "ENOENT") return null;
     throw unwritable(shown, error);
   }
 }

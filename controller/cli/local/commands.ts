@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 import type { Shell } from "../../shell.ts";
-import { folderOption, leaseOption, nameOption, portOption, quotaOption } from "../options.ts";
+import { benchHere, folderOption, leaseOption, nameOption, portOption, wholeNumber } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BrokerOptions } from "./broker.ts";
 import type { CutOptions, PartitionOptions } from "./faults.ts";
@@ -23,14 +23,15 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
   const upCommand = program
     .command("up")
     .description("run boards and brokers as processes of this machine, until Ctrl-C")
-    .option(
-      "--bench <bench>",
-      "a bench.yaml, or the name of a ready bench (default: ./bench.yaml, or else five-boards)",
-    )
+    .option(...benchHere)
     .option("--data <dir>", "store the boards' data and logs in this folder, and keep it", folderOption)
     .option("--port <port>", "the first broker's port, or the next free one", portOption, defaultPort)
     .option("--keys <dir>", "a folder of keys, for TLS with client certificates")
-    .option("--quota <megabytes>", "the size beyond which the state may not grow (default: by the memory)", quotaOption)
+    .option(
+      "--quota <megabytes>",
+      "the size beyond which the state may not grow (default: by the memory)",
+      wholeNumber(1, 1_000_000),
+    )
     .action((options: UpOptions) => exitWith(import("./up.ts").then(({ up }) => up(shell, options))));
   for (const { name, setting, choices, description } of protocolOptions) {
     upCommand.addOption(new Option(`--${name} <${setting}>`, description).choices(choices));
@@ -72,10 +73,7 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
   program
     .command("broker")
     .description("run one broker of a bench until Ctrl-C, or write the configuration for Mosquitto")
-    .option(
-      "--bench <bench>",
-      "a bench.yaml, or the name of a ready bench (default: ./bench.yaml, or else five-boards)",
-    )
+    .option(...benchHere)
     .option("--broker <name>", "the broker's name, if the bench has several", nameOption)
     .option("--host <address>", "the address on which it listens; other than loopback only with keys", "127.0.0.1")
     .option("--port <port>", "the port (default: 1883, with keys 8883)", portOption)

@@ -24,7 +24,9 @@ export class Ticker {
   /** Events before `begin`, written by `begin`. */
   #early: Line[] | null = [];
   #term = 0;
+  /** The latest leader, and its line. */
   #leadingBoard: string | null = null;
+  #leader: Line | null = null;
   /** The latest fault of each process or cable, in their order. */
   readonly #troubles = new Map<string, Trouble>();
 
@@ -45,8 +47,6 @@ export class Ticker {
   end(): void {
     this.#beganMs = null;
   }
-
-  #leader: Line | null = null;
 
   /** Takes the leader's status, and writes a line if it is a new leader. */
   addLeader({ member, term, voters }: BoardStatus): void {

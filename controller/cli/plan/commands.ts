@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import { adrift } from "../../invocation.ts";
 import type { Shell } from "../../shell.ts";
+import { benchHere } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { PlanOptions } from "./plan.ts";
 
@@ -12,10 +13,7 @@ export function addPlanCommands(program: Command, shell: Shell, exitWith: ExitWi
     .command("plan")
     .description("print which cables must be cut to separate boards, and with which cutters; cut nothing")
     .argument("[groups...]", "boards with commas between them, groups with a bar: 'pi-1,pi-2 | pi-3,pi-4,pi-5'")
-    .option(
-      "--bench <bench>",
-      "a bench.yaml, or the name of a ready bench (default: ./bench.yaml, or else five-boards)",
-    )
+    .option(...benchHere)
     .option("--isolate <boards>", "separate these boards from all others")
     .option("--from <boards>", "with --to: lose only messages from these boards")
     .option("--to <boards>", "with --from: lose only messages to these boards")

@@ -1,11 +1,12 @@
 /** `adrift identify BOARD`: blinks the board's LED, so that a person finds it on the table. */
 
-import { ConnectError, DefiniteError, IndefiniteError } from "../../../device/mqtt/client.ts";
+import { DefiniteError, IndefiniteError } from "../../../device/mqtt/client.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
+import { BenchFailure } from "../../bench.ts";
 import { adrift } from "../../invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { capitalized } from "../../words.ts";
-import { connectTo, findCluster } from "../client/find-cluster.ts";
+import { findCluster, withClient } from "../client/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
 
 /** The options of `adrift identify`. */
@@ -29,15 +30,11 @@ async function askToBlink(shell: Shell, board: string, options: IdentifyOptions)
   if (names !== undefined && !names.includes(board))
     throw new UserError(capitalized(unknownName("board", board, names)));
   try {
-    const client = await connectTo(cluster, options);
-    try {
-      await client.inquire({ board, ask: { type: "identify", forMs: options.for } });
-      return null;
-    } finally {
-      await client.close();
-    }
+    const ask = { type: "identify", forMs: options.for } as const;
+    await withClient(cluster, options, (client) => client.inquire({ board, ask }));
+    return null;
   } catch (error) {
-    if (error instanceof ConnectError) return error.message;
+    if (error instanceof BenchFailure) return error.message;
     if (error instanceof DefiniteError || error instanceof IndefiniteError) return `${error.message} ${advice(board)}`;
     throw error;
   }

@@ -2,23 +2,22 @@
 
 import { type Command, Option } from "commander";
 import type { LatencyDistribution } from "../../benches/programs/trial-types.ts";
+import { type BroadcastPromise, broadcastPromises } from "../../check/workloads/orders.ts";
 import type { Shell } from "../../shell.ts";
 import { workloadNames, workloadPromises } from "../../workload/names.ts";
-import { countOption, seedOption } from "../options.ts";
+import { topologyNames } from "../../workload/topology.ts";
+import { countOption, repeatedOption, seedOption, wholeNumber } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import { addJepsenOptions } from "./jepsen-options.ts";
 import {
   availabilityOption,
   consistencyOption,
   faultsOption,
-  nodeCountOption,
+  nodeCountMax,
   nodeNamesOption,
   numberFrom,
   oneOf,
-  promiseOption,
-  repeatedOption,
   type TestOptions,
-  topologyOption,
 } from "./options.ts";
 
 const day = 86_400;
@@ -33,7 +32,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("-w, --workload <name>", "what clients do, see below", oneOf(workloadNames), "lin-kv")
     .option("--bin <file>", "the program that runs a node; arguments for it follow after --")
     .option("--bench <bench>", "a bench to simulate, whose boards are the nodes (default: a cable between every two)")
-    .option("--node-count <number>", "how many nodes (default: 5)", nodeCountOption)
+    .option("--node-count <number>", "how many nodes (default: 5)", wholeNumber(1, nodeCountMax))
     .option("--nodes <names>", "their names instead, such as n1,n2,n3", nodeNamesOption)
     .option("-n, --node <name>", "the name of one node; repeat it for each", repeatedOption)
     .option("--nodes-file <file>", "a file with the name of a node on each line")
@@ -53,7 +52,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     )
     .option("--latency <ms>", "the mean travel time of messages between nodes", numberFrom(0, 100_000, "ms"), 0)
     .option("--latency-dist <name>", distributions.join(", "), oneOf(distributions), "constant")
-    .option("--topology <name>", "the neighbours that broadcast suggests", topologyOption, "grid")
+    .option("--topology <name>", "the neighbours that broadcast suggests", oneOf(topologyNames), "grid")
     .option(
       "--availability <fraction>",
       "the fraction of requests that must succeed, from 0 to 1, or total",
@@ -75,7 +74,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option(
       "--promise <name>",
       "for broadcast: link, best-effort, reliable, uniform, fifo, causal, total",
-      promiseOption,
+      oneOf(Object.keys(broadcastPromises) as BroadcastPromise[]),
     )
     .option("--log-stderr", "print what nodes write to standard error")
     .option("--log-net-send", "print each message when it is sent")

@@ -5,12 +5,12 @@ import { findWord, plainWord } from "../../../device/spelling/words.ts";
 import { closest } from "../../../hardware/suggestion.ts";
 import type { LatencyDistribution } from "../../benches/programs/trial-types.ts";
 import { type ConsistencyModel, consistencyModels, isConsistencyModel } from "../../check/isolation/levels.ts";
-import { type BroadcastPromise, broadcastPromises } from "../../check/workloads/orders.ts";
+import type { BroadcastPromise } from "../../check/workloads/orders.ts";
 import { listed } from "../../words.ts";
 import type { WorkloadName } from "../../workload/names.ts";
-import { type TopologyName, topologyNames } from "../../workload/topology.ts";
+import type { TopologyName } from "../../workload/topology.ts";
 import { type NodeFaultKind, nodeFaultKinds } from "../../workload/trial-result.ts";
-import { amountOf, decimalOf, invalidValue, wholeNumber } from "../options.ts";
+import { amountOf, decimalOf, invalidValue } from "../options.ts";
 
 /** The options as commander parses them. */
 export type TestOptions = {
@@ -74,21 +74,11 @@ export function numberFrom(min: number, max: number, unit?: "ms" | "s"): (text: 
   };
 }
 
-/** Parses the number of nodes. */
-export function nodeCountOption(text: string): number {
-  return wholeNumber(text, 1, nodeCountMax);
-}
-
 /** Parses a list of nodes, with commas. */
 export function nodeNamesOption(text: string): readonly string[] {
   const names = text.split(",");
   if (names.length <= nodeCountMax) return names;
   throw new InvalidArgumentError(`It must not name more than ${nodeCountMax} nodes.`);
-}
-
-/** Collects the values of an option that may be repeated. */
-export function repeatedOption(text: string, earlier: readonly string[] = []): readonly string[] {
-  return [...earlier, text];
 }
 
 /** Parses the share of requests that must succeed: `total`, or a fraction. */
@@ -107,12 +97,6 @@ export function consistencyOption(text: string): ConsistencyModel[] {
     throw new InvalidArgumentError(`"${part.trim()}" cannot be checked. It must be ${either(consistencyModels)}.`);
   });
 }
-
-/** Parses the name of a topology. */
-export const topologyOption = oneOf(topologyNames);
-
-/** Parses the promise of a broadcast. */
-export const promiseOption = oneOf(Object.keys(broadcastPromises) as BroadcastPromise[]);
 
 function either(names: readonly string[]): string {
   return listed(names).replace(/ and (?=[^ ]+$)/, " or ");

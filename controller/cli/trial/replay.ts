@@ -1,6 +1,6 @@
 /** `adrift replay` for a run of a learner's nodes: repeats it from its seed, or one of its nodes alone. */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
@@ -11,7 +11,6 @@ import { Warden } from "../../benches/local/warden.ts";
 import { NodeFailure } from "../../benches/programs/trial-types.ts";
 import { parseProgramExperiment } from "../../experiment/program-experiment.ts";
 import { adrift, asCalled } from "../../invocation.ts";
-import { painter } from "../../report/paint.ts";
 import { Comparison, type Difference } from "../../runs/comparison.ts";
 import type { StoredTrial } from "../../runs/keep-trial.ts";
 import { replayNode } from "../../runs/replay-node.ts";
@@ -20,6 +19,7 @@ import { runTrials, type TrialPlan } from "../../runs/trials.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { count } from "../../words.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
+import { comparisonWord, differenceText } from "../replay-text.ts";
 import { findCommand, isModule } from "./find-program.ts";
 import type { TestOptions } from "./options.ts";
 import { planOfFile } from "./run-file.ts";
@@ -82,14 +82,9 @@ function textOf(
   isSame: boolean,
   shell: Shell,
 ): string {
-  const title = `${titleOf(isSame, shell)}  ${printable(`${record.workload}, seed ${record.seed}`)}\n\n`;
+  const title = `${comparisonWord(isSame, shell.out)}  ${printable(`${record.workload}, seed ${record.seed}`)}\n\n`;
   if (isSame) return `${title}All ${events.length} events and the fingerprint ${fingerprint} are identical.\n`;
-  const places = differences.map(
-    ({ file, line, kept, now }) =>
-      `The first difference is in line ${line} of ${file}:\n  kept  ${kept ?? "(the file ends here)"}\n` +
-      `  now   ${now ?? "(the run ends here)"}\n\n`,
-  );
-  return `${title}${places.join("")}Was the program changed since?\n`;
+  return `${title}${differences.map(differenceText).join("")}Was the program changed since?\n`;
 }
 
 /** Rebuilds the plan of a stored trial. */
@@ -132,7 +127,7 @@ async function replayOne(
     const tools = { warden, log: new LogFile(join(logFolder, "node.log")), onErrorLine };
     const { same, difference } = await replayNode(recorded, command, tools);
     shell.out.write(
-      `${titleOf(difference === null, shell)}  ${node} printed the same ${count(same, "message")} as in the run`,
+      `${comparisonWord(difference === null, shell.out)}  ${node} printed the same ${count(same, "message")} as in the run`,
     );
     if (difference === null) shell.out.write(".\n");
     else {
@@ -148,11 +143,5 @@ async function replayOne(
     return exitStatus.failed;
   } finally {
     await warden.release();
-    rmSync(logFolder, { recursive: true, force: true });
   }
-}
-
-function titleOf(isSame: boolean, { out }: Shell): string {
-  const paint = painter(out.isColoured);
-  return paint("bold", isSame ? paint("green", "THE SAME") : paint("red", "DIFFERENT"));
 }
