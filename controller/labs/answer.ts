@@ -19,13 +19,8 @@ function run(job: Job, checks: Checks) {
       return grade(checks, job.bundle, job.checks, job.earlier);
     case "seeds": {
       const endMs = performance.now() + job.forMs;
-      return trySeeds(
-        checks,
-        job.bundle,
-        job.checks,
-        job.fromSeed,
-        (seeds) => seeds < job.seedsMax && performance.now() < endMs,
-      );
+      const shouldContinue = (seeds: number) => seeds < job.seedsMax && performance.now() < endMs;
+      return trySeeds(checks, job.bundle, job.checks, job.fromSeed, shouldContinue);
     }
     default:
       return job satisfies never;

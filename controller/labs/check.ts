@@ -2,6 +2,7 @@
 
 import type { Json } from "../../device/json.ts";
 import type { Drawing } from "../report/surprise-drawing.ts";
+import { count, ordinal } from "../words.ts";
 import type { Learner } from "./learner.ts";
 
 /** One promise that the learner's code must keep. */
@@ -42,3 +43,17 @@ export type Failure = {
 
 /** Something that happened, and the learner's line that did it, such as `tell.ts:12`. */
 export type Sentence = { readonly text: string; readonly place: string | null };
+
+/** Tries cases in their order, up to the first that fails; `null` if none does. @param what what a case is called */
+export function firstFailure<Case>(
+  cases: readonly Case[],
+  what: string,
+  failureOf: (each: Case, place: number) => Failure | null,
+): Outcome | null {
+  for (const [place, each] of cases.entries()) {
+    const failure = failureOf(each, place);
+    const found = `in the ${ordinal(place + 1)} of ${count(cases.length, what)}`;
+    if (failure !== null) return { summary: found, failure: { ...failure, found } };
+  }
+  return null;
+}

@@ -9,6 +9,7 @@ import type { Check } from "../check.ts";
 import { type ServiceAnswer, serviceName, startService } from "../election-service.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
+import { boardsOf } from "../scene.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 import type { Entries } from "../types.ts";
 
@@ -39,7 +40,7 @@ export function electionCheck(judge: Judge): Check {
 
 function caseOf(candidates: number, deaths: readonly string[]): SmallCase {
   return {
-    ids: [...namesOf(candidates), serviceName],
+    ids: [...boardsOf(candidates), serviceName],
     clients: [deaths.map((node) => ({ node, body: { type: "die" }, pauseMs }))],
     surprises: ["late"],
     view: { type: "view" },
@@ -50,15 +51,11 @@ function caseOf(candidates: number, deaths: readonly string[]): SmallCase {
 
 function drawCase(random: Random): SmallCase {
   const candidates = random.between(2, 8);
-  const alive = namesOf(candidates);
+  const alive = boardsOf(candidates);
   const deaths = Array.from({ length: random.between(1, candidates) }, () => {
     return alive.splice(random.between(0, alive.length), 1);
   });
   return caseOf(candidates, deaths.flat());
-}
-
-function namesOf(candidates: number): string[] {
-  return Array.from({ length: candidates }, (_, place) => `n${place + 1}`);
 }
 
 /** Two candidates never lead at the same time, and one of the survivors leads in the end. */

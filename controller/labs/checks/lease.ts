@@ -2,10 +2,11 @@
 
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
-import { count, ordinal } from "../../words.ts";
-import type { Check, Failure } from "../check.ts";
+import { count } from "../../words.ts";
+import { type Check, type Failure, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { beat } from "../pulse.ts";
+import { Rows } from "../rows.ts";
 
 /** A worst case: the leader's clock runs as slow as `drift` allows, and the other clocks run as fast as it allows. */
 type LeaseCase = {
@@ -35,12 +36,8 @@ export function leaseCheck(isLongest: boolean): Check {
   return {
     repeat,
     search(learner) {
-      for (const [place, each] of cases.entries()) {
-        const failure = repeat(learner, each);
-        const found = `in the ${ordinal(place + 1)} of ${count(cases.length, "case")}`;
-        if (failure !== null) return { summary: found, failure: { ...failure, found } };
-      }
-      return { summary: `holds in all ${count(cases.length, "case")}`, failure: null };
+      const failed = firstFailure(cases, "case", (each) => repeat(learner, each));
+      return failed ?? { summary: `holds in all ${count(cases.length, "case")}`, failure: null };
     },
     trySeed(learner, seed) {
       const random = createRandom(seed);
@@ -93,8 +90,7 @@ function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Fail
 }
 
 function rowsOf(...events: readonly (readonly [node: string, label: string])[]): readonly string[] {
-  return ["n1", "n2"].map((row) => {
-    const cells = events.map(([node, label]) => (node === row ? `──● ${label} ` : "─".repeat(label.length + 5)));
-    return `${row}  ${cells.join("")}──`;
-  });
+  const rows = new Rows(["n1", "n2"]);
+  for (const [node, label] of events) rows.add(node, `● ${label}`);
+  return rows.lines;
 }

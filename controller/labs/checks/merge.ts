@@ -119,11 +119,8 @@ export function mergeCheck(name: TypeName): Check {
         for (const steps of lists) {
           runs += 1;
           const run = runSteps(learner, name, type, 2, (_, place) => steps[place]);
-          const failure = failureOf(
-            run,
-            { nodes: 2, steps },
-            `${count(length, "step")}, found in the ${ordinal(runs)} run`,
-          );
+          const found = `${count(length, "step")}, found in the ${ordinal(runs)} run`;
+          const failure = failureOf(run, { nodes: 2, steps }, found);
           if (failure !== null) return { summary: failure.found, failure };
           if (length < stepsMax) longer.push(...run.next.map((step) => [...steps, step]));
         }

@@ -1,8 +1,8 @@
 /** Checks for the five Raft rules in the learner's file: small scenarios and elections first, then random runs. */
 
 import { type Rules, rules } from "../../../device/raft/index.ts";
-import { count, listed, ordinal } from "../../words.ts";
-import type { Check } from "../check.ts";
+import { count, listed } from "../../words.ts";
+import { type Check, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { failureOfScene, failureOfSeed, play, Scene } from "../scene.ts";
 import { completeLogElections, singleLeaderElections, voteCheck } from "./vote.ts";
@@ -90,11 +90,8 @@ const electionCheck = voteCheck(elections, true);
 /** The check that no scenario, no election and no random run breaks a promise of Raft. */
 export const campaignCheck: Check = {
   search(learner) {
-    for (const place of scenarios.keys()) {
-      const failure = campaignCheck.repeat(learner, place);
-      const found = `in the ${ordinal(place + 1)} of ${count(scenarios.length, "scenario")}`;
-      if (failure !== null) return { summary: found, failure: { ...failure, found } };
-    }
+    const failed = firstFailure(scenarios, "scenario", (_, place) => campaignCheck.repeat(learner, place));
+    if (failed !== null) return failed;
     const { summary, failure } = electionCheck.search(learner);
     if (failure !== null) return { summary, failure: { ...failure, again: { election: failure.again } } };
     const tried = `${count(scenarios.length, "scenario")} and ${count(elections.length, "election")}`;

@@ -6,6 +6,7 @@ import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { beat } from "../pulse.ts";
+import { Rows } from "../rows.ts";
 import type { Memory, Step, Thread } from "../types.ts";
 
 /** More steps than an addition needs. A thread that busy-waits for the other one uses them all up. */
@@ -270,12 +271,8 @@ function problemOf({ times, counter, stuck }: Run): string | null {
 }
 
 function failureOf({ steps }: Run, problem: string, found: string, again: Json): Failure {
-  const picture = [0, 1].map((thread) => {
-    const cells = steps.map((step) =>
-      step.thread === thread ? `──● ${step.text} ` : "─".repeat(step.text.length + 5),
-    );
-    return `thread ${thread + 1}  ${cells.join("")}──`;
-  });
+  const rows = new Rows(["thread 1", "thread 2"]);
+  for (const { thread, text } of steps) rows.add(`thread ${thread + 1}`, `● ${text}`);
   const story = steps.map(({ thread, text, place }): Sentence => ({ text: `Thread ${thread + 1} ${text}.`, place }));
-  return { problem, found, picture, story, again };
+  return { problem, found, picture: rows.lines, story, again };
 }

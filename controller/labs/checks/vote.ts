@@ -4,8 +4,8 @@ import type { Json } from "../../../device/json.ts";
 import { type Rules, rules, simpleConfiguration } from "../../../device/raft/index.ts";
 import { diskOf } from "../../../device/raft/scripted/absent-boards.ts";
 import { Cluster } from "../../../device/raft/scripted/cluster.ts";
-import { count, listed, ordinal } from "../../words.ts";
-import type { Check, Failure } from "../check.ts";
+import { count, listed } from "../../words.ts";
+import { type Check, type Failure, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { beat } from "../pulse.ts";
 import { boardsOf, failureOfSeed, logText } from "../scene.ts";
@@ -36,12 +36,8 @@ export function voteCheck(elections: readonly Election[], isComplete: boolean): 
   return {
     repeat,
     search(learner) {
-      for (const place of elections.keys()) {
-        const failure = repeat(learner, place);
-        const found = `in the ${ordinal(place + 1)} of ${count(elections.length, "election")}`;
-        if (failure !== null) return { summary: found, failure: { ...failure, found } };
-      }
-      return { summary: `right in all ${count(elections.length, "election")}`, failure: null };
+      const failed = firstFailure(elections, "election", (_, place) => repeat(learner, place));
+      return failed ?? { summary: `right in all ${count(elections.length, "election")}`, failure: null };
     },
     ...(isComplete && { trySeed: (learner, seed) => failureOfSeed(learner, rulesFor(learner), `${seed}`) }),
   };
@@ -86,9 +82,7 @@ export const completeLogElections: readonly Election[] = [
 /** Raft's rules, overridden by the learner's. */
 function rulesOf(learner: Learner, isComplete: boolean): Rules {
   const isVoteFree = functionOf<Rules["isVoteFree"]>(learner, "isVoteFree");
-  const { isLogUpToDate } = isComplete
-    ? { isLogUpToDate: functionOf<Rules["isLogUpToDate"]>(learner, "isLogUpToDate") }
-    : rules;
+  const isLogUpToDate = isComplete ? functionOf<Rules["isLogUpToDate"]>(learner, "isLogUpToDate") : rules.isLogUpToDate;
   const majorityOf = functionOf<Rules["majorityOf"]>(learner, "majorityOf");
   return {
     ...rules,
