@@ -32,8 +32,11 @@ export class RedisGateway implements Gateway {
     this.#relay = new Relay({
       ...host,
       server: this.#connections,
-      // The very first election is no time between two leaders.
-      holdUs: () => (settings.between === "wait" || !this.#cache.isUsed ? holdUs : 0),
+      holdUs: () => {
+        // The very first election is no time between two leaders. It does not begin while a board needs an update.
+        if (!this.#cache.isUsed) return (host.whyNotUsable?.("cache") ?? null) === null ? holdUs : 0;
+        return settings.between === "wait" ? holdUs : 0;
+      },
     });
   }
 

@@ -12,6 +12,13 @@ export const redis: Protocol<CacheSettings, "redis"> = {
   title: "Redis's clients",
   port: 6_379,
   defaults: cacheDefaults,
+  namesAddresses: true,
+  checkQuota({ maxmemoryMegabytes: megabytes }, quotaMegabytes) {
+    // Benches write the default into every `board.yaml`. It shrinks with a small quota.
+    if (megabytes <= quotaMegabytes || megabytes === cacheDefaults.maxmemoryMegabytes) return null;
+    const message = `A cache of ${megabytes} MB does not fit into the quota of ${quotaMegabytes} MB: lower it, or raise \`quotaMegabytes\`.`;
+    return { key: "maxmemoryMegabytes", message };
+  },
   create: createGateway,
 };
 

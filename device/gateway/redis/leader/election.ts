@@ -22,7 +22,7 @@ import { Tree } from "../../../machine/tree/index.ts";
 import type { Candidate } from "../backend.ts";
 import { type Context, sessionUsOf } from "./context.ts";
 
-/** The path of a node is this, its board, a hyphen and ten digits. */
+/** The path of a node is this, its board, a hyphen and ten digits. Its data is the board's mode. */
 export const candidatePrefix = "/zookeeper/cache-leader-";
 
 const folder = "/zookeeper";
@@ -116,6 +116,7 @@ export class Election {
     this.#readZxid = zxid;
     const hadNode = this.place !== -1;
     this.#candidates = candidatesIn(tree);
+    this.#compareModes(tree);
     if (hadNode && this.place === -1) this.resign();
   }
 
@@ -157,12 +158,13 @@ export class Election {
   /** Creates a node, and keeps it as long as possible. Returns why the node was refused, if it was. */
   *#stand(session: number, timeoutUs: number): Recipe<string | null> {
     const { board } = this.#context.host;
+    const { mode } = this.#context.settings;
     this.#session = session;
     // A node of an earlier boot would keep its place until its session expires.
     const former = this.#candidates.filter((candidate) => candidate.board === board);
     const created = yield treeCommand([
       ...former.map(({ path }) => ({ op: "delete", path, version: -1 })),
-      { op: "create", path: `${candidatePrefix}${board}-`, data: board, kind: "ephemeral", sequential: true, session },
+      { op: "create", path: `${candidatePrefix}${board}-`, data: mode, kind: "ephemeral", sequential: true, session },
     ]);
     if (created.type !== "ok") return created.error;
     const error = errorOf(stepResultsOf(created.result).at(-1));
@@ -187,6 +189,17 @@ export class Election {
       }
       yield { kind: "pause", durationUs: Math.max(0, Math.floor(sentUs + everyUs - this.#nowUs)) };
     }
+  }
+
+  /** A failover to a board with another mode would silently change what replies promise. */
+  #compareModes({ nodes }: Tree): void {
+    const { host, settings } = this.#context;
+    const other = this.#candidates.find(
+      ({ board, path }) => board !== host.board && nodes.get(path)?.data !== settings.mode,
+    );
+    if (other === undefined) return;
+    const message = "another board has a different mode of the cache, and the leader's applies; set the same on all";
+    host.warn(message, { other: other.board, ownMode: settings.mode });
   }
 
   #hasApplied(): boolean {
