@@ -15,7 +15,9 @@ import type { DiskTiming } from "../../sim/kernel/disk.ts";
 import type { NetworkOptions } from "../../sim/network/network-types.ts";
 import { type ListedService, simServices } from "../../sim/services/services.ts";
 import type { Experiment, ScheduledFault } from "../experiment/model.ts";
+import { isRoleName } from "../services/services.ts";
 import { drawDifferences } from "./differences.ts";
+import { drawLeaderFaults } from "./leader-story.ts";
 import { drawFault, type FaultDraw, faultKinds } from "./random-fault.ts";
 import { expiryWaitsForDisks, leaderDiskHangs, wipedWhileJoining } from "./replica-story.ts";
 import { drawSettings, type Focus, type Settings } from "./settings.ts";
@@ -86,7 +88,7 @@ export function drawScenario(seed: number, benches: Benches): Scenario {
 function drawSubject(random: Random): ListedService | "snapshots" | "elections" | undefined {
   const [first, ...later] = simServices;
   const subjects = [first, "snapshots", "elections", ...later] as const;
-  return subjects.find((subject) => random.chance(1, typeof subject === "string" ? 6 : 8));
+  return subjects.find((subject) => random.chance(1, subject === first ? 8 : 6));
 }
 
 function drawService(random: Random, { name, draw }: ListedService, hasQuota: boolean): DrawnService {
@@ -126,8 +128,10 @@ function drawSessionFaults(
   random: Random,
   draw: FaultDraw,
   durationUs: number,
-  { timeoutUs }: DrawnService,
+  { timeoutUs, leader }: DrawnService,
 ): readonly ScheduledFault[] {
+  if (leader !== undefined && isRoleName(leader))
+    return drawLeaderFaults(random, { kind: leader }, durationUs, timeoutUs);
   const faults: ScheduledFault[] = [];
   for (let beginUs = random.between(second, 3 * second); beginUs < durationUs - 3 * second; beginUs += 6 * second) {
     const story = random.fork(`expiry ${beginUs}`).chance(1, 4) ? expiryWaitsForDisks : drawSessionStory;

@@ -30,7 +30,7 @@ export class BoardPorts implements Ports {
       send,
       get: (protocol, request) => {
         const { gateway } = ports.find((each) => each.gateway.protocol === protocol) ?? {};
-        gateway?.get?.(board, request, (result) =>
+        gateway?.get?.(request, (result) =>
           board.whenAwake(() => {
             if (board.ports !== this) return;
             this.driver.fetched(protocol, result);

@@ -51,6 +51,7 @@ export class RunningServices {
         random,
         report: (invariant, board, detail) => world.invariants.report(invariant, board, detail),
         emit: settings.onEvent,
+        record: (event) => settings.record?.(event),
         connect: this.#connector(world, name, streamNetworkOf(world, settings, fingerprint, random.fork("network"))),
       };
       for (const part of service.start(offered, settingsByName.get(name), laws?.services?.[name] ?? service.rules)) {

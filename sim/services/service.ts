@@ -6,6 +6,7 @@ import type { Machine } from "../../device/machine/machine.ts";
 import type { Random } from "../../device/random.ts";
 import type { Bench, NodeName } from "../../hardware/model.ts";
 import type { LivenessFailure } from "../checks/violation.ts";
+import type { HistoryEvent } from "../cluster/history.ts";
 import type { SimBoard } from "../cluster/sim-board.ts";
 import type { SimClient, SimClientSettings } from "../cluster/sim-client.ts";
 import type { Workload } from "../cluster/workload.ts";
@@ -20,8 +21,14 @@ export type SimService<Name extends string, Settings, Rules, Event> = {
   /** The correct rules. */
   readonly rules: Rules;
   readonly mutants: readonly Omit<Mutant, "service">[];
-  /** Draws its settings for a seed of a campaign. The campaign times its faults around `timeoutUs`. */
-  draw(random: Random, hasQuota: boolean): { readonly settings: Settings; readonly timeoutUs: number };
+  /**
+   * Draws its settings for a seed of a campaign. The campaign times its faults around `timeoutUs`, and aims further ones
+   * at the target `leader`, if the service elects one.
+   */
+  draw(
+    random: Random,
+    hasQuota: boolean,
+  ): { readonly settings: Settings; readonly timeoutUs: number; readonly leader?: string };
   /**
    * Creates the parts that this world needs; `undefined` stands for a part that it does not need. Called for every
    * world, before its power is on, and without `settings` if the world has none for this service.
@@ -41,6 +48,8 @@ export type ServiceWorld<Event = never> = {
   readonly report: (invariant: string, board: string, detail: string) => void;
   /** Records an event of the run; `undefined` if the run records none. */
   readonly emit: ((event: Event) => void) | undefined;
+  /** Adds an event to the run's history. */
+  readonly record: (event: HistoryEvent) => void;
   /** Opens a TCP connection from a machine to this service's gateway on a board. */
   readonly connect: (from: NodeName, board: NodeName, client: ClientEnd) => Stream;
 };
@@ -76,7 +85,7 @@ export type ServiceGateway = {
   /** Called whenever a board's process starts. */
   create(host: GatewayHost): Gateway;
   /** Stands for the HTTP server. Must call `done` once, in a later event. */
-  get?(board: SimBoard, request: HttpGet, done: (result: HttpResult) => void): void;
+  get?(request: HttpGet, done: (result: HttpResult) => void): void;
 };
 
 /** The clients of a workload, by their index. */

@@ -1,10 +1,11 @@
 /** The list of all simulated services. The world uses only the types; its callers pass in the services that they need. */
 
+import { cache } from "./cache/service.ts";
 import { coordination } from "./coordination/service.ts";
 import type { SimService } from "./service.ts";
 
 /** All services. Add a new one at the end, so that seeds of a campaign keep their service. */
-export const simServices = [coordination] as const;
+export const simServices = [coordination, cache] as const;
 
 /** Any service of the list. */
 export type ListedService = (typeof simServices)[number];

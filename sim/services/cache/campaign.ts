@@ -1,0 +1,92 @@
+/** The cache in a campaign: its random settings, and its clients. */
+
+import type { CacheSettings } from "../../../device/gateway/redis/settings.ts";
+import { type Random, shuffled } from "../../../device/random.ts";
+import { controllerNode } from "../../../hardware/model.ts";
+import type { LivenessFailure } from "../../checks/violation.ts";
+import type { SimBoard } from "../../cluster/sim-board.ts";
+import { boardOfClient } from "../client.ts";
+import type { RunUntil, ServicePart, ServiceWorld } from "../service.ts";
+import { CampaignClient } from "./campaign-client.ts";
+import type { SimCache } from "./sim-cache.ts";
+import { type UseName, useNames } from "./uses.ts";
+
+/** The cache of a campaign's world. Plain data. */
+export type CampaignSettings = {
+  readonly cache: CacheSettings;
+  /** The uses of each client. */
+  readonly clients: readonly (readonly UseName[])[];
+  /** Whether the cluster's quota may leave no room for the nodes of the election. */
+  readonly hasQuota: boolean;
+};
+
+const servedWithinUs = 30_000_000;
+
+/** As with faults, a seed has only some uses, so that its clients meet on the same keys. */
+export function drawCampaign(random: Random, hasQuota: boolean, sessionMs: number): CampaignSettings {
+  const names = shuffled(useNames, random, random.between(2, 7));
+  const isSmall = names.includes("fill") || random.chance(1, 4);
+  const cache: CacheSettings = {
+    mode: random.chance(3, 5) ? "majority" : "best-effort",
+    lagMax: random.pick([1, 2, 3, 5, 8, "none"] as const),
+    between: random.pick(["wait", "wait", "work", "stale"] as const),
+    sessionMs,
+    maxmemoryMegabytes: isSmall ? random.between(1_000, 4_000) / 1_000_000 : 32,
+    eviction: random.pick(["volatile-lru", "volatile-lru", "volatile-lru", "allkeys-lru", "noeviction"] as const),
+    origin: "http://origin",
+  };
+  // The checks of most rules need these two.
+  const writers = Array.from({ length: 5 }, () => [...shuffled(names, random, 3), "once", "expiry"] as const);
+  return { cache, clients: [...writers, ["reads"], ["reads"]], hasQuota };
+}
+
+/** The clients of a campaign. */
+export class Campaign implements ServicePart {
+  readonly #clients: readonly CampaignClient[];
+  readonly #cache: SimCache;
+  readonly #hasQuota: boolean;
+
+  constructor(world: ServiceWorld, { cache: settings, clients, hasQuota }: CampaignSettings, cache: SimCache) {
+    this.#cache = cache;
+    this.#hasQuota = hasQuota;
+    this.#clients = clients.map((uses, index) => {
+      const name = `r${index + 1}`;
+      const random = world.random.fork(name);
+      const first = boardOfClient(world.bench, index);
+      return new CampaignClient(world, {
+        name,
+        random,
+        settings,
+        uses,
+        first,
+        // Only a client beside a board reaches it during a cut.
+        place: random.chance(4, 5) ? first : controllerNode,
+        loggedReplies: (id) => cache.log.replies(id),
+        isLogged: (value) => cache.isLogged(value),
+      });
+    });
+  }
+
+  poweredOn(): void {
+    for (const client of this.#clients) client.start();
+  }
+
+  healed(): void {
+    for (const client of this.#clients) client.probe();
+  }
+
+  /** Each client that can reach the healed boards must get a write into the log. */
+  demandProgress(healed: readonly SimBoard[], runUntil: RunUntil): LivenessFailure | null {
+    const places = [controllerNode, ...healed.map(({ name }) => name)];
+    const waiting = () => this.#clients.filter(({ place, isServed }) => places.includes(place) && !isServed);
+    runUntil(() => waiting().length === 0, servedWithinUs);
+    for (const client of this.#clients) client.stop();
+    const left = waiting().map(({ name }) => name);
+    if (left.length === 0 || (this.#hasQuota && this.#cache.log.leader === null)) return null;
+    return {
+      demand: "the cache serves every client",
+      withinUs: servedWithinUs,
+      detail: `${left.join(", ")} still waits`,
+    };
+  }
+}

@@ -1,0 +1,145 @@
+/** Follows the cache in the committed log, and checks each entry on the first board that applies it. */
+
+import { decodeBytes } from "../../../device/machine/cache/bytes.ts";
+import { answerLifeMs, type CacheEntry, type Contents, type Item } from "../../../device/machine/cache/index.ts";
+import type { ServiceWorld } from "../service.ts";
+import type { CacheLeaderEvent } from "./events.ts";
+
+/** The key that only `ONCE` increments. */
+export const onceCounter = "once";
+
+/** The items of a copy or a machine, by database and key. */
+type Items = ReadonlyMap<string, Item>;
+
+/** The log of one token. */
+type Logged = {
+  /** The numbers of its last applied entry and batch. */
+  number: number;
+  batch: number;
+  /** The batch of each entry that is sent and not applied yet, by its number. */
+  readonly batches: Map<number, number>;
+  /** The leader's copy after each batch that is sealed and not applied yet. */
+  readonly copies: Map<number, Items>;
+};
+
+/** The cache as the log has it. */
+export class LogChecks {
+  /** The oldest node of the election; `null` if there is none. */
+  leader: CacheLeaderEvent["leader"] = null;
+  readonly #report: ServiceWorld["report"];
+  /** The index from which each token was the oldest. */
+  readonly #sinceIndex = new Map<number, number>();
+  readonly #tokens = new Map<number, Logged>();
+  #items: Items = new Map();
+  /** The saved replies of each id, the latest last. An id has another only after its first is too old. */
+  readonly #answers = new Map<string, { readonly reply: string; readonly atMs: number }[]>();
+  #increments = 0;
+  /** The changes of the batch that is not complete yet. Empty when the leader changes. */
+  #draft: CacheEntry["changes"] = [];
+
+  constructor(report: ServiceWorld["report"]) {
+    this.#report = report;
+  }
+
+  /** Another node is the oldest from this entry on. */
+  leaderChanged(index: number, leader: CacheLeaderEvent["leader"]): void {
+    this.leader = leader;
+    this.#draft = [];
+    if (leader !== null) this.#sinceIndex.set(leader.token, index);
+  }
+
+  /** Whether a board that has applied the log up to `index` has all changes from before this token. */
+  hasAllBefore(token: number, index: number): boolean {
+    return index >= (this.#sinceIndex.get(token) ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** The number of the last batch of a token that is in the log. */
+  batchOf(token: number): number {
+    return this.#of(token).batch;
+  }
+
+  item(database: number, key: string): Item | undefined {
+    return this.#items.get(`${database} ${key}`);
+  }
+
+  replies(id: string): readonly string[] {
+    return this.#answers.get(id)?.map(({ reply }) => reply) ?? [];
+  }
+
+  sealed(token: number, batch: number, copy: Contents): void {
+    this.#of(token).copies.set(batch, itemsOf(copy));
+  }
+
+  sent({ token, number }: CacheEntry, batch: number): void {
+    this.#of(token).batches.set(number, batch);
+  }
+
+  /** Checks an entry that a machine has accepted. */
+  applied(board: string, entry: CacheEntry, machine: Contents): void {
+    const { token, number } = entry;
+    const logged = this.#of(token);
+    if (token !== this.leader?.token) {
+      const detail = `an entry has the token ${token}, the leader ${this.leader?.token ?? "none"}`;
+      this.#report("nothing is applied under an old token", board, detail);
+    }
+    if (number !== logged.number + 1) {
+      const detail = `entry ${number} follows ${logged.number} under the token ${token}`;
+      this.#report("no number of an entry is missing or repeated", board, detail);
+    }
+    logged.number = number;
+    const batch = logged.batches.get(number) ?? logged.batch;
+    logged.batches.delete(number);
+    const changes = [...this.#draft, ...entry.changes];
+    this.#draft = entry.more === true ? changes : [];
+    if (entry.more === true) return;
+    logged.batch = batch;
+    this.#items = itemsOf(machine);
+    const key = firstDifference(this.#items, logged.copies.get(batch) ?? new Map());
+    logged.copies.delete(batch);
+    if (key !== undefined) {
+      const detail = `${JSON.stringify(key)} differs after batch ${batch} under the token ${token}`;
+      this.#report("a batch gives the state that its leader had", board, detail);
+    }
+    this.#checkAnswers(board, changes);
+  }
+
+  #checkAnswers(board: string, changes: CacheEntry["changes"]): void {
+    const wrong = (detail: string): void => this.#report("one id has one effect and one reply", board, detail);
+    for (const change of changes) {
+      if (change[0] !== "answer") continue;
+      const [id, reply, atMs] = [decodeBytes(change[1]), decodeBytes(change[2]), change[3]];
+      const earlier = this.#answers.get(id) ?? [];
+      if (earlier.some((each) => atMs - each.atMs < answerLifeMs)) wrong(`${id} was executed twice`);
+      this.#answers.set(id, [...earlier, { reply, atMs }]);
+      if (reply.startsWith(":")) this.#increments += 1;
+    }
+    // The counter starts again after an eviction, so it may be lower.
+    const count = Number(this.item(0, onceCounter)?.value ?? 0);
+    if (count > this.#increments) wrong(`${this.#increments} saved replies have counted to ${count}`);
+  }
+
+  #of(token: number): Logged {
+    const logged = this.#tokens.get(token) ?? { number: 0, batch: 0, batches: new Map(), copies: new Map() };
+    this.#tokens.set(token, logged);
+    return logged;
+  }
+}
+
+/** Items are immutable, so this is a copy. */
+function itemsOf(contents: Contents): Items {
+  const items = new Map<string, Item>();
+  for (const [database, key, item] of contents.entries()) items.set(`${database} ${key}`, item);
+  return items;
+}
+
+function firstDifference(one: Items, other: Items): string | undefined {
+  return [...one.keys(), ...other.keys()].find((key) => !isSame(one.get(key), other.get(key)));
+}
+
+/** Whether both exist, with the same value and time to live. */
+function isSame(one: Item | undefined, other: Item | undefined): boolean {
+  if (one === undefined || other === undefined || one.expiresAtMs !== other.expiresAtMs) return false;
+  const [first, second] = [one.value, other.value];
+  if (typeof first === "string" || typeof second === "string") return first === second;
+  return first.size === second.size && [...first.entries()].every(([field, value]) => second.get(field) === value);
+}

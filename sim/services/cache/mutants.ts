@@ -1,0 +1,77 @@
+/** Mutants of the cache. Only worlds with the service can catch them. */
+
+import { type RedisRules, redisRules } from "../../../device/gateway/redis/rules.ts";
+import { type CacheRules, cacheRules } from "../../../device/machine/cache/index.ts";
+import { type Laws, lawful, type Mutant } from "../../laws.ts";
+
+function broken(gateway: Partial<RedisRules>, machine: Partial<CacheRules> = {}): Laws {
+  const cache = { gateway: { ...redisRules, ...gateway }, machine: { ...cacheRules, ...machine } };
+  return { ...lawful, services: { cache } };
+}
+
+/** The tree's root, which always exists. */
+const alwaysValid = { path: "/", czxid: 0 };
+
+/** The mutants of the cache's gateways and machine. */
+export const cacheMutants: readonly Mutant[] = [
+  {
+    name: "answers-before-the-log",
+    section: "cache",
+    consequence: "A cache in the mode `majority` loses acknowledged changes with its leader.",
+    laws: broken({ waitsForLog: () => false }),
+  },
+  {
+    name: "writes-without-a-token",
+    section: "cache",
+    consequence: "A late entry of a deposed leader restores old values.",
+    laws: broken({ fenceOf: () => alwaysValid }, { hasToken: () => true }),
+  },
+  {
+    name: "forgets-the-number",
+    section: "cache",
+    consequence: "An entry that its leader repeats in a new session is applied twice, and may restore old values.",
+    laws: broken({}, { follows: () => true }),
+  },
+  {
+    name: "leads-too-early",
+    section: "cache",
+    consequence: "A standby takes over from a silent leader, and lacks that leader's last changes.",
+    laws: broken({ leads: (olderNodes, isLeaderSilent) => olderNodes === 0 || (olderNodes === 1 && isLeaderSilent) }),
+  },
+  {
+    name: "keeps-its-old-copy",
+    section: "cache",
+    consequence: "A leader that is elected again undoes the changes that were made in between.",
+    laws: broken({ discardsCopy: () => false }),
+  },
+  {
+    name: "reads-without-asking",
+    section: "cache",
+    consequence: "A leader that is cut off returns old values.",
+    laws: broken({ asksBeforeReading: () => false }),
+  },
+  {
+    name: "expires-keys-by-its-own-clock",
+    section: "cache",
+    consequence: "An expired key reappears under a successor whose clock is slow.",
+    laws: broken({ logsExpiry: () => false }),
+  },
+  {
+    name: "snapshots-without-once-replies",
+    section: "cache",
+    consequence: "A repeated `ONCE` counts twice under a leader that started from a snapshot.",
+    laws: broken({}, { snapshotAnswers: () => [] }),
+  },
+  {
+    name: "overtakes-held-answers",
+    section: "cache",
+    consequence: "A client takes the reply to a later command for the reply to its write.",
+    laws: broken({ waitsForEarlierReplies: () => false }),
+  },
+  {
+    name: "has-no-lag-limit",
+    section: "cache",
+    consequence: "In `best-effort`, the losses grow with the length of a cut.",
+    laws: broken({ isWithinLag: () => true }),
+  },
+];

@@ -1,0 +1,34 @@
+/** The cache in the simulator. */
+
+import { redis } from "../../../device/gateway/redis/protocol.ts";
+import { CacheMachine } from "../../../device/machine/cache/index.ts";
+import { portClients, portSettingsOf, portWorkloadOf } from "../port-clients.ts";
+import type { SimService } from "../service.ts";
+import { Campaign, type CampaignSettings, drawCampaign } from "./campaign.ts";
+import { CountingClient, type CountingSettings } from "./counting-client.ts";
+import type { CacheEvent } from "./events.ts";
+import { cacheMutants } from "./mutants.ts";
+import { type CacheServiceRules, cacheServiceRules } from "./rules.ts";
+import { cacheLeader, SimCache } from "./sim-cache.ts";
+
+/** Redis's port on the boards, with the clients of a campaign or of an experiment. */
+export const cache: SimService<"cache", CampaignSettings, CacheServiceRules, CacheEvent> = {
+  name: "cache",
+  rules: cacheServiceRules,
+  mutants: cacheMutants,
+  draw(random, hasQuota) {
+    const sessionMs = random.pick([1_000, 1_000, 1_500]);
+    return { settings: drawCampaign(random, hasQuota, sessionMs), timeoutUs: 1_000 * sessionMs, leader: cacheLeader };
+  },
+  start(world, campaign, rules) {
+    const ofPort = portWorkloadOf<CountingSettings>(world, redis);
+    const settings = campaign?.cache ?? (ofPort && portSettingsOf(world, redis));
+    if (settings === undefined) return [{ createMachine: () => new CacheMachine() }];
+    const simulated = new SimCache(world, settings, rules);
+    return [
+      simulated,
+      campaign && new Campaign(world, campaign, simulated),
+      ofPort && portClients(world, (place) => new CountingClient(ofPort, place)),
+    ];
+  },
+};

@@ -1,0 +1,131 @@
+/** The cache of a simulated bench: its gateways and their origin, the checks of both, and its events. */
+
+import type { GatewayHost, HttpGet, HttpResult } from "../../../device/gateway/gateway.ts";
+import { candidatesIn } from "../../../device/gateway/redis/leader/election.ts";
+import type { CacheObserver } from "../../../device/gateway/redis/observer.ts";
+import { createGateway, redis } from "../../../device/gateway/redis/protocol.ts";
+import { bytesOf } from "../../../device/gateway/redis/resp/index.ts";
+import type { CacheSettings } from "../../../device/gateway/redis/settings.ts";
+import type { Json } from "../../../device/json.ts";
+import { type CacheEntry, CacheMachine } from "../../../device/machine/cache/index.ts";
+import type { ApplyContext, MachineResult } from "../../../device/machine/machine.ts";
+import { Tree } from "../../../device/machine/tree/index.ts";
+import type { NodeName } from "../../../hardware/model.ts";
+import type { SimBoard } from "../../cluster/sim-board.ts";
+import type { ServiceGateway, ServicePart, ServiceWorld } from "../service.ts";
+import type { CacheEvent } from "./events.ts";
+import { LeaderChecks } from "./leader-checks.ts";
+import { LogChecks } from "./log-checks.ts";
+import type { CacheServiceRules } from "./rules.ts";
+
+/** The target of faults that means the cache's leader. */
+export const cacheLeader = "cache-leader";
+
+/** The cache of one world. */
+export class SimCache implements ServicePart {
+  readonly gateway: ServiceGateway;
+  readonly log: LogChecks;
+  readonly #world: ServiceWorld<CacheEvent>;
+  readonly #settings: CacheSettings;
+  readonly #rules: CacheServiceRules;
+  /** The checks of the latest token of each board, while its gateway believes that it leads. */
+  readonly #leaders = new Map<NodeName, LeaderChecks>();
+  /** The batch of each `SET` of the key `safe`, by its value. */
+  readonly #safeWrites = new Map<string, { readonly token: number; readonly batch: number }>();
+  /** The last entry that any board has applied. */
+  #index = 0;
+  #latestLeader: NodeName | null = null;
+  #works = 0;
+
+  constructor(world: ServiceWorld<CacheEvent>, settings: CacheSettings, rules: CacheServiceRules) {
+    this.#world = world;
+    this.#settings = settings;
+    this.#rules = rules;
+    this.log = new LogChecks(world.report);
+    this.gateway = {
+      protocol: redis.name,
+      create: (host) => createGateway(host, settings, { rules: rules.gateway, observer: this.#observerOf(host) }),
+      get: (request, done) => this.#work(request, done),
+    };
+  }
+
+  createMachine(): CacheMachine {
+    return new WatchedMachine(this.#rules.machine);
+  }
+
+  applied(board: SimBoard, index: number): void {
+    const machines = board.replica?.machines?.machines;
+    const [machine, tree] = [machines?.get("cache"), machines?.get("tree")];
+    if (index <= this.#index || !(machine instanceof WatchedMachine) || !(tree instanceof Tree)) return;
+    this.#index = index;
+    if (machine.accepted?.index === index) this.log.applied(board.name, machine.accepted.entry, machine);
+    if (tree.latest.index !== index) return;
+    const [first] = candidatesIn(tree);
+    if (first?.token === this.log.leader?.token) return;
+    const leader = first === undefined ? null : { board: first.board, token: first.token };
+    this.log.leaderChanged(index, leader);
+    this.#latestLeader = leader?.board ?? this.#latestLeader;
+    this.#world.emit?.({ atUs: this.#world.queue.nowUs, kind: "cacheLeader", index, leader });
+  }
+
+  boardOf(target: string): NodeName | null {
+    return target === cacheLeader ? this.#latestLeader : null;
+  }
+
+  /** Whether the log has the `SET` of the key `safe` with this value. */
+  isLogged(value: string): boolean {
+    const write = this.#safeWrites.get(value);
+    return write !== undefined && write.batch <= this.log.batchOf(write.token);
+  }
+
+  /** Called at each start of a board. */
+  #observerOf({ board }: GatewayHost): CacheObserver {
+    const wrong = (invariant: string, detail: string): void => this.#world.report(invariant, board, detail);
+    this.#leaders.delete(board);
+    return {
+      elected: (token) => {
+        this.#leaders.set(board, new LeaderChecks(token, this.#settings, this.log, wrong));
+        const index = this.#world.boards.find(({ name }) => name === board)?.replica?.raft?.appliedIndex ?? 0;
+        if (this.log.hasAllBefore(token, index)) return;
+        wrong("a new leader has all changes of its predecessors", `it takes over at entry ${index}, token ${token}`);
+      },
+      deposed: () => this.#leaders.delete(board),
+      executed: (execution) => {
+        const [name, key, value = ""] = execution.requests[0] ?? [];
+        if (name === "SET" && key === "safe" && execution.batch > 0) this.#safeWrites.set(value, execution);
+        this.#leaders.get(board)?.executed(execution);
+      },
+      released: (execution) => this.#leaders.get(board)?.released(execution),
+      sealed: (token, batch, copy) => this.log.sealed(token, batch, copy),
+      sent: (entry, batch) => this.log.sent(entry, batch),
+      worked: (token, database, key, phase) => {
+        if (token !== 0) this.#leaders.get(board)?.worked(`${database} ${key}`, phase);
+      },
+    };
+  }
+
+  /** The origin. Each result is different, and some requests fail. */
+  #work({ id, path }: HttpGet, done: (result: HttpResult) => void): void {
+    const { queue, random } = this.#world;
+    this.#works += 1;
+    const found: HttpResult = { id, kind: "ok", body: bytesOf(`${path} ${this.#works}`) };
+    const failure = random.pick<HttpResult>([
+      { id, kind: "missing" },
+      { id, kind: "failed", reason: "status 503" },
+    ]);
+    const result = random.chance(7, 8) ? found : failure;
+    queue.at(queue.nowUs + random.between(1_000, 400_000), () => done(result));
+  }
+}
+
+/** Keeps the last entry that it has accepted. */
+class WatchedMachine extends CacheMachine {
+  accepted: { readonly index: number; readonly entry: CacheEntry } | null = null;
+
+  override apply(command: Json, context?: ApplyContext): MachineResult {
+    const result = super.apply(command);
+    // The machine has checked it.
+    if (result.ok) this.accepted = { index: context?.index ?? 0, entry: command as CacheEntry };
+    return result;
+  }
+}
