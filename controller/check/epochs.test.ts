@@ -49,7 +49,10 @@ describe("a counter whose leader answers before it replicates", () => {
   });
 
   it("is unknown if a leader's first value was not read", () => {
-    expect(verdictOn("a1=0 a1+1 a1+2 b2+2")).toMatchObject({ verdict: "unknown", reason: /inherited/ });
+    expect(verdictOn("a1=0 a1+1 a1+2 b2+2")).toMatchObject({
+      verdict: "unknown",
+      reason: expect.stringMatching(/inherited/),
+    });
   });
 
   it("has the statistics of the whole history, which is not linearizable", () => {

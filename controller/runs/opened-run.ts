@@ -88,9 +88,11 @@ function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readon
 }
 
 /** The stored judgement, since the records lack broken invariants and, in format 1, processes that died. */
-function judgementIn({ verdict }: KeptRun, { durationUs }: RunResult): Pick<FilmSummary, "failure" | "expectations"> {
-  const { findings, expectations } = JSON.parse(verdict) as Judgement;
+function judgementIn({ verdict }: KeptRun, { durationUs }: RunResult): Partial<FilmSummary> {
+  const { verdict: name, findings, expectations } = JSON.parse(verdict) as Judgement;
+  const open = expectations.filter(({ met }) => met === null).map(({ expects, detail }) => `${expects}: ${detail}`);
   return {
+    ...(name === "unknown" && { undecided: open.join(" ") || "The run ended early." }),
     failure: failureOf(findings, durationUs),
     expectations: expectations.map(({ expects, met, detail }) => ({ expects, met, detail })),
   };

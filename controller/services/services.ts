@@ -1,9 +1,10 @@
 /** The services. Adding one to this list adds its workloads, promises and targets to experiments. */
 
+import { cache } from "./cache/service.ts";
 import { coordination } from "./coordination/service.ts";
 import type { Role, Service, WorkloadKind } from "./service.ts";
 
-const listed = [coordination] as const;
+const listed = [coordination, cache] as const;
 
 /** Any service of the list. */
 export type AnyService = Service<object, unknown, ServiceEvent>;

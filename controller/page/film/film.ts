@@ -146,6 +146,8 @@ export type FilmSummary = {
   readonly recoveries: readonly Recovery[];
   readonly contradiction: FilmContradiction | null;
   readonly failure: FilmFailure | null;
+  /** Why the verdict of a stored run is `unknown`, if it is. */
+  readonly undecided?: string;
   /** Empty before the end of the experiment. */
   readonly expectations: readonly FilmExpectation[];
   /** Only for learners' nodes: the contents of their messages, indexed by the column `number`. */

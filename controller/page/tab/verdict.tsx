@@ -55,6 +55,7 @@ function wordsOf({ player, branch }: VerdictProps): Words {
   const reasons = broken.map(({ expects, detail }) => `${expects}: ${detail}`);
   if (failure !== null && failure.atUs <= nowUs) reasons.unshift(failure.text);
   if (reasons.length > 0) return { isInvalid: true, title: "✕ Invalid", text: reasons.join(" ") };
+  if (isOver && summary.undecided) return { isInvalid: false, title: "? Unknown", text: summary.undecided };
   if (player.live !== null && branch.run.experiment.workload.clients === 0) return unchecked;
   const answers = operations.answersAt(nowUs);
   const lost = summary.lost && Object.values(summary.lost).filter((atUs) => atUs <= nowUs).length;

@@ -6,7 +6,7 @@ import { parseExperiment } from "../../experiment/experiment.ts";
 import { allParts } from "../../experiment/parts.ts";
 import type { RunEvent } from "../../experiment/run-result.ts";
 import { Session } from "../../experiment/session.ts";
-import { SeenTree } from "./seen-tree.ts";
+import { watchTree } from "./seen-tree.ts";
 
 /** A change of the tree, without its time: messages show it a little later. */
 type Change = { readonly index: number; readonly path: string };
@@ -41,11 +41,11 @@ const recorded = record();
 function derive(missed: (entry: Entry) => boolean = () => false, lengthMax = Number.POSITIVE_INFINITY) {
   const events: RunEvent[] = [];
   let nowUs = 0;
-  const tree = new SeenTree({ nowUs: () => nowUs, emit: (event) => events.push(event), lengthMax });
+  const receive = watchTree({ nowUs: () => nowUs, emit: (event) => events.push(event), lengthMax });
   for (const { atUs, message } of recorded.messages) {
     nowUs = atUs;
-    if (message.type !== "append") tree.add(message);
-    else tree.add({ ...message, entries: message.entries.filter((entry) => !missed(entry)) });
+    if (message.type !== "append") receive(message);
+    else receive({ ...message, entries: message.entries.filter((entry) => !missed(entry)) });
   }
   return events;
 }

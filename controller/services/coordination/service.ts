@@ -3,7 +3,7 @@
 import { KeyClient, type KeyClientSettings } from "../../../sim/services/coordination/key-client.ts";
 import type { Service } from "../service.ts";
 import { analyse } from "./analyse.ts";
-import { SeenTree } from "./seen-tree.ts";
+import { watchTree } from "./seen-tree.ts";
 import { type CoordinationEvent, withoutPast } from "./state.ts";
 import { type Written, workloadKeys, workloads } from "./workloads.ts";
 
@@ -28,10 +28,7 @@ export const coordination = {
     },
   },
   createClient: (workload, place) => new KeyClient(workload, place),
-  watch(nowUs, emit, lengthMax = treeLengthMax) {
-    const tree = new SeenTree({ nowUs, emit, lengthMax });
-    return (message) => tree.add(message);
-  },
+  watch: (nowUs, emit, lengthMax = treeLengthMax) => watchTree({ nowUs, emit, lengthMax }),
   eventKinds: ["tree", "treeLost", "session", "lock"],
   analyse,
   withoutPast,

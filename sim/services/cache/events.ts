@@ -10,7 +10,7 @@ export type CacheLeaderEvent = {
   readonly atUs: number;
   readonly kind: "cacheLeader";
   readonly index: number;
-  /** `null`: no board leads from now on. A later token is higher. */
+  /** `null`: no board leads from now on, or a real bench's controller has missed an entry. A later token is higher. */
   readonly leader: { readonly board: NodeName; readonly token: number } | null;
 };
 

@@ -9,7 +9,7 @@ import type { Both } from "./align.ts";
 export type Figures = { readonly verdict: string; readonly leader: string; readonly answers: string };
 
 export function figuresOf({ summary }: Film, recovery: Recovery | null): Figures {
-  const verdict = isValid(summary) ? "✓ Valid" : "✕ Invalid";
+  const verdict = summary.undecided ? "? Unknown" : isValid(summary) ? "✓ Valid" : "✕ Invalid";
   if (recovery === null) return { verdict, leader: "no fault", answers: "no fault" };
   const { atUs, ledAgainUs, answeredAgainUs } = recovery;
   const after = (us: number | null): string => (us === null ? "never" : `after ${seconds(us - atUs)}`);
@@ -23,7 +23,8 @@ const notableUs = 20_000;
 export function describeDifference([a, b]: Both<Film>, [one, other]: Both<Recovery | null>): string {
   const [first, second] = [isValid(a.summary), isValid(b.summary)];
   const waits = describeLosses([a, b]) ?? describeWaits(one, other);
-  if (first === second) return waits ?? "Clients get answers again equally soon.";
+  if (first === second || a.summary.undecided || b.summary.undecided)
+    return waits ?? "Clients get answers again equally soon.";
   return `Only ${first ? "A" : "B"} is valid. ${waits ?? ""}`.trim();
 }
 

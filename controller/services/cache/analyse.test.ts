@@ -1,0 +1,125 @@
+import { describe, expect, it } from "vitest";
+import { parseBench } from "../../../hardware/bench.ts";
+import { lawful } from "../../../sim/laws.ts";
+import { mutantNamed } from "../../../sim/mutants.ts";
+import { Chronicler } from "../../analysis/chronicler.ts";
+import { type ConcludedRun, concludeRun, lostAnswersOf } from "../../analysis/conclude.ts";
+import { judgeAny } from "../../check/any-verdict.ts";
+import { parseExperiment } from "../../experiment/experiment.ts";
+import { limitations, workloadProblem } from "../../experiment/feasibility/problems.ts";
+import { formatExperiment } from "../../experiment/file/format.ts";
+import { simulate } from "../../experiment/simulate.ts";
+import { summaryOf } from "../../page/film/summary.ts";
+import { readyExperiment } from "../../ready.ts";
+import { painter } from "../../report/paint.ts";
+import { runText } from "../../report/text.ts";
+import { timelineSvg } from "../../report/timeline-svg.ts";
+import { verdictDocument } from "../../report/verdict-document.ts";
+import { services } from "../services.ts";
+
+const bestEffort = readyExperiment("cache-best-effort")?.text ?? "";
+const majority = readyExperiment("cache-majority")?.text ?? "";
+const parse = (text: string) => parseExperiment(text, "mine.yaml");
+
+function run(text: string, mutant = ""): ConcludedRun {
+  const [experiment, bench] = [parse(text), parseBench("boards: 5", "bench.yaml")];
+  const chronicler = new Chronicler(bench, services);
+  const settings = { seed: 1, laws: mutantNamed(mutant)?.laws ?? lawful, showsDamage: mutant !== "" };
+  const result = simulate(experiment, bench, { ...settings, onEvent: (event) => chronicler.add(event) });
+  return concludeRun(experiment, bench, result, chronicler);
+}
+
+function figureOf({ services }: ConcludedRun, name: string): number {
+  return Number(services.flatMap(({ figures = [] }) => figures).find((each) => each.name === name)?.value);
+}
+
+describe("the cache's leader is cut off while clients count", () => {
+  const quick = run(bestEffort);
+
+  it("given best effort, then lagMax increments are lost, and the counter lacks exactly those", () => {
+    const adds = quick.history.operations.filter(({ op }) => op === "add");
+    expect(quick.judgement.verdict).toBe("valid");
+    expect(lostAnswersOf(quick)).toHaveLength(100);
+    expect(adds.every(({ outcome }) => outcome === "ok")).toBe(true);
+    expect(Math.max(...adds.map(({ result }) => Number(result)))).toBe(adds.length - 100);
+  });
+
+  it("given best effort, then every report shows the loss", () => {
+    const [board] = quick.chronicle.faults[0]?.targets ?? [];
+    const text = runText(quick, { columns: 200, paint: painter(false), linesMax: 100 });
+    expect(text).toMatch(/\ncache +pi-\d─+ *pi-\d─+\nanswers .*\nlost +□+\n/);
+    expect(text).toContain(`100 acknowledged increments are gone: ${board} answered them from`);
+    expect(timelineSvg(quick).text).toContain('<path class="lost"');
+    expect(verdictDocument(quick).services).toMatchObject({
+      cache: { mode: "best-effort", lost: 100, losses: [{ board, changes: 100, cause: "after its cable was cut" }] },
+    });
+    const { lost = {}, contradiction } = summaryOf(quick, [], true);
+    expect([Object.keys(lost).length, contradiction]).toEqual([100, null]);
+  });
+
+  it("given best effort, then the history alone is not linearizable, and the check explains why", () => {
+    const { verdict, notes } = judgeAny({ format: "history.jsonl", history: quick.history }, "history", {}, () => 0);
+    expect(verdict).toBe("invalid");
+    expect(notes.join()).toContain("lost 100 acknowledged adds");
+  });
+
+  it("given majority, then nothing is lost, and answers take longer", () => {
+    const safe = run(majority);
+    expect([safe.judgement.verdict, figureOf(safe, "lost")]).toEqual(["valid", 0]);
+    expect(figureOf(safe, "answerUsMedian")).toBeGreaterThan(2 * figureOf(quick, "answerUsMedian"));
+  });
+
+  it("given no lagMax, then increments are lost for as long as the cut lasts", () => {
+    const unlimited = run(bestEffort.replace("lagMax: 100", "lagMax: none"));
+    expect(unlimited.judgement.verdict).toBe("valid");
+    expect(figureOf(unlimited, "lost")).toBeGreaterThan(160);
+    expect(lostAnswersOf(unlimited).at(-1)?.completedAtUs).toBeGreaterThan(7_900_000);
+  });
+
+  it("given WAIT after every tenth increment, then only those after the last WAIT are lost", () => {
+    const waiting = run(bestEffort.replace("clients: 5", "clients: 5, waitEvery: 10"));
+    expect(waiting.judgement.verdict).toBe("valid");
+    expect(lostAnswersOf(waiting).filter(({ durable }) => durable)).toEqual([]);
+    expect(figureOf(waiting, "lost")).toBeLessThan(15);
+    expect(figureOf(waiting, "waitUsMedian")).toBeGreaterThan(2 * figureOf(waiting, "answerUsMedian"));
+  });
+
+  it("given one client and a cut that lasts until the end, then the loss is still found", () => {
+    const concluded = run(`
+duration: 5s
+workload: { kind: cache, clients: 1 }
+protocols: { redis: { mode: best-effort } }
+faults: [{ fault: cut, target: cache-leader, at: 2s, for: 3s }]`);
+    expect(concluded.judgement.verdict).toBe("valid");
+    expect(figureOf(concluded, "lost")).toBeGreaterThan(200);
+  });
+
+  it.each([
+    ["has-no-lag-limit", bestEffort],
+    ["answers-before-the-log", majority],
+  ])("given the mutant %s, then the promise is broken", (mutant, text) => {
+    const { expectations } = run(text, mutant).judgement;
+    expect(expectations.find(({ expects }) => expects === "bounded-loss")?.outcome).toBe("broken");
+  });
+});
+
+describe("the workload in a file", () => {
+  it("is written as it was read", () => {
+    const experiment = parse(bestEffort.replace("clients: 5", "clients: 5, waitEvery: 3"));
+    expect(parse(formatExperiment(experiment)).workload).toEqual(experiment.workload);
+  });
+
+  it("runs on a rack with its clients on the controller, unless it insists on the boards", () => {
+    expect(workloadProblem(parse(majority), "rack")).toBeNull();
+    expect(limitations(parse(majority), "rack").join()).toContain("the clients run on this machine");
+    expect(workloadProblem(parse(majority.replace("clients: 5", "besideBoards: true")), "rack")).not.toBeNull();
+  });
+
+  it.each([
+    ["mix: { write: 1 }", /only "add" and "read"/],
+    ["operationsPerSecond: 5000, timeout: 1m", /shorter timeout/],
+    ["keys: 3", /does not apply/],
+  ])("refuses %s", (keys, message) => {
+    expect(() => parse(`duration: 5s\nworkload: { kind: cache, ${keys} }`)).toThrow(message);
+  });
+});
