@@ -72,3 +72,21 @@ test("given two gateways, then both receive the replica's events", () => {
   const events = ["applied 7", "restored", "has a new leader at 5"];
   expect(log).toEqual(events.flatMap((event) => [`a ${event}`, `b ${event}`]));
 });
+
+test("given a port that settles again while it executes, then a gateway's messages keep their order", () => {
+  const { gateway, ...driven } = logging("a", []);
+  const sent: unknown[] = [];
+  let drains = 0;
+  const drain = () => {
+    drains += 1;
+    return { send: [], close: [], requests: [], messages: [{ to: "b", header: drains, body: new Uint8Array(0) }] };
+  };
+  const port = { execute: () => drains === 1 && driver.settle() };
+  const driver: GatewayDriver = new GatewayDriver([{ ...driven, port, gateway: { ...gateway, drain } }], {
+    nowUs: () => 0,
+    forward: () => undefined,
+    send: (_, { header }) => sent.push(header),
+  });
+  driver.settle();
+  expect(sent).toEqual([1, 2]);
+});

@@ -90,9 +90,10 @@ export class GatewayDriver {
     const requests: Request[] = [];
     for (const { protocol, gateway, port } of this.#gateways) {
       const effects = gateway.drain(this.#host.nowUs());
-      port.execute(effects);
+      // Before the port, which may read further and settle again: later messages must not overtake these.
       for (const message of effects.messages ?? []) this.#host.send?.(protocol, message);
       for (const request of effects.gets ?? []) this.#host.get?.(protocol, request);
+      port.execute(effects);
       for (const request of effects.requests) requests.push(request);
     }
     return requests;
