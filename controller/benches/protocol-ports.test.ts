@@ -59,6 +59,17 @@ test("given a cache that is larger than the quota, then the bench's file is refu
 });
 
 describe("on a rack", () => {
+  test("a protocol that names addresses to its clients gets those of the boards", () => {
+    const ports = configurePorts(
+      benchWith("zookeeper: true, redis: true", "[{ name: a, address: a.local }]"),
+      onAllInterfaces,
+    );
+    expect([ports.redis?.addresses, ports.zookeeper?.addresses]).toEqual([
+      [{ board: "a", host: "a.local", port: 6379 }],
+      undefined,
+    ]);
+  });
+
   test("given a run that needs a closed port or other settings, then the error says what to write", () => {
     expect(() => requireProtocols(benchWith(""), { zookeeper: {} })).toThrow(
       /^The rack table has no port for ZooKeeper's clients. Write "protocols: { zookeeper: true }" .*deploy/,

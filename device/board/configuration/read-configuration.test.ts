@@ -128,6 +128,15 @@ serves: { broker: post, host: 127.0.0.1, port: 1883 }
     ]);
   });
 
+  test("when the cache does not fit the quota, or an address names no board, then the error says so", () => {
+    const redis =
+      "redis: { host: 127.0.0.1, port: 0, maxmemoryMegabytes: 64, addresses: [{ board: pi-9, host: a, port: 1 }] }";
+    expect(errorsOf(`${smallest}${redis}\nquotaMegabytes: 20\n`)).toEqual([
+      "board.yaml:7:56: A cache of 64 MB does not fit into the quota of 20 MB: lower it, or raise `quotaMegabytes`.",
+      expect.stringMatching(/^board.yaml:7:81: There is no board pi-9/),
+    ]);
+  });
+
   test("when the timers are inconsistent, then the error explains the consequence", () => {
     const text = `${smallest}timing: { heartbeatMs: 100, electionMinMs: 200, electionMaxMs: 200 }\n`;
     expect(errorsOf(text)).toEqual([

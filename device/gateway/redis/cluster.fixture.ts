@@ -103,10 +103,10 @@ export class TestCluster {
   }
 
   /** Starts a board's gateway again, as after a crash. */
-  restart(board: TestBoard): void {
+  restart(board: TestBoard, changes: Partial<CacheSettings> = {}): void {
     board.gateway = createGateway(
       this.#hostOf(board.name, board.machines, () => board),
-      this.#settings,
+      { ...this.#settings, ...changes },
     );
   }
 

@@ -33,9 +33,10 @@ export const sentinelCommands: ServerCommands = {
   "sentinel|sentinels": query(({ peer }) => (peer.boards ?? []).map((address) => map(fieldsOf(address, "sentinel")))),
 };
 
-/** The address at which a client reaches the cache's leader, if there is one. */
+/** The address at which a client reaches the cache's leader, if there is one; failing that, a board that relays to it. */
 export function leaderFor({ peer }: Connection, { leader }: CacheFigures): BoardAddress | undefined {
-  return peer.boards?.find(({ board }) => board === leader?.board);
+  if (leader === null) return undefined;
+  return peer.boards?.find(({ board }) => board === leader.board) ?? peer.boards?.[0];
 }
 
 /** The addresses at which a client reaches the standbys. */
