@@ -1,0 +1,73 @@
+/** Compares our replies with those of real servers: Debian's Redis, and Valkey if it is in the PATH. */
+
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { platform } from "../../device/board/platform.ts";
+import { bytesOf } from "../../device/gateway/redis/resp/index.ts";
+import { createRandom } from "../../device/random.ts";
+import { lacks } from "../parts.fixture.ts";
+import { benchWith, type CacheBench, leaderAt, startCache } from "./bench.fixture.ts";
+import { askAll, exchange, type RealServer, startRealServer } from "./compared-server.fixture.ts";
+import { connectionCommands, firstDifference, generate, usualCommands } from "./sequences.fixture.ts";
+
+const seeds = Number(process.env["ADRIFT_SEEDS"] ?? 30);
+
+const programs = ["redis-server", ...(platform.findProgram("valkey-server") === null ? [] : ["valkey-server"])];
+
+describe.skipIf(lacks("redis-server"))("the cache and a real server", () => {
+  let cache: CacheBench;
+  beforeAll(async () => {
+    cache = await startCache(benchWith("{}"));
+    await leaderAt(cache.addresses);
+  });
+  afterAll(() => cache.local.close());
+
+  /** The boards take turns, so the relay of a standby is compared too. */
+  const portFor = (turn: number): number => cache.addresses[turn % cache.addresses.length]?.port ?? 0;
+
+  describe.each(programs)("%s", (program) => {
+    let real: RealServer;
+    beforeAll(async () => {
+      real = await startRealServer(program);
+    });
+    afterAll(() => real.close());
+
+    test.each([2, 3] as const)("reply alike to generated commands in RESP%d", async (version) => {
+      const patterns = commandsOf(program, real.version);
+      for (let seed = 0; seed < seeds; seed += 1) {
+        const random = createRandom(`${version}/${seed}`);
+        const drawn = generate(random, seed % 2 === 0 ? patterns : [...patterns, ...connectionCommands], 300);
+        const requests = [["FLUSHALL"], ...drawn];
+        const ours = await askAll(portFor(seed), version, requests);
+        expect(firstDifference(requests, ours, await askAll(real.port, version, requests)), `seed ${seed}`).toBeNull();
+      }
+    });
+
+    test.each([
+      `ECHO "a b\\n\\x41\\xZ\\""\r\n echo\t'it\\'s \\n' \nECHO a"b c"\n\r\n*0\r\n*-1\r\nECHO ""\nQUIT\r\n`,
+      'PING\r\nGET "k\r\n',
+      "GET 'k'x\r\n",
+      "*x\r\n",
+      "*2147483648\r\n",
+      "*1\r\n$-1\r\n",
+      "*1\r\n$8388609\r\n",
+      "*1\r\nPING\r\n",
+      "POST / HTTP/1.1\r\nHost: example\r\n\r\nPING\r\n",
+    ])("reply alike to the bytes %j, and close the connection", async (text) => {
+      const replyOf = async (port: number) => (await exchange(port, bytesOf(text))).toString("latin1");
+      const theirs = await replyOf(real.port);
+      for (const { port } of cache.addresses) expect(await replyOf(port)).toBe(theirs);
+    });
+  });
+});
+
+/** Where newer servers differ from Redis 7.0 in their errors, the cache follows Redis 7.0. */
+function commandsOf(program: string, version: string): readonly string[] {
+  const release = Number.parseFloat(version);
+  if (release < 7.1) return usualCommands;
+  const shared = usualCommands.filter((pattern) => !/^(?:H?SCAN|GETEX|seldom)/.test(pattern));
+  if (program === "valkey-server" && release >= 9) {
+    return [...shared, "SET key value equal get? time?", "DELIFEQ key value"];
+  }
+  const hasComparisons = program === "redis-server" && release >= 8.4;
+  return hasComparisons ? [...shared, "SET key value comparison get? time?", "DELEX key comparison?"] : shared;
+}
