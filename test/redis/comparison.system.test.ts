@@ -1,11 +1,11 @@
 /** Compares our replies with those of real servers: Debian's Redis, and Valkey if it is in the PATH. */
 
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { platform } from "../../device/board/platform.ts";
 import { bytesOf } from "../../device/gateway/redis/resp/index.ts";
 import { createRandom } from "../../device/random.ts";
 import { lacks } from "../parts.fixture.ts";
-import { benchWith, type CacheBench, leaderAt, startCache } from "./bench.fixture.ts";
+import { benchWith, type CacheBench, startCache } from "./bench.fixture.ts";
 import { askAll, exchange, type RealServer, startRealServer } from "./compared-server.fixture.ts";
 import { connectionCommands, firstDifference, generate, usualCommands } from "./sequences.fixture.ts";
 
@@ -17,7 +17,10 @@ describe.skipIf(lacks("redis-server"))("the cache and a real server", () => {
   let cache: CacheBench;
   beforeAll(async () => {
     cache = await startCache(benchWith("{}"));
-    await leaderAt(cache.addresses);
+    for (const { port } of cache.addresses) {
+      const reachesLeader = async () => expect(await askAll(port, 2, [["DBSIZE"]])).toEqual([0]);
+      await vi.waitFor(reachesLeader, { timeout: 120_000, interval: 100 });
+    }
   });
   afterAll(() => cache.local.close());
 
