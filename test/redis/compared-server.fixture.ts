@@ -46,7 +46,11 @@ export async function startRealServer(program: string): Promise<RealServer> {
  * Sends requests at once on a new connection, and returns their replies. Throws unless the server's bytes are the usual
  * encoding of these replies, so equal replies mean equal bytes.
  */
-export async function askAll(port: number, version: RespVersion, requests: readonly Request[]): Promise<readonly Reply[]> {
+export async function askAll(
+  port: number,
+  version: RespVersion,
+  requests: readonly Request[],
+): Promise<readonly Reply[]> {
   const all = [["HELLO", String(version)], ...requests, ["QUIT"]];
   const bytes = await exchange(port, Buffer.concat(all.map(encodeRequest)));
   const replies = new ReplyParser().add(bytes);
