@@ -26,6 +26,19 @@ test("given a turn that has processed its first input, when more arrive, then th
   expect(batches).toEqual([1, 2]);
 });
 
+test("given a batch that is being processed, when an input arrives, then it follows the whole batch", async () => {
+  const taken: string[] = [];
+  const turn = new Turn((inputs) => {
+    for (const input of inputs) input();
+  }, noClients);
+  turn.input(() => taken.push("a"));
+  turn.input(() => turn.input(() => taken.push("c")));
+  turn.input(() => taken.push("b"));
+  await nextTurn();
+  await nextTurn();
+  expect(taken).toEqual(["a", "b", "c"]);
+});
+
 test("given a turn that has ended, when the next input arrives, then it is processed immediately", async () => {
   const batches: number[] = [];
   const turn = new Turn((inputs) => batches.push(inputs.length), noClients);

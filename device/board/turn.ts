@@ -47,14 +47,12 @@ export class Turn {
 
   readonly #end = (): void => {
     const inputs = this.#waiting;
-    this.#isUnderWay = false;
-    if (this.#clientsWait) inputs.push(this.#serveSome);
-    if (inputs.length === 0) return;
     this.#waiting = [];
-    this.#handle(inputs);
-    if (!this.#clientsWait || this.#isUnderWay) return;
-    this.#isUnderWay = true;
-    setImmediate(this.#end);
+    if (this.#clientsWait) inputs.push(this.#serveSome);
+    // The turn lasts through this call: the board's own broker may deliver a message in it, which must not overtake these.
+    if (inputs.length > 0) this.#handle(inputs);
+    this.#isUnderWay = this.#clientsWait || this.#waiting.length > 0;
+    if (this.#isUnderWay) setImmediate(this.#end);
   };
 
   readonly #serveSome = (): void => {
