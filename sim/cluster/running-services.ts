@@ -7,10 +7,11 @@ import type { Fingerprint } from "../kernel/fingerprint.ts";
 import type { EventQueue } from "../kernel/queue.ts";
 import type { Network } from "../network/network-interface.ts";
 import { defaultNetworkOptions, type Payloads } from "../network/network-types.ts";
-import { Stream, type StreamNetwork } from "../network/streams.ts";
+import type { StreamNetwork } from "../network/streams.ts";
 import type { BoardFault, ServicePart, ServiceWorld, WorkloadClients } from "../services/service.ts";
-import type { ServiceEvent } from "../services/services.ts";
-import { BoardPorts, type PortSettings } from "./board-ports.ts";
+import type { ListedService, ServiceEvent } from "../services/services.ts";
+import type { Tcp } from "../services/tcp.ts";
+import type { BoardPorts, PortSettings } from "./board-ports.ts";
 import type { SimBoard } from "./sim-board.ts";
 import type { WorldSettings } from "./world-settings.ts";
 
@@ -33,12 +34,15 @@ export class RunningServices {
   /** By board: the ports of its latest process. */
   readonly #opened = new Map<SimBoard, BoardPorts>();
   readonly #world: Host;
+  /** `undefined` in a world without services. */
+  readonly #tcp: Tcp | undefined;
   #streams = 0;
 
   /** @throws Error if the settings need a service that they do not pass in: the run would silently test something else. */
   constructor(world: Host, settings: WorldSettings, fingerprint: Fingerprint) {
     const { bench, workload, seed, laws, services = [] } = settings;
     this.#world = world;
+    this.#tcp = services[0]?.tcp;
     const settingsByName = new Map<string, unknown>(Object.entries(settings.serviceSettings ?? {}));
     for (const service of services) {
       const { name } = service;
@@ -52,7 +56,7 @@ export class RunningServices {
         report: (invariant, board, detail) => world.invariants.report(invariant, board, detail),
         emit: settings.onEvent,
         record: (event) => settings.record?.(event),
-        connect: this.#connector(world, name, streamNetworkOf(world, settings, fingerprint, random.fork("network"))),
+        connect: this.#connector(world, service, streamNetworkOf(world, settings, fingerprint, random.fork("network"))),
       };
       for (const part of service.start(offered, settingsByName.get(name), laws?.services?.[name] ?? service.rules)) {
         if (part !== undefined) this.parts.push(part);
@@ -69,9 +73,9 @@ export class RunningServices {
 
   /** Creates the gateways of a board whose process starts; `null` if no service has one. */
   openPorts(board: SimBoard): BoardPorts | null {
-    if (this.#ports.length === 0) return null;
+    if (this.#tcp === undefined || this.#ports.length === 0) return null;
     const world = this.#world;
-    const ports = new BoardPorts(board, this.#ports, world.queue, (protocol, message) =>
+    const ports = new this.#tcp.BoardPorts(board, this.#ports, world.queue, (protocol, message) =>
       world.network.sendGateway(board.index, world.board(message.to).index, protocol, message),
     );
     this.#opened.set(board, ports);
@@ -87,11 +91,11 @@ export class RunningServices {
     return this.parts.map((part) => part.boardOf?.(target)).find(Boolean) ?? null;
   }
 
-  #connector(world: Host, service: string, network: StreamNetwork): ServiceWorld["connect"] {
-    const portOf = (board: SimBoard) => this.#opened.get(board)?.portOf(service) ?? null;
+  #connector(world: Host, { name, tcp }: ListedService, network: StreamNetwork): ServiceWorld["connect"] {
+    const portOf = (board: SimBoard) => this.#opened.get(board)?.portOf(name) ?? null;
     return (from, board, client) => {
       this.#streams += 1;
-      return new Stream(this.#streams, { from, board: world.board(board) }, network, { client, portOf });
+      return new tcp.Stream(this.#streams, { from, board: world.board(board) }, network, { client, portOf });
     };
   }
 }

@@ -13,11 +13,13 @@ import type { Workload } from "../cluster/workload.ts";
 import type { EventQueue } from "../kernel/queue.ts";
 import type { Mutant } from "../laws.ts";
 import type { ClientEnd, Stream } from "../network/streams.ts";
+import type { Tcp } from "./tcp.ts";
 
 /** A service. `Settings` is plain data, `Rules` is what its mutants replace, and `Event` is what it adds to `events.jsonl`. */
 export type SimService<Name extends string, Settings, Rules, Event> = {
   /** Its key in `serviceSettings` and in `Laws.services`, and the name of its fork of the random numbers. */
   readonly name: Name;
+  readonly tcp: Tcp;
   /** The correct rules. */
   readonly rules: Rules;
   readonly mutants: readonly Omit<Mutant, "service">[];

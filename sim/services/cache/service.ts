@@ -4,6 +4,7 @@ import { redis } from "../../../device/gateway/redis/protocol.ts";
 import { CacheMachine } from "../../../device/machine/cache/index.ts";
 import { portClients, portSettingsOf, portWorkloadOf } from "../port-clients.ts";
 import type { SimService } from "../service.ts";
+import { tcp } from "../tcp.ts";
 import { Campaign, type CampaignSettings, drawCampaign } from "./campaign.ts";
 import { CountingClient, type CountingSettings } from "./counting-client.ts";
 import type { CacheEvent } from "./events.ts";
@@ -14,6 +15,7 @@ import { cacheLeader, SimCache } from "./sim-cache.ts";
 /** Redis's port on the boards, with the clients of a campaign or of an experiment. */
 export const cache: SimService<"cache", CampaignSettings, CacheServiceRules, CacheEvent> = {
   name: "cache",
+  tcp,
   rules: cacheServiceRules,
   mutants: cacheMutants,
   draw(random, hasQuota) {

@@ -4,6 +4,7 @@ import { zookeeper } from "../../../device/gateway/zookeeper/protocol.ts";
 import { gatewayLimits } from "../../../device/gateway/zookeeper/settings.ts";
 import { portClients, portWorkloadOf } from "../port-clients.ts";
 import type { SimService } from "../service.ts";
+import { tcp } from "../tcp.ts";
 import type { ApplicationEvent } from "./applications/application.ts";
 import { Applications } from "./applications/applications.ts";
 import { Coordination, type CoordinationSettings } from "./coordination.ts";
@@ -20,6 +21,7 @@ type CoordinationEvent = ApplicationEvent | TreeEvent | SessionEvent;
 /** ZooKeeper's clients on the boards' gateways, the workload's applications, and the events of the tree. */
 export const coordination: SimService<"coordination", CoordinationSettings, CoordinationRules, CoordinationEvent> = {
   name: "coordination",
+  tcp,
   rules: coordinationRules,
   mutants: coordinationMutants,
   draw(random, hasQuota) {
