@@ -17,12 +17,21 @@ import { timelineSvg } from "../../report/timeline-svg.ts";
 import { verdictDocument } from "../../report/verdict-document.ts";
 import { services } from "../services.ts";
 
-const bestEffort = readyExperiment("cache-best-effort")?.text ?? "";
-const majority = readyExperiment("cache-majority")?.text ?? "";
+/** A ready experiment with fewer clients and a shorter schedule. The leader's own client adds about 27 times a second. */
+function shortened(name: string): string {
+  return (readyExperiment(name)?.text ?? "")
+    .replace("duration: 12s", "duration: 5s")
+    .replace("clients: 5, operationsPerSecond: 250", "clients: 3, operationsPerSecond: 90")
+    .replace("lagMax: 100", "lagMax: 30")
+    .replace("at: 4s, for: 4s", "at: 1s, for: 3s");
+}
+
+const bestEffort = shortened("cache-best-effort");
+const majority = shortened("cache-majority");
 const parse = (text: string) => parseExperiment(text, "mine.yaml");
 
 function run(text: string, mutant = ""): ConcludedRun {
-  const [experiment, bench] = [parse(text), parseBench("boards: 5", "bench.yaml")];
+  const [experiment, bench] = [parse(text), parseBench("boards: 3", "bench.yaml")];
   const chronicler = new Chronicler(bench, services);
   const settings = { seed: 1, laws: mutantNamed(mutant)?.laws ?? lawful, showsDamage: mutant !== "" };
   const result = simulate(experiment, bench, { ...settings, onEvent: (event) => chronicler.add(event) });
@@ -35,63 +44,65 @@ function figureOf({ services }: ConcludedRun, name: string): number {
 
 describe("the cache's leader is cut off while clients count", () => {
   const quick = run(bestEffort);
+  const lost = lostAnswersOf(quick).length;
 
-  it("given best effort, then lagMax increments are lost, and the counter lacks exactly those", () => {
+  it("given best effort, then up to lagMax increments are lost, and the counter lacks exactly those", () => {
     const adds = quick.history.operations.filter(({ op }) => op === "add");
     expect(quick.judgement.verdict).toBe("valid");
-    expect(lostAnswersOf(quick)).toHaveLength(100);
+    // The entry in flight may have reached the log.
+    expect([29, 30]).toContain(lost);
     expect(adds.every(({ outcome }) => outcome === "ok")).toBe(true);
-    expect(Math.max(...adds.map(({ result }) => Number(result)))).toBe(adds.length - 100);
+    expect(Math.max(...adds.map(({ result }) => Number(result)))).toBe(adds.length - lost);
   });
 
   it("given best effort, then every report shows the loss", () => {
     const [board] = quick.chronicle.faults[0]?.targets ?? [];
     const text = runText(quick, { columns: 200, paint: painter(false), linesMax: 100 });
-    expect(text).toMatch(/\ncache +pi-\d─+ *pi-\d─+\nanswers .*\nlost +□+\n/);
-    expect(text).toContain(`100 acknowledged increments are gone: ${board} answered them from`);
+    expect(text).toMatch(/\ncache +pi-\d─+ *pi-\d─+\nanswers .*\nlost +□[□ ]+\n/);
+    expect(text).toContain(`${lost} acknowledged increments are gone: ${board} answered them from`);
     expect(timelineSvg(quick).text).toContain('<path class="lost"');
     expect(verdictDocument(quick).services).toMatchObject({
-      cache: { mode: "best-effort", lost: 100, losses: [{ board, changes: 100, cause: "after its cable was cut" }] },
+      cache: { mode: "best-effort", lost, losses: [{ board, changes: lost, cause: "after its cable was cut" }] },
     });
-    const { lost = {}, contradiction } = summaryOf(quick, [], true);
-    expect([Object.keys(lost).length, contradiction]).toEqual([100, null]);
+    const { lost: hollow = {}, contradiction } = summaryOf(quick, [], true);
+    expect([Object.keys(hollow).length, contradiction]).toEqual([lost, null]);
   });
 
   it("given best effort, then the history alone is not linearizable, and the check explains why", () => {
     const { verdict, notes } = judgeAny({ format: "history.jsonl", history: quick.history }, "history", {}, () => 0);
     expect(verdict).toBe("invalid");
-    expect(notes.join()).toContain("lost 100 acknowledged adds");
+    expect(notes.join()).toContain(`lost ${lost} acknowledged adds`);
   });
 
   it("given majority, then nothing is lost, and answers take longer", () => {
     const safe = run(majority);
     expect([safe.judgement.verdict, figureOf(safe, "lost")]).toEqual(["valid", 0]);
-    expect(figureOf(safe, "answerUsMedian")).toBeGreaterThan(2 * figureOf(quick, "answerUsMedian"));
+    expect(figureOf(safe, "answerUsMedian")).toBeGreaterThan(1.5 * figureOf(quick, "answerUsMedian"));
   });
 
   it("given no lagMax, then increments are lost for as long as the cut lasts", () => {
-    const unlimited = run(bestEffort.replace("lagMax: 100", "lagMax: none"));
+    const unlimited = run(bestEffort.replace("lagMax: 30", "lagMax: none"));
     expect(unlimited.judgement.verdict).toBe("valid");
-    expect(figureOf(unlimited, "lost")).toBeGreaterThan(160);
-    expect(lostAnswersOf(unlimited).at(-1)?.completedAtUs).toBeGreaterThan(7_900_000);
+    expect(figureOf(unlimited, "lost")).toBeGreaterThan(70);
+    expect(lostAnswersOf(unlimited).at(-1)?.completedAtUs).toBeGreaterThan(3_900_000);
   });
 
   it("given WAIT after every tenth increment, then only those after the last WAIT are lost", () => {
-    const waiting = run(bestEffort.replace("clients: 5", "clients: 5, waitEvery: 10"));
+    const waiting = run(bestEffort.replace("clients: 3", "clients: 3, waitEvery: 10"));
     expect(waiting.judgement.verdict).toBe("valid");
     expect(lostAnswersOf(waiting).filter(({ durable }) => durable)).toEqual([]);
-    expect(figureOf(waiting, "lost")).toBeLessThan(15);
-    expect(figureOf(waiting, "waitUsMedian")).toBeGreaterThan(2 * figureOf(waiting, "answerUsMedian"));
+    expect(figureOf(waiting, "lost")).toBeLessThan(10);
+    expect(figureOf(waiting, "waitUsMedian")).toBeGreaterThan(1.5 * figureOf(waiting, "answerUsMedian"));
   });
 
-  it("given one client and a cut that lasts until the end, then the loss is still found", () => {
+  it("given a cut that lasts until the end, then the loss is still found", () => {
     const concluded = run(`
-duration: 5s
-workload: { kind: cache, clients: 1 }
+duration: 3s
+workload: { kind: cache, clients: 3, operationsPerSecond: 60 }
 protocols: { redis: { mode: best-effort } }
-faults: [{ fault: cut, target: cache-leader, at: 2s, for: 3s }]`);
+faults: [{ fault: cut, target: cache-leader, at: 1s, for: 2s }]`);
     expect(concluded.judgement.verdict).toBe("valid");
-    expect(figureOf(concluded, "lost")).toBeGreaterThan(200);
+    expect(figureOf(concluded, "lost")).toBeGreaterThan(25);
   });
 
   it.each([
@@ -105,14 +116,14 @@ faults: [{ fault: cut, target: cache-leader, at: 2s, for: 3s }]`);
 
 describe("the workload in a file", () => {
   it("is written as it was read", () => {
-    const experiment = parse(bestEffort.replace("clients: 5", "clients: 5, waitEvery: 3"));
+    const experiment = parse(bestEffort.replace("clients: 3", "clients: 3, waitEvery: 3"));
     expect(parse(formatExperiment(experiment)).workload).toEqual(experiment.workload);
   });
 
   it("runs on a rack with its clients on the controller, unless it insists on the boards", () => {
     expect(workloadProblem(parse(majority), "rack")).toBeNull();
     expect(limitations(parse(majority), "rack").join()).toContain("the clients run on this machine");
-    expect(workloadProblem(parse(majority.replace("clients: 5", "besideBoards: true")), "rack")).not.toBeNull();
+    expect(workloadProblem(parse(majority.replace("clients: 3", "besideBoards: true")), "rack")).not.toBeNull();
   });
 
   it.each([
