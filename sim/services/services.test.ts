@@ -12,6 +12,7 @@ import { World } from "../cluster/world.ts";
 import { mutants } from "../mutants.ts";
 import type { ServicePart, ServiceWorld, SimService } from "./service.ts";
 import { simServices } from "./services.ts";
+import { tcp } from "./tcp.ts";
 
 /** A gateway that asks the leader for a session whenever bytes arrive, and then sends one byte to its client. */
 function relay({ name }: GatewayHost): Gateway {
@@ -37,6 +38,7 @@ function relay({ name }: GatewayHost): Gateway {
 function withSecondService(create: (world: ServiceWorld) => ServicePart): World {
   const second: SimService<"second", null, null, never> = {
     name: "second",
+    tcp,
     rules: null,
     mutants: [],
     draw: () => ({ settings: null, timeoutUs: 1_000_000 }),
