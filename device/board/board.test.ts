@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect as connectTcp } from "node:net";
 import { tmpdir } from "node:os";
@@ -5,6 +6,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { RunningBroker } from "../broker/broker.ts";
 import { startBroker } from "../broker/embedded-broker.ts";
+import { cacheDefaults } from "../gateway/redis/settings.ts";
 import { type ClusterClient, connect } from "../mqtt/client.ts";
 import { Connection } from "../mqtt/connection.ts";
 import { usePatientClock } from "../mqtt/patient-clock.fixture.ts";
@@ -141,6 +143,17 @@ test("given a board with a port for ZooKeeper's clients, when a script asks whet
   expect(String((await socket.toArray())[0])).toBe("imok");
 });
 
+test("given the cache on all boards, then a large value passes through each of them and back", async () => {
+  const value = randomBytes(600_000);
+  const bulk = Buffer.concat([Buffer.from(`$${value.length}\r\n`), value, Buffer.from("\r\n")]);
+  for (const name of names) {
+    const socket = connectTcp(runtimes.get(name)?.ports.get("redis") ?? 0, "127.0.0.1");
+    socket.write(Buffer.concat([Buffer.from("*2\r\n$4\r\nECHO\r\n"), bulk, Buffer.from("QUIT\r\n")]));
+    const received = Buffer.concat(await socket.toArray());
+    expect(received.equals(Buffer.concat([bulk, Buffer.from("+OK\r\n")])), name).toBe(true);
+  }
+});
+
 test("given a client that is not the controller, when it requests a leadership transfer, then the board drops the request", async () => {
   const first = await leader();
   const target = names.find((name) => name !== first);
@@ -190,6 +203,7 @@ async function start(name: string): Promise<void> {
     leds: [],
     console: null,
     zookeeper: { host: "127.0.0.1", port: 0, linearizableReads: false },
+    redis: { host: "127.0.0.1", port: 0, ...cacheDefaults, sessionMs: 60_000 },
   };
   const log = createLog("silent", name);
   const stopped = (reason: string): never => {
