@@ -16,8 +16,8 @@ type Bucket<Value> = {
 
 /** A map from strings to immutable values. */
 export class CopyOnWriteMap<Value> {
-  readonly #buckets: (Bucket<Value> | null)[] = new Array(bucketCount).fill(null);
-  /** The number of views taken. */
+  #buckets: (Bucket<Value> | null)[] = new Array(bucketCount).fill(null);
+  /** The number of views and forks taken. */
   #generation = 0;
   #size = 0;
 
@@ -58,6 +58,16 @@ export class CopyOnWriteMap<Value> {
     if (this.#size === 0) return [];
     this.#generation += 1;
     return inOrder(this.#buckets.filter((bucket) => bucket !== null));
+  }
+
+  /** Returns a map with the same content that changes independently. It costs as little as a view. */
+  fork(): CopyOnWriteMap<Value> {
+    this.#generation += 1;
+    const fork = new CopyOnWriteMap<Value>();
+    fork.#buckets = [...this.#buckets];
+    fork.#generation = this.#generation;
+    fork.#size = this.#size;
+    return fork;
   }
 
   /** The values in a key's bucket. Copies the bucket first if a view may share it. */

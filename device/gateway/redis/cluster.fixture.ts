@@ -93,7 +93,9 @@ export class TestCluster {
       call: (...commands) => {
         const wanted = client.replies.length + commands.length;
         client.send(...commands);
-        for (let ms = 0; ms < 10_000 && client.replies.length < wanted && !client.isClosed; ms += 1) this.pass(1);
+        for (let turn = 0; turn < 1_000 && client.replies.length < wanted && !client.isClosed; turn += 1) {
+          this.pass(turn < 10 ? 1 : 10);
+        }
         return client.replies[wanted - 1];
       },
     };

@@ -34,7 +34,7 @@ export class RedisGateway implements Gateway {
       server: this.#connections,
       holdUs: () => {
         // The very first election is no time between two leaders. It does not begin while a board needs an update.
-        if (!this.#cache.isUsed) return (host.whyNotUsable?.("cache") ?? null) === null ? holdUs : 0;
+        if (!this.#cache.hasHadLeader) return (host.whyNotUsable?.("cache") ?? null) === null ? holdUs : 0;
         return settings.between === "wait" ? holdUs : 0;
       },
     });
@@ -91,6 +91,7 @@ export class RedisGateway implements Gateway {
 
   wake(nowUs: number): void {
     this.#cache.wake(nowUs);
+    this.#cache.review(nowUs);
     this.#follow(nowUs);
     this.#relay.wake(nowUs);
     this.#connections.wake(nowUs);

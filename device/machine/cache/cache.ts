@@ -6,9 +6,9 @@
 import { isCount, isList, isObject, type Json, toAsciiJson } from "../../json.ts";
 import { bucketCount } from "../copy-on-write-map.ts";
 import type { Fitted, Footprint, Machine, MachineResult } from "../machine.ts";
-import { Draft, growthBytesMaxOf } from "./draft.ts";
+import { type Databases, Draft, growthBytesMaxOf } from "./draft.ts";
 import { type CacheEntry, checkEntry, isOperation, type Operation } from "./entry.ts";
-import { type Answer, bytesOf, Database, heapBytesPerKey, type Item, overheadBytes } from "./item.ts";
+import { type Answer, bytesOf, type Database, heapBytesPerKey, type Item, overheadBytes } from "./item.ts";
 import { answerOperations, itemOperations, pack } from "./operations.ts";
 import { type CacheRules, cacheRules } from "./rules.ts";
 
@@ -51,7 +51,7 @@ export class CacheMachine implements Machine, Contents {
   /** The highest `write` or `use` of any item on this board. Not part of the replicated state. */
   lastUse = 0;
   readonly #rules: CacheRules;
-  readonly #databases: (Database | undefined)[] = [];
+  #databases: Databases = [];
   /** By id, the oldest first. */
   readonly #answers = new Map<string, Answer>();
   #answerBytes = 0;
@@ -132,11 +132,8 @@ export class CacheMachine implements Machine, Contents {
     if (entry.token !== this.#token) this.#draft = this.#newDraft();
     this.#setNumber(entry.token, entry.number);
     this.#nowMs = Math.max(this.#nowMs, entry.nowMs);
-    this.#draft.add(entry.changes);
-    if (entry.more !== true) {
-      this.#commit();
-      this.#removeOldAnswers();
-    }
+    this.#add(entry.changes, entry.more === true);
+    if (entry.more !== true) this.#removeOldAnswers();
     return { ok: true, value: null };
   }
 
@@ -161,8 +158,7 @@ export class CacheMachine implements Machine, Contents {
       this.#nowMs = nowMs;
       for (const [token, number] of numbers) this.#setNumber(token, number);
     } else if (this.#token !== 0 && isList(changes) && changes.every(isOperation)) {
-      this.#draft.add(changes);
-      if (more !== true) this.#commit();
+      this.#add(changes, more === true);
     } else {
       throw new Error(`This is not an item of the cache's state: ${toAsciiJson(item).slice(0, 80)}.`);
     }
@@ -187,17 +183,17 @@ export class CacheMachine implements Machine, Contents {
     return new Draft((database, key) => this.item(database, key));
   }
 
-  #commit(): void {
-    const { flushes, puts, answers } = this.#draft;
-    this.#draft = this.#newDraft();
-    for (const index of flushes) this.#databases[index] = undefined;
-    for (const { database, key, item } of puts) {
-      const isEmpty = typeof item?.value === "object" && item.value.size === 0;
-      this.#databases[database] ??= new Database();
-      this.#databases[database].put(key, isEmpty ? undefined : item);
-      this.lastUse = Math.max(this.lastUse, item?.write ?? 0);
+  #add(changes: readonly Operation[], hasMore: boolean): void {
+    const draft = this.#draft;
+    draft.add(changes);
+    if (hasMore) {
+      draft.prepare(this.#databases);
+      return;
     }
-    for (const answer of answers) {
+    this.#draft = this.#newDraft();
+    this.#databases = draft.commit(this.#databases);
+    this.lastUse = Math.max(this.lastUse, draft.lastWrite);
+    for (const answer of draft.answers) {
       this.#removeAnswer(answer.id);
       this.#answers.set(answer.id, answer);
       this.#answerBytes += answerBytesOf(answer);

@@ -3,7 +3,7 @@
 import { type Bytes, decodeBytes, encodeBytes } from "./bytes.ts";
 import { lengthOf, type Operation } from "./entry.ts";
 import { Hash, overheadBytes } from "./hash.ts";
-import { type Answer, heapBytesPerKey, Item } from "./item.ts";
+import { type Answer, Database, heapBytesPerKey, Item } from "./item.ts";
 import { answerOperations, itemOperations } from "./operations.ts";
 
 /** A key and what it will hold; `undefined`: nothing. */
@@ -12,6 +12,12 @@ export type Put = { readonly database: number; readonly key: string; readonly it
 /** Returns what a key holds before the batch. */
 type Lookup = (database: number, key: string) => Item | undefined;
 
+/** The databases by their numbers. One that is empty may be missing. */
+export type Databases = (Database | undefined)[];
+
+/** A batch with more keys is stored in a fork of the databases as it arrives. */
+const putsAtOnceMax = 2_048;
+
 /** One batch. Its flushes take effect first. */
 export class Draft {
   flushes = new Set<number>();
@@ -19,8 +25,13 @@ export class Draft {
   answers: Answer[] = [];
   /** At least as much as the batch adds to the heap. */
   growthBytesMax = 0;
+  /** After `commit`: the highest write number. */
+  lastWrite = 0;
   /** The pieces of the next change. */
   #pieces: [string[], string[]] = [[], []];
+  /** The databases with all flushes and the first `#stored` puts; `null` until the first put is stored. */
+  #result: Databases | null = null;
+  #stored = 0;
   readonly #lookup: Lookup;
 
   constructor(lookup: Lookup) {
@@ -47,6 +58,18 @@ export class Draft {
     for (const operation of operations) this.#add(operation);
   }
 
+  /** Does ahead of time most of what `commit` must do for a large batch, without changing `databases`. */
+  prepare(databases: Databases): void {
+    if (this.puts.length <= putsAtOnceMax) return;
+    // The next entry may still add fields to the last key.
+    this.#store(() => databases.map((database) => database && new Database(database)), this.puts.length - 1);
+  }
+
+  /** Returns the databases after the batch. May change those that it gets. */
+  commit(databases: Databases): Databases {
+    return this.#store(() => databases, this.puts.length);
+  }
+
   /** The operations that rebuild this draft. */
   *operations(): Generator<Operation> {
     for (const database of this.flushes) yield ["flush", database];
@@ -56,6 +79,22 @@ export class Draft {
       for (const piece of this.#pieces[place]) yield ["piece", place, encodeBytes(piece)];
   }
 
+  #store(start: () => Databases, count: number): Databases {
+    if (this.#result === null) {
+      this.#result = start();
+      this.#stored = 0;
+      for (const index of this.flushes) this.#result[index] = undefined;
+    }
+    for (const { database, key, item } of this.puts.slice(this.#stored, count)) {
+      const isEmpty = typeof item?.value === "object" && item.value.size === 0;
+      this.#result[database] ??= new Database();
+      this.#result[database].put(key, isEmpty ? undefined : item);
+      this.lastWrite = Math.max(this.lastWrite, item?.write ?? 0);
+    }
+    this.#stored = count;
+    return this.#result;
+  }
+
   #add(operation: Operation): void {
     switch (operation[0]) {
       case "piece":
@@ -63,6 +102,7 @@ export class Draft {
         return;
       case "flush":
         this.flushes.add(operation[1]);
+        this.#result = null;
         return;
       case "delete":
         this.puts.push({ database: operation[1], key: this.#take(0, operation[2]), item: undefined });
@@ -108,6 +148,8 @@ export class Draft {
 /** At least as much as these operations add to the heap. */
 export function growthBytesMaxOf(operations: readonly Operation[]): number {
   let bytes = 0;
-  for (const operation of operations) bytes += lengthOf(operation) + overheadBytes + heapBytesPerKey;
+  for (const operation of operations) {
+    bytes += lengthOf(operation) + overheadBytes + (operation[0] === "field" ? 0 : heapBytesPerKey);
+  }
   return bytes;
 }

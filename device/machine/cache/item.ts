@@ -36,11 +36,18 @@ export function bytesOf(key: string, item: Item | undefined): number {
 
 /** The keys of one database. */
 export class Database {
-  readonly items = new CopyOnWriteMap<Item>();
+  readonly items: CopyOnWriteMap<Item>;
   /** Those with a time to live. */
-  readonly expiring = new CopyOnWriteMap<Item>();
+  readonly expiring: CopyOnWriteMap<Item>;
   /** As counted for `maxmemory`. */
-  bytes = 0;
+  bytes: number;
+
+  /** Starts empty, or with the keys of another database. */
+  constructor(original?: Database) {
+    this.items = original?.items.fork() ?? new CopyOnWriteMap();
+    this.expiring = original?.expiring.fork() ?? new CopyOnWriteMap();
+    this.bytes = original?.bytes ?? 0;
+  }
 
   get heapBytes(): number {
     return this.bytes + heapBytesPerKey * this.items.size;

@@ -71,9 +71,9 @@ export class Cache implements Backend {
     return first?.board === this.#context.host.board ? null : first;
   }
 
-  /** Whether any board has ever had a client of the cache, as far as this one knows. */
-  get isUsed(): boolean {
-    return this.#election.candidates.length > 0 || machineOf(this.#context).token !== 0;
+  /** As far as this board knows. Each leader begins with an entry. */
+  get hasHadLeader(): boolean {
+    return machineOf(this.#context).token !== 0;
   }
 
   open(onSettled: () => void): Caller {
@@ -165,7 +165,8 @@ export class Cache implements Backend {
     if (!election.hasJoined) {
       if (host.machine("cache") === undefined) return;
       election.read();
-      if (!this.isUsed && !(this.#isWanted && (host.whyNotUsable?.("cache") ?? null) === null)) return;
+      const isUsed = this.hasHadLeader || election.candidates.length > 0;
+      if (!isUsed && !(this.#isWanted && (host.whyNotUsable?.("cache") ?? null) === null)) return;
       election.join(nowUs);
     }
     election.wake(nowUs);

@@ -21,6 +21,8 @@ export class CacheCaller implements Caller {
   batch = 0;
   readonly onSettled: () => void;
   readonly #executor: () => Executor;
+  /** The executor that has this connection's watches, if it ever had any. */
+  #watchedAt: Executor | null = null;
 
   constructor(executor: () => Executor, onSettled: () => void) {
     this.#executor = executor;
@@ -36,16 +38,17 @@ export class CacheCaller implements Caller {
   }
 
   watch(keys: readonly string[]): void {
-    this.#executor().watch(this, keys);
+    this.#watchedAt = this.#executor();
+    this.#watchedAt.watch(this, keys);
   }
 
   unwatch(): void {
-    this.#executor().unwatch(this);
+    this.#watchedAt?.unwatch(this);
     this.isDirty = false;
   }
 
   close(): void {
-    this.#executor().unwatch(this);
+    this.#watchedAt?.unwatch(this);
     this.isClosed = true;
   }
 }

@@ -11,47 +11,36 @@ import {
   databaseCount,
   type Item,
 } from "../../../machine/cache/index.ts";
-import type { Random } from "../../../random.ts";
-import { Batch } from "./batch.ts";
-import { Layer } from "./layer.ts";
-
-/** Settings of a copy. */
-export type CopySettings = {
-  readonly random: Random;
-  /** Whether an expired key is deleted when it is found. Otherwise it is only hidden. */
-  readonly deletesExpired: boolean;
-  /** Called before a key changes, or with `null` all keys of a database. */
-  readonly onChange?: (database: number, key: string | null) => void;
-  readonly onRemoved?: (database: number, key: string, reason: "expired" | "evicted") => void;
-  readonly onSealed?: (batch: number) => void;
-};
+import { Batch, type Change } from "./batch.ts";
+import { type CopySettings, Layer, type Shared } from "./layer.ts";
 
 /** A batch of this size takes no further commands, so that it usually fits into one entry. */
 const batchBytes = 128 * 1_024;
 
+/** The most changes that leave the overlay in one step. */
+const sweptMax = 4_096;
+
 /** The keys and saved replies as the leader's clients see them. */
-export class Copy implements Contents {
+export class Copy implements Contents, Shared {
   readonly settings: CopySettings;
   machine: CacheMachine;
-  /** The time of the current command. */
   nowMs = 0;
-  /** Whether the current command only reads, so that its hits and misses count. */
   isReading = false;
   /** The last batch whose changes the current command has made or seen. */
   shown = 0;
-  /** The batch that collects changes, and the earlier ones that the machine lacks. */
   open = new Batch(1);
+  /** The batches before `open` that the machine lacks. */
   readonly sealed = new Queue<Batch>();
   sealedBytes = 0;
-  /** The last batch that the machine has. */
   logged = 0;
-  /** The number of changes by clients, and of those that the machine has. Expiry and eviction do not count. */
   changes = 0;
+  /** The number of changes by clients that the machine has. */
   loggedChanges = 0;
-  /** The sums over all databases. */
   keyCount = 0;
   usedBytes = 0;
   readonly counts = { hits: 0, misses: 0, expired: 0, evicted: 0 };
+  /** The changes of logged batches that are still in the overlay. They agree with the machine, and only take memory. */
+  readonly #retired: Change[][] = [];
   readonly #layers: (Layer | undefined)[] = [];
   /** The saved replies that the machine lacks. */
   readonly #answers = new Map<string, { readonly answer: Answer; readonly batch: number }>();
@@ -67,7 +56,6 @@ export class Copy implements Contents {
     }
   }
 
-  /** The number of changes by the current command. */
   get ownChanges(): number {
     return this.changes - this.#changesBefore;
   }
@@ -103,12 +91,10 @@ export class Copy implements Contents {
     this.#changesBefore = this.changes;
   }
 
-  /** Notes that the current command has seen a batch. */
   show(batch: number): void {
     if (batch > this.shown) this.shown = batch;
   }
 
-  /** Notes that the current command's reply depends on all keys. */
   showAll(): void {
     this.show(this.open.bytes > 0 ? this.open.number : this.open.number - 1);
   }
@@ -136,7 +122,6 @@ export class Copy implements Contents {
     this.open.bytes += 1;
   }
 
-  /** Must not be called between two changes of one command. */
   sealIfLarge(): void {
     if (this.open.bytes >= batchBytes) this.seal();
   }
@@ -154,7 +139,7 @@ export class Copy implements Contents {
     this.settings.onSealed?.(open.number);
   }
 
-  /** Removes the oldest sealed batch from the overlay. Call as soon as the machine has it. */
+  /** Call as soon as the machine has the oldest sealed batch. */
   retire(): void {
     const batch = this.sealed.first;
     if (batch === undefined) return;
@@ -162,17 +147,26 @@ export class Copy implements Contents {
     this.sealedBytes -= batch.bytes;
     this.logged = batch.number;
     this.loggedChanges = batch.clientChanges;
-    for (const { database, key, item, owner, isReplaced } of batch.changes) {
-      if (isReplaced) continue;
-      owner.delete(key);
-      if (item === undefined || item.use === item.write) continue;
-      const stored = this.machine.item(database, key);
-      if (stored !== undefined) stored.use = item.use;
-    }
     for (const answer of batch.answers) {
       this.#answers.delete(answer.id);
       this.#answerBytes -= unloggedBytesOf(answer);
     }
+    this.#retired.push(batch.changes);
+    this.sweep();
+  }
+
+  /** Removes some logged changes from the overlay. The machine's items get the uses since their writes. */
+  sweep(): void {
+    const changes = this.#retired.at(-1);
+    if (changes === undefined) return;
+    for (const { database, key, item, owner, isReplaced } of changes.splice(-sweptMax)) {
+      if (isReplaced) continue;
+      owner.delete(key);
+      if (item === undefined || item.use === item.write) continue;
+      const stored = this.machine.item(database, key);
+      if (stored?.write === item.write) stored.use = item.use;
+    }
+    if (changes.length === 0) this.#retired.pop();
   }
 
   /** Continues on a machine that a snapshot has put in the place of the former one. */

@@ -1,10 +1,47 @@
 /** One database of the leader's copy, as the commands use it. */
 
-import { bytesOf, countMax, Hash, Item } from "../../../machine/cache/index.ts";
+import { bytesOf, type CacheMachine, countMax, Hash, Item } from "../../../machine/cache/index.ts";
 import { bucketCount, CopyOnWriteMap } from "../../../machine/copy-on-write-map.ts";
+import type { Random } from "../../../random.ts";
 import type { Keyspace, Page } from "../commands/index.ts";
-import type { Change } from "./batch.ts";
-import type { Copy } from "./copy.ts";
+import type { Batch, Change } from "./batch.ts";
+
+/** Settings of a copy. */
+export type CopySettings = {
+  readonly random: Random;
+  /** Whether an expired key is deleted when it is found. Otherwise it is only hidden. */
+  readonly deletesExpired: boolean;
+  /** Called before a key changes, or with `null` all keys of a database. */
+  readonly onChange?: (database: number, key: string | null) => void;
+  readonly onRemoved?: (database: number, key: string, reason: "expired" | "evicted") => void;
+  readonly onSealed?: (batch: number) => void;
+};
+
+/** What the databases of one copy share. */
+export interface Shared {
+  readonly settings: CopySettings;
+  readonly machine: CacheMachine;
+  /** The time of the current command, and whether it only reads, so that its hits and misses count. */
+  readonly nowMs: number;
+  readonly isReading: boolean;
+  /** The batch that collects changes, and the number of the last one that the machine has. */
+  readonly open: Batch;
+  readonly logged: number;
+  /** The number of changes by clients, and by the current command. Expiry and eviction do not count. */
+  changes: number;
+  readonly ownChanges: number;
+  /** The sums over all databases. */
+  keyCount: number;
+  usedBytes: number;
+  readonly counts: { hits: number; misses: number; expired: number; evicted: number };
+  database(index: number): Keyspace;
+  /** Notes that the current command has made or seen changes of a batch. */
+  show(batch: number): void;
+  /** Notes that the current command's reply depends on all keys. */
+  showAll(): void;
+  /** Must not be called between two changes of one command. */
+  sealIfLarge(): void;
+}
 
 /** The estimated size of an operation in the log, without its strings. */
 const operationBytes = 32;
@@ -15,13 +52,13 @@ export class Layer implements Keyspace {
   /** Both include expired keys. */
   keyCount: number;
   #bytes: number;
-  readonly #copy: Copy;
+  readonly #copy: Shared;
   /** The latest change of each key, until the machine has it. */
   #changes = new CopyOnWriteMap<Change>();
   /** The last batch that flushes this database. The machine's keys are hidden until it has that batch. */
   #flushedIn = 0;
 
-  constructor(copy: Copy, index: number) {
+  constructor(copy: Shared, index: number) {
     this.#copy = copy;
     this.index = index;
     this.keyCount = this.#stored?.items.size ?? 0;

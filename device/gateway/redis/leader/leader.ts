@@ -138,6 +138,7 @@ export class Leader {
   /** Continues unfinished work, and sends what is due. */
   drain(candidates: readonly Candidate[], nowUs: number, messages: AddressedMessage[]): void {
     this.clock.advance(nowUs);
+    this.copy.sweep();
     this.#jobs.continue();
     if (!this.#jobs.isRunning) {
       this.copy.begin(this.clock.nowMs);
