@@ -36,7 +36,7 @@ const light = [
   "controller/setup/deploy/*.system.test.ts",
   "test/page/live.system.test.ts",
   "test/upgrades/rolling.system.test.ts",
-  "test/zookeeper/faults.system.test.ts",
+  "test/{redis,zookeeper}/faults.system.test.ts",
 ];
 const alone = [
   "controller/benches/netns/netns.system.test.ts",

@@ -19,7 +19,7 @@ const describingCommands: ServerCommands = {
   "command|list": { arity: 2, run: () => [...descriptions.keys()] },
   "command|info": { arity: -2, run: (_, request) => describeAll(_, request.slice(1)) },
   "command|getkeys": { arity: -3, run: (_, request) => getKeys(request.slice(2)) },
-  // redis-cli then shows the help that it has itself.
+  // redis-cli asks for this at its start, and works without the texts.
   "command|docs": { arity: -2, run: () => map([]) },
 };
 
