@@ -7,6 +7,8 @@ import type { BoardAddress } from "../../device/gateway/gateway.ts";
 import { redis } from "../../device/gateway/redis/protocol.ts";
 import { type Bench, controllerNode, parseBench } from "../../hardware/bench.ts";
 
+type Options = Omit<RedisOptions, "replyMapping">;
+
 const patience = { interval: 100, timeout: 120_000 };
 
 /** A running bench, and the addresses of its boards for Redis's clients. */
@@ -24,14 +26,14 @@ export async function startCache(bench: Bench, keys: string | null = null): Prom
 }
 
 /** Connects ioredis until the end of the test. It reconnects by itself, so errors of its connection are ignored. */
-export function connectIoredis(options: RedisOptions): Redis {
+export function connectIoredis(options: Options): Redis {
   const client = new Redis(options).on("error", () => undefined);
   onTestFinished(() => client.disconnect());
   return client;
 }
 
 /** Waits until each address reaches the cache's leader. Returns that board. */
-export async function leaderAt(addresses: readonly BoardAddress[], options: RedisOptions = {}): Promise<string> {
+export async function leaderAt(addresses: readonly BoardAddress[], options: Options = {}): Promise<string> {
   let info = "";
   for (const { host, port } of addresses) {
     const client = new Redis({ host, port, ...options }).on("error", () => undefined);

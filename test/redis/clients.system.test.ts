@@ -85,6 +85,13 @@ async function useIoredis(client: Redis): Promise<void> {
   expect((await client.scanStream().toArray()).flat().sort()).toEqual(["bytes", "h", "n"]);
 }
 
+test("a value of 8 MiB, written through one standby and read through the other", async () => {
+  const [writer, reader] = [connectIoredis({ host, port: portAt(1) }), connectIoredis({ host, port: portAt(2) })];
+  const value = randomBytes(8 * 1_024 * 1_024);
+  await writer.set("largest", value);
+  expect((await reader.getdelBuffer("largest"))?.equals(value)).toBe(true);
+});
+
 const lacksPython = (): boolean => lacks("/usr/lib/python3/dist-packages/redis");
 
 function runPython(script: string, ...args: readonly number[]): Promise<readonly string[]> {

@@ -188,6 +188,11 @@ describe("given a board without keys", () => {
     expect(errorsOf(text)).toEqual([expect.stringMatching(/^board\.yaml:7:33: Without keys, .* not on 0\.0\.0\.0/)]);
   });
 
+  test.each(["zookeeper", "redis"])("when %s listens on other addresses than loopback, then it is rejected", (name) => {
+    const text = `${smallest}${name}: { host: 0.0.0.0, port: 7000 }\n`;
+    expect(errorsOf(text)).toEqual([expect.stringMatching(/Without keys, .* clients may connect on loopback only/)]);
+  });
+
   test("when an environment variable names a broker on another machine, then the error names the variable", () => {
     expect(errorsOf(smallest, { ADRIFT_BROKER_BROKER: "mqtt://10.0.0.2" })).toEqual([
       expect.stringMatching(/^ADRIFT_BROKER_BROKER: Broker broker is on another machine/),
