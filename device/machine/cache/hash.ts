@@ -15,7 +15,8 @@ const branchCount = 1 << branchBits;
 
 /** A hash, or a branch of one. */
 export class Hash {
-  static readonly empty = new Hash([], [], 0, 0);
+  // tsc compiles the name of this class to an alias that is still undefined here.
+  static readonly empty: Hash = new this([], [], 0, 0);
 
   readonly size: number;
   /** As counted for `maxmemory`. */
