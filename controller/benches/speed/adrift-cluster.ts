@@ -6,13 +6,12 @@ import { boardOf } from "../../../device/transport/message-codec.ts";
 import { controllerNode, parseBench } from "../../../hardware/bench.ts";
 import { askStatus } from "../../cluster/questions.ts";
 import { type LocalBench, startLocalBench } from "../local/local-bench.ts";
-import { servedProtocols, withProtocols } from "../protocol-ports.ts";
+import { type NeededProtocols, servedProtocols, withProtocols } from "../protocol-ports.ts";
 import type { Layout } from "./choices.ts";
-import { type Contestant, type Fault, type FaultName, until } from "./contestant.ts";
+import { type Contestant, type Fault, type FaultName, type Protocol, until } from "./contestant.ts";
 import type { LoadTarget } from "./load/load-client.ts";
 import { LoadProcess } from "./load/load-process.ts";
 import { monotonicUs } from "./load/orders.ts";
-import type { Protocol } from "./peers.ts";
 
 /** The settings of the cluster and its clients. */
 export type AdriftSettings = {
@@ -33,16 +32,22 @@ const benches: { readonly [Each in Layout]: string } = {
 brokers: [{ name: inbox-1, board: pi-1 }, { name: inbox-2, board: pi-2 }, { name: inbox-3, board: pi-3 }]`,
 };
 
-/** Starts the boards, waits for a leader, and connects a load process. */
-export async function startAdrift(settings: AdriftSettings): Promise<Contestant> {
-  const bench = parseBench(`name: speed\ntiming: lan\n${benches[settings.layout]}\n`, `${settings.layout}.yaml`);
-  const local = await startLocalBench({
-    bench: withProtocols(bench, settings.protocol === "mqtt" ? {} : { [settings.protocol]: {} }),
+/** Starts three boards that serve these protocols. With `cables`, forwarders take the place of cables. */
+export function startBoards(layout: Layout, protocols: NeededProtocols, cables: boolean): Promise<LocalBench> {
+  const bench = parseBench(`name: speed\ntiming: lan\n${benches[layout]}\n`, `${layout}.yaml`);
+  return startLocalBench({
+    bench: withProtocols(bench, protocols),
     folder: null,
-    forwarders: settings.cables,
+    forwarders: cables,
     firstPort: null,
     logLevel: "error",
   });
+}
+
+/** Starts the boards, waits for a leader, and connects a load process. */
+export async function startAdrift(settings: AdriftSettings): Promise<Contestant> {
+  const { layout, protocol, cables } = settings;
+  const local = await startBoards(layout, protocol === "mqtt" ? {} : { [protocol]: {} }, cables);
   let watch: StatusWatch | null = null;
   let load: LoadProcess | null = null;
 

@@ -20,6 +20,9 @@ export type Contestant = {
   close(): Promise<void>;
 };
 
+/** The protocol between the load process and boards: Adrift's own over MQTT, or ZooKeeper's. */
+export type Protocol = "mqtt" | "zookeeper";
+
 /** A fault of the leader: its process is killed, or its cable is cut. */
 export type FaultName = "kill" | "cut";
 

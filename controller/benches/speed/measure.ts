@@ -34,6 +34,9 @@ export const inFlightLevels = [1, 64, 1_000] as const;
 export const keys = 1_000;
 export const valueBytes = 256;
 
+/** The peer's wait after a fault varies little, and each measurement takes a second or more. */
+export const peerFaultsMax = 5;
+
 /** Measures throughput and latencies at each level, and the members' memory under the heaviest load. */
 export async function measureThroughput(
   contest: Contest,

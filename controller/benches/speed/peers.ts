@@ -2,12 +2,11 @@
 
 import { UserError } from "../../shell.ts";
 import type { PeerName } from "./choices.ts";
-import type { Contestant } from "./contestant.ts";
+import type { OwnComparison } from "./comparison.ts";
+import type { Contestant, Protocol } from "./contestant.ts";
 import { etcdVersion, startEtcd } from "./etcd-cluster.ts";
+import { findRedis } from "./redis/compare.ts";
 import { startZooKeeper, zookeeperVersion } from "./zookeeper-cluster.ts";
-
-/** The protocol between clients and boards: Adrift's own over MQTT, or ZooKeeper's. */
-export type Protocol = "mqtt" | "zookeeper";
 
 /** An installed system. */
 export type Peer = {
@@ -21,8 +20,10 @@ export type Peer = {
 };
 
 /** Finds an installed peer. @throws {UserError} if it is not installed */
-export function findPeer(name: PeerName): Peer {
-  const { version, title, package: packageName, ...peer } = peers[name];
+export function findPeer(name: PeerName): Peer | OwnComparison {
+  const known = peers[name];
+  if (typeof known === "function") return known();
+  const { version, title, package: packageName, ...peer } = known;
   const installed = version();
   if (installed === null) {
     throw new UserError(
@@ -49,4 +50,5 @@ const peers = {
     note: "Both serve the same client, node-zookeeper-client, which asks a follower; reads are local.",
     start: startZooKeeper,
   },
+  redis: findRedis,
 } as const;

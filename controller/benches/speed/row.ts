@@ -17,6 +17,8 @@ export type Row = {
   readonly adrift: Figure | null;
   readonly peer: Figure | null;
   readonly ratio: number | null;
+  /** The system that `peer` is of, in a comparison that takes the better of several. */
+  readonly peerName?: string;
 };
 
 /** The values of each contestant's rounds. */

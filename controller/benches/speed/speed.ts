@@ -5,30 +5,26 @@ import { join } from "node:path";
 import { checkHistoryFile, type Verdict } from "../../check/index.ts";
 import { startAdrift } from "./adrift-cluster.ts";
 import type { Layout, PartName } from "./choices.ts";
+import type { ComparisonSettings, OwnComparison } from "./comparison.ts";
 import type { Contestant, FaultName } from "./contestant.ts";
 import {
   type Contest,
   inFlightLevels,
-  type MeasureSettings,
   measureFailOvers,
   measureStarts,
   measureThroughput,
   type OnStep,
+  peerFaultsMax,
 } from "./measure.ts";
 import type { Peer } from "./peers.ts";
 import type { Row } from "./row.ts";
 
 /** The settings of the benchmark. */
-export type SpeedSettings = MeasureSettings & {
-  readonly parts: readonly PartName[];
-  /** Each layout gets its own cluster. */
-  readonly layouts: readonly Layout[];
-  /** The number of faults of each kind. */
-  readonly faults: number;
+export type SpeedSettings = ComparisonSettings & {
   /** The version of Adrift. */
   readonly version: string;
   /** The system to compare with; `null` for none. */
-  readonly peer: Peer | null;
+  readonly peer: Peer | OwnComparison | null;
   /** The folder for the clients' histories, which are judged at the end; `null` for none. */
   readonly historyFolder: string | null;
 };
@@ -43,8 +39,6 @@ export type SpeedReport = {
 };
 
 const startsMax = 5;
-/** The peer's wait varies little, and each measurement takes a second. */
-const peerFaultsMax = 5;
 
 /** Runs the benchmark. Always ends all clusters. @throws errors of `onStep`, and of clusters that fail */
 export async function measureSpeed(settings: SpeedSettings, onStep: OnStep): Promise<SpeedReport> {
@@ -53,6 +47,7 @@ export async function measureSpeed(settings: SpeedSettings, onStep: OnStep): Pro
   const rows: Row[] = [];
   const files: string[] = [];
   const names = { adrift: `adrift ${settings.version}`, peer: peer?.title ?? null };
+  if (peer !== null && "measure" in peer) return { ...names, rows: await peer.measure(settings, onStep), verdicts: [] };
 
   for (const [at, cables] of [false, true].entries()) {
     const here = parts.filter((part) => (part === "cut") === cables);
@@ -63,7 +58,7 @@ export async function measureSpeed(settings: SpeedSettings, onStep: OnStep): Pro
       files.push(file);
       return file;
     };
-    await withContest({ settings, cables, historyFileOf, onStep }, async (contest) => {
+    await withContest({ settings, peer, cables, historyFileOf, onStep }, async (contest) => {
       rows.push(...(await measureParts(contest, here, settings, onStep)));
     });
   }
@@ -78,6 +73,7 @@ export async function measureSpeed(settings: SpeedSettings, onStep: OnStep): Pro
 
 type ContestSettings = {
   readonly settings: SpeedSettings;
+  readonly peer: Peer | null;
   readonly cables: boolean;
   readonly historyFileOf: (layout: Layout) => string | null;
   readonly onStep: OnStep;
@@ -85,7 +81,7 @@ type ContestSettings = {
 
 /** Starts the clusters, measures, and ends them. The peer has no cables, so it is left out if cables are cut. */
 async function withContest(
-  { settings, cables, historyFileOf, onStep }: ContestSettings,
+  { settings, peer: system, cables, historyFileOf, onStep }: ContestSettings,
   measure: (contest: Contest) => Promise<void>,
 ): Promise<void> {
   const running: Contestant[] = [];
@@ -95,16 +91,16 @@ async function withContest(
     for (const layout of settings.layouts) {
       onStep(`starting three boards, ${layout}`);
       const historyFile = historyFileOf(layout);
-      const protocol = settings.peer?.protocol ?? "mqtt";
+      const protocol = system?.protocol ?? "mqtt";
       const { version } = settings;
       const cluster = await startAdrift({ version, layout, protocol, cables, historyFile, inFlightMax });
       running.push(cluster);
       adrift.set(layout, cluster);
     }
     let peer: Contestant | null = null;
-    if (settings.peer !== null && !cables) {
-      onStep(`starting three members of ${settings.peer.title}`);
-      peer = await settings.peer.start();
+    if (system !== null && !cables) {
+      onStep(`starting three members of ${system.title}`);
+      peer = await system.start();
       running.push(peer);
     }
     await measure({ adrift, peer });

@@ -8,7 +8,7 @@ import type { Figure } from "./figure.ts";
 import type { Row, Unit } from "./row.ts";
 import type { SpeedReport } from "./speed.ts";
 
-/** A table for each layout that was measured, its lines ended by line feeds; at most 100 columns wide. */
+/** A table for each layout that was measured, its lines ended by line feeds. */
 export function tableText(report: SpeedReport, paint: Paint): string {
   return layouts
     .map((layout) => ({ layout, rows: report.rows.filter((row) => row.layout === layout) }))
@@ -23,8 +23,12 @@ const titles: { readonly [Each in Layout]: string } = {
 };
 
 function tableOf({ adrift, peer, rows }: SpeedReport, paint: Paint): string {
-  const heading = ["", "in flight", adrift, "spread", ...(peer === null ? [] : [peer, "spread", "ratio"])];
-  const lines = [heading, ...rows.map((row) => cellsOf(row, peer !== null))];
+  const hasSeveral = rows.some(({ peerName = peer }) => peerName !== peer);
+  const theirs = peer === null ? [] : [hasSeveral ? "peer" : peer, "spread", "ratio"];
+  const lines = [
+    ["", "in flight", adrift, "spread", ...theirs],
+    ...rows.map((row) => [...cellsOf(row, peer !== null), ...(hasSeveral ? [row.peerName ?? ""] : [])]),
+  ];
   const [first = "", ...rest] = alignedRows(lines).map((line) => line.trimEnd());
   return `${[paint("bold", first), ...rest].join("\n")}\n`;
 }

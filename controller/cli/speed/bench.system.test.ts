@@ -87,6 +87,24 @@ describe.skipIf(lacks("/usr/share/zookeeper/bin/zkServer.sh"))("with ZooKeeper",
   });
 });
 
+describe.skipIf(lacks("redis-server", "redis-benchmark"))("with Redis", () => {
+  it("then each row has a ratio, or the notes state that the peer lacks WAITAOF", async () => {
+    const { status, out } = await measure([...small, "--seconds", "0.02", "--vs", "redis"]);
+    expect(status).toBe(0);
+    const rows = out.split("\n").filter((line) => /^(?:best-effort [GS]ET|majority [GS]ET|fail-over, )/.test(line));
+    const withoutRatio = rows.filter((line) => !/ \d+\.\d\d(?: +\w+ [\d.]+)?$/.test(line));
+    expect(rows).toHaveLength(15);
+    expect(rows.at(-1)).toMatch(/^fail-over, leader cut off/);
+    for (const line of withoutRatio)
+      expect([line, out]).toEqual([expect.stringContaining("WAITAOF"), expect.stringMatching(/lacks\sWAITAOF/)]);
+  });
+
+  it("given --check or a part that it lacks, then it refuses", async () => {
+    expect((await measure(["--vs", "redis", "--check"])).status).toBe(64);
+    expect((await measure(["--vs", "redis", "--only", "kill"])).status).toBe(64);
+  });
+});
+
 async function measure(args: readonly string[]): Promise<{ readonly status: unknown; readonly out: string }> {
   const child = spawn(process.execPath, [...command, ...args], { cwd: folder, stdio: ["ignore", "pipe", "ignore"] });
   let out = "";

@@ -4,6 +4,7 @@ import { statfsSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { type Layout, layouts, type PartName, type PeerName, partNames } from "../../benches/speed/choices.ts";
+import type { OwnComparison } from "../../benches/speed/comparison.ts";
 import { findPeer, type Peer } from "../../benches/speed/peers.ts";
 import { measureSpeed, type SpeedReport } from "../../benches/speed/speed.ts";
 import { tableText } from "../../benches/speed/table.ts";
@@ -42,11 +43,7 @@ class Interrupted extends Error {}
 export async function bench(shell: Shell, given: BenchOptions): Promise<ExitStatus> {
   const options = { warmUp: Math.min(2 * given.seconds, warmUpSecondsMax), ...given };
   const peer = options.vs === undefined ? null : findPeer(options.vs);
-  if (options.check === true && peer?.protocol === "zookeeper") {
-    throw new UserError(
-      "--check expects linearizable reads, which ZooKeeper's protocol does not promise: leave out one of the two.",
-    );
-  }
+  if (peer !== null) checkOptions(options, peer);
   const interruption = shell.noteInterruption();
   const folder = options.check === true ? join(shell.folder, "runs", `${timestamp(new Date())}-bench`) : null;
   try {
@@ -77,7 +74,25 @@ export async function bench(shell: Shell, given: BenchOptions): Promise<ExitStat
   }
 }
 
-function print({ out, folder }: Shell, report: SpeedReport, options: SpeedOptions, peer: Peer | null): void {
+function checkOptions({ check, only = [], vs }: BenchOptions, peer: Peer | OwnComparison): void {
+  if ("measure" in peer) {
+    if (check === true) throw new UserError(`--vs ${vs} records no history for --check: leave out one of the two.`);
+    const other = only.find((part) => !peer.parts.includes(part));
+    if (other !== undefined)
+      throw new UserError(`--vs ${vs} does not measure "${other}". Its parts are: ${peer.parts.join(", ")}.`);
+  } else if (check === true && peer.protocol === "zookeeper") {
+    throw new UserError(
+      "--check expects linearizable reads, which ZooKeeper's protocol does not promise: leave out one of the two.",
+    );
+  }
+}
+
+function print(
+  { out, folder }: Shell,
+  report: SpeedReport,
+  options: SpeedOptions,
+  peer: Peer | OwnComparison | null,
+): void {
   const paint = painter(out.isColoured);
   out.write(`${tableText(report, paint)}\n`);
   for (const line of wrapped(notes(options, peer).join(" "), Math.min(out.columns, 100))) out.write(`${line}\n`);
@@ -86,16 +101,21 @@ function print({ out, folder }: Shell, report: SpeedReport, options: SpeedOption
   }
 }
 
-function notes({ seconds, rounds, warmUp }: SpeedOptions, peer: Peer | null): readonly string[] {
+function notes({ seconds, rounds, warmUp }: SpeedOptions, peer: Peer | OwnComparison | null): readonly string[] {
   const all = [
-    `Three members on this machine (${availableParallelism()} cores), data flushed to disk before it is acknowledged,`,
+    `Three members on this machine (${availableParallelism()} cores),`,
     `256-byte values on 1,000 keys, clients in a separate process; ${rounds} ${rounds === 1 ? "round" : "rounds"} of ${seconds} s`,
     `after a warm-up of ${warmUp} s.`,
-    ...(peer?.protocol === "zookeeper" ? [] : ["Reads are linearizable."]),
     "Each figure is the median of its rounds; spread: the lowest and the highest.",
-    "Fail-over: from the fault to the next acknowledged write of a client that has one write in flight and retries it.",
-    "Start: from the start of all three processes until one leads, which takes two votes.",
   ];
+  if (peer === null || !("measure" in peer)) {
+    all.push(
+      "Data is flushed to disk before it is acknowledged.",
+      ...(peer?.protocol === "zookeeper" ? [] : ["Reads are linearizable."]),
+      "Fail-over: from the fault to the next acknowledged write of a client that has one write in flight and retries it.",
+      "Start: from the start of all three processes until one leads, which takes two votes.",
+    );
+  }
   if (peer !== null) all.push("Ratio: ours divided by theirs.", peer.note);
   if (isInMemory(tmpdir())) {
     all.push(
