@@ -22,6 +22,8 @@ export class TestBoard implements Backend {
   /** Which commands get a `Pending`, and whether it blocks. */
   holds: Readonly<Record<string, boolean>> = {};
   isLeader = true;
+  /** If set, the reply to every command on keys. */
+  fixedReply: Reply | undefined;
   hasTime = (): boolean => true;
   readonly #clients: TestClient[] = [];
 
@@ -59,7 +61,7 @@ export class TestBoard implements Backend {
     const caller: Caller = {
       database: 0,
       execute: (request) => {
-        const reply = this.#run(caller.database, request);
+        const reply = this.fixedReply ?? this.#run(caller.database, request);
         const blocks = this.holds[request[0] ?? ""];
         if (blocks === undefined) return reply;
         const pending = new Pending(blocks);

@@ -4,7 +4,7 @@ import type { Peer } from "../../gateway.ts";
 import { type Caller, Pending, type TransactionStep } from "../backend.ts";
 import type { Reply, RespVersion } from "../resp/index.ts";
 import type { RedisRules } from "../rules.ts";
-import { limits } from "./limits.ts";
+import { limits, listedBytes } from "./limits.ts";
 import { Replies } from "./replies.ts";
 import { Requests } from "./requests.ts";
 
@@ -73,10 +73,10 @@ export class Connection {
     return this.version === 2 && this.subscriptionCount > 0;
   }
 
-  /** What counts for `limits.totalBytes`. Replies do not: they share their values with the cache and with each other. */
+  /** What counts for `limits.totalBytes`. The values in replies do not: they are shared with the cache. */
   get storedBytes(): number {
     const requestBytes = (this.requests?.storedBytes ?? 0) + (this.transaction?.bytes ?? 0);
-    return requestBytes + this.watchedBytes + this.subscribed.bytes;
+    return requestBytes + this.watchedBytes + this.subscribed.bytes + listedBytes * this.replies.writer.listedItems;
   }
 
   /** Whether it has bytes to handle, and need not wait for earlier replies or for its client. */

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { redisRules } from "../rules.ts";
 import { TestBoard } from "./board.fixture.ts";
-import { limits } from "./limits.ts";
+import { limits, listedBytes } from "./limits.ts";
 
 describe("the order of replies", () => {
   test("whenever replies settle and however the bytes are split, a client receives them in the order of its requests", () => {
@@ -120,6 +120,19 @@ describe("shares and bounds", () => {
     for (const client of clients) client.write(`*1\r\n$${client.id === 3 ? 8_300_000 : 8_000_000}\r\n`);
     expect(clients[3]?.ask()).toMatch(/^-OOM /);
     expect(clients.filter(({ isClosed }) => isClosed).map(({ id }) => id)).toEqual([3]);
+  });
+
+  test("clients that do not read long arrays are closed when these take too much memory", () => {
+    const board = new TestBoard();
+    const keys = new Array<string>(Math.floor((0.4 * limits.totalBytes) / listedBytes)).fill("k");
+    board.fixedReply = keys;
+    const clients = [board.connect(), board.connect(), board.connect()];
+    for (const client of clients) {
+      client.isPaused = true;
+      client.write("KEYS *\r\n");
+      board.settle();
+    }
+    expect(clients.filter(({ isClosed }) => isClosed)).toHaveLength(1);
   });
 
   test("a transaction that is too large fails, and executes nothing", () => {

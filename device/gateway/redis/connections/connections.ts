@@ -127,6 +127,7 @@ export class Connections {
       if (bytes > drainBytesMin && !this.#settings.hasTime()) break;
       this.#withOutput.delete(connection);
       bytes += this.#flush(connection, send);
+      this.#count(connection);
       const { replies } = connection;
       if (connection.hasWork) this.#withWork.add(connection);
       if (connection.requests !== null || replies.heldCount + replies.unsentBytes > 0) continue;
@@ -200,8 +201,12 @@ export class Connections {
     if (this.#totalBytes <= limits.totalBytes) return;
     let largest = connection;
     for (const each of this.#byId.values()) if (each.countedBytes > largest.countedBytes) largest = each;
-    this.#settings.warn("closed the Redis client with the most unhandled requests", { client: largest.peer.address });
+    const client = largest.peer.address;
+    this.#settings.warn("closed the Redis client with the most unhandled requests and unread replies", { client });
     this.#refuse(largest, error("OOM the requests of all clients exceed 64 MiB, and this connection has the most"));
-    this.#count(largest);
+    // An error would come after the unread replies, and so not free them.
+    if (largest.storedBytes > 0) this.#drop(largest);
+    this.#totalBytes -= largest.countedBytes;
+    largest.countedBytes = 0;
   }
 }

@@ -7,6 +7,9 @@ const mebibyte = 1_024 * 1_024;
 /** What each stored argument, key, channel or received chunk counts beside its length. */
 export const overheadBytes = 48;
 
+/** What each item of an unsent array counts. */
+export const listedBytes = 16;
+
 /** The limits of one connection, unless stated otherwise. */
 export const limits = {
   /** The requests that are handled before the next connection has its turn. */
@@ -28,7 +31,7 @@ export const limits = {
   patternBytes: 65_536,
   /** A subscriber with more unsent messages is closed. */
   messageBytes: 8 * mebibyte,
-  /** The requests, transactions, watches and subscriptions of all connections. Above this, the largest one is closed. */
+  /** The requests, transactions, watches, subscriptions and unsent arrays of all connections. Above this, the largest is closed. */
   totalBytes: 64 * mebibyte,
 } as const;
 

@@ -24,17 +24,23 @@ export class ReplyWriter {
   #text: string | null = null;
   #textAt = 0;
   #waitingBytes = 0;
+  #listedItems = 0;
 
   /** An estimate of the bytes that are not yet taken. Zero exactly if there are none. */
   get waitingBytes(): number {
     return this.#waitingBytes;
   }
 
+  /** The items of all arrays that are not completely taken. */
+  get listedItems(): number {
+    return this.#listedItems;
+  }
+
   /** Adds a reply after all earlier ones. */
   add(reply: Reply, version: RespVersion): void {
     this.#replies.push(reply);
     this.#versions.push(version);
-    this.#waitingBytes += sizeOf(reply);
+    this.#count(reply);
   }
 
   /** Returns the next bytes: about `bytesMax` or fewer, and never much more than 64 KiB. */
@@ -47,11 +53,26 @@ export class ReplyWriter {
     return scratch.slice(0, at);
   }
 
+  #count(reply: Reply): void {
+    this.#waitingBytes += itemBytes;
+    if (typeof reply === "number" || reply === null) return;
+    if (typeof reply === "string") this.#waitingBytes += reply.length;
+    else if ("text" in reply) this.#waitingBytes += reply.text.length;
+    else if (!("kind" in reply) || reply.kind !== "nullArray") {
+      const items = "items" in reply ? reply.items : reply;
+      this.#listedItems += items.length;
+      for (const item of items) this.#count(item);
+    }
+  }
+
   #nextItem(): Reply {
     const array = this.#open.at(-1);
     if (array !== undefined) {
       array.next += 1;
-      if (array.next === array.items.length) this.#open.pop();
+      if (array.next === array.items.length) {
+        this.#open.pop();
+        this.#listedItems -= array.next;
+      }
       return array.items[array.next - 1] ?? null;
     }
     const reply = this.#replies[this.#next] ?? null;
@@ -141,14 +162,4 @@ export function encodeReply(reply: Reply, version: RespVersion): Uint8Array {
 function copy(text: string, start: number, count: number, at: number): number {
   for (let i = 0; i < count; i += 1) scratch[at + i] = text.charCodeAt(start + i);
   return at + count;
-}
-
-function sizeOf(reply: Reply): number {
-  if (typeof reply === "string") return itemBytes + reply.length;
-  if (typeof reply === "number" || reply === null) return itemBytes;
-  if ("text" in reply) return itemBytes + reply.text.length;
-  let size = itemBytes;
-  if ("kind" in reply && reply.kind === "nullArray") return size;
-  for (const item of "items" in reply ? reply.items : reply) size += sizeOf(item);
-  return size;
 }
