@@ -44,6 +44,8 @@ export class TestCluster {
   stepsPerTurn = Number.POSITIVE_INFINITY;
   /** Sees each request to the cluster, and returns `false` to lose it. */
   intercept: (request: Request) => boolean = () => true;
+  /** Called before each turn of any board. */
+  onTurn: () => void = () => undefined;
   readonly log: string[] = [];
   readonly warnings: string[] = [];
   readonly gets: (HttpGet & { readonly board: TestBoard })[] = [];
@@ -164,6 +166,7 @@ export class TestCluster {
 
   #turn(board: TestBoard): boolean {
     const { gateway } = board;
+    this.onTurn();
     this.#steps = 0;
     while (!board.isCut && !board.isStuck && board.applied < this.log.length) {
       board.applied += 1;
@@ -213,6 +216,7 @@ export class TestCluster {
   }
 
   #append(command: LogCommand): Outcome {
+    this.onTurn();
     const data = encodeCommand(command);
     return this.#machines.apply(this.log.push(data), data).outcome;
   }
