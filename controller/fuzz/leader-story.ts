@@ -1,49 +1,64 @@
 /** Stories for a service that elects a leader of its own, which need not be Raft's. */
 
+import { sessionLimits } from "../../device/machine/sessions.ts";
 import type { Random } from "../../device/random.ts";
+import type { Bench } from "../../hardware/bench.ts";
 import type { ScheduledFault, Target } from "../experiment/model.ts";
-import { once } from "./random-fault.ts";
+import { named, once } from "./random-fault.ts";
 
-/** `timeoutUs`: how long the service's leader may be silent before another board takes over. */
-type LeaderStory = (random: Random, target: Target, beginUs: number, timeoutUs: number) => readonly ScheduledFault[];
+/** The service's leader, and how long it may be silent before another board takes over. */
+export type Election = { readonly bench: Bench; readonly target: Target; readonly timeoutUs: number };
 
-/** Draws one story after another, so that boards lead more than once. */
-export function drawLeaderFaults(
-  random: Random,
-  target: Target,
-  durationUs: number,
-  timeoutUs: number,
-): readonly ScheduledFault[] {
+type LeaderStory = (random: Random, election: Election, beginUs: number) => readonly ScheduledFault[];
+
+/** Draws one story after another. Between two of them, the service has a moment to work. */
+export function drawLeaderFaults(random: Random, election: Election, durationUs: number): readonly ScheduledFault[] {
   const faults: ScheduledFault[] = [];
-  for (
-    let beginUs = 2 * timeoutUs;
-    beginUs < durationUs - timeoutUs;
-    beginUs += random.between(timeoutUs, 2 * timeoutUs)
-  ) {
-    faults.push(...random.pick(stories)(random.fork(`story ${beginUs}`), target, beginUs, timeoutUs));
+  for (let beginUs = random.between(1_000_000, 2_000_000); beginUs < durationUs - election.timeoutUs; ) {
+    const story = random.pick(stories)(random.fork(`story ${beginUs}`), election, beginUs);
+    faults.push(...story);
+    beginUs = Math.max(...story.map(endUsOf)) + random.between(300_000, 1_500_000);
   }
   return faults;
 }
 
 /** The leader continues for its own clients, and its messages arrive after its successor's. */
-const deposed: LeaderStory = (random, target, beginUs, timeoutUs) => {
+const deposed: LeaderStory = (random, { target, timeoutUs }, beginUs) => {
   const kind = random.pick(["isolate", "isolate", "isolate", "pause", "crash"] as const);
-  return [once({ kind, target }, beginUs, random.between(timeoutUs, 2 * timeoutUs))];
+  return [once({ kind, target }, beginUs, random.between(timeoutUs + 300_000, 2 * timeoutUs + 300_000))];
 };
 
-/**
- * The leader's board does not apply its entry, and the answer is lost. Then a clock ends all client sessions, so the
- * leader sends the entry again in a new one.
- */
-const repeatsInANewSession: LeaderStory = (random, target, beginUs, timeoutUs) => {
-  const lossUs = random.between(150_000, 400_000);
-  const jump = { kind: "clock-jump", target: { kind: "all" }, byUs: 70_000_000 } as const;
+/** One process leads twice: before and after its cut, all other boards restart and lose their places. */
+const leadsAgain: LeaderStory = (random, { bench, timeoutUs }, beginUs) => {
+  const names = bench.boards.map(({ name }) => name);
+  const board = random.pick(names);
+  const restart = { kind: "crash", target: { kind: "named", names: names.filter((name) => name !== board) } } as const;
+  const cutUs = beginUs + random.between(1_000_000, 1_500_000);
+  const healUs = cutUs + timeoutUs + random.between(700_000, 1_200_000);
   return [
-    once({ kind: "disk-stall", target }, beginUs, random.between(timeoutUs, 2 * timeoutUs)),
-    once({ kind: "noise", lossPpm: 400_000, duplicationPpm: 0, delayPpm: 0, delayUsMax: 0 }, beginUs, lossUs),
-    once(jump, beginUs + Math.floor(lossUs / 2), null),
-    once(jump, beginUs + lossUs, null),
+    once(restart, beginUs, 10_000),
+    once({ kind: "isolate", target: named(board) }, cutUs, healUs - cutUs),
+    once(restart, healUs + random.between(700_000, 1_200_000), 10_000),
   ];
 };
 
-const stories: readonly LeaderStory[] = [deposed, deposed, repeatsInANewSession];
+/**
+ * The leader's entry waits for all disks, and loses its answer with Raft's leader. Then the clocks end all client sessions
+ * while the leader's own board applies nothing, so it sends the committed entry again in a new session.
+ */
+const repeatsInANewSession: LeaderStory = (random, { target }, beginUs) => {
+  const waitUs = random.between(200_000, 500_000);
+  const all = { kind: "all" } as const;
+  return [
+    once({ kind: "disk-stall", target }, beginUs, waitUs + random.between(1_200_000, 2_000_000)),
+    once({ kind: "disk-stall", target: all }, beginUs, waitUs + 1),
+    once({ kind: "crash", target: { kind: "leader" } }, beginUs + waitUs, 10_000),
+    once({ kind: "clock-jump", target: all, byUs: 1_000 * (sessionLimits.timeToLiveMs + 1_000) }, beginUs + waitUs, null),
+  ];
+};
+
+const stories: readonly LeaderStory[] = [deposed, deposed, leadsAgain, repeatsInANewSession];
+
+function endUsOf({ schedule, lastsUs }: ScheduledFault): number {
+  return (schedule.kind === "once" ? schedule.atUs : 0) + (lastsUs ?? 0);
+}

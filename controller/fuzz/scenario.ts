@@ -62,11 +62,16 @@ export function drawScenario(seed: number, benches: Benches): Scenario {
   const service = typeof subject === "object" ? drawService(random, subject, quotaBytes !== undefined) : null;
   const durationUs = drawDurationUs(random.fork("duration"), workload, conditions.raft, service !== null);
   const draw: FaultDraw = { bench, driftPpmMax: written.clockDriftPpmMax, hasLeases: written.leaseReads };
-  const faults = [
+  // A service with its own election hardly works among all other faults, since each change of its leader takes seconds.
+  const isCalm = service?.leader !== undefined && random.fork("calm").chance(1, 2);
+  const common = [
     ...drawFaults(random.fork("faults"), draw, durationUs, focus),
     ...drawTriggeredFaults(random.fork("triggers"), draw, durationUs),
     ...drawRejoining(random.fork("rejoining"), draw, durationUs),
     ...drawHang(random.fork("hang"), durationUs, hangTimeoutUs(conditions.raft)),
+  ];
+  const faults = [
+    ...(isCalm ? [] : common),
     ...(service === null ? [] : drawSessionFaults(random.fork("sessions"), draw, durationUs, service)),
   ];
   const experiment: Experiment = {
@@ -130,8 +135,9 @@ function drawSessionFaults(
   durationUs: number,
   { timeoutUs, leader }: DrawnService,
 ): readonly ScheduledFault[] {
-  if (leader !== undefined && isRoleName(leader))
-    return drawLeaderFaults(random, { kind: leader }, durationUs, timeoutUs);
+  if (leader !== undefined && isRoleName(leader)) {
+    return drawLeaderFaults(random, { bench: draw.bench, target: { kind: leader }, timeoutUs }, durationUs);
+  }
   const faults: ScheduledFault[] = [];
   for (let beginUs = random.between(second, 3 * second); beginUs < durationUs - 3 * second; beginUs += 6 * second) {
     const story = random.fork(`expiry ${beginUs}`).chance(1, 4) ? expiryWaitsForDisks : drawSessionStory;
