@@ -47,17 +47,20 @@ const leadsAgain: LeaderStory = (random, { bench, timeoutUs }, beginUs) => {
  * while the leader's own board applies nothing, so it sends the committed entry again in a new session.
  */
 const repeatsInANewSession: LeaderStory = (random, { target }, beginUs) => {
+  const stallUs = beginUs + 200_000;
   const waitUs = random.between(200_000, 500_000);
   const all = { kind: "all" } as const;
   return [
-    once({ kind: "disk-stall", target }, beginUs, waitUs + random.between(1_200_000, 2_000_000)),
-    once({ kind: "disk-stall", target: all }, beginUs, waitUs + 1),
-    once({ kind: "crash", target: { kind: "leader" } }, beginUs + waitUs, 10_000),
-    once({ kind: "clock-jump", target: all, byUs: 1_000 * (sessionLimits.timeToLiveMs + 1_000) }, beginUs + waitUs, null),
+    // At first, the same board usually leads both.
+    once({ kind: "transfer-leadership", target: { kind: "follower" } }, beginUs, null),
+    once({ kind: "disk-stall", target }, stallUs, waitUs + random.between(1_500_000, 2_200_000)),
+    once({ kind: "disk-stall", target: all }, stallUs, waitUs + 1),
+    once({ kind: "crash", target: { kind: "leader" } }, stallUs + waitUs, 10_000),
+    once({ kind: "clock-jump", target: all, byUs: 1_000 * (sessionLimits.timeToLiveMs + 1_000) }, stallUs + waitUs, null),
   ];
 };
 
-const stories: readonly LeaderStory[] = [deposed, deposed, leadsAgain, repeatsInANewSession];
+const stories: readonly LeaderStory[] = [deposed, leadsAgain, repeatsInANewSession];
 
 function endUsOf({ schedule, lastsUs }: ScheduledFault): number {
   return (schedule.kind === "once" ? schedule.atUs : 0) + (lastsUs ?? 0);

@@ -5,8 +5,8 @@ import type { Reply, Request } from "./resp/index.ts";
 
 /** The observer of one board's gateway. A batch is the changes that take effect together; each token numbers them from 1. */
 export type CacheObserver = {
-  /** This board has begun to lead. */
-  elected?(token: number): void;
+  /** This board has begun to lead, with this copy. */
+  elected?(token: number, copy: Contents): void;
   /** It leads no longer. Of its `changes`, it has seen `logged` in the log; the entry in flight may still follow. */
   deposed?(token: number, counts: { readonly changes: number; readonly logged: number }): void;
   /** A command or a transaction was executed. `changes` counts all changes by clients under this token so far. */

@@ -1,6 +1,6 @@
 /**
- * What happens in the cache, as in `events.jsonl`. All of it follows from the log, so the controller of a real bench can
- * derive it from the boards' messages. `atUs`: when the first board applied the entry with the `index`.
+ * What happens in the cache, as in `events.jsonl`. In an event with an `index`, `atUs` is when the first board applied
+ * that entry. Only the simulator has those.
  */
 
 import type { NodeName } from "../../../hardware/model.ts";
@@ -22,9 +22,7 @@ export type CacheBatchEvent = {
   readonly token: number;
   /** The batch's position under its token. */
   readonly number: number;
-  /** The changed keys with the beginning of their new values; `null`: deleted. Only the first keys of a large batch. */
-  readonly keys: readonly (readonly [key: string, value: string | null])[];
-  /** The number of all changed keys. */
+  /** The number of keys that it writes or deletes. */
   readonly changed: number;
   /** How many of them the leader deleted to make room. Evictions are not losses. */
   readonly evicted: number;

@@ -1,15 +1,17 @@
 /** Follows the cache in the committed log, and checks each entry on the first board that applies it. */
 
 import { decodeBytes } from "../../../device/machine/cache/bytes.ts";
-import { answerLifeMs, type CacheEntry, type Contents, type Item } from "../../../device/machine/cache/index.ts";
+import { answerLifeMs, type CacheEntry, type CacheMachine, type Contents, type Item } from "../../../device/machine/cache/index.ts";
 import type { ServiceWorld } from "../service.ts";
-import type { CacheLeaderEvent } from "./events.ts";
+import type { CacheBatchEvent, CacheLeaderEvent } from "./events.ts";
 
 /** The key that only `ONCE` increments. */
 export const onceCounter = "once";
 
 /** The items of a copy or a machine, by database and key. */
 type Items = ReadonlyMap<string, Item>;
+
+type AppliedBatch = Omit<CacheBatchEvent, "atUs" | "kind" | "index">;
 
 /** The log of one token. */
 type Logged = {
@@ -18,8 +20,10 @@ type Logged = {
   batch: number;
   /** The batch of each entry that is sent and not applied yet, by its number. */
   readonly batches: Map<number, number>;
-  /** The leader's copy after each batch that is sealed and not applied yet. */
-  readonly copies: Map<number, Items>;
+  /** The leader's copy after each batch that is sealed and not applied yet, and the batch's evictions. */
+  readonly copies: Map<number, { readonly items: Items; readonly evicted: number }>;
+  /** The evictions since the last seal. */
+  evicted: number;
 };
 
 /** The cache as the log has it. */
@@ -27,12 +31,12 @@ export class LogChecks {
   /** The oldest node of the election; `null` if there is none. */
   leader: CacheLeaderEvent["leader"] = null;
   readonly #report: ServiceWorld["report"];
-  /** The index from which each token was the oldest. */
-  readonly #sinceIndex = new Map<number, number>();
+  /** The entry from which each token was the oldest, and the keys at that entry. */
+  readonly #beginnings = new Map<number, { readonly index: number; readonly items: Items }>();
   readonly #tokens = new Map<number, Logged>();
   #items: Items = new Map();
   /** The saved replies of each id, the latest last. An id has another only after its first is too old. */
-  readonly #answers = new Map<string, { readonly reply: string; readonly atMs: number }[]>();
+  readonly #answers = new Map<string, { readonly reply: string; readonly atMs: number; readonly index: number }[]>();
   #increments = 0;
   /** The changes of the batch that is not complete yet. Empty when the leader changes. */
   #draft: CacheEntry["changes"] = [];
@@ -45,12 +49,30 @@ export class LogChecks {
   leaderChanged(index: number, leader: CacheLeaderEvent["leader"]): void {
     this.leader = leader;
     this.#draft = [];
-    if (leader !== null) this.#sinceIndex.set(leader.token, index);
+    if (leader !== null) this.#beginnings.set(leader.token, { index, items: this.#items });
   }
 
-  /** Whether a board that has applied the log up to `index` has all changes from before this token. */
-  hasAllBefore(token: number, index: number): boolean {
-    return index >= (this.#sinceIndex.get(token) ?? Number.POSITIVE_INFINITY);
+  /** Checks a board that takes over after it has applied the log up to `index`. */
+  elected(board: string, token: number, index: number, copy: Contents): void {
+    const beginning = this.#beginnings.get(token);
+    if (beginning === undefined || index < beginning.index) {
+      const detail = `it takes over at entry ${index}, before its token ${token} is the oldest`;
+      this.#report("a new leader has all changes of its predecessors", board, detail);
+      return;
+    }
+    const key = firstDifference(beginning.items, itemsOf(copy));
+    if (key === undefined) return;
+    this.#report("a new leader starts with the state of the log", board, `${JSON.stringify(key)} differs`);
+  }
+
+  /** Checks a machine that may come from a snapshot, and has applied the log up to `index`. */
+  restored(board: string, index: number, machine: CacheMachine): void {
+    for (const [id, answers] of this.#answers) {
+      const isNeeded = answers.some((each) => each.index <= index && machine.nowMs - each.atMs <= answerLifeMs);
+      if (!isNeeded || machine.answer(id) !== undefined) continue;
+      this.#report("a snapshot keeps the replies of ONCE", board, `it lacks the reply for ${id} at entry ${index}`);
+      return;
+    }
   }
 
   /** The number of the last batch of a token that is in the log. */
@@ -66,16 +88,22 @@ export class LogChecks {
     return this.#answers.get(id)?.map(({ reply }) => reply) ?? [];
   }
 
+  evicted(token: number): void {
+    this.#of(token).evicted += 1;
+  }
+
   sealed(token: number, batch: number, copy: Contents): void {
-    this.#of(token).copies.set(batch, itemsOf(copy));
+    const logged = this.#of(token);
+    logged.copies.set(batch, { items: itemsOf(copy), evicted: logged.evicted });
+    logged.evicted = 0;
   }
 
   sent({ token, number }: CacheEntry, batch: number): void {
     this.#of(token).batches.set(number, batch);
   }
 
-  /** Checks an entry that a machine has accepted. */
-  applied(board: string, entry: CacheEntry, machine: Contents): void {
+  /** Checks an entry that a machine has accepted. Returns the batch that it completes, or `null`. */
+  applied(board: string, index: number, entry: CacheEntry, machine: Contents): AppliedBatch | null {
     const { token, number } = entry;
     const logged = this.#of(token);
     if (token !== this.leader?.token) {
@@ -91,26 +119,29 @@ export class LogChecks {
     logged.batches.delete(number);
     const changes = [...this.#draft, ...entry.changes];
     this.#draft = entry.more === true ? changes : [];
-    if (entry.more === true) return;
+    if (entry.more === true) return null;
     logged.batch = batch;
     this.#items = itemsOf(machine);
-    const key = firstDifference(this.#items, logged.copies.get(batch) ?? new Map());
+    const { items = new Map(), evicted = 0 } = logged.copies.get(batch) ?? {};
+    const key = firstDifference(this.#items, items);
     logged.copies.delete(batch);
     if (key !== undefined) {
       const detail = `${JSON.stringify(key)} differs after batch ${batch} under the token ${token}`;
       this.#report("a batch gives the state that its leader had", board, detail);
     }
-    this.#checkAnswers(board, changes);
+    this.#checkAnswers(board, index, changes);
+    const changed = changes.filter(([kind]) => ["set", "hash", "touch", "delete"].includes(kind)).length;
+    return { token, number: batch, changed, evicted };
   }
 
-  #checkAnswers(board: string, changes: CacheEntry["changes"]): void {
+  #checkAnswers(board: string, index: number, changes: CacheEntry["changes"]): void {
     const wrong = (detail: string): void => this.#report("one id has one effect and one reply", board, detail);
     for (const change of changes) {
       if (change[0] !== "answer") continue;
       const [id, reply, atMs] = [decodeBytes(change[1]), decodeBytes(change[2]), change[3]];
       const earlier = this.#answers.get(id) ?? [];
       if (earlier.some((each) => atMs - each.atMs < answerLifeMs)) wrong(`${id} was executed twice`);
-      this.#answers.set(id, [...earlier, { reply, atMs }]);
+      this.#answers.set(id, [...earlier, { reply, atMs, index }]);
       if (reply.startsWith(":")) this.#increments += 1;
     }
     // The counter starts again after an eviction, so it may be lower.
@@ -119,7 +150,7 @@ export class LogChecks {
   }
 
   #of(token: number): Logged {
-    const logged = this.#tokens.get(token) ?? { number: 0, batch: 0, batches: new Map(), copies: new Map() };
+    const logged = this.#tokens.get(token) ?? { number: 0, batch: 0, batches: new Map(), copies: new Map(), evicted: 0 };
     this.#tokens.set(token, logged);
     return logged;
   }

@@ -56,16 +56,22 @@ export class SimCache implements ServicePart {
   applied(board: SimBoard, index: number): void {
     const machines = board.replica?.machines?.machines;
     const [machine, tree] = [machines?.get("cache"), machines?.get("tree")];
-    if (index <= this.#index || !(machine instanceof WatchedMachine) || !(tree instanceof Tree)) return;
+    if (!(machine instanceof WatchedMachine) || !(tree instanceof Tree)) return;
+    if (machine.isNew) this.log.restored(board.name, index, machine);
+    machine.isNew = false;
+    if (index <= this.#index) return;
     this.#index = index;
-    if (machine.accepted?.index === index) this.log.applied(board.name, machine.accepted.entry, machine);
+    const { emit, queue } = this.#world;
+    const entry = machine.accepted?.index === index ? machine.accepted.entry : null;
+    const batch = entry && this.log.applied(board.name, index, entry, machine);
+    if (batch !== null) emit?.({ atUs: queue.nowUs, kind: "cacheBatch", index, ...batch });
     if (tree.latest.index !== index) return;
     const [first] = candidatesIn(tree);
     if (first?.token === this.log.leader?.token) return;
     const leader = first === undefined ? null : { board: first.board, token: first.token };
     this.log.leaderChanged(index, leader);
     this.#latestLeader = leader?.board ?? this.#latestLeader;
-    this.#world.emit?.({ atUs: this.#world.queue.nowUs, kind: "cacheLeader", index, leader });
+    emit?.({ atUs: queue.nowUs, kind: "cacheLeader", index, leader });
   }
 
   boardOf(target: string): NodeName | null {
@@ -83,11 +89,10 @@ export class SimCache implements ServicePart {
     const wrong = (invariant: string, detail: string): void => this.#world.report(invariant, board, detail);
     this.#leaders.delete(board);
     return {
-      elected: (token) => {
+      elected: (token, copy) => {
         this.#leaders.set(board, new LeaderChecks(token, this.#settings, this.log, wrong));
         const index = this.#world.boards.find(({ name }) => name === board)?.replica?.raft?.appliedIndex ?? 0;
-        if (this.log.hasAllBefore(token, index)) return;
-        wrong("a new leader has all changes of its predecessors", `it takes over at entry ${index}, token ${token}`);
+        this.log.elected(board, token, index, copy);
       },
       deposed: () => this.#leaders.delete(board),
       executed: (execution) => {
@@ -96,6 +101,9 @@ export class SimCache implements ServicePart {
         this.#leaders.get(board)?.executed(execution);
       },
       released: (execution) => this.#leaders.get(board)?.released(execution),
+      removed: (token, _database, _key, reason) => {
+        if (reason === "evicted") this.log.evicted(token);
+      },
       sealed: (token, batch, copy) => this.log.sealed(token, batch, copy),
       sent: (entry, batch) => this.log.sent(entry, batch),
       worked: (token, database, key, phase) => {
@@ -120,6 +128,8 @@ export class SimCache implements ServicePart {
 
 /** Keeps the last entry that it has accepted. */
 class WatchedMachine extends CacheMachine {
+  /** Until its board has applied a command, it holds only what a snapshot had. */
+  isNew = true;
   accepted: { readonly index: number; readonly entry: CacheEntry } | null = null;
 
   override apply(command: Json, context?: ApplyContext): MachineResult {

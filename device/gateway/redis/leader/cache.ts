@@ -195,8 +195,8 @@ export class Cache implements Backend {
 
   #takeOver(node: Candidate, nowUs: number): void {
     this.#leader = new Leader(this.#context, this.#links, node, nowUs);
-    this.#context.observer?.elected?.(node.token);
     if (this.#formerCopy !== null) this.#leader.copy.adopt(this.#formerCopy);
+    this.#context.observer?.elected?.(node.token, this.#leader.copy);
   }
 
   #resign(reason: string | null): void {

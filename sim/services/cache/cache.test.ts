@@ -1,0 +1,75 @@
+import { describe, expect, test } from "vitest";
+import { type CacheSettings, cacheDefaults } from "../../../device/gateway/redis/settings.ts";
+import { worldSettings } from "../../cluster/harness-settings.ts";
+import type { HistoryEvent } from "../../cluster/history.ts";
+import { World } from "../../cluster/world.ts";
+import type { WorldEvent, WorldSettings } from "../../cluster/world-settings.ts";
+import { mutantNamed } from "../../mutants.ts";
+import { cacheLeader } from "./sim-cache.ts";
+import { type UseName, useNames } from "./uses.ts";
+
+/** Three boards after two seconds of work, each with two clients. */
+function start(uses: readonly UseName[], cache: Partial<CacheSettings>, more: Partial<WorldSettings> = {}): World {
+  const clients = Array.from({ length: 6 }, () => uses);
+  const settings = { cache: { ...cacheDefaults, origin: "http://origin", ...cache }, clients, hasQuota: false };
+  const world = new World({ ...worldSettings({ boards: 3 }), serviceSettings: { cache: settings }, ...more });
+  world.powerOn();
+  world.runFor(2_000_000);
+  return world;
+}
+
+/** Cuts the cable of the cache's leader until another board leads, and returns the former. */
+function cutLeader(world: World): string {
+  const leader = world.services.boardOf(cacheLeader) ?? expect.unreachable();
+  world.network.cutCable(leader, "both");
+  world.runFor(2_500_000);
+  world.network.healCable(leader);
+  return leader;
+}
+
+/** Lets the clients finish as a campaign does. */
+function demandProgress(world: World) {
+  const runUntil = (condition: () => boolean, withinUs: number) => world.runUntilTrue(condition, withinUs);
+  for (const part of world.services.parts) part.healed?.();
+  return world.services.parts.flatMap((part) => part.demandProgress?.(world.boards, runUntil) ?? []);
+}
+
+describe("given clients of the cache on a simulated bench", () => {
+  test.each(["majority", "best-effort"] as const)("when the leader is cut off in %s, then another serves", (mode) => {
+    const history: HistoryEvent[] = [];
+    const world = start(useNames, { mode, lagMax: 3 }, { record: (event) => history.push(event) });
+    expect(cutLeader(world)).not.toBe(world.services.boardOf(cacheLeader));
+    expect(demandProgress(world)).toEqual([]);
+    expect(world.violation).toBeNull();
+    expect(history.some(({ type, key }) => type === "ok" && key.startsWith("cache:"))).toBe(mode === "majority");
+  });
+
+  test("when no majority runs, then the demand for progress fails", () => {
+    const world = start(["reads"], {});
+    for (const { name } of world.boards.slice(1)) world.powerCut(name);
+    expect(demandProgress(world)).toMatchObject([{ demand: "the cache serves every client" }]);
+  });
+
+  test("when they fill a small cache, then the events show its leader, its batches and the evictions", () => {
+    const events: WorldEvent[] = [];
+    const world = start(["fill"], { maxmemoryMegabytes: 0.002 }, { onEvent: (event) => events.push(event) });
+    const batches = events.filter((event) => event.kind === "cacheBatch");
+    const leader = { board: world.services.boardOf(cacheLeader), token: batches[0]?.token };
+    expect(events.filter(({ kind }) => kind === "cacheLeader")).toMatchObject([{ leader }]);
+    expect(batches.map(({ number }) => number)).toEqual(batches.map((_, at) => at + 1));
+    expect(batches.some(({ changed, evicted }) => evicted > 0 && changed > evicted)).toBe(true);
+  });
+
+  test.each([
+    ["answers-before-the-log", "majority", "no reply precedes the commit of its change"],
+    ["overtakes-held-answers", "majority", "the replies on a connection are in order"],
+    ["expires-keys-by-its-own-clock", "majority", "an expired key stays gone"],
+    ["leads-too-early", "majority", "a new leader has all changes of its predecessors"],
+    ["has-no-lag-limit", "best-effort", "a leader loses at most lagMax changes"],
+  ] as const)("when the boards run %s, then a check fails", (name, mode, invariant) => {
+    const { laws } = mutantNamed(name) ?? expect.unreachable();
+    const world = start(["counter", "expiry"], { mode, lagMax: 3 }, { laws });
+    if (world.violation === null) cutLeader(world);
+    expect(world.violation).toMatchObject({ invariant });
+  });
+});
