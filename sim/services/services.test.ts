@@ -126,7 +126,8 @@ test("given a client that does not read, then its port is congested and reads no
           receivedAtUs.push(queue.nowUs);
           send.push({ connection, bytes: new Uint8Array(waitingBytesMax + 1) });
         };
-        return { ...relay(host), receive, drain: () => ({ send: send.splice(0), close: [], requests: [] }) };
+        const mayRead = (connection: number): boolean => !host.isCongested(connection, 0);
+        return { ...relay(host), mayRead, receive, drain: () => ({ send: send.splice(0), close: [], requests: [] }) };
       },
     },
     poweredOn() {

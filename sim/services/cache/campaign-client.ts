@@ -124,7 +124,9 @@ export class CampaignClient {
         const detail = `reply ${replies.indexOf(mark) + 1} answers request ${replies.length}`;
         this.#user.report("the replies on a connection are in order", detail);
       }
-      this.#exchanges.succeeded();
+      // A board that is cut off from the others would refuse this client for ever.
+      if (replies.some((reply) => isError(reply) && reply.text.startsWith("TRYAGAIN"))) this.#exchanges.close();
+      else this.#exchanges.succeeded();
       this.#finish(commands, replies.slice(0, -1));
     });
   }
