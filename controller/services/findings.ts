@@ -47,7 +47,7 @@ export type AnalysedRun<Settings = unknown> = PlannedRun & {
   readonly endUs: number;
 };
 
-type Period = { readonly fromUs: number; readonly toUs: number };
+export type Period = { readonly fromUs: number; readonly toUs: number };
 
 /** A period in which a fault was active. Its targets are boards, cables, brokers or switches. */
 export type ActiveFault = Period & { readonly fault: { readonly kind: string }; readonly targets: readonly string[] };

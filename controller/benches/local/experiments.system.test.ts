@@ -45,6 +45,9 @@ describe.concurrent("the ready experiments on local benches", () => {
       expect(seenUs).toBeGreaterThanOrEqual(commandedUs);
       expect(ledAgainUs).not.toBeNull();
     }
+    const { cache } = last.services ?? {};
+    expect(cache !== undefined && cache.acknowledged > 0).toBe(experiment.startsWith("cache-"));
+    for (const { cause } of cache?.losses ?? []) expect(cause).not.toBeNull();
   });
 });
 
@@ -111,6 +114,7 @@ type Document = {
   readonly findings: readonly unknown[];
   readonly history: { readonly ok: number };
   readonly cuts: readonly { readonly commandedUs: number; readonly seenUs: number; readonly ledAgainUs: number }[];
+  readonly services?: { readonly cache?: { acknowledged: number; losses: readonly { cause: string | null }[] } };
   readonly run: string;
 };
 

@@ -22,7 +22,10 @@ const accepted = [
   "flapping-cable",
   "long-partition-snapshot",
   "trunk-split",
+  "cache-majority",
 ];
+/** This one needs a rack whose cache has another mode. */
+const withOtherSettings = "cache-best-effort";
 /** The short boot still lasts longer than any deadline of these experiments. */
 const delays = isAll ? "realistic" : { bootMs: 6_000 };
 const hourUs = 3_600_000_000;
@@ -55,7 +58,7 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
       const experiment = parseExperiment(readyExperiment(name)?.text ?? "", name);
       return workloadProblem(experiment, "rack") === null && problems(experiment, rack.bench, "rack").length === 0;
     };
-    expect(readyExperimentNames().filter(isAccepted).toSorted()).toEqual(accepted.toSorted());
+    expect(readyExperimentNames().filter(isAccepted).toSorted()).toEqual([...accepted, withOtherSettings].toSorted());
   });
 
   it.each(isAll ? accepted : accepted.slice(0, 3))(

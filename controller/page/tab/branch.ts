@@ -29,10 +29,11 @@ export function withSummaryOnly({ run, film }: Branch): Branch {
 const consequencesUs = 1_500_000;
 const markUs = 200_000;
 
-/** The best moment to open a finished run at: just after the wrong answer, at the failure, or after the first fault. */
+/** The best moment to open a finished run at: just after the wrong answer, at a failure or loss, or after the first fault. */
 export function openingUs({ summary: { contradiction, failure, story, endUs } }: Film): number {
   const faultUs = story.find(({ kind }) => kind === "fault")?.atUs ?? 0;
-  if (contradiction === null) return Math.min(failure?.atUs ?? faultUs + consequencesUs, endUs);
+  const lossUs = story.find(({ kind }) => kind === "wrong")?.atUs;
+  if (contradiction === null) return Math.min(failure?.atUs ?? lossUs ?? faultUs + consequencesUs, endUs);
   // The next sentence would replace the one about the wrong answer.
   const nextUs = story.find(({ atUs }) => atUs > contradiction.atUs)?.atUs ?? Number.POSITIVE_INFINITY;
   return Math.min(contradiction.atUs + markUs, nextUs - 1, endUs);

@@ -23,7 +23,12 @@ export function drawOperations(drawing: Drawing, row: Row): void {
   const { gap, yOf } = clientLines(film, row);
   /** By line: where the next operation to the right begins. Texts must end there. */
   const limits = new Map<number, number>();
-  const visible = film.operations.between(nowUs - spanUs, nowUs);
+  /** By client: the end of its latest operation. A further one within that time would only cover its text. */
+  const busyUs = new Map<string, number>();
+  const visible = film.operations.between(nowUs - spanUs, nowUs).filter(({ client, toUs }) => {
+    const endUs = toUs ?? Number.POSITIVE_INFINITY;
+    return endUs > (busyUs.get(client) ?? -1) && busyUs.set(client, endUs);
+  });
   for (const operation of visible.toReversed()) {
     const y = yOf(operation.client);
     drawOperation(drawing, operation, { y, gap, textEnd: limits.get(y) ?? Number.POSITIVE_INFINITY });

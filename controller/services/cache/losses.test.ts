@@ -63,6 +63,11 @@ describe("best effort", () => {
     expect(judged(mode, twoLost, { faults })?.outcome).toBe(outcome);
   });
 
+  it("names the fault during which the answers began, not an earlier or a later one", () => {
+    const faults = [fault("pause", ["pi-1"], 18, 19), fault("cut", ["pi-1"]), fault("crash", ["pi-1"], 20.35)];
+    expect(judged(mode, twoLost, { faults })?.detail).toContain("after its cable was cut");
+  });
+
   it("on a real bench, does not decide on a loss without a fault, unless it is too large", () => {
     const real = { faults: [], isSimulated: false };
     expect(judged(mode, twoLost, real)).toMatchObject({

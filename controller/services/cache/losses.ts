@@ -1,6 +1,7 @@
 /** Finds the acknowledged increments that are gone, and judges whether the cache's mode allows that. */
 
 import type { CacheSettings } from "../../../device/gateway/redis/settings.ts";
+import type { Verdict } from "../../check/check.ts";
 import type { Epoch } from "../../check/epochs.ts";
 import { count, grouped, seconds } from "../../words.ts";
 import { type Cause, causeOf } from "../causes.ts";
@@ -25,7 +26,7 @@ export function lossesOf(epochs: readonly Epoch[], settings: CacheSettings, run:
       timesUs.at(-1),
       next?.completedAtUs ?? 0,
     ];
-    const why = causeOf(board, Math.min(fromUs, knownUs) - aftermathUs, knownUs, run);
+    const why = causeOf(board, { fromUs: Math.min(fromUs, knownUs), toUs: knownUs }, aftermathUs, run);
     return [{ board, fromUs, toUs, cause: why.kind === "fault" ? why.text : null, answers: lost, why, knownUs }];
   });
 }
@@ -43,7 +44,7 @@ export function judgeLosses(
   losses: readonly CacheLoss[],
   settings: CacheSettings,
   run: AnalysedRun,
-  check: Checked,
+  check: Verdict,
 ): Judged {
   const problems = losses.flatMap((loss) => problemOf(loss, settings, run.isSimulated) ?? []);
   const broken = problems.find(({ outcome }) => outcome === "broken");
@@ -56,8 +57,6 @@ export function judgeLosses(
   if (check.statistics.ok === 0) return { outcome: "undecided", detail: "Not decided: no client was answered." };
   return problems[0] ?? { outcome: "kept", detail: describeAllowed(losses, settings) };
 }
-
-type Checked = AnalysedRun["check"];
 
 function problemOf(loss: CacheLoss, { mode, lagMax }: CacheSettings, isSimulated: boolean): Judged | null {
   const judged = (outcome: Judged["outcome"], why: string) => ({ outcome, detail: `${lossSentence(loss)} ${why}` });

@@ -17,6 +17,8 @@ type Leader = CacheReachedEvent["leader"];
 type Open = { readonly requests: readonly Request[]; readonly op: "add" | "read"; isSent: boolean };
 
 const counter = "visits";
+/** The timeout of `WAIT` after the faults. A cluster that has shrunk to one member can confirm nothing. */
+const lastWaitMs = "2000";
 
 /**
  * One client. It repeats an increment under the same id until it has an answer or its timeout ends. A connection ends
@@ -36,7 +38,7 @@ export class CountingClient implements ServiceClient {
   #leader: Leader | null = null;
   #open: Open | null = null;
   #increments = 0;
-  /** Set when the faults are over. From then on only confirmed increments count, so no loss can stay unnoticed. */
+  /** Set when the faults are over. From then on only increments with `WAIT` count, so no loss can stay unnoticed. */
   #isConfirming = false;
   #next: Ticket = noTicket;
   #timeout: Ticket = noTicket;
@@ -87,7 +89,7 @@ export class CountingClient implements ServiceClient {
       this.#increments += 1;
       requests[0] = ["ONCE", `${prefix}${this.name}-${this.#increments}`, "INCR", this.#key];
       const isDue = settings.waitEvery !== null && this.#increments % settings.waitEvery === 0;
-      if ((isDue || this.#isConfirming) && boards.length > 1) requests.push(["WAIT", "1", "0"]);
+      if ((isDue || this.#isConfirming) && boards.length > 1) requests.push(["WAIT", "1", this.#isConfirming ? lastWaitMs : "0"]);
     }
     this.#open = { op, requests, isSent: false };
     const known = this.#leader && { epoch: this.#leader.token };

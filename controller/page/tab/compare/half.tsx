@@ -36,6 +36,8 @@ export function Half({ player, name, title, branch, view }: HalfProps) {
     () => layOut({ ...bench, brokers: [], switches: [] }, top, size.height - bottom),
     [bench, size.height],
   );
+  const role = summary.roles.findLast(({ fromUs, toUs }) => fromUs <= view.nowUs && toUs > view.nowUs);
+  const clients = rows.find(({ kind }) => kind === "clients");
   const explained = player.explained.value;
   const isExplained = explained?.film === film;
   const paper = { ...until(summary.endUs, { ...view, ...size }), film, rows, fontSize: 14, isExplained };
@@ -68,6 +70,11 @@ export function Half({ player, name, title, branch, view }: HalfProps) {
         <ul>
           {rows.map(
             (row) => row.kind === "board" && <BoardNow key={row.name} film={film} {...row} atUs={view.nowUs} />,
+          )}
+          {role && clients && (
+            <li class="role" style={{ top: `${clients.y}px` }}>
+              {role.status}
+            </li>
           )}
         </ul>
       </div>

@@ -17,6 +17,10 @@ test("given contenders for a lock, then they are sorted by their numbers, below 
   ).toEqual(["/locks/till", " …0003", " …0012"]);
 });
 
+test("given a child of the reserved node, which no event creates, then both are shown", () => {
+  expect(rowsOf({ "/zookeeper/item-0000000001": "" })).toEqual(["/zookeeper", " item-…0001"]);
+});
+
 test("given items of a queue, then their kind is shown with the number", () => {
   expect(rowsOf({ "/queue": "", "/queue/item-0000012345": "" })).toEqual(["/queue", " item-…12345"]);
 });

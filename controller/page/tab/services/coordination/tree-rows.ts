@@ -11,9 +11,13 @@ export type TreeRow = ShownNode & {
 };
 
 const kindLengthMax = 6;
+const reserved = "/zookeeper";
 
 /** Each node follows its parent. An empty node with a single child shares the child's row. */
-export function treeRows(nodes: ReadonlyMap<string, ShownNode>): readonly TreeRow[] {
+export function treeRows(changed: ReadonlyMap<string, ShownNode>): readonly TreeRow[] {
+  const nodes = new Map(changed);
+  // This node exists from the start, so no event shows it.
+  if ([...nodes.keys()].some((path) => path.startsWith(`${reserved}/`))) nodes.set(reserved, { data: "", owner: null });
   const children = new Map<string, string[]>();
   for (const path of nodes.keys()) {
     const parent = path.slice(0, path.lastIndexOf("/"));
