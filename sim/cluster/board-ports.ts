@@ -1,16 +1,25 @@
 /** The TCP ports of a simulated board during one boot: they connect streams with the gateways of its services. */
 
 import { type DriverHost, GatewayDriver } from "../../device/gateway/driver.ts";
-import type { Gateway, GatewayHost, PortEffects } from "../../device/gateway/gateway.ts";
+import type { Gateway, GatewayHost, HttpGet, HttpResult, PortEffects } from "../../device/gateway/gateway.ts";
 import { waitingBytesLimit, waitingBytesMax } from "../../device/gateway/port-limits.ts";
 import type { Random } from "../../device/random.ts";
 import type { EventQueue } from "../kernel/queue.ts";
 import type { Port, Stream } from "../network/streams.ts";
-import type { ServiceGateway } from "../services/service.ts";
 import type { Ports, SimBoard } from "./sim-board.ts";
 
 /** The gateway of a service, and the service's random numbers. */
 export type PortSettings = { readonly service: string; readonly gateway: ServiceGateway; readonly random: Random };
+
+/** A service's gateway on the boards. */
+export type ServiceGateway = {
+  /** The name of its protocol, which is part of its client name in the cluster. */
+  readonly protocol: string;
+  /** Called whenever a board's process starts. */
+  create(host: GatewayHost): Gateway;
+  /** Stands for the HTTP server. Must call `done` once, in a later event. */
+  get?(request: HttpGet, done: (result: HttpResult) => void): void;
+};
 
 /** All ports of one process. */
 export class BoardPorts implements Ports {

@@ -9,7 +9,7 @@ import type { Network } from "../network/network-interface.ts";
 import { defaultNetworkOptions, type Payloads } from "../network/network-types.ts";
 import type { StreamNetwork } from "../network/streams.ts";
 import type { BoardFault, ServicePart, ServiceWorld, WorkloadClients } from "../services/service.ts";
-import type { ListedService, ServiceEvent } from "../services/services.ts";
+import type { ServiceEvent } from "../services/services.ts";
 import type { Tcp } from "../services/tcp.ts";
 import type { BoardPorts, PortSettings } from "./board-ports.ts";
 import type { SimBoard } from "./sim-board.ts";
@@ -91,7 +91,7 @@ export class RunningServices {
     return this.parts.map((part) => part.boardOf?.(target)).find(Boolean) ?? null;
   }
 
-  #connector(world: Host, { name, tcp }: ListedService, network: StreamNetwork): ServiceWorld["connect"] {
+  #connector(world: Host, { name, tcp }: { name: string; tcp: Tcp }, network: StreamNetwork): ServiceWorld["connect"] {
     const portOf = (board: SimBoard) => this.#opened.get(board)?.portOf(name) ?? null;
     return (from, board, client) => {
       this.#streams += 1;

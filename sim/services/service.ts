@@ -1,11 +1,11 @@
 /** What a service adds to the simulator: its clients, its checks and its mutants. The world provides the rest. */
 
-import type { Gateway, GatewayHost, HttpGet, HttpResult } from "../../device/gateway/gateway.ts";
 import type { Applied } from "../../device/machine/host.ts";
 import type { Machine } from "../../device/machine/machine.ts";
 import type { Random } from "../../device/random.ts";
 import type { Bench, NodeName } from "../../hardware/model.ts";
 import type { LivenessFailure } from "../checks/violation.ts";
+import type { ServiceGateway } from "../cluster/board-ports.ts";
 import type { HistoryEvent } from "../cluster/history.ts";
 import type { SimBoard } from "../cluster/sim-board.ts";
 import type { SimClient, SimClientSettings } from "../cluster/sim-client.ts";
@@ -78,16 +78,6 @@ export type ServicePart = {
   healed?(): void;
   /** Checks that its clients make progress with these healed boards, then stops them. */
   demandProgress?(healed: readonly SimBoard[], runUntil: RunUntil): LivenessFailure | null;
-};
-
-/** A service's gateway on the boards. */
-export type ServiceGateway = {
-  /** The name of its protocol, which is part of its client name in the cluster. */
-  readonly protocol: string;
-  /** Called whenever a board's process starts. */
-  create(host: GatewayHost): Gateway;
-  /** Stands for the HTTP server. Must call `done` once, in a later event. */
-  get?(request: HttpGet, done: (result: HttpResult) => void): void;
 };
 
 /** The clients of a workload, by their index. */

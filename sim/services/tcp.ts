@@ -3,6 +3,7 @@
 import { BoardPorts } from "../cluster/board-ports.ts";
 import { Stream } from "../network/streams.ts";
 
+/** The classes that a world with ports needs. */
 export const tcp = { BoardPorts, Stream };
 
 /** What `SimService.tcp` must be. */

@@ -89,7 +89,8 @@ export class CountingClient implements ServiceClient {
       this.#increments += 1;
       requests[0] = ["ONCE", `${prefix}${this.name}-${this.#increments}`, "INCR", this.#key];
       const isDue = settings.waitEvery !== null && this.#increments % settings.waitEvery === 0;
-      if ((isDue || this.#isConfirming) && boards.length > 1) requests.push(["WAIT", "1", this.#isConfirming ? lastWaitMs : "0"]);
+      if ((isDue || this.#isConfirming) && boards.length > 1)
+        requests.push(["WAIT", "1", this.#isConfirming ? lastWaitMs : "0"]);
     }
     this.#open = { op, requests, isSent: false };
     const known = this.#leader && { epoch: this.#leader.token };

@@ -11,7 +11,7 @@ type Wrong = (invariant: string, detail: string) => void;
 type Executed = {
   /** Whether the log still had the leader's node. */
   readonly isLeader: boolean;
-  /** The last batch with a change that the reply shows, as far as the checks can tell. */
+  /** The last batch with a change that the reply shows, as far as the checks can determine. */
   readonly batch: number;
   /** The item in the log, if the reply says that its key is gone. */
   readonly gone: Item | undefined;

@@ -11,8 +11,9 @@ import { type CacheEntry, CacheMachine } from "../../../device/machine/cache/ind
 import type { ApplyContext, MachineResult } from "../../../device/machine/machine.ts";
 import { Tree } from "../../../device/machine/tree/index.ts";
 import type { NodeName } from "../../../hardware/model.ts";
+import type { ServiceGateway } from "../../cluster/board-ports.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
-import type { ServiceGateway, ServicePart, ServiceWorld } from "../service.ts";
+import type { ServicePart, ServiceWorld } from "../service.ts";
 import type { CacheEvent } from "./events.ts";
 import { LeaderChecks } from "./leader-checks.ts";
 import { LogChecks } from "./log-checks.ts";
