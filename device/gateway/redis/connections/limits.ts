@@ -7,8 +7,8 @@ const mebibyte = 1_024 * 1_024;
 /** What each stored argument, key, channel or received chunk counts beside its length. */
 export const overheadBytes = 48;
 
-/** What each item of an unsent array counts. */
-export const listedBytes = 16;
+/** What each item of an unsent array counts: its place, and a short key that the cache has deleted since. */
+export const listedBytes = 32;
 
 /** The limits of one connection, unless stated otherwise. */
 export const limits = {
