@@ -2,7 +2,7 @@
 
 import { appendFileSync, openSync, readSync } from "node:fs";
 
-/** Shorter turns are not told apart. */
+/** The resolution: shorter turns are added up. */
 const everyMs = 10;
 
 if (process.argv[1]?.endsWith("board.mjs")) {
