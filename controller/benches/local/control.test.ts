@@ -119,6 +119,12 @@ describe("a request over the socket", () => {
     expect(cuts.size).toBe(0);
   });
 
+  test("given a service's target, then nothing is cut, and the error says what to name instead", async () => {
+    const error = await errorOf({ do: "cut", names: ["cache-leader"], from: null, ...lease });
+    expect(error).toBe('Only experiments have the target "cache-leader". Here, name its board.');
+    expect(cuts.size).toBe(0);
+  });
+
   test("given invalid requests, then they are rejected, and the bench continues", async () => {
     const socket = connect(path);
     const answers: string[] = [];

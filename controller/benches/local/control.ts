@@ -7,6 +7,7 @@ import type { CutDirection } from "../../../sim/network/network-types.ts";
 import type { ClusterView } from "../../bench.ts";
 import { parseTarget } from "../../experiment/file/target.ts";
 import { followersIn } from "../../experiment/resolve.ts";
+import { isRoleName } from "../../services/services.ts";
 import { UserError } from "../../shell.ts";
 import { capitalized } from "../../words.ts";
 import type { Cabling } from "./cabling.ts";
@@ -81,6 +82,7 @@ function resolveName(on: Controllable, typed: string, taken: readonly string[]):
   if (name !== undefined) return name;
   const { kind } = parseTarget(typed);
   if (kind === "follower") return selectFollower(on, taken);
+  if (isRoleName(kind)) throw new UserError(`Only experiments have the target "${kind}". Here, name its board.`);
   if (kind !== "leader") return typed;
   const board = on.view()?.leader ?? null;
   if (board === null)
