@@ -2,6 +2,7 @@
 
 import type { Check } from "./check.ts";
 import { broadcastCheck } from "./checks/broadcast.ts";
+import { cacheCheck } from "./checks/cache.ts";
 import { electionCheck, judgeLeaders, judgeWaking } from "./checks/election.ts";
 import { fenceCheck } from "./checks/fence.ts";
 import { leaseCheck } from "./checks/lease.ts";
@@ -48,6 +49,9 @@ export const browserChecks = {
   "fenced-restarts": fenceCheck({ surprises: ["late", "restarts"], isSumChecked: true }),
   "one-leader": electionCheck(judgeLeaders),
   "one-wakes": electionCheck(judgeWaking),
+  "few-lost": cacheCheck("few-lost"),
+  "quick-answers": cacheCheck("quick-answers"),
+  "no-lost-order": cacheCheck("no-lost-order"),
   consistent: lieCheck(false),
   agreement: lieCheck(true),
 } satisfies Record<string, Check>;

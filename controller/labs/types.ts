@@ -81,6 +81,16 @@ export type Entries = {
   watch(name: string, then: () => void): void;
 };
 
+// Lab 11: a cache
+
+/** A write that the cache's leader has executed, and whose client waits for the answer. */
+export type Write = {
+  /** The counter that it increments. */
+  readonly key: "visits" | "orders";
+  /** How many writes, up to and including this one, are not yet copied to a majority. 0: this one is safe. */
+  readonly uncopied: number;
+};
+
 // Lab 15: order
 
 /** One node's clock. */

@@ -15,9 +15,12 @@ export const redisRules = {
     return mode === "majority";
   },
 
-  /** In `best-effort` a reply is sent only if at most `lagMax` changes, with its own, are not in the log yet. */
-  isWithinLag(unlogged: number, lagMax: CacheSettings["lagMax"]): boolean {
-    return lagMax === "none" || unlogged <= lagMax;
+  /**
+   * In `best-effort` a reply is sent only if at most `lagMax` changes, with its own, are not in the log yet. The leader
+   * numbers its changes: `change` is the last one up to the reply, and `logged` the last one in the log.
+   */
+  isWithinLag(change: number, logged: number, lagMax: CacheSettings["lagMax"]): boolean {
+    return lagMax === "none" || change - logged <= lagMax;
   },
 
   /** An entry takes effect only while its leader's node exists. The machine insists on this with `hasToken`. */

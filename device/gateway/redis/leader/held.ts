@@ -111,7 +111,7 @@ export class HeldReplies {
   }
 
   #isWithinLag(changes: number): boolean {
-    return this.#context.rules.isWithinLag(changes - this.#copy.loggedChanges, this.#context.settings.lagMax);
+    return this.#context.rules.isWithinLag(changes, this.#copy.loggedChanges, this.#context.settings.lagMax);
   }
 
   #release({ pending, reply, execution }: Held): void {

@@ -1,0 +1,138 @@
+/** Checks for the rule by which the cache's leader answers: what a cut loses, and how long clients wait. */
+
+import type { Json } from "../../../device/json.ts";
+import { createRandom } from "../../../device/random.ts";
+import { count, grouped, seconds } from "../../words.ts";
+import { type Rule, roundUs, runShop, type Sent, type ShopCase, type ShopRun } from "../cache-shop.ts";
+import { type Check, type Failure, firstFailure } from "../check.ts";
+import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
+import { printed } from "../printed.ts";
+
+const lostMax = 20;
+/** Above the way to the leader and back, and below the time of a copy. */
+const waitUsMax = 3_000;
+const visitsMax = 15;
+
+const usual: ShopCase = { seed: 1, visits: visitsMax, roundsBefore: 4, roundsAfter: 25 };
+
+/** The first write after the cut is an order in the first case. In the second, which has a late cut, it is 24 visits away. */
+const cases: readonly ShopCase[] = [usual, { seed: 2, visits: 8, roundsBefore: 29, roundsAfter: 6 }];
+
+/** Each returns what is wrong with a run, or `null`. */
+const judges = {
+  "few-lost"({ sent, lost }: ShopRun) {
+    const waiting = sent.find(({ isBeforeCut, value }) => isBeforeCut && value === 0);
+    if (waiting !== undefined) return `A write to "${waiting.key}" never gets an answer, although it has been copied.`;
+    if (lost.length <= lostMax) return null;
+    return `${grouped(lost.length)} answered writes are gone: only n1 had them. The shop accepts ${lostMax}.`;
+  },
+  "quick-answers"({ sent }: ShopRun) {
+    if (waitUsOf(sent) <= waitUsMax) return null;
+    const visits = visitsBeforeCut(sent);
+    const slow = visits.filter((each) => each.waitUs > waitUsMax).length;
+    const which = slow > 0.9 * visits.length ? "Nearly all" : `${slow} of ${visits.length}`;
+    return `${which} visits before the cut waited for a copy, and took more than ${waitUsMax / 1_000} ms. The shop accepts that for 1 of 10.`;
+  },
+  "no-lost-order"({ lost }: ShopRun) {
+    const orders = ordersIn(lost);
+    if (orders === 0) return null;
+    return `${count(orders, "answered order")} ${orders === 1 ? "is" : "are"} gone: n1 did not wait for a copy.`;
+  },
+};
+
+/** The check of one promise. */
+export function cacheCheck(promise: keyof typeof judges): Check {
+  const repeat = (learner: Learner, again: Json): Failure | null => {
+    const shopCase = again as ShopCase;
+    const run = runOf(learner, shopCase);
+    const problem = judges[promise](run);
+    if (problem === null) return null;
+    const story = storyOf(shopCase, run).map((text) => ({ text, place: null }));
+    return { problem, found: "the same case as before", picture: tableOf(shopCase, run), story, again };
+  };
+  return {
+    repeat,
+    runAgain: (learner, again) => runShop(() => ruleOf(learner), again as ShopCase),
+    search(learner) {
+      const failed = firstFailure(cases, "case", (each) => repeat(learner, each));
+      const picture = failed === null && promise === "no-lost-order" ? tableOf(usual, runOf(learner, usual)) : [];
+      return failed ?? { summary: `holds in all ${count(cases.length, "case")}`, picture, failure: null };
+    },
+    trySeed(learner, seed) {
+      const random = createRandom(seed);
+      const visits = random.between(1, visitsMax + 1);
+      return repeat(learner, { seed, visits, roundsBefore: random.between(2, 12), roundsAfter: random.between(1, 20) });
+    },
+  };
+}
+
+/** The latest runs of each learner's code, by their case: all promises are judged on the same runs. */
+const latestRuns = new WeakMap<Learner, Map<string, ShopRun>>();
+
+function runOf(learner: Learner, shopCase: ShopCase): ShopRun {
+  const runs = latestRuns.get(learner) ?? new Map<string, ShopRun>();
+  const name = JSON.stringify(shopCase);
+  const run = runs.get(name) ?? runShop(() => ruleOf(learner), shopCase);
+  if (runs.size > cases.length) runs.clear();
+  latestRuns.set(learner, runs.set(name, run));
+  return run;
+}
+
+function ruleOf(learner: Learner): Rule {
+  const mayAnswer = functionOf<(...given: Parameters<Rule>) => unknown>(learner, "mayAnswer");
+  return (write) => {
+    const answer = mayAnswer(write);
+    if (typeof answer === "boolean") return answer;
+    throw new LearnerMistake(`\`mayAnswer\` returned ${printed([answer])}. It must return true or false.`);
+  };
+}
+
+function storyOf({ visits, roundsAfter }: ShopCase, { sent, successor }: ShopRun): readonly string[] {
+  const afterCut = sent.filter(({ isBeforeCut }) => !isBeforeCut);
+  const answered = afterCut.filter(({ value }) => value > 0).length;
+  return [
+    `n1 leads the cache. Every ${roundUs / 1_000} ms, the shop sends it ${count(visits, "visit")}, and sometimes an order.`,
+    `n1's cable is cut. In the next ${seconds(roundsAfter * roundUs)}, it gets ${count(afterCut.length, "write")}, and answers ${answered}.`,
+    `${successor} takes over, with the writes that were copied before the cut.`,
+  ];
+}
+
+/** The figures of a run, below those of the two simple rules in the same case. */
+function tableOf(shopCase: ShopCase, own: ShopRun): readonly string[] {
+  const runs = [
+    ["answer first", runShop(() => () => true, shopCase)],
+    ["copy first", runShop(() => (write) => write.uncopied === 0, shopCase)],
+    ["your rule", own],
+  ] as const;
+  const rows = [
+    ["", "lost writes", "lost orders", "9 of 10 visits within"],
+    ...runs.map(([name, { sent, lost }]) => [
+      name,
+      `${lost.length}`,
+      `${ordersIn(lost)}`,
+      milliseconds(waitUsOf(sent)),
+    ]),
+  ];
+  const widths = [12, 14, 14, 24];
+  return rows.map((row) =>
+    row.map((cell, at) => (at === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[at] ?? 0))).join(""),
+  );
+}
+
+function visitsBeforeCut(sent: readonly Sent[]): readonly Sent[] {
+  return sent.filter(({ key, isBeforeCut }) => key === "visits" && isBeforeCut);
+}
+
+/** The time within which 9 of 10 visits before the cut were answered. */
+function waitUsOf(sent: readonly Sent[]): number {
+  const waitsUs = visitsBeforeCut(sent).map(({ waitUs }) => waitUs);
+  return waitsUs.sort((one, other) => one - other)[Math.ceil(0.9 * waitsUs.length) - 1] ?? 0;
+}
+
+function ordersIn(writes: readonly Sent[]): number {
+  return writes.filter(({ key }) => key === "orders").length;
+}
+
+function milliseconds(us: number): string {
+  return Number.isFinite(us) ? `${(us / 1_000).toFixed(1)} ms` : "never";
+}
