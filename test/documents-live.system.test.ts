@@ -41,6 +41,8 @@ type Running = {
 class DocumentShell {
   readonly #folder = makeFolder();
   readonly #running: Running[] = [];
+  /** The port of the document's web server, which takes a free one instead of 8000. */
+  #webPort = "0";
 
   constructor() {
     const bin = join(this.#folder, ".bin");
@@ -61,6 +63,12 @@ exec "${process.execPath}" "$command" "$@"`;
 
   /** Runs a command and returns its output, or starts one that runs until Ctrl-C. */
   async run(line: string): Promise<string> {
+    if (line.startsWith("python3 -m http.server 8000 ")) {
+      const output = await this.#start(line.replace("8000", "0"));
+      this.#webPort = / port (\d+)/.exec(output)?.[1] ?? "0";
+      return "";
+    }
+    if (line.startsWith("npx adrift up")) await this.#endCluster();
     const runsUntilStopped = /^npx adrift (?:up|broker|watch|open)\b/.test(line) && !line.includes("--mosquitto");
     if (!runsUntilStopped) return this.#execute(this.#asHere(line));
     await this.#start(line);
@@ -81,15 +89,29 @@ exec "${process.execPath}" "$command" "$@"`;
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  /** Replaces MQTT's default port by the one that `adrift up` uses. */
-  #asHere(text: string): string {
-    const upFile = join(this.#folder, ".adrift/up.json");
-    const [, port] = existsSync(upFile) ? (/:(\d+)"/.exec(readFileSync(upFile, "utf8")) ?? []) : [];
-    return port === undefined ? text : text.replaceAll(/\b1883\b/g, port);
+  /** Only one cluster can run in a folder. */
+  async #endCluster(): Promise<void> {
+    const at = this.#running.findIndex(({ line }) => line.startsWith("npx adrift up"));
+    for (const { child, ended } of at === -1 ? [] : this.#running.splice(at, 1)) {
+      child.kill("SIGINT");
+      expect(await ended).toBe(0);
+    }
   }
 
-  /** Starts a command that runs until Ctrl-C, and waits until it is ready. */
-  async #start(line: string): Promise<void> {
+  /** Replaces the default ports by those that this document's servers use, so that no example reaches another server. */
+  #asHere(text: string): string {
+    const upFile = join(this.#folder, ".adrift/up.json");
+    const up = existsSync(upFile) ? readFileSync(upFile, "utf8") : "";
+    const [, port = "1883"] = /:(\d+)"/.exec(up) ?? [];
+    const redisPorts = /"redis": \[[^\]]*/.exec(up)?.[0].match(/\d+(?="\s*\})/g) ?? [];
+    return text
+      .replaceAll(/\b1883\b/g, port)
+      .replaceAll("127.0.0.1:8000", `127.0.0.1:${this.#webPort}`)
+      .replaceAll(/redis-cli(?: -p (\d+))?/g, (_, usual = 6_379) => `redis-cli -p ${redisPorts[usual - 6_379] ?? 0}`);
+  }
+
+  /** Starts a command that runs until Ctrl-C, and waits until it is ready. Returns its output so far. */
+  async #start(line: string): Promise<string> {
     const child = spawn("bash", ["-c", `exec ${line}`], { ...this.#options(), stdio: "pipe" });
     let output = "";
     const ended = new Promise<number | null>((resolve) => child.once("exit", resolve));
@@ -97,12 +119,13 @@ exec "${process.execPath}" "$command" "$@"`;
     await new Promise<void>((resolve, reject) => {
       const onOutput = (text: Buffer): void => {
         output += text.toString();
-        if (/Ctrl-C|: leader,/.test(output)) resolve();
+        if (/Ctrl-C|: leader,|Serving HTTP.*\n/.test(output)) resolve();
       };
       child.stdout.on("data", onOutput);
       child.stderr.on("data", onOutput);
       void ended.then((status) => reject(new Error(`${line} ended with ${status} and printed:\n${output}`)));
     });
+    return output;
   }
 
   #execute(line: string): Promise<string> {
@@ -117,21 +140,24 @@ exec "${process.execPath}" "$command" "$@"`;
 
   #options(): { readonly cwd: string; readonly env: NodeJS.ProcessEnv } {
     const path = [join(this.#folder, ".bin"), process.env["PATH"] ?? ""].join(delimiter);
-    return { cwd: this.#folder, env: { ...process.env, PATH: path } };
+    return { cwd: this.#folder, env: { ...process.env, PATH: path, PYTHONUNBUFFERED: "1" } };
   }
 }
 
 // One document at a time: an idle cluster uses a third of a core for as long as its commands wait for the others.
-describe.skipIf(lacks("mosquitto_pub", "mosquitto_sub"))("the live examples of each document", () => {
-  for (const { path, examples } of documents) {
-    // On a busy machine, a command may not be answered before its own deadline.
-    describe(path, { retry: 2 }, () => {
-      const shell = new DocumentShell();
-      afterAll(() => shell.close());
-      for (const { block, lines } of examples) testBlock(block, lines, shell);
-    });
-  }
-});
+describe.skipIf(lacks("mosquitto_pub", "mosquitto_sub", "redis-cli", "python3"))(
+  "the live examples of each document",
+  () => {
+    for (const { path, examples } of documents) {
+      // On a busy machine, a command may not be answered before its own deadline.
+      describe(path, { retry: 2 }, () => {
+        const shell = new DocumentShell();
+        afterAll(() => shell.close());
+        for (const { block, lines } of examples) testBlock(block, lines, shell);
+      });
+    }
+  },
+);
 
 /** The blocks of a document build on each other. */
 function testBlock(block: Block, lines: readonly string[], shell: DocumentShell): void {
@@ -139,9 +165,18 @@ function testBlock(block: Block, lines: readonly string[], shell: DocumentShell)
   if (fileName !== null) test(`${fileName} is saved`, () => shell.save(fileName, block.text));
   const fields = fieldsPrintedBy(block);
   for (const line of lines) {
-    if (fields === null) test(line, async () => void (await shell.run(line)));
+    const replies = repliesAfter(line, block);
+    if (replies !== undefined)
+      test(line, async () => expect((await shell.run(line)).trim().split("\n")).toEqual(replies));
+    else if (fields === null) test(line, async () => void (await shell.run(line)));
     else test(`${line} prints these fields`, async () => expect(fieldsOf(await shell.run(line))).toEqual(fields));
   }
+}
+
+/** redis-cli succeeds after an error reply too. So its lines have the replies as their comment, separated by commas. */
+function repliesAfter(line: string, { text }: Block): readonly string[] | undefined {
+  const written = line.includes("redis-cli") ? text.split("\n").find((each) => each.startsWith(line)) : undefined;
+  return written?.split(/\s+# /)[1]?.split(", ");
 }
 
 function fieldsOf(printed: string): readonly string[] {

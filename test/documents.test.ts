@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { targetWords } from "../controller/experiment/file/target.ts";
+import { descriptions } from "../device/gateway/redis/connections/table.ts";
 import { rules } from "../device/raft/index.ts";
 import {
   demoPicture,
@@ -48,6 +49,12 @@ describe("the documents agree with the code", () => {
     const simulated = namesIn("sim", /(?:(?:report|wrong)\(\s*|invariant: )"([^"]+)"/g);
     expect(firstCells(inTheWorld, "invariant")).toEqual(simulated);
     expect(firstCells(inTheWorld, "demand")).toEqual(namesIn("sim", /demand: "([^"]+)"/g));
+  });
+
+  test("the list of the cache's commands is complete", () => {
+    const rows = rowsOf(readDocument("docs/reference/cache.md").text, "group");
+    const names = rows.flatMap(([, names = ""]) => quoted(names).map((name) => name.toLowerCase()));
+    expect(names.sort()).toEqual([...descriptions.keys()].sort());
   });
 
   test("every name beside a link to a source file occurs in that file", () => {
