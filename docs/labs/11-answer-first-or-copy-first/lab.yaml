@@ -1,7 +1,7 @@
 title: Answer first or copy first?
 minutes: 20
 reading: "Kleppmann, Designing Data-Intensive Applications (2017), chapter 5"
-file: answer.ts
+file: leader.ts
 
 question:
   text: |
@@ -15,7 +15,7 @@ question:
     b: "answer first loses hundreds; copy first loses none, and waits several times as long"
     c: "answer first loses hundreds; copy first loses a few, and waits about as long"
     d: "neither loses any, since n1 copies them later; copy first only waits longer"
-  run: { program: start/answer.ts, check: few-lost }
+  run: { program: start/leader.ts, check: few-lost }
   answer: |
     Answering first loses hundreds: not only the writes that were on their way, but all that n1 answers during the cut. It cannot copy
     them later, because the next leader has counted on without them. Copying first loses none, since n1 answers nothing while it is cut
