@@ -56,7 +56,11 @@ const repeatsInANewSession: LeaderStory = (random, { target }, beginUs) => {
     once({ kind: "disk-stall", target }, stallUs, waitUs + random.between(1_500_000, 2_200_000)),
     once({ kind: "disk-stall", target: all }, stallUs, waitUs + 1),
     once({ kind: "crash", target: { kind: "leader" } }, stallUs + waitUs, 10_000),
-    once({ kind: "clock-jump", target: all, byUs: 1_000 * (sessionLimits.timeToLiveMs + 1_000) }, stallUs + waitUs, null),
+    once(
+      { kind: "clock-jump", target: all, byUs: 1_000 * (sessionLimits.timeToLiveMs + 1_000) },
+      stallUs + waitUs,
+      null,
+    ),
   ];
 };
 

@@ -15,6 +15,8 @@ import { readOffered } from "../../controller/page/site.ts";
 import { type FailingStart, runOf } from "../../controller/page/tab/failing-start.ts";
 import { failureKindOf } from "../../controller/page/worker/first-failure.ts";
 import { defaultBench } from "../../controller/ready.ts";
+import { serviceOf } from "../../controller/services/service.ts";
+import { services } from "../../controller/services/services.ts";
 import type { Mutant } from "../../sim/laws.ts";
 import { mutants } from "../../sim/mutants.ts";
 
@@ -62,7 +64,7 @@ function inReadyExperiments({ name: mutant, service }: Mutant): FailingStart | n
   if (shown !== undefined) return firstFailing(startIn(shown), seedsMax.known);
   // An experiment that expects a wrong answer fails without a mutant too.
   const fitting = offered.experiments.filter(
-    ({ expect, workload }) => !expectsWrongAnswer(expect) && !service === !workload.kind,
+    ({ expect, workload }) => !expectsWrongAnswer(expect) && serviceOf(services, workload)?.name === service,
   );
   return fitting.map(startIn).find(fails) ?? null;
 }

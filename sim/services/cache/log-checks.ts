@@ -1,7 +1,13 @@
 /** Follows the cache in the committed log, and checks each entry on the first board that applies it. */
 
 import { decodeBytes } from "../../../device/machine/cache/bytes.ts";
-import { answerLifeMs, type CacheEntry, type CacheMachine, type Contents, type Item } from "../../../device/machine/cache/index.ts";
+import {
+  answerLifeMs,
+  type CacheEntry,
+  type CacheMachine,
+  type Contents,
+  type Item,
+} from "../../../device/machine/cache/index.ts";
 import type { ServiceWorld } from "../service.ts";
 import type { CacheBatchEvent, CacheLeaderEvent } from "./events.ts";
 
@@ -150,7 +156,13 @@ export class LogChecks {
   }
 
   #of(token: number): Logged {
-    const logged = this.#tokens.get(token) ?? { number: 0, batch: 0, batches: new Map(), copies: new Map(), evicted: 0 };
+    const logged = this.#tokens.get(token) ?? {
+      number: 0,
+      batch: 0,
+      batches: new Map(),
+      copies: new Map(),
+      evicted: 0,
+    };
     this.#tokens.set(token, logged);
     return logged;
   }
