@@ -17,6 +17,17 @@ export type DiskResult<Value> =
 /** Called exactly once with the result of an operation. */
 export type Done<Value> = (result: DiskResult<Value>) => void;
 
+/** The result of an operation that succeeded and has no value. */
+export const success: DiskResult<null> = { ok: true, value: null };
+
+/** Creates a callback that continues with `next` if its operation succeeded, and otherwise passes the failure to `fail`. */
+export function orElse<Value>(
+  fail: (failure: { readonly ok: false; readonly error: DiskError }) => void,
+  next: (value: Value) => void,
+): Done<Value> {
+  return (result) => (result.ok ? next(result.value) : fail(result));
+}
+
 /** The disk of one board. */
 export interface Disk {
   /** The names of all files, sorted. */

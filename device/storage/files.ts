@@ -1,7 +1,7 @@
 /** The kinds of files on a disk, recognized by name. */
 
 import { bootFile } from "./boot-record.ts";
-import type { Disk, Done } from "./disk.ts";
+import { type Disk, type Done, orElse, success } from "./disk.ts";
 import { parseSegmentFile } from "./segment.ts";
 import {
   parseSnapshotFile,
@@ -56,14 +56,9 @@ export function sortFiles(files: readonly string[]): SortedFiles {
 export function removeFiles(disk: Disk, files: readonly string[], done: Done<null>): void {
   const removeFrom = (place: number): void => {
     const file = files[place];
-    if (file === undefined) {
-      done({ ok: true, value: null });
-      return;
-    }
-    disk.remove(file, (result) => {
-      if (result.ok) removeFrom(place + 1);
-      else done(result);
-    });
+    const next = (): void => removeFrom(place + 1);
+    if (file === undefined) done(success);
+    else disk.remove(file, orElse(done, next));
   };
   removeFrom(0);
 }

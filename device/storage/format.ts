@@ -1,7 +1,7 @@
 /** Formats a disk for a new member. */
 
 import { type BootRecord, bootFile, encodeBootRecord } from "./boot-record.ts";
-import type { Disk, Done } from "./disk.ts";
+import { type Disk, type Done, orElse } from "./disk.ts";
 import { marksFile, removeFiles, sortFiles } from "./files.ts";
 import { initialHardState } from "./replay.ts";
 import { encodeNewSegment, segmentFile } from "./segment.ts";
@@ -19,32 +19,17 @@ export function declareIncomplete(disk: Disk, boot: BootRecord, done: Done<null>
  * After an interruption the disk opens as empty and can be formatted again.
  */
 export function formatStorage(disk: Disk, boot: BootRecord, done: Done<null>): void {
-  const writeBoot = (state: "formatting" | "formatted", then: () => void): void => {
-    disk.replace(bootFile, encodeBootRecord(boot, state), (result) => {
-      if (result.ok) then();
-      else done(result);
-    });
+  const list = (): void => disk.list(orElse(done, erase));
+  const erase = (names: readonly string[]): void => {
+    const { segments, marks, snapshots, snapshotParts } = sortFiles(names);
+    const ofSnapshots = [...snapshots, ...snapshotParts].map(({ file }) => file);
+    const files = [...segments.map(segmentFile), ...(marks ? [marksFile] : []), ...ofSnapshots];
+    removeFiles(disk, files, orElse(done, writeLog));
   };
   const writeLog = (): void => {
     const header = { owner: boot, hardState: initialHardState, lastIndex: 0, lastTerm: 0 };
-    disk.replace(segmentFile(1), encodeNewSegment(header, 1), (result) => {
-      if (result.ok) writeBoot("formatted", () => done({ ok: true, value: null }));
-      else done(result);
-    });
+    disk.replace(segmentFile(1), encodeNewSegment(header, 1), orElse(done, finish));
   };
-  writeBoot("formatting", () => {
-    disk.list((listed) => {
-      if (!listed.ok) {
-        done(listed);
-        return;
-      }
-      const { segments, marks, snapshots, snapshotParts } = sortFiles(listed.value);
-      const ofSnapshots = [...snapshots, ...snapshotParts].map(({ file }) => file);
-      const files = [...segments.map(segmentFile), ...(marks ? [marksFile] : []), ...ofSnapshots];
-      removeFiles(disk, files, (result) => {
-        if (result.ok) writeLog();
-        else done(result);
-      });
-    });
-  });
+  const finish = (): void => disk.replace(bootFile, encodeBootRecord(boot, "formatted"), done);
+  disk.replace(bootFile, encodeBootRecord(boot, "formatting"), orElse(done, list));
 }

@@ -1,6 +1,7 @@
 /** Opens a disk: recovers its contents, repairs the end of the log, and creates the storage. */
 
-import type { Disk, Done } from "./disk.ts";
+import { joinBytes } from "../bytes.ts";
+import { type Disk, type Done, orElse } from "./disk.ts";
 import { removeFiles } from "./files.ts";
 import { MemberStorage } from "./member-storage.ts";
 import { encodeRecord } from "./record.ts";
@@ -19,10 +20,7 @@ export function openStorage(
   done: (opened: Opened) => void,
 ): void {
   recover(disk, identity, onPart, (recovery) => {
-    if (recovery.kind !== "valid") {
-      done(recovery);
-      return;
-    }
+    if (recovery.kind !== "valid") return done(recovery);
     repair(disk, recovery, (result) => {
       done(result.ok ? ready(disk, recovery, options) : { kind: "failed", error: result.error });
     });
@@ -50,19 +48,13 @@ function ready(disk: Disk, found: ValidDisk, options: StorageOptions): Opened {
 function repair(disk: Disk, found: ValidDisk, done: Done<null>): void {
   const { log, tail, superfluousSnapshots } = found;
   const { hardState } = log.replay;
-  const bytes = join(
-    tail.bytes,
-    encodeRecord({ type: "hardState", hardState }, log.lastSequence + 1, log.lastSequence),
-  );
-  const replaced: Done<null> = (result) => {
-    if (!result.ok) {
-      done(result);
-      return;
-    }
+  const record = encodeRecord({ type: "hardState", hardState }, log.lastSequence + 1, log.lastSequence);
+  const bytes = joinBytes([tail.bytes, record]);
+  const replaced = orElse<null>(done, () => {
     tail.segment.sizeBytes = bytes.length;
     log.lastSequence += 1;
     removeFiles(disk, superfluousSnapshots, done);
-  };
+  });
   disk.replace(tail.segment.file, bytes, (result) => {
     const removable = !result.ok && result.error.kind === "full" ? unfinishedParts(found) : [];
     if (removable.length === 0) replaced(result);
@@ -74,11 +66,4 @@ function repair(disk: Disk, found: ValidDisk, done: Done<null>): void {
 function unfinishedParts({ snapshot, superfluousParts }: ValidDisk): readonly string[] {
   const newest = snapshot?.stored.series ?? 0;
   return superfluousParts.filter(({ series }) => series > newest).map(({ file }) => file);
-}
-
-function join(first: Uint8Array, second: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(first.length + second.length);
-  bytes.set(first);
-  bytes.set(second, first.length);
-  return bytes;
 }

@@ -15,6 +15,7 @@
  * before it, so that a lost mark leaves no gap.
  */
 
+import { viewOf } from "../bytes.ts";
 import { crc32c } from "../crc32c.ts";
 import { parseJson, toAsciiJson } from "../json.ts";
 import type { Entry, HardState, LogIndex, Term } from "../raft/types.ts";
@@ -196,7 +197,8 @@ export function findRecord(bytes: Uint8Array, from: number): number {
 
 type LogPosition = { readonly index: LogIndex; readonly term: Term };
 
-const headerBytes = 32;
+/** The size of a record without a body. */
+export const headerBytes = 32;
 const positionBytes = 16;
 const magicFirstByte = 0xad;
 const magic = fourBytes("\u00adlog");
@@ -265,10 +267,6 @@ function writeUint32(bytes: Uint8Array, offset: number, value: number): void {
   bytes[offset + 1] = value >>> 16;
   bytes[offset + 2] = value >>> 8;
   bytes[offset + 3] = value;
-}
-
-function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 const two32 = 4_294_967_296;

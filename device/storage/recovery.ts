@@ -2,7 +2,7 @@
 
 import type { Snapshot } from "../raft/types.ts";
 import { type BootRecord, bootFile, decodeBootRecord } from "./boot-record.ts";
-import type { Disk, Done } from "./disk.ts";
+import type { Disk, DiskError } from "./disk.ts";
 import { marksFile, type SortedFiles, sortFiles } from "./files.ts";
 import { LogReader, type LogTail, unknownFormat } from "./log-reader.ts";
 import { readAhead } from "./read-ahead.ts";
@@ -49,13 +49,11 @@ export function recover(
   onPart: OnRecoveredPart,
   done: (result: RecoveryResult) => void,
 ): void {
-  disk.list(
-    step(done, (names) => {
-      const files = sortFiles(names);
-      readFiles(disk, identity, files, onPart, (result) => done(refuseUnknownFiles(files, result)));
-      return pending;
-    }),
-  );
+  disk.list((listed) => {
+    if (!listed.ok) return done({ kind: "failed", error: listed.error });
+    const files = sortFiles(listed.value);
+    new Recovery(disk, files, onPart, (result) => done(refuseUnknownFiles(files, result))).start(identity);
+  });
 }
 
 /** What seems to be missing may be in a file whose name only another version knows. */
@@ -69,178 +67,134 @@ function refuseUnknownFiles({ foreign }: SortedFiles, result: RecoveryResult): R
   );
 }
 
-function readFiles(
-  disk: Disk,
-  identity: StorageIdentity,
-  files: SortedFiles,
-  onPart: OnRecoveredPart,
-  done: (result: RecoveryResult) => void,
-): void {
-  if (!files.boot) {
-    done(checkWithoutBoot(files));
-    return;
+/** Reads the files of a disk one after the other. Each step either requests a read or calls `done`. */
+class Recovery {
+  readonly #disk: Disk;
+  readonly #files: SortedFiles;
+  readonly #onPart: OnRecoveredPart;
+  readonly #done: (result: RecoveryResult) => void;
+
+  constructor(disk: Disk, files: SortedFiles, onPart: OnRecoveredPart, done: (result: RecoveryResult) => void) {
+    this.#disk = disk;
+    this.#files = files;
+    this.#onPart = onPart;
+    this.#done = done;
   }
-  disk.read(
-    bootFile,
-    step(done, (bytes) => {
-      const boot = decodeBootRecord(bytes);
-      if (boot.kind === "unknown") return unknownFormat(bootFile, boot.reason);
-      if (boot.kind === "broken") return damaged(bootFile, boot.reason, null);
-      const refusal = checkIdentity(boot.boot, identity);
-      if (refusal !== null) return { kind: "refused", file: bootFile, reason: refusal };
-      if (boot.state === "formatting") return { kind: "empty" };
-      if (boot.state === "incomplete") return damaged(bootFile, "the log has lost acknowledged entries", boot.boot);
-      readMarks(disk, files, done, (markedThrough) => {
-        readLog(disk, new LogReader(boot.boot, markedThrough), boot.boot, files, onPart, done);
-      });
-      return pending;
-    }),
-  );
-}
 
-/** Reads from the marks file up to which record the log was flushed; 0 if there are no marks. */
-function readMarks(
-  disk: Disk,
-  files: SortedFiles,
-  done: (result: RecoveryResult) => void,
-  next: (markedThrough: number) => void,
-): void {
-  if (!files.marks) {
-    next(0);
-    return;
+  /** Reads the boot record, then the marks, the log and the snapshot. */
+  start(identity: StorageIdentity): void {
+    const done = this.#done;
+    if (!this.#files.boot) {
+      done(checkWithoutBoot(this.#files));
+      return;
+    }
+    this.#read(bootFile, (bytes) => {
+      const record = decodeBootRecord(bytes);
+      if (record.kind === "unknown") return done(unknownFormat(bootFile, record.reason));
+      if (record.kind === "broken") return done(damaged(bootFile, record.reason, null));
+      const { boot, state } = record;
+      const refusal = checkIdentity(boot, identity);
+      if (refusal !== null) return done({ kind: "refused", file: bootFile, reason: refusal });
+      if (state === "formatting") return done({ kind: "empty" });
+      if (state === "incomplete") return done(damaged(bootFile, "the log has lost acknowledged entries", boot));
+      if (!this.#files.marks) return this.#readLog(boot, 0);
+      this.#read(marksFile, (marks) => this.#readLog(boot, flushedThroughAfter(marks, 0)));
+    });
   }
-  disk.read(
-    marksFile,
-    step(done, (bytes) => {
-      next(flushedThroughAfter(bytes, 0));
-      return pending;
-    }),
-  );
-}
 
-function readLog(
-  disk: Disk,
-  log: LogReader,
-  boot: BootRecord,
-  files: SortedFiles,
-  onPart: OnRecoveredPart,
-  done: (result: RecoveryResult) => void,
-): void {
-  const readNext = readAhead(disk, files.segments.map(segmentFile));
-  const readFrom = (position: number): void => {
-    const number = files.segments[position];
-    if (number === undefined) {
-      readSnapshots(disk, boot, files, log, onPart, done);
-      return;
-    }
-    readNext(
-      step(done, (bytes) => {
-        const problem = log.read(number, bytes, position === files.segments.length - 1);
-        if (problem !== null) return problem.kind === "damaged" ? { ...problem, boot } : problem;
-        readFrom(position + 1);
-        return pending;
-      }),
-    );
-  };
-  readFrom(0);
-}
-
-/** Finds the newest valid snapshot that matches the log. */
-function readSnapshots(
-  disk: Disk,
-  boot: BootRecord,
-  files: SortedFiles,
-  log: LogReader,
-  onPart: OnRecoveredPart,
-  done: (result: RecoveryResult) => void,
-): void {
-  // A snapshot that does not match was being installed when the power was cut. The log has no restart record for it.
-  const fitting = files.snapshots.filter(({ index, term }) => log.replay.termAt(index) === term).reverse();
-  let broken: Damage | null = null;
-  const readFrom = (position: number): void => {
-    const file = fitting[position]?.file;
-    if (file === undefined) {
-      done(conclude(boot, files, log, null, broken));
-      return;
-    }
-    const readOlder = (damage: Damage): null => {
-      broken ??= damage;
-      readFrom(position + 1);
-      return pending;
-    };
-    disk.read(
-      file,
-      step(done, (bytes) => {
-        const decoded = decodeSnapshot(bytes);
-        if (decoded.kind === "unknown") return unknownFormat(file, decoded.reason);
-        if (decoded.kind === "broken") return readOlder({ file, offset: 0, reason: decoded.reason });
-        const { snapshot, series, otherParts, lastPart } = decoded;
-        const { index, term } = snapshot;
-        if (snapshotFile(index, term) !== file) {
-          return readOlder({ file, offset: 0, reason: `it contains the snapshot of entry ${index} in term ${term}` });
-        }
-        readParts(disk, series, otherParts, onPart, (result) => {
-          if (result.kind === "failed" || result.kind === "refused") {
-            done(result);
-          } else if (result.kind === "broken") {
-            readOlder(result.damage);
-          } else {
-            onPart(otherParts, { data: lastPart, isLast: true });
-            const stored = { index, term, series, otherParts, sizeBytes: result.sizeBytes + bytes.length };
-            done(conclude(boot, files, log, { snapshot, stored }, broken));
-          }
-        });
-        return pending;
-      }),
-    );
-  };
-  readFrom(0);
-}
-
-/** The result of reading all parts but the last. */
-type PartsRead =
-  | { readonly kind: "valid"; readonly sizeBytes: number }
-  | { readonly kind: "broken"; readonly damage: Damage }
-  | Extract<Opened, { readonly kind: "failed" | "refused" }>;
-
-/** Reads the first `count` parts in order. */
-function readParts(
-  disk: Disk,
-  series: number,
-  count: number,
-  onPart: OnRecoveredPart,
-  done: (result: PartsRead) => void,
-): void {
-  const readNext = readAhead(disk, snapshotPartsFiles(series, count));
-  const readFrom = (firstPart: number, sizeBytes: number): void => {
-    if (firstPart === count) {
-      done({ kind: "valid", sizeBytes });
-      return;
-    }
-    const file = snapshotPartsFile(series, firstPart);
-    const broken = (offset: number, reason: string): void => done({ kind: "broken", damage: { file, offset, reason } });
-    readNext((result) => {
-      if (!result.ok) {
-        if (result.error.kind === "missing") broken(0, "the file is missing, but other parts of the snapshot exist");
-        else done({ kind: "failed", error: result.error });
+  /** `markedThrough`: up to which record the log was flushed, according to the marks file. */
+  #readLog(boot: BootRecord, markedThrough: number): void {
+    const { segments } = this.#files;
+    const log = new LogReader(boot, markedThrough);
+    const readNext = readAhead(this.#disk, segments.map(segmentFile));
+    const readFrom = (position: number): void => {
+      const number = segments[position];
+      if (number === undefined) {
+        this.#readSnapshots(boot, log);
         return;
       }
-      let part = firstPart;
-      let offset = 0;
-      while (part < count && snapshotPartsFile(series, part) === file) {
-        const read = readRecord(result.value, offset);
-        if (read.kind === "invalid")
-          return read.isIntact ? done(unknownFormat(file, read.reason)) : broken(offset, read.reason);
-        if (read.record.type !== "part" || read.sequence !== part)
-          return broken(offset, `part ${part} is expected here`);
-        onPart(part, { data: read.record.data, isLast: false });
-        offset = read.end;
-        part += 1;
+      readNext((result) => {
+        if (!result.ok) return this.#fail(result);
+        const problem = log.read(number, result.value, position === segments.length - 1);
+        if (problem === null) readFrom(position + 1);
+        else this.#done(problem.kind === "damaged" ? { ...problem, boot } : problem);
+      });
+    };
+    readFrom(0);
+  }
+
+  /** Finds the newest valid snapshot that matches the log. */
+  #readSnapshots(boot: BootRecord, log: LogReader): void {
+    // A snapshot that does not match was being installed when the power was cut. The log has no restart record for it.
+    const fitting = this.#files.snapshots.filter(({ index, term }) => log.replay.termAt(index) === term);
+    const readNewest = (firstDamage: Damage | null): void => {
+      const finish = (found: FoundSnapshot | null) => this.#done(conclude(boot, this.#files, log, found, firstDamage));
+      const file = fitting.pop()?.file;
+      if (file === undefined) finish(null);
+      else this.#readSnapshot(file, finish, (damage) => readNewest(firstDamage ?? damage));
+    };
+    readNewest(null);
+  }
+
+  #readSnapshot(file: string, found: (snapshot: FoundSnapshot) => void, broken: (damage: Damage) => void): void {
+    this.#read(file, (bytes) => {
+      const decoded = decodeSnapshot(bytes);
+      if (decoded.kind === "unknown") return this.#done(unknownFormat(file, decoded.reason));
+      if (decoded.kind === "broken") return broken({ file, offset: 0, reason: decoded.reason });
+      const { snapshot, series, otherParts, lastPart } = decoded;
+      const { index, term } = snapshot;
+      if (snapshotFile(index, term) !== file) {
+        return broken({ file, offset: 0, reason: `it contains the snapshot of entry ${index} in term ${term}` });
       }
-      readFrom(part, sizeBytes + offset);
+      this.#readParts(series, otherParts, broken, (sizeBytes) => {
+        this.#onPart(otherParts, { data: lastPart, isLast: true });
+        found({ snapshot, stored: { index, term, series, otherParts, sizeBytes: sizeBytes + bytes.length } });
+      });
     });
-  };
-  readFrom(0, 0);
+  }
+
+  /** Reads the first `count` parts in order, and passes their size to `next`. */
+  #readParts(series: number, count: number, broken: (damage: Damage) => void, next: (sizeBytes: number) => void): void {
+    const readNext = readAhead(this.#disk, snapshotPartsFiles(series, count));
+    const readFrom = (firstPart: number, sizeBytes: number): void => {
+      if (firstPart === count) {
+        next(sizeBytes);
+        return;
+      }
+      const file = snapshotPartsFile(series, firstPart);
+      readNext((result) => {
+        if (!result.ok) {
+          const reason = "the file is missing, but other parts of the snapshot exist";
+          return result.error.kind === "missing" ? broken({ file, offset: 0, reason }) : this.#fail(result);
+        }
+        let part = firstPart;
+        let offset = 0;
+        while (part < count && snapshotPartsFile(series, part) === file) {
+          const read = readRecord(result.value, offset);
+          if (read.kind === "invalid") {
+            const { reason } = read;
+            return read.isIntact ? this.#done(unknownFormat(file, reason)) : broken({ file, offset, reason });
+          }
+          if (read.record.type !== "part" || read.sequence !== part) {
+            return broken({ file, offset, reason: `part ${part} is expected here` });
+          }
+          this.#onPart(part, { data: read.record.data, isLast: false });
+          offset = read.end;
+          part += 1;
+        }
+        readFrom(part, sizeBytes + offset);
+      });
+    };
+    readFrom(0, 0);
+  }
+
+  #read(file: string, next: (bytes: Uint8Array) => void): void {
+    this.#disk.read(file, (result) => (result.ok ? next(result.value) : this.#fail(result)));
+  }
+
+  #fail({ error }: { readonly error: DiskError }): void {
+    this.#done({ kind: "failed", error });
+  }
 }
 
 function conclude(
@@ -294,18 +248,4 @@ function checkIdentity(boot: BootRecord, identity: StorageIdentity): string | nu
 
 function damaged(file: string, reason: string, boot: BootRecord | null): RecoveryResult {
   return { kind: "damaged", damage: { file, offset: 0, reason }, boot };
-}
-
-/** Returned by a step that has requested another read instead of a result. */
-const pending: null = null;
-
-/** Creates a disk callback that passes the value to `next`, and the result of `next` or the disk's error to `done`. */
-function step<Value>(
-  done: (result: RecoveryResult) => void,
-  next: (value: Value) => RecoveryResult | null,
-): Done<Value> {
-  return (result) => {
-    const recovery = result.ok ? next(result.value) : ({ kind: "failed", error: result.error } as const);
-    if (recovery !== pending) done(recovery);
-  };
 }

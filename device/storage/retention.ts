@@ -5,7 +5,7 @@
  */
 
 import type { LogIndex } from "../raft/types.ts";
-import type { Disk, DiskResult, Done } from "./disk.ts";
+import { type Disk, type DiskResult, type Done, success } from "./disk.ts";
 import type { Segment } from "./segment.ts";
 import { type StoredSnapshot, snapshotFile, snapshotPartsFiles } from "./snapshot-file.ts";
 
@@ -79,16 +79,13 @@ export class Retention {
     } else if (segment !== undefined && next !== undefined && segment.highestIndex < this.#firstIndexKept) {
       this.#remove(segment.file, () => this.#segments.shift());
     } else {
-      this.#end({ ok: true, value: null });
+      this.#end(success);
     }
   }
 
   #remove(file: string, forget: () => void): void {
     this.#disk.remove(file, (result) => {
-      if (!result.ok) {
-        this.#end(result);
-        return;
-      }
+      if (!result.ok) return this.#end(result);
       forget();
       this.#removeNext();
     });

@@ -4,7 +4,7 @@ import type { Acl, NodeData } from "../../machine/tree/index.ts";
 import { openAcl } from "../../machine/tree/index.ts";
 import { RecordReader, RecordWriter } from "./records.ts";
 import { type OldWatches, requestType, type WatchKind, watchKinds } from "./request.ts";
-import { type EventType, eventXid, writeAcl } from "./response.ts";
+import { type EventType, eventXid, writeAcl, writeMultiHeader } from "./response.ts";
 
 /** The modes of a new node, with the protocol's numbers. */
 const createMode = {
@@ -179,10 +179,10 @@ function writeRecord(writer: RecordWriter, asked: Asked): void {
     case "multi":
     case "multiRead":
       for (const operation of asked.operations) {
-        writeMultiHeader(writer, requestType[operation.type], false);
+        writeMultiHeader(writer, requestType[operation.type], false, -1);
         writeRecord(writer, operation);
       }
-      writeMultiHeader(writer, -1, true);
+      writeMultiHeader(writer, -1, true, -1);
       return;
     case "addWatch":
       writer.string(asked.path);
@@ -217,10 +217,4 @@ function writeRecord(writer: RecordWriter, asked: Asked): void {
     default:
       asked satisfies never;
   }
-}
-
-function writeMultiHeader(writer: RecordWriter, type: number, isEnd: boolean): void {
-  writer.int(type);
-  writer.bool(isEnd);
-  writer.int(-1);
 }

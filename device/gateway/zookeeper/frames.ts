@@ -1,5 +1,7 @@
 /** Splits the bytes that a client sends into frames. */
 
+import { joinBytes, viewOf } from "../../bytes.ts";
+
 /** What the received bytes contain. */
 export type Received =
   | { readonly kind: "frames"; readonly frames: readonly Uint8Array[] }
@@ -27,7 +29,7 @@ export class FrameBuffer {
     const frames: Uint8Array[] = [];
     while (this.#length >= 4) {
       const bytes = this.#peek(4);
-      const length = new DataView(bytes.buffer, bytes.byteOffset).getInt32(0);
+      const length = viewOf(bytes).getInt32(0);
       if (this.#isFirst && isWord(bytes)) return { kind: "word", word: String.fromCharCode(...bytes.subarray(0, 4)) };
       if (length < 0 || length > this.#bytesMax) return { kind: "malformed" };
       if (this.#length < 4 + length) break;
@@ -41,12 +43,7 @@ export class FrameBuffer {
   #peek(count: number): Uint8Array {
     const [first] = this.#chunks;
     if (first !== undefined && first.length >= count) return first;
-    const joined = new Uint8Array(this.#length);
-    let at = 0;
-    for (const chunk of this.#chunks) {
-      joined.set(chunk, at);
-      at += chunk.length;
-    }
+    const joined = joinBytes(this.#chunks);
     this.#chunks = [joined];
     return joined;
   }

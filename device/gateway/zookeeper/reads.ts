@@ -2,6 +2,7 @@
 
 import {
   type Acl,
+  childOf,
   type Identity,
   isPermitted,
   permission,
@@ -192,7 +193,7 @@ function descendantsOf(tree: Tree, path: string): number {
   const waiting = [path];
   for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
     for (const name of tree.nodes.childrenOf(next)) {
-      waiting.push(next === "/" ? `/${name}` : `${next}/${name}`);
+      waiting.push(childOf(next, name));
       count += 1;
     }
   }

@@ -1,5 +1,6 @@
 /** ZooKeeper's records: big-endian numbers, and buffers with their length. */
 
+import { viewOf } from "../../bytes.ts";
 import { dataLengthOf, type NodeData } from "../../machine/tree/index.ts";
 import { dataOf, decodeUtf8, encodeUtf8, writeData } from "./text.ts";
 
@@ -17,7 +18,7 @@ export class RecordReader {
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.#view = viewOf(bytes);
   }
 
   /** Whether a field was missing or impossible. */

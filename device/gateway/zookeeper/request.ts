@@ -37,6 +37,12 @@ export const requestType = {
   closeSession: -11,
 } as const;
 
+type TypeName = keyof typeof requestType;
+
+const typeNames = new Map<number, TypeName>(
+  Object.entries(requestType).map(([name, type]) => [type, name as TypeName]),
+);
+
 /** The first frame of a connection. */
 export type ConnectRequest = {
   readonly lastZxid: number;
@@ -134,62 +140,52 @@ export function decodeRequest(frame: Uint8Array): ClientRequest | null {
 }
 
 function readBody(reader: RecordReader, type: number): RequestBody | null {
-  switch (type) {
-    case requestType.create:
-    case requestType.create2:
-    case requestType.createContainer:
-    case requestType.createTtl:
-    case requestType.delete:
-    case requestType.setData:
-    case requestType.setAcl: {
+  const kind = typeNames.get(type);
+  switch (kind) {
+    case "create":
+    case "create2":
+    case "createContainer":
+    case "createTtl":
+    case "delete":
+    case "setData":
+    case "setAcl": {
       const operation = readOperation(reader, type);
-      return operation === null ? null : { kind: "operation", type, operation };
+      return operation && { kind: "operation", type, operation };
     }
-    case requestType.multi: {
+    case "multi": {
       const operations = readMulti(reader, readTypedOperation);
-      return operations === null ? null : { kind: "multi", operations };
+      return operations && { kind, operations };
     }
-    case requestType.multiRead: {
+    case "multiRead": {
       const operations = readMulti(reader, readReadOperation);
-      return operations === null ? null : { kind: "multiRead", operations };
+      return operations && { kind, operations };
     }
-    case requestType.exists:
-      return { kind: "exists", ...readWatched(reader) };
-    case requestType.getData:
-      return { kind: "getData", ...readWatched(reader) };
-    case requestType.getChildren:
-      return { kind: "getChildren", ...readWatched(reader) };
-    case requestType.getChildren2:
-      return { kind: "getChildren2", ...readWatched(reader) };
-    case requestType.getAcl:
-      return { kind: "getAcl", path: reader.string() };
-    case requestType.getAllChildrenNumber:
-      return { kind: "getAllChildrenNumber", path: reader.string() };
-    case requestType.getEphemerals:
-      return { kind: "getEphemerals", path: reader.string() };
-    case requestType.sync:
-      return { kind: "sync", path: reader.string() };
-    case requestType.addWatch:
+    case "exists":
+    case "getData":
+    case "getChildren":
+    case "getChildren2":
+      return { kind, path: reader.string(), watch: reader.bool() };
+    case "getAcl":
+    case "getAllChildrenNumber":
+    case "getEphemerals":
+    case "sync":
+      return { kind, path: reader.string() };
+    case "addWatch":
       return readAddWatch(reader);
-    case requestType.checkWatches:
-      return readWatchKind(reader, "checkWatches");
-    case requestType.removeWatches:
-      return readWatchKind(reader, "removeWatches");
-    case requestType.setWatches:
-    case requestType.setWatches2:
-      return { kind: "setWatches", watches: readOldWatches(reader, type === requestType.setWatches2) };
-    case requestType.auth:
+    case "checkWatches":
+    case "removeWatches":
+      return readWatchKind(reader, kind);
+    case "setWatches":
+    case "setWatches2":
+      return { kind: "setWatches", watches: readOldWatches(reader, kind === "setWatches2") };
+    case "auth":
       return readAuth(reader);
-    case requestType.sasl:
-      return { kind: "sasl" };
-    case requestType.ping:
-      return { kind: "ping" };
-    case requestType.whoAmI:
-      return { kind: "whoAmI" };
-    case requestType.reconfig:
-      return { kind: "reconfig" };
-    case requestType.closeSession:
-      return { kind: "closeSession" };
+    case "sasl":
+    case "ping":
+    case "whoAmI":
+    case "reconfig":
+    case "closeSession":
+      return { kind };
     default:
       return { kind: "unknown" };
   }
@@ -272,7 +268,9 @@ function readTypedOperation(reader: RecordReader, type: number): TypedOperation 
 }
 
 function readReadOperation(reader: RecordReader, type: number): ReadOperation | null {
-  const { path } = readWatched(reader);
+  const path = reader.string();
+  // It sets no watch, whatever its flag says.
+  reader.bool();
   if (type === requestType.getData) return { kind: "getData", path };
   return type === requestType.getChildren ? { kind: "getChildren", path } : null;
 }
@@ -288,10 +286,6 @@ function readAddWatch(reader: RecordReader): RequestBody | null {
   const path = reader.string();
   const mode = reader.int();
   return mode === 0 || mode === 1 ? { kind: "addWatch", path, isRecursive: mode === 1 } : null;
-}
-
-function readWatched(reader: RecordReader): { readonly path: string; readonly watch: boolean } {
-  return { path: reader.string(), watch: reader.bool() };
 }
 
 function readWatchKind(reader: RecordReader, kind: "checkWatches" | "removeWatches"): RequestBody | null {

@@ -125,7 +125,7 @@ export function writeAcl(writer: RecordWriter, acl: Acl): void {
   });
 }
 
-/** Writes the header of one result in a multi, or its end. */
+/** Writes the header of one operation or result in a multi, or its end. */
 export function writeMultiHeader(writer: RecordWriter, type: number, isEnd: boolean, error: number): void {
   writer.int(type);
   writer.bool(isEnd);

@@ -6,7 +6,7 @@
  */
 
 import type { Client, FinishedCall } from "../../client/client.ts";
-import type { Json } from "../../json.ts";
+import { isObject, type Json } from "../../json.ts";
 import type { Applied } from "../../machine/host.ts";
 import { type AppliedStep, type Step, stepsMax, type TreeCommand } from "../../machine/tree/index.ts";
 import type { Request } from "../../transport/protocol.ts";
@@ -37,13 +37,10 @@ type Command = {
   zxid: number | null;
 };
 
-/** The limits of commands. */
-export type WriteLimits = Pick<GatewayLimits, "commandsMax" | "commandBytesMax" | "inFlightBytesMax">;
-
 /** The writes of one gateway. */
 export class Writes {
   readonly #client: Client;
-  readonly #limits: WriteLimits;
+  readonly #limits: GatewayLimits;
   readonly #rules: GatewayRules;
   /** The sessions with steps in `#waiting` or in flight. */
   readonly #busy = new Set<number>();
@@ -55,7 +52,7 @@ export class Writes {
   readonly #unsent = new Map<Json, Command>();
   readonly #byKey = new Map<string, Command>();
 
-  constructor(client: Client, limits: WriteLimits, rules: GatewayRules) {
+  constructor(client: Client, limits: GatewayLimits, rules: GatewayRules) {
     this.#client = client;
     this.#limits = limits;
     this.#rules = rules;
@@ -164,6 +161,6 @@ function keyOf(session: number, request: number): string {
 }
 
 function firstZxidOf(result: Json): number | null {
-  const zxid = typeof result === "object" && result !== null && "zxid" in result ? result["zxid"] : null;
+  const { zxid } = isObject(result) ? result : {};
   return typeof zxid === "number" ? zxid : null;
 }

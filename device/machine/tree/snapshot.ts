@@ -3,7 +3,7 @@
  * with their default value are omitted, since most nodes have only defaults.
  */
 
-import { isCount, isObject, type Json, toAsciiJson } from "../../json.ts";
+import { isCount, isObject, type Json, type JsonObject, toAsciiJson } from "../../json.ts";
 import { isAcl, isData, isIdentities } from "./command.ts";
 import { type Lifetime, type NodeData, openAcl, type TreeNode } from "./node.ts";
 import type { TreeRules } from "./rules.ts";
@@ -83,9 +83,7 @@ function nodeItem(path: string, node: TreeNode, rules: TreeRules): Json {
   };
 }
 
-type Fields = { readonly [key: string]: Json };
-
-function nodeOf(fields: Fields): TreeNode | null {
+function nodeOf(fields: JsonObject): TreeNode | null {
   const { data, czxid, ctimeMs, acl = openAcl } = fields;
   const { mzxid = czxid, mtimeMs = ctimeMs, pzxid = czxid } = fields;
   const { version = 0, aclVersion = 0, childrenCreated = 0, lockDelayMs = 0 } = fields;
@@ -128,7 +126,7 @@ function lifetimeOf(value: Json | undefined): Lifetime | null {
   }
 }
 
-function sessionOf({ session: id, owner, password, timeoutMs, identities }: Fields): TreeSession | null {
+function sessionOf({ session: id, owner, password, timeoutMs, identities }: JsonObject): TreeSession | null {
   if (!isCount(id) || typeof owner !== "string" || typeof password !== "string") return null;
   return isCount(timeoutMs) && isIdentities(identities) ? { id, owner, password, timeoutMs, identities } : null;
 }

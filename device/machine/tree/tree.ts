@@ -8,14 +8,7 @@
 import type { Json } from "../../json.ts";
 import type { ApplyContext, Footprint, Machine, MachineResult, Upkeep } from "../machine.ts";
 import { isPermitted } from "./acl.ts";
-import {
-  checkTreeCommand,
-  isTreeUpkeep,
-  type OperationResult,
-  type Step,
-  type StepResult,
-  type TreeCommand,
-} from "./command.ts";
+import { checkTreeCommand, isTreeUpkeep, type Step, type StepResult, type TreeCommand } from "./command.ts";
 import { type TreeError, treeError } from "./errors.ts";
 import { TreeFootprint } from "./footprint.ts";
 import { ChangeHistory } from "./history.ts";
@@ -245,15 +238,8 @@ export class Tree implements Machine {
       return true;
     });
     if (failedAt !== -1) applied = operations.map((_, at) => refusedTogether(at, failedAt, applied));
-    const results: readonly OperationResult[] = applied.map(({ result }) => result);
-    return {
-      zxid,
-      session,
-      result: { operations: results },
-      operations: applied,
-      changes: failedAt === -1 ? changes : [],
-      sessionChange: null,
-    };
+    const result = { operations: applied.map((each) => each.result) };
+    return { zxid, session, result, operations: applied, changes: failedAt === -1 ? changes : [], sessionChange: null };
   }
 
   #setLockDelay(step: Extract<Step, { op: "setLockDelay" }>, { identities }: OperationContext): AppliedOperation {

@@ -3,14 +3,13 @@
 import type { Random } from "../../../device/random.ts";
 import { asciiBytes } from "../../../device/storage/ascii.ts";
 import { declareIncomplete } from "../../../device/storage/index.ts";
-import { encodeRecord } from "../../../device/storage/record.ts";
+import { encodeRecord, headerBytes } from "../../../device/storage/record.ts";
 import { snapshotPartsFile } from "../../../device/storage/snapshot-file.ts";
 import { kindOf } from "../../kernel/disk-damage.ts";
 import type { Contents, DiskCopy, Start } from "./disk-copy.ts";
 import {
   contentOf,
   type Files,
-  headerBytes,
   jsonOf,
   recordsOf,
   replaceRecord,

@@ -1,7 +1,9 @@
 /** Finds the records and JSON texts in a board's files, and replaces them with a right checksum. */
 
+import { joinBytes, viewOf } from "../../../device/bytes.ts";
 import { crc32c } from "../../../device/crc32c.ts";
 import { asciiBytes, readAscii, writeAscii } from "../../../device/storage/ascii.ts";
+import { headerBytes } from "../../../device/storage/record.ts";
 
 /** The files of a disk by name. Their bytes are shared between copies, so they are replaced and never changed. */
 export type Files = Map<string, Uint8Array>;
@@ -22,9 +24,6 @@ export type StoredJson = {
   replace(text: string): void;
 };
 
-/** The size of a record without a body. */
-export const headerBytes = 32;
-
 /** All records of an intact disk, except those in the marks file. */
 export function recordsOf(files: Files): readonly StoredRecord[] {
   const records: StoredRecord[] = [];
@@ -43,7 +42,7 @@ export function recordsOf(files: Files): readonly StoredRecord[] {
 /** Puts any bytes in the place of a record. */
 export function replaceRecord(files: Files, { file, offset, bytes }: StoredRecord, other: Uint8Array): void {
   const content = contentOf(files, file);
-  files.set(file, join([content.subarray(0, offset), other, content.subarray(offset + bytes.length)]));
+  files.set(file, joinBytes([content.subarray(0, offset), other, content.subarray(offset + bytes.length)]));
 }
 
 /** Copies a record with this type, and the length and checksum of its bytes. */
@@ -85,7 +84,7 @@ export function jsonOf(files: Files): readonly StoredJson[] {
     const start = jsonOffsets.get(type);
     if (start === undefined) return [];
     const replace = (other: string): void =>
-      replaceRecord(files, record, sealRecord(type, join([bytes.subarray(0, start), asciiBytes(other)])));
+      replaceRecord(files, record, sealRecord(type, joinBytes([bytes.subarray(0, start), asciiBytes(other)])));
     return [{ file, kind: type, text: readAscii(bytes, start, bytes.length), replace }];
   });
   return [...inSealedFiles, ...inRecords];
@@ -104,17 +103,3 @@ const jsonOffsets: ReadonlyMap<string, number> = new Map([
   ["hard", headerBytes],
   ["conf", headerBytes + 16],
 ]);
-
-function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-}
-
-function join(pieces: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
-  let offset = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, offset);
-    offset += piece.length;
-  }
-  return bytes;
-}

@@ -3,6 +3,7 @@
  * twice: a link that has lost a message ends, and its connections with it.
  */
 
+import { joinBytes } from "../../../bytes.ts";
 import type { AddressedMessage, Peer } from "../../gateway.ts";
 import { type Amount, emptyMessage, type Header } from "./header.ts";
 import type { Stream } from "./stream.ts";
@@ -261,12 +262,5 @@ export class Link {
 
 function joined(parts: readonly Uint8Array[]): Uint8Array {
   const [first] = parts;
-  if (first !== undefined && parts.length === 1) return first;
-  const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const part of parts) {
-    bytes.set(part, at);
-    at += part.length;
-  }
-  return bytes;
+  return first !== undefined && parts.length === 1 ? first : joinBytes(parts);
 }

@@ -1,5 +1,6 @@
 /** Encodes replies, in pieces of a limited size. */
 
+import { joinBytes } from "../../../bytes.ts";
 import type { Reply, RespVersion } from "./reply.ts";
 
 const pieceBytesMax = 65_536;
@@ -150,13 +151,7 @@ export function encodeReply(reply: Reply, version: RespVersion): Uint8Array {
   if (writer.waitingBytes === 0) return first;
   const pieces = [first];
   while (writer.waitingBytes > 0) pieces.push(writer.take());
-  const bytes = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.length, 0));
-  let at = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, at);
-    at += piece.length;
-  }
-  return bytes;
+  return joinBytes(pieces);
 }
 
 function copy(text: string, start: number, count: number, at: number): number {
