@@ -3,7 +3,8 @@
  * reach the same log. The simulator requires the same.
  */
 
-import { agreementWithinUs, type LivenessFailure, serviceWithinUs } from "../../sim/checks/liveness.ts";
+import { agreementWithinUs, serviceWithinUs } from "../../sim/checks/liveness.ts";
+import type { LivenessFailure } from "../../sim/checks/violation.ts";
 import type { ServiceClient } from "../../sim/services/client.ts";
 import type { ExperimentBench } from "../bench.ts";
 import { type BoardStatuses, describe, isAgreed } from "../cluster/agreement.ts";

@@ -7,7 +7,7 @@
 
 import { messageOf } from "../../device/errors.ts";
 import { createRandom } from "../../device/random.ts";
-import type { LivenessFailure } from "../../sim/checks/liveness.ts";
+import type { LivenessFailure } from "../../sim/checks/violation.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import { type ObservedWait, type Return, recordedBackUs } from "../analysis/date-waits.ts";
 import { flightEvents, mergeEvents } from "../analysis/flight-events.ts";

@@ -14,8 +14,6 @@ import type { World } from "../cluster/world.ts";
 import { stateOf } from "./machine-state.ts";
 import type { LivenessFailure } from "./violation.ts";
 
-export type { LivenessFailure };
-
 /** The time limit for an answer to every client. */
 export const serviceWithinUs = 20_000_000;
 /** The time limit for agreement of all boards. */
@@ -27,14 +25,14 @@ const restWithinUs = 20_000_000;
 export function chooseSufficientPart(world: World, random: Random): readonly SimBoard[] | null {
   const others = [...world.boards];
   const part: SimBoard[] = [];
+  const keepsQuorum = () => world.lostDisks.keepsQuorum(others.map((board) => world.invariants.memberOf(board)));
   while (others.length > 0) {
     const [next] = others.splice(random.between(0, others.length), 1);
     if (next !== undefined) part.push(next);
-    const without = others.map((board) => world.invariants.memberOf(board));
     // Half of the parts are no larger than necessary.
-    if (world.lostDisks.keepsQuorum(without) && random.chance(1, 2)) break;
+    if (keepsQuorum() && random.chance(1, 2)) break;
   }
-  return world.lostDisks.keepsQuorum(others.map((board) => world.invariants.memberOf(board))) ? part : null;
+  return keepsQuorum() ? part : null;
 }
 
 /** Heals these boards and the whole bench, except the cables and brokers of other boards. */

@@ -10,7 +10,7 @@ import { goodDiskTiming, SimDisk } from "../kernel/disk.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
 import type { EventQueue } from "../kernel/queue.ts";
 import { lawful } from "../laws.ts";
-import type { Network } from "../network/network-interface.ts";
+import type { Network } from "../network/network.ts";
 import type { RunningServices } from "./running-services.ts";
 import { SimBoard } from "./sim-board.ts";
 import type { WorldSettings } from "./world-settings.ts";

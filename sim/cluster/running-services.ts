@@ -5,7 +5,7 @@ import type { NodeName } from "../../hardware/model.ts";
 import type { Invariants } from "../checks/invariants.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
 import type { EventQueue } from "../kernel/queue.ts";
-import type { Network } from "../network/network-interface.ts";
+import type { Network } from "../network/network.ts";
 import { defaultNetworkOptions, type Payloads } from "../network/network-types.ts";
 import type { StreamNetwork } from "../network/streams.ts";
 import type { BoardFault, ServicePart, ServiceWorld, WorkloadClients } from "../services/service.ts";

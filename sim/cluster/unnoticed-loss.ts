@@ -7,7 +7,8 @@
 
 import { membersOf, type Raft } from "../../device/raft/index.ts";
 import type { Random } from "../../device/random.ts";
-import { demandAgreement, type LivenessFailure } from "../checks/liveness.ts";
+import { demandAgreement } from "../checks/liveness.ts";
+import type { LivenessFailure } from "../checks/violation.ts";
 import type { World } from "./world.ts";
 
 /** So many entries take more than the 512 bytes that the disk loses. */

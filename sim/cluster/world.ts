@@ -11,8 +11,7 @@ import { Invariants } from "../checks/invariants.ts";
 import type { Violation } from "../checks/violation.ts";
 import { Fingerprint } from "../kernel/fingerprint.ts";
 import { EventQueue } from "../kernel/queue.ts";
-import { createNetwork } from "../network/network.ts";
-import type { Network } from "../network/network-interface.ts";
+import { Network } from "../network/network.ts";
 import { defaultNetworkOptions } from "../network/network-types.ts";
 import { BoardWiring, viaBase, type WorldPayloads } from "./board-wiring.ts";
 import { Inbound } from "./inbound.ts";
@@ -85,7 +84,7 @@ export class World {
       turns: settings.turnUs ? new Turns(this.queue, settings.turnUs) : null,
     });
     this.#inbound = inbound;
-    this.network = createNetwork<WorldPayloads>({
+    this.network = new Network<WorldPayloads>({
       bench,
       clientNodes: [...clientNodes, controllerNode],
       spareClients: 1,

@@ -1,11 +1,10 @@
 /** Timers of connections, with random delays. */
 
 import type { Random } from "../../device/random.ts";
-import type { EventHandler, EventQueue, Ticket } from "../kernel/queue.ts";
-import { noTicket } from "../kernel/queue.ts";
+import { type EventHandler, type EventQueue, noTicket, type Ticket } from "../kernel/queue.ts";
 import type { Connection } from "./connection.ts";
 import type { RangeUs } from "./mqtt-timing.ts";
-import type { NetworkSetup } from "./network-interface.ts";
+import type { NetworkSetup } from "./network-setup.ts";
 import type { Payloads } from "./network-types.ts";
 
 /** Schedules handlers for connections. */

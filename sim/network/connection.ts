@@ -3,12 +3,10 @@
  * a while about whether it is up. `router.ts` carries packets over connections, `lifecycle.ts` opens and closes them.
  */
 
-import type { Ticket } from "../kernel/queue.ts";
-import { noTicket } from "../kernel/queue.ts";
+import { noTicket, type Ticket } from "../kernel/queue.ts";
 import type { NodeIndex } from "../kernel/topology.ts";
 import type { BrokerIndex, EndpointIndex, Payloads } from "./network-types.ts";
-import type { Packet } from "./packet.ts";
-import { PacketBuffer } from "./packet.ts";
+import { type Packet, PacketBuffer } from "./packet.ts";
 
 /** One direction of a TCP connection. */
 export class Stream<P extends Payloads> {

@@ -1,12 +1,10 @@
 /** Endpoints without a connection retry until they have one. */
 
-import type { EventHandler } from "../kernel/queue.ts";
-import { noTicket } from "../kernel/queue.ts";
+import { type EventHandler, noTicket } from "../kernel/queue.ts";
 import type { Connection } from "./connection.ts";
 import type { ConnectionTimers } from "./connection-timers.ts";
-import type { RangeUs } from "./mqtt-timing.ts";
-import { connectTimeoutUs, firstConnectUs, reconnectUs } from "./mqtt-timing.ts";
-import type { NetworkSetup } from "./network-interface.ts";
+import { connectTimeoutUs, firstConnectUs, type RangeUs, reconnectUs } from "./mqtt-timing.ts";
+import type { NetworkSetup } from "./network-setup.ts";
 import type { Payloads } from "./network-types.ts";
 
 /** Opens the connections of all endpoints. */

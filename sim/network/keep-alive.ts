@@ -3,8 +3,7 @@
  * process is paused), its timeout is scheduled; when it receives again, the timeout is cancelled.
  */
 
-import type { EventHandler } from "../kernel/queue.ts";
-import { noTicket } from "../kernel/queue.ts";
+import { type EventHandler, noTicket } from "../kernel/queue.ts";
 import type { Connection } from "./connection.ts";
 import type { ConnectionTimers } from "./connection-timers.ts";
 import { brokerGivesUpUs, endpointGivesUpUs } from "./mqtt-timing.ts";

@@ -12,10 +12,9 @@ import { ConnectionTimers } from "./connection-timers.ts";
 import { Connector } from "./connector.ts";
 import { KeepAlive } from "./keep-alive.ts";
 import { staleReplayUs } from "./mqtt-timing.ts";
-import type { NetworkSetup } from "./network-interface.ts";
+import type { NetworkSetup } from "./network-setup.ts";
 import type { BrokerLosses, NetworkCounters, NetworkOptions, Payloads } from "./network-types.ts";
-import type { PacketBuffer } from "./packet.ts";
-import { toSubscribers } from "./packet.ts";
+import { type PacketBuffer, toSubscribers } from "./packet.ts";
 import { Paths } from "./paths.ts";
 import type { Router } from "./router.ts";
 

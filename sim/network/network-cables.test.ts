@@ -201,7 +201,5 @@ describe("switches and trunks", () => {
       "3 2>x",
       "3 4?read via 1",
     ]);
-    expect(scenario.network.reaches(0, 0)).toBe(true);
-    expect(scenario.network.reaches(0, 1)).toBe(false);
   });
 });

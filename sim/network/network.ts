@@ -10,29 +10,24 @@ import type { NodeName } from "../../hardware/model.ts";
 import { Topology } from "../kernel/topology.ts";
 import { Broker, Connection, Endpoint } from "./connection.ts";
 import { Lifecycle } from "./lifecycle.ts";
-import type { Network, NetworkSetup } from "./network-interface.ts";
-import type {
-  BoardIndex,
-  BrokerIndex,
-  BrokerLosses,
-  ClientIndex,
-  CutDirection,
-  EndpointIndex,
-  NetworkCounters,
-  Noise,
-  Payloads,
+import type { NetworkSetup } from "./network-setup.ts";
+import {
+  type BoardIndex,
+  type BrokerIndex,
+  type BrokerLosses,
+  type ClientIndex,
+  type CutDirection,
+  createNetworkCounters,
+  type EndpointIndex,
+  type NetworkCounters,
+  type Noise,
+  type Payloads,
 } from "./network-types.ts";
-import { createNetworkCounters } from "./network-types.ts";
-import type { Packet } from "./packet.ts";
-import { toSubscribers } from "./packet.ts";
+import { type Packet, toSubscribers } from "./packet.ts";
 import { Router } from "./router.ts";
 
-/** Creates a network without faults. Boards have no power yet; clients begin to connect. */
-export function createNetwork<P extends Payloads>(setup: NetworkSetup<P>): Network<P> {
-  return new BenchNetwork(setup);
-}
-
-class BenchNetwork<P extends Payloads> implements Network<P> {
+/** A network in virtual time. Unknown names throw; a call that changes nothing has no effect. */
+export class Network<P extends Payloads> {
   readonly counters: NetworkCounters = createNetworkCounters();
 
   readonly #topology: Topology;
@@ -45,6 +40,7 @@ class BenchNetwork<P extends Payloads> implements Network<P> {
   readonly #inboxes: readonly Broker<P>[];
   readonly #brokersOn: readonly (readonly Broker<P>[])[];
 
+  /** Creates a network without faults. Boards have no power yet; clients begin to connect. */
   constructor(setup: NetworkSetup<P>) {
     const { bench } = setup;
     const topology = new Topology(bench);
@@ -68,6 +64,9 @@ class BenchNetwork<P extends Payloads> implements Network<P> {
     }
   }
 
+  // Messages of endpoints. No message arrives within the call. A message that cannot be sent is lost and counted.
+
+  /** A board publishes to the inbox of another. */
   sendRaft(from: BoardIndex, to: BoardIndex, message: P["raft"]): void {
     const connection = this.#inboxOf(to).connections[from];
     if (connection === undefined) throw new RangeError(`There is no board ${from}.`);
@@ -75,23 +74,26 @@ class BenchNetwork<P extends Payloads> implements Network<P> {
     this.#router.publish(connection, { kind: "raft", from, fromBoot, to, body: message });
   }
 
+  /** A board's gateway publishes to the inbox of another board. All faults affect it as they do `sendRaft`. */
   sendGateway(from: BoardIndex, to: BoardIndex, protocol: string, message: GatewayMessage): void {
-    const connection = this.#inboxOf(to).connections[from];
-    if (connection === undefined) throw new RangeError(`There is no board ${from}.`);
+    const connection = this.#connection(from, this.#inboxOf(to).index);
     const body = { protocol, number: this.counters.published + 1, message };
     this.#router.publish(connection, { kind: "gateway", from, fromBoot: connection.endpoint.boot, to, body });
   }
 
+  /** A client publishes to all boards that subscribe to requests, on every connected broker. */
   publishRequest(client: ClientIndex, request: P["request"]): void {
     const packet: Packet<P> = { kind: "request", from: client, fromBoot: 0, to: toSubscribers, body: request };
     for (const connection of this.#endpoint(client).connections) this.#router.publish(connection, packet);
   }
 
+  /** A client publishes to one board, on that board's inbox. */
   publishRequestTo(client: ClientIndex, board: BoardIndex, request: P["request"]): void {
     const connection = this.#connection(client, this.#inboxOf(board).index);
     this.#router.publish(connection, { kind: "request", from: client, fromBoot: 0, to: board, body: request });
   }
 
+  /** A board subscribes to requests on every connected broker, or unsubscribes. Leaders subscribe. */
   subscribeRequests(board: BoardIndex, wanted: boolean): void {
     const endpoint = this.#endpoint(board);
     if (endpoint.wantsRequests === wanted) return;
@@ -101,12 +103,17 @@ class BenchNetwork<P extends Payloads> implements Network<P> {
     }
   }
 
+  /** A board replies on the broker that delivered the request. */
   reply(board: BoardIndex, broker: BrokerIndex, client: ClientIndex, reply: P["reply"]): void {
     const connection = this.#connection(board, broker);
     const fromBoot = connection.endpoint.boot;
     this.#router.publish(connection, { kind: "reply", from: board, fromBoot, to: client, body: reply });
   }
 
+  /**
+   * Publishes a board's status, retained, on every connected broker and again after each reconnect. All other endpoints
+   * on those brokers receive it, so call it rarely.
+   */
   publishStatus(board: BoardIndex, status: P["status"]): void {
     const endpoint = this.#endpoint(board);
     const packet: Packet<P> = {
@@ -122,15 +129,20 @@ class BenchNetwork<P extends Payloads> implements Network<P> {
     }
   }
 
+  /** Whether the endpoint's end of the connection to the broker is up. */
   isConnected(endpoint: EndpointIndex, broker: BrokerIndex): boolean {
     return this.#connection(endpoint, broker).endpointUp;
   }
 
+  /** Connects a spare client. */
   clientStarted(client: ClientIndex): void {
     const endpoint = this.#endpoint(client);
     if (!endpoint.running) this.#lifecycle.start(endpoint);
   }
 
+  // Boards
+
+  /** Powers a board on, with its brokers, and starts its process with this boot number. */
   boardStarted(board: BoardIndex, boot: number): void {
     const endpoint = this.#endpoint(board);
     if (endpoint.running) throw new Error(`Board ${board} was started, but its process runs already.`);
@@ -142,25 +154,31 @@ class BenchNetwork<P extends Payloads> implements Network<P> {
     for (const client of this.#clientsBeside(endpoint)) if (!client.running) this.#lifecycle.start(client);
   }
 
+  /** Ends the process. The kernel closes its connections; brokers with a whole path publish its will. */
   processDied(board: BoardIndex): void {
     const endpoint = this.#endpoint(board);
     if (endpoint.running) this.#lifecycle.stop(endpoint);
   }
 
+  /** Cuts the power of a board and its brokers. No connection is closed. */
   powerCut(board: BoardIndex): void {
     this.#loseMachine(this.#endpoint(board));
   }
 
+  /** Pauses the process; its kernel still receives. It sends no keep-alive, so brokers close its connections. */
   setPaused(board: BoardIndex, paused: boolean): void {
     const endpoint = this.#endpoint(board);
     if (endpoint.running && endpoint.paused !== paused) this.#lifecycle.setPaused(endpoint, paused);
   }
+
+  // Cables, switches and brokers
 
   cutCable(cable: string, direction: CutDirection): void {
     this.#topology.cut(cable, direction);
     this.#lifecycle.pathsChanged();
   }
 
+  /** Heals both directions. */
   healCable(cable: string): void {
     this.#topology.heal(cable);
     this.#lifecycle.pathsChanged();
@@ -176,6 +194,7 @@ class BenchNetwork<P extends Payloads> implements Network<P> {
     this.#lifecycle.pathsChanged();
   }
 
+  /** Ends the broker's process; the kernel resets all its connections. */
   crashBroker(name: NodeName, losses: BrokerLosses): void {
     const broker = this.#brokerNamed(name);
     if (broker.up) this.#lifecycle.brokerCrashed(broker, losses);
@@ -185,19 +204,19 @@ class BenchNetwork<P extends Payloads> implements Network<P> {
     this.#brokerNamed(name).up = true;
   }
 
+  /**
+   * Lets the broker of `to`'s inbox drop messages from `from`, or deliver them again. Messages in flight still arrive.
+   */
   setWithheld(from: NodeName, to: NodeName, withheld: boolean): void {
     this.#router.setWithheld(this.#boardNamed(from), this.#boardNamed(to), withheld);
   }
 
+  /** Sets faults beyond TCP; `null` ends them. */
   setNoise(noise: Noise | null): void {
     this.#router.noise = noise;
   }
 
-  reaches(endpoint: EndpointIndex, broker: BrokerIndex): boolean {
-    const { toBroker, fromBroker, broker: state } = this.#connection(endpoint, broker);
-    return state.up && toBroker.pathWhole && fromBroker.pathWhole;
-  }
-
+  /** Whether frames from one machine now reach the other. */
   connects(from: NodeName, to: NodeName): boolean {
     return this.#topology.reaches(this.#topology.indexOf(from), this.#topology.indexOf(to));
   }

@@ -3,8 +3,7 @@
  * TCP's next retransmission. A close of the connection is also noticed only then.
  */
 
-import type { EventHandler } from "../kernel/queue.ts";
-import { noTicket } from "../kernel/queue.ts";
+import { type EventHandler, noTicket } from "../kernel/queue.ts";
 import type { Topology } from "../kernel/topology.ts";
 import type { Connection, Stream } from "./connection.ts";
 import type { ConnectionTimers } from "./connection-timers.ts";

@@ -11,7 +11,7 @@ import type { Watch } from "../cluster/watch.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
 import type { EventHandler, EventQueue } from "../kernel/queue.ts";
 import type { Connection, Stream } from "./connection.ts";
-import type { NetworkSetup } from "./network-interface.ts";
+import type { NetworkSetup } from "./network-setup.ts";
 import type {
   BoardIndex,
   BrokerIndex,
@@ -22,8 +22,7 @@ import type {
   Noise,
   Payloads,
 } from "./network-types.ts";
-import type { Packet, Subscription } from "./packet.ts";
-import { toSubscribers } from "./packet.ts";
+import { type Packet, type Subscription, toSubscribers } from "./packet.ts";
 
 /** Carries packets from endpoint to broker to endpoint. */
 export class Router<P extends Payloads> {

@@ -4,10 +4,15 @@ import { createRandom } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import { Fingerprint } from "../kernel/fingerprint.ts";
 import { EventQueue } from "../kernel/queue.ts";
-import { createNetwork } from "./network.ts";
-import type { Network } from "./network-interface.ts";
-import type { BoardIndex, BrokerIndex, ClientIndex, EndpointIndex, NetworkOptions } from "./network-types.ts";
-import { defaultNetworkOptions } from "./network-types.ts";
+import { Network } from "./network.ts";
+import {
+  type BoardIndex,
+  type BrokerIndex,
+  type ClientIndex,
+  defaultNetworkOptions,
+  type EndpointIndex,
+  type NetworkOptions,
+} from "./network-types.ts";
 
 type Texts = { readonly raft: string; readonly request: string; readonly reply: string; readonly status: string };
 
@@ -28,7 +33,7 @@ export class NetworkScenario {
   constructor(bench: Bench, options: Partial<NetworkOptions> = {}, seed: string | number = 1) {
     const record = (endpoint: EndpointIndex, what: string) =>
       this.events.push({ atUs: this.queue.nowUs, endpoint, what });
-    this.network = createNetwork<Texts>({
+    this.network = new Network<Texts>({
       bench,
       clientNodes: ["controller"],
       queue: this.queue,

@@ -65,9 +65,9 @@ export class Stream {
     this.#network = network;
     this.#client = ends.client;
     this.#portOf = ends.portOf;
-    this.#isPathWhole = () => network.reaches(from, board.name) && network.reaches(board.name, from);
     const isThereWhole = (): boolean => network.reaches(from, board.name);
     const isBackWhole = (): boolean => network.reaches(board.name, from);
+    this.#isPathWhole = () => isThereWhole() && isBackWhole();
     this.#toBoard = new Lane(network, isThereWhole, ({ bytes }) => board.whenAwake(() => this.#atBoard(bytes)));
     this.#toClient = new Lane(network, isBackWhole, (packet) => this.#atClient(packet));
   }
