@@ -31,14 +31,11 @@ export type Chronicle = {
   /** Link changes of the boards' network interfaces, as reported by the boards. */
   readonly carriers: readonly CarrierChange[];
   /** The waits of the schedule for the hardware. */
-  readonly waits: readonly HardwareWait[];
+  readonly waits: readonly WaitedEvent[];
   readonly outages: readonly OutageEvent[];
   /** The device that ended the run, if any. */
   readonly failure: FailedEvent | null;
 };
-
-/** A wait of the schedule, from `commandedUs` to `atUs`. */
-export type HardwareWait = WaitedEvent;
 
 /** An interface gained or lost its link. The time comes from the board's own clock, accurate to `uncertaintyUs`. */
 export type CarrierChange = {

@@ -7,7 +7,7 @@ import { boardOf } from "../../device/transport/message-codec.ts";
 import { type Bench, reachability } from "../../hardware/bench.ts";
 import { isQuorum } from "../../sim/checks/quorum.ts";
 import type { FaultKind } from "../experiment/model.ts";
-import type { OutageEvent, RunEvent, StepEvent } from "../experiment/run-result.ts";
+import type { OutageEvent, RunEvent, StepEvent, WaitedEvent } from "../experiment/run-result.ts";
 import type { AnyEvent } from "../services/findings.ts";
 import type { Service } from "../services/service.ts";
 import type { ServiceEvent } from "../services/services.ts";
@@ -18,7 +18,6 @@ import type {
   CatchUp,
   Chronicle,
   FaultSpan,
-  HardwareWait,
   LeaderSpan,
   NotedMoment,
   SeenCut,
@@ -40,7 +39,7 @@ export class Chronicler {
   readonly #serviceEvents: Map<Service, AnyEvent[]>;
   readonly #seenCuts: SeenCut[] = [];
   readonly #carriers: CarrierChange[] = [];
-  readonly #waits: HardwareWait[] = [];
+  readonly #waits: WaitedEvent[] = [];
   readonly #outages: OutageEvent[] = [];
   #failure: Chronicle["failure"] = null;
   readonly #manualCuts: ManualCutDetector;

@@ -1,7 +1,8 @@
 /** Merges the flight recorders of all boards into the events of a run. */
 
 import type { Happening } from "../../device/board/telemetry/happening.ts";
-import { isObject, type Json, type JsonObject } from "../../device/json.ts";
+import { isObject, isText, type Json } from "../../device/json.ts";
+import { groupBy } from "../../device/lists.ts";
 import type { BoardStatus, FlightRecord } from "../../device/transport/envelope.ts";
 import type { BoardRecord, PlacedMoment, PlaceMoment } from "../bench.ts";
 import type { RunEvent } from "../experiment/run-result.ts";
@@ -52,15 +53,14 @@ function byTime(one: RunEvent, other: RunEvent): number {
 
 /** The records of each board in their original order, without duplicates. */
 function byBoard(records: readonly BoardRecord[]): ReadonlyMap<string, readonly FlightRecord[]> {
-  const boards = new Map<string, Map<string, FlightRecord>>();
-  for (const { board, record } of records) {
-    const those = boards.get(board) ?? new Map<string, FlightRecord>();
-    boards.set(board, those);
-    those.set(`${record.boot} ${record.number}`, record);
-  }
-  const inOrder = (those: ReadonlyMap<string, FlightRecord>): readonly FlightRecord[] =>
-    [...those.values()].toSorted((one, other) => one.boot - other.boot || one.number - other.number);
-  return new Map([...boards].map(([board, those]) => [board, inOrder(those)]));
+  const boards = [...groupBy(records, ({ board }) => board)].map(([board, own]) => {
+    const unique = new Map(own.map(({ record }) => [`${record.boot} ${record.number}`, record]));
+    return [
+      board,
+      [...unique.values()].sort((one, other) => one.boot - other.boot || one.number - other.number),
+    ] as const;
+  });
+  return new Map(boards);
 }
 
 /** Events from before the run have negative times. */
@@ -118,16 +118,12 @@ function seenWithinUs(happening: Happening): number {
   return happening.kind === "carrier" ? (happening.withinUs ?? 0) : 0;
 }
 
-const kinds: ReadonlySet<unknown> = new Set<Happening["kind"]>(["replica", "process", "connection", "carrier"]);
+const otherKinds: ReadonlySet<unknown> = new Set<Happening["kind"]>(["process", "connection", "carrier"]);
 
 /** Parses a happening; `null` for kinds that this version does not know. */
 export function readHappening(happening: Json): Happening | null {
-  const fields = fieldsOf(happening);
-  if (fields === null || !kinds.has(fields["kind"])) return null;
-  if (fields["kind"] === "replica" && typeof fieldsOf(fields["event"])?.["type"] !== "string") return null;
-  return happening as Happening;
-}
-
-function fieldsOf(json: Json | undefined): JsonObject | null {
-  return isObject(json) ? json : null;
+  if (!isObject(happening)) return null;
+  const { kind, event } = happening;
+  const isKnown = kind === "replica" ? isObject(event) && isText(event["type"]) : otherKinds.has(kind);
+  return isKnown ? (happening as Happening) : null;
 }

@@ -1,13 +1,14 @@
 /** Separates the hardware's time from Raft's. */
 
+import type { WaitedEvent } from "../experiment/run-result.ts";
 import type { Availability } from "./availability.ts";
-import type { Chronicle, HardwareWait } from "./chronicle.ts";
+import type { Chronicle } from "./chronicle.ts";
 import { ledAgainUs } from "./cut-times.ts";
 
 /** A step for which the schedule waited, and what the cluster did afterwards. */
 export type HardwareTimes = {
-  readonly step: HardwareWait["step"];
-  readonly fault: HardwareWait["fault"]["kind"];
+  readonly step: WaitedEvent["step"];
+  readonly fault: WaitedEvent["fault"]["kind"];
   readonly targets: readonly string[];
   readonly commandedUs: number;
   /** When the devices had confirmed all commands. */

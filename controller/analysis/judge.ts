@@ -12,8 +12,7 @@
  * Deadlines count from the moment at which a step took effect. If a device failed, only what happened before can break them.
  */
 
-import type { LivenessFailure } from "../../sim/checks/liveness.ts";
-import type { Violation } from "../../sim/checks/violation.ts";
+import type { LivenessFailure, Violation } from "../../sim/checks/violation.ts";
 import { formatDurationUs } from "../../sim/kernel/duration.ts";
 import type { Death } from "../bench.ts";
 import type { CheckResult, Verdict, VerdictName } from "../check/check.ts";
@@ -140,7 +139,7 @@ function judgeMoments(
   follow: (moment: NotedMoment, withinUs: number, evidence: Evidence) => Followed,
 ): Judged {
   const moments = evidence.chronicle.moments.filter(({ kind }) => kind === promise.of);
-  const what = promise.of === "fault" ? "fault" : "heal";
+  const what = promise.of;
   if (evidence.liveness !== null && promise.of === "heal") {
     return {
       outcome: "broken",
@@ -151,22 +150,11 @@ function judgeMoments(
   let undecided = 0;
   for (const moment of moments) {
     const followed = follow(moment, promise.withinUs, evidence);
-    if (followed === "late" && isMajorityLostByHand(moment, promise.withinUs, evidence.chronicle)) {
-      const detail = `Not decided after the ${what} at ${seconds(moment.atUs)}: a person had pulled a cable without being asked, and no majority was connected.`;
-      return { outcome: "undecided", detail };
-    }
-    const outage = followed === "late" ? outageNear(moment, promise, evidence.chronicle) : undefined;
-    if (outage !== undefined) {
-      const detail = `Not decided after the ${what} at ${seconds(moment.atUs)}: the broker ${outage.broker} did not answer.`;
-      return { outcome: "undecided", detail };
-    }
-    if (followed === "late" && isDisturbedByPanel(moment, promise.withinUs, evidence.chronicle)) {
-      const detail = `Not decided after the ${what} at ${seconds(moment.atUs)}: the panel cut a cable before the deadline.`;
-      return { outcome: "undecided", detail };
-    }
     if (followed === "late") {
-      const detail = `Not kept after the ${what} at ${seconds(moment.atUs)} within ${formatDurationUs(promise.withinUs)}.`;
-      return { outcome: "broken", detail };
+      const after = `after the ${what} at ${seconds(moment.atUs)}`;
+      const excuse = excuseFor(moment, promise, evidence.chronicle);
+      if (excuse !== null) return { outcome: "undecided", detail: `Not decided ${after}: ${excuse}.` };
+      return { outcome: "broken", detail: `Not kept ${after} within ${formatDurationUs(promise.withinUs)}.` };
     }
     if (followed === "undecided") undecided += 1;
     else longestUs = Math.max(longestUs, followed.afterUs);
@@ -184,6 +172,16 @@ function judgeMoments(
   const isOne = moments.length === 1;
   const took = longestUs === 0 ? "Immediately" : `${isOne ? "" : "At most "}${seconds(longestUs)}`;
   return { outcome: "kept", detail: `${took} after ${isOne ? `the ${what}` : `each of ${moments.length} ${what}s`}.` };
+}
+
+/** Why the cluster is not to blame for a missed deadline; `null` if it is. */
+function excuseFor(moment: NotedMoment, promise: Timed, chronicle: Chronicle): string | null {
+  if (isMajorityLostByHand(moment, promise.withinUs, chronicle)) {
+    return "a person had pulled a cable without being asked, and no majority was connected";
+  }
+  const outage = outageNear(moment, promise, chronicle);
+  if (outage !== undefined) return `the broker ${outage.broker} did not answer`;
+  return isDisturbedByPanel(moment, promise.withinUs, chronicle) ? "the panel cut a cable before the deadline" : null;
 }
 
 /**

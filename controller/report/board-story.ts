@@ -130,7 +130,7 @@ class BoardStory {
     for (let next = at + 1; next < boardEvents.length; next += 1) {
       const later = boardEvents[next];
       if (later === undefined || later.atUs > atUs + promptUs) return false;
-      if (later.board === board && later.event.type === "role" && later.event.role === "leader") return true;
+      if (later.board === board && isElection(later.event)) return true;
     }
     return false;
   }

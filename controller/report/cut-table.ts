@@ -8,7 +8,7 @@ export type Table = { readonly headings: readonly string[]; readonly rows: reado
 
 /** The table for all cuts of a run. */
 export function cutTable(cuts: readonly CutTimes[]): Table {
-  const shown = columns.filter(({ isKnown }) => cuts.some(isKnown));
+  const shown = columns.filter(({ isKnown }) => isKnown === undefined || cuts.some(isKnown));
   return {
     headings: ["cut", ...shown.map(({ heading }) => heading)],
     rows: cuts.map((cut) => [whatOf(cut), ...shown.map(({ text }) => text(cut))]),
@@ -17,19 +17,15 @@ export function cutTable(cuts: readonly CutTimes[]): Table {
 
 type Column = {
   readonly heading: string;
-  readonly isKnown: (cut: CutTimes) => boolean;
+  /** Without it, the column is always shown. */
+  readonly isKnown?: (cut: CutTimes) => boolean;
   readonly text: (cut: CutTimes) => string;
 };
 
 const columns: readonly Column[] = [
-  {
-    heading: "commanded",
-    isKnown: () => true,
-    text: ({ commandedUs }) => seconds(commandedUs),
-  },
+  { heading: "commanded", text: ({ commandedUs }) => seconds(commandedUs) },
   {
     heading: "seen open",
-    isKnown: () => true,
     text: ({ fault, seenUs, commandedUs }) => (fault === "hand" ? "by hand" : after(seenUs, commandedUs, "never")),
   },
   {
@@ -38,9 +34,8 @@ const columns: readonly Column[] = [
     text: ({ carrierLost, commandedUs }) => {
       if (carrierLost === null) return "–";
       const { atUs, uncertaintyUs } = carrierLost;
-      return uncertaintyUs === 0
-        ? after(atUs, commandedUs, "–")
-        : `${after(atUs, commandedUs, "–")} (± ${milliseconds(uncertaintyUs)})`;
+      const delay = after(atUs, commandedUs, "–");
+      return uncertaintyUs === 0 ? delay : `${delay} (± ${milliseconds(uncertaintyUs)})`;
     },
   },
   {
@@ -50,7 +45,6 @@ const columns: readonly Column[] = [
   },
   {
     heading: "led again",
-    isKnown: () => true,
     text: ({ ledAgainUs, commandedUs }) =>
       ledAgainUs === commandedUs ? "all the time" : after(ledAgainUs, commandedUs, "never"),
   },

@@ -1,9 +1,7 @@
-/** Renders the report of a run as a single self-contained HTML page, light or dark by the reader's settings. */
+/** Renders the report of a run as a single HTML page. */
 
-import { readFileSync } from "node:fs";
 import { shellWord } from "../../device/printable.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
-import type { JudgedExpectation } from "../analysis/judge.ts";
 import type { RunRecord, SimulatedRun } from "../experiment/run-result.ts";
 import { adrift, asCalled } from "../invocation.ts";
 import type { Block, Column } from "../services/findings.ts";
@@ -14,11 +12,10 @@ import { cutTable, type Table } from "./cut-table.ts";
 import { hardwareSentence, hardwareTable } from "./hardware-table.ts";
 import { type Markup, markup, trusted } from "./markup.ts";
 import { framePlace } from "./page-frame.ts";
+import { expectationHtml, factsHtml, figuresHtml, madeAt, type Row, reportPage, storyLineHtml } from "./report-html.ts";
 import { sectionHtml } from "./section-html.ts";
 import { storyOf } from "./story.ts";
 import { leadersTable, timelineLegend, timelineSvg } from "./timeline-svg.ts";
-
-const styleFile = new URL("./report.css", import.meta.url);
 
 /**
  * Renders the page. The same run gives the same page, except for its date, versions and folder.
@@ -27,20 +24,7 @@ const styleFile = new URL("./report.css", import.meta.url);
  */
 export function renderReport(run: ConcludedRun, record: RunRecord, folder: string): string {
   const { judgement, experiment } = run;
-  const page = markup`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${experiment.name}: ${judgement.verdict}</title>
-<style>${trusted(readFileSync(styleFile, "utf8"))}</style>
-</head>
-<body>
-<header>
-<div><h1>${experiment.name}</h1><p>${experiment.description}</p></div>
-<p class="verdict ${judgement.verdict}">${judgement.verdict}</p>
-</header>
-${facts(run, record)}
+  const content = markup`${facts(run, record)}
 ${expectations(run)}
 ${contradictionSection(run)}
 ${trusted(framePlace)}
@@ -48,21 +32,19 @@ ${trusted(framePlace)}
 ${cuts(run)}${hardware(run)}
 ${run.services.flatMap(({ sections }) => sections).map(sectionHtml)}
 <div class="columns">
-<section class="wide"><h2>What happened</h2>${story(run)}</section>
+<section><h2>What happened</h2>${story(run)}</section>
 <div>
 <section><h2>Who led a majority</h2>${leadersTable(run.chronicle)}</section>
 <section><h2>Figures</h2>${figures(run)}</section>
 <section><h2>Run it again</h2>${again(record, folder)}</section>
 </div>
-</div>
-</body>
-</html>
-`;
-  return page.text;
+</div>`;
+  return reportPage(experiment.name, experiment.description, judgement.verdict, content);
 }
 
 function facts(concluded: ConcludedRun, record: RunRecord): Markup {
   const { run } = concluded;
+  const mutant = record.kind === "simulated" ? record.source.mutant : null;
   const ofKind: readonly Row[] =
     record.kind === "simulated"
       ? [
@@ -74,35 +56,23 @@ function facts(concluded: ConcludedRun, record: RunRecord): Markup {
     ["bench", record.bench],
     ["kind of bench", record.kind],
     ["seed", String(record.seed)],
-    ...mutantOf(record).map((name): Row => ["mutant", name]),
+    ...(typeof mutant === "string" ? [["mutant", mutant] as const] : []),
     ...ofKind,
-    ["made", `${record.startedAt.slice(0, 16).replace("T", " ")} UTC`],
+    madeAt(record.startedAt),
     ["by", `Adrift ${record.versions.adrift}, Node ${record.versions.node}`],
   ];
   const stopped = run.interrupted ? ["The run was stopped early, so this report is incomplete."] : [];
-  const warnings = [...stopped, ...caveats(concluded)];
-  return markup`<dl class="facts">${entries.map(([name, value]) => markup`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>${warnings.map((warning) => markup`<p class="warning">${warning}</p>`)}`;
+  return factsHtml(entries, [...stopped, ...caveats(concluded)]);
 }
-
-/** The name of the mutant that ran on the boards, if any. */
-function mutantOf(record: RunRecord): readonly string[] {
-  const mutant = record.kind === "simulated" ? record.source.mutant : null;
-  return typeof mutant === "string" ? [mutant] : [];
-}
-
-type Row = readonly [name: string, value: string];
 
 function expectations({ judgement }: ConcludedRun): Markup {
-  const findings = judgement.findings.map(
-    ({ by, detail, atUs }) =>
-      markup`<li class="unmet"><b>${by}</b><span>${atUs === null ? "" : `At ${seconds(atUs)}. `}${detail}</span></li>`,
+  const expected = judgement.expectations.map(({ expects, met, detail }) =>
+    expectationHtml(met === null ? "open" : met ? "met" : "unmet", expects, detail),
   );
-  return markup`<section><h2>Expected</h2><ul class="expectations">${judgement.expectations.map(expectation)}${findings}</ul></section>`;
-}
-
-function expectation({ expects, met, detail }: JudgedExpectation): Markup {
-  const look = met === null ? "open" : met ? "met" : "unmet";
-  return markup`<li class="${look}"><b>${expects}</b><span>${detail}</span></li>`;
+  const findings = judgement.findings.map(({ by, detail, atUs }) =>
+    expectationHtml("unmet", by, atUs === null ? detail : `At ${seconds(atUs)}. ${detail}`),
+  );
+  return markup`<section><h2>Expected</h2><ul class="expectations">${expected}${findings}</ul></section>`;
 }
 
 /** Longer stories are cut; `events.jsonl` has everything. */
@@ -112,17 +82,13 @@ function story(run: ConcludedRun): Markup {
   const lines = storyOf(run);
   const rest = lines.length - storyLinesMax;
   const more = rest > 0 ? markup`<p>... and ${count(rest, "more line")}; events.jsonl has everything.</p>` : null;
-  return markup`<ol class="story">${lines
-    .slice(0, storyLinesMax)
-    .map(
-      ({ atUs, kind, text }) => markup`<li class="${kind}"><time>${seconds(atUs)}</time><span>${text}</span></li>`,
-    )}</ol>${more}`;
+  return markup`<ol class="story">${lines.slice(0, storyLinesMax).map(storyLineHtml)}</ol>${more}`;
 }
 
 function figures({ check, run, history, longestStall, services }: ConcludedRun): Markup {
   const { statistics } = check;
   const faults = Object.entries(run.faults).map(([kind, times]) => [`fault: ${kind}`, grouped(times)] as const);
-  const rows: readonly Row[] = [
+  return figuresHtml([
     ...services.flatMap(({ figures = [] }) => figures.map(({ label, text }): Row => [label, text])),
     ["operations", grouped(history.operations.length)],
     ["ok", grouped(statistics.ok)],
@@ -135,10 +101,7 @@ function figures({ check, run, history, longestStall, services }: ConcludedRun):
     ["elections", grouped(run.elections)],
     ...(run.kind === "simulated" ? networkFigures(run) : []),
     ...faults,
-  ];
-  return markup`<table class="figures"><tbody>${rows.map(
-    ([name, value]) => markup`<tr><td>${name}</td><td class="number">${value}</td></tr>`,
-  )}</tbody></table>`;
+  ]);
 }
 
 function networkFigures({ network }: SimulatedRun): readonly Row[] {

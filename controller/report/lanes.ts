@@ -167,21 +167,17 @@ function serviceRow(spans: readonly LaneSpan[], cells: number, cellUs: number): 
 
 /** The faults above the lanes: a labelled bracket over the time in which each is active. */
 function faultRows({ faults }: Chronicle, cells: number, cellUs: number): readonly string[] {
-  const rows: { text: string }[] = [];
+  const rows: string[] = [];
   for (const { fault, targets, fromUs, toUs } of faults) {
     const start = Math.min(Math.floor(fromUs / cellUs), cells - 1);
     const width = Math.max(1, Math.min(Math.ceil(toUs / cellUs), cells) - start);
     const label = faultLabel(fault, targets);
     const bar = width < label.length + 4 ? `├${label} ` : `├─${label}${"─".repeat(width - label.length - 3)}┤`;
-    let row = rows.find(({ text }) => text.length <= start);
-    if (row === undefined) {
-      if (rows.length === faultRowsMax) continue;
-      row = { text: "" };
-      rows.push(row);
-    }
-    row.text = (row.text.padEnd(start) + bar).slice(0, cells);
+    const free = rows.findIndex((text) => text.length <= start);
+    const row = free === -1 ? rows.length : free;
+    if (row < faultRowsMax) rows[row] = ((rows[row] ?? "").padEnd(start) + bar).slice(0, cells);
   }
-  return rows.map(({ text }) => text);
+  return rows;
 }
 
 const faultRowsMax = 4;

@@ -155,13 +155,9 @@ function failureLines(run: ConcludedRun["run"]): readonly StoryLine[] {
     const text = `${board} breaks the invariant "${invariant}": ${detail.replace(/\.$/, "")}.${stops}`;
     lines.push({ atUs, kind: "fault", text });
   }
-  if (liveness === null) return lines;
-  return [
-    ...lines,
-    {
-      atUs: durationUs,
-      kind: "fault",
-      text: `the cluster does not recover: after ${seconds(liveness.withinUs)}, it still did not hold that ${liveness.demand}. ${liveness.detail}.`,
-    },
-  ];
+  if (liveness !== null) {
+    const text = `the cluster does not recover: after ${seconds(liveness.withinUs)}, it still did not hold that ${liveness.demand}. ${liveness.detail}.`;
+    lines.push({ atUs: durationUs, kind: "fault", text });
+  }
+  return lines;
 }

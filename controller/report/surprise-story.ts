@@ -73,12 +73,8 @@ function surpriseStep(place: Place, { topic }: Narrator): Step {
   switch (place.kind) {
     case "late": {
       const { by, message } = place.flight;
-      return {
-        node: by,
-        mark: "",
-        label: "",
-        text: capitalized(`${topic(message)} is late on its way from ${by} to ${message.dest}.`),
-      };
+      const text = capitalized(`${topic(message)} is late on its way from ${by} to ${message.dest}.`);
+      return { node: by, mark: "", label: "", text };
     }
     case "cut": {
       const { by, message } = place.flight;
@@ -86,14 +82,9 @@ function surpriseStep(place: Place, { topic }: Narrator): Step {
       return { node: by, mark: "", label: "", text };
     }
     case "dies":
-      return {
-        node: place.node,
-        mark: "✝",
-        label: "dies",
-        text: `${place.node} dies.${lossText(place.lost.map(receiverOf))}`,
-      };
+      return { node: place.node, mark: "✝", label: "dies", text: `${place.node} dies.${lossText(place.lost)}` };
     case "restarts": {
-      const text = `${place.node} restarts, without what it had not saved.${lossText(place.lost.map(receiverOf))}`;
+      const text = `${place.node} restarts, without what it had not saved.${lossText(place.lost)}`;
       return { node: place.node, mark: "↻", label: "restarts", text };
     }
     default:
@@ -101,11 +92,8 @@ function surpriseStep(place: Place, { topic }: Narrator): Step {
   }
 }
 
-function receiverOf({ message }: { readonly message: Message }): string {
-  return message.dest;
-}
-
-function lossText(receivers: readonly string[]): string {
+function lossText(lost: readonly { readonly message: Message }[]): string {
+  const receivers = lost.map(({ message }) => message.dest);
   if (receivers.length === 0) return "";
   const [messages, are] = receivers.length === 1 ? ["message", "is"] : ["messages", "are"];
   return ` Its last ${messages}, to ${listed([...new Set(receivers)])}, ${are} lost.`;

@@ -113,15 +113,7 @@ function tableLines({ headings, rows: all }: Table, moreRow: string, paint: Pain
 }
 
 /** The counts of each outcome. Omits `fail` and `info` if they are 0. */
-export function outcomesText({
-  ok,
-  fail,
-  info,
-}: {
-  readonly ok: number;
-  readonly fail: number;
-  readonly info: number;
-}) {
+export function outcomesText({ ok, fail, info }: Readonly<Record<"ok" | "fail" | "info", number>>): string {
   const failed = fail === 0 ? "" : `, ${grouped(fail)} failed`;
   return `${grouped(ok)} ok${failed}${info === 0 ? "" : `, ${grouped(info)} of unknown outcome`}`;
 }

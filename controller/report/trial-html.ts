@@ -1,17 +1,15 @@
 /** Renders the result of a trial as a single HTML page. */
 
-import { readFileSync } from "node:fs";
 import type { Flight } from "../../sim/nodes/nodes.ts";
 import { lossReasons } from "../analysis/trial.ts";
 import { isClient, type Quantiles } from "../analysis/trial-costs.ts";
 import { grouped, seconds } from "../words.ts";
 import { type Markup, markup, trusted } from "./markup.ts";
 import { framePlace } from "./page-frame.ts";
+import { expectationHtml, factsHtml, figuresHtml, madeAt, type Row, reportPage, storyLineHtml } from "./report-html.ts";
 import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
 import { trialPlots } from "./trial-plots.ts";
 import { bodyText } from "./trial-text.ts";
-
-const styleFile = new URL("./report.css", import.meta.url);
 
 /** Renders the page: the promises, a picture of the messages that show what went wrong, and how to run it again. */
 export function renderTrialReport(
@@ -19,43 +17,25 @@ export function renderTrialReport(
   { name, startedAt, commandLine }: { name: string; startedAt: string; commandLine: string },
 ): string {
   const { result, judged, seed, realTime } = trial;
-  const facts: readonly (readonly [string, string])[] = [
+  const facts: readonly Row[] = [
     ["nodes", String(result.nodes.length)],
     ["seed", String(seed)],
     ["time", realTime === null ? "virtual" : "real"],
     ...(realTime === null ? [["fingerprint", result.fingerprint] as const] : []),
-    ["made", `${startedAt.slice(0, 16).replace("T", " ")} UTC`],
+    madeAt(startedAt),
   ];
-  const page = markup`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${name}: ${judged.verdict}</title>
-<style>${trusted(readFileSync(styleFile, "utf8"))}</style>
-</head>
-<body>
-<header>
-<div><h1>${name}</h1><p>${commandLine}</p></div>
-<p class="verdict ${judged.verdict}">${judged.verdict}</p>
-</header>
-<dl class="facts">${facts.map(([name, value]) => markup`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
-${trialCaveats(trial).map((caveat) => markup`<p class="warning">${caveat}</p>`)}
-<section><h2>Promises</h2><ul class="expectations">${judged.promises.map(
-    ({ name, verdict, reason }) => markup`<li class="${looks[verdict]}"><b>${name}</b><span>${reason}</span></li>`,
-  )}</ul>${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
+  const promises = judged.promises.map(({ name, verdict, reason }) => expectationHtml(looks[verdict], name, reason));
+  const content = markup`${factsHtml(facts, trialCaveats(trial))}
+<section><h2>Promises</h2><ul class="expectations">${promises}</ul>${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
 ${lastErrors(trial)}
 ${trusted(framePlace)}
 ${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(trial)}</div></section>`}
 ${trialPlots(trial)}
 <div class="columns">
-<section class="wide"><h2>Faults</h2>${faults(trial)}</section>
+<section><h2>Faults</h2>${faults(trial)}</section>
 <section><h2>Figures</h2>${figuresTable(trial)}</section>
-</div>
-</body>
-</html>
-`;
-  return page.text;
+</div>`;
+  return reportPage(name, commandLine, judged.verdict, content);
 }
 
 const looks = { valid: "met", invalid: "unmet", unknown: "open" } as const;
@@ -69,31 +49,24 @@ function figuresTable(trial: ReportedTrial): Markup {
   const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs, ...counts } =
     trialFigures(trial);
   const inWords = (name: string) => name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+  const points = ["median", "p95", "p99", "max"] as const;
   const spread = (name: string, quantiles: Quantiles | null) =>
-    quantiles === null
-      ? []
-      : (["median", "p95", "p99", "max"] as const).map((point) => [
-          `${name}, ${point}`,
-          milliseconds(quantiles[point]),
-        ]);
-  const rows = [
-    ...Object.entries(counts).map(([name, value]) => [inWords(name), grouped(value)]),
-    ["msgs-per-op of servers", messagesPerOperation],
-    ["msgs-per-op with clients", allMessagesPerOperation],
+    quantiles === null ? [] : points.map((point): Row => [`${name}, ${point}`, milliseconds(quantiles[point])]);
+  return figuresHtml([
+    ...Object.entries(counts).map(([name, value]): Row => [inWords(name), grouped(value)]),
+    ["msgs-per-op of servers", String(messagesPerOperation ?? "none")],
+    ["msgs-per-op with clients", String(allMessagesPerOperation ?? "none")],
     ...spread("request latency", requestLatencyMs),
     ...spread("stable latency", stableLatencyMs),
-  ];
-  return markup`<table class="figures"><tbody>${rows.map(
-    ([name = null, value]) => markup`<tr><td>${name}</td><td class="number">${value ?? "none"}</td></tr>`,
-  )}</tbody></table>`;
+  ]);
 }
 
 function faults({ result: { faults: all, beganAtUs } }: ReportedTrial): Markup {
   if (all.length === 0) return markup`<p>None.</p>`;
-  const at = (us: number) => seconds(Math.max(0, us - (beganAtUs ?? 0)));
+  const at = (us: number) => Math.max(0, us - (beganAtUs ?? 0));
   return markup`<ol class="story">${all.flatMap(({ text, endText, fromUs, toUs }) => [
-    markup`<li class="fault"><time>${at(fromUs)}</time><span>${text}</span></li>`,
-    markup`<li class="heal"><time>${at(toUs)}</time><span>${endText}</span></li>`,
+    storyLineHtml({ atUs: at(fromUs), kind: "fault", text }),
+    storyLineHtml({ atUs: at(toUs), kind: "heal", text: endText }),
   ])}</ol>`;
 }
 

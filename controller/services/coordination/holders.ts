@@ -21,19 +21,12 @@ export function holdersOf(events: readonly LockEvent[], endUs: number): readonly
   const open = new Map<string, number>();
   for (const { atUs, lock, client, board, change } of events) {
     switch (change.type) {
-      case "holds":
+      case "holds": {
         open.set(client, spans.length);
-        spans.push({
-          lock,
-          client,
-          board,
-          path: change.path,
-          token: change.token,
-          fromUs: atUs,
-          toUs: endUs,
-          end: null,
-        });
+        const { path, token } = change;
+        spans.push({ lock, client, board, path, token, fromUs: atUs, toUs: endUs, end: null });
         break;
+      }
       case "doubts":
       case "sleeps":
       case "releases":
