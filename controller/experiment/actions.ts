@@ -149,14 +149,7 @@ function separated(wish: Separation, bench: Bench, planner: Planner): Effects {
 }
 
 function withUndo(action: PlanAction): Effect {
-  switch (action.kind) {
-    case "cut":
-      return held(`cable ${action.cable}`, action, { kind: "heal", cable: action.cable });
-    case "withhold": {
-      const { from, to } = action;
-      return held(`messages from ${from} to ${to}`, action, { kind: "deliver", from, to });
-    }
-    default:
-      return action satisfies never;
-  }
+  if (action.kind === "cut") return held(`cable ${action.cable}`, action, { kind: "heal", cable: action.cable });
+  const { from, to } = action;
+  return held(`messages from ${from} to ${to}`, action, { kind: "deliver", from, to });
 }

@@ -34,16 +34,12 @@ export function parseExperiment(text: string, fileName: string): Experiment {
         : `"${field}" applies only to your own nodes: add "program:" with the command that starts one.`;
     problems.add([field], message);
   }
-  const durationUs = resolveDuration(file, problems);
+  const head = resolveHead(file, fileName, problems);
   const experiment: Experiment = {
-    name: file.name ?? nameFromFile(fileName),
-    description: file.description?.trim() ?? "",
-    bench: file.bench ?? null,
-    durationUs,
-    seed: file.seed ?? null,
+    ...head,
     workload: resolveWorkload(file, problems),
     raft: resolveRaft(file, problems),
-    faults: resolveFaults(file, durationUs, problems),
+    faults: resolveFaults(file, head.durationUs, problems),
     expect: (file.expect ?? kindOf(file.workload).expect).map(resolveExpectation),
   };
   checkSize(experiment, problems);
@@ -51,18 +47,14 @@ export function parseExperiment(text: string, fileName: string): Experiment {
   return experiment;
 }
 
-/** How long clients work. */
-export function resolveDuration({ duration }: ExperimentFile, problems: Problems): number {
+/** The fields that every experiment has, with Raft or with a learner's own nodes. */
+export function resolveHead(file: ExperimentFile, fileName: string, problems: Problems) {
+  const { name = nameOfFile(fileName, "experiment", 96), description = "", bench = null, duration, seed = null } = file;
   const durationUs = parseDurationUs(duration);
   if (durationUs < 1_000_000 || durationUs > durationUsMax) {
     problems.add(["duration"], `The experiment lasts ${duration}; it must last between 1s and 24h.`);
   }
-  return durationUs;
-}
-
-/** The name of an experiment whose file has none. */
-export function nameFromFile(fileName: string): string {
-  return nameOfFile(fileName, "experiment", 96);
+  return { name, description: description.trim(), bench, durationUs, seed };
 }
 
 function resolveRaft(file: ExperimentFile, problems: Problems): RaftSettings {

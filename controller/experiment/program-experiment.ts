@@ -6,7 +6,7 @@ import { defaultWorkload } from "../../sim/cluster/workload.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
 import { isRoleName } from "../services/services.ts";
 import { type WorkloadName, workloadNames } from "../workload/names.ts";
-import { checkSize, nameFromFile, resolveDuration } from "./experiment.ts";
+import { checkSize, resolveHead } from "./experiment.ts";
 import { resolveFaults } from "./file/faults.ts";
 import { type ExperimentFile, experimentFile } from "./file/schema.ts";
 import { formatTarget } from "./file/target.ts";
@@ -43,13 +43,9 @@ export function hasProgram(text: string): boolean {
 export function parseProgramExperiment(text: string, fileName: string): ProgramExperiment {
   const { value: file, problems } = readYamlFile(text, fileName, experimentFile);
   const { program = [], workload = {} } = file;
-  const durationUs = resolveDuration(file, problems);
+  const head = resolveHead(file, fileName, problems);
   const experiment = {
-    name: file.name ?? nameFromFile(fileName),
-    description: file.description?.trim() ?? "",
-    bench: file.bench ?? null,
-    durationUs,
-    seed: file.seed ?? null,
+    ...head,
     // A text with spaces is a command, as in a shell.
     program: typeof program === "string" ? program.trim().split(/\s+/) : program,
     nodeCount: file.nodes ?? null,
@@ -57,7 +53,7 @@ export function parseProgramExperiment(text: string, fileName: string): ProgramE
     clients: workload.clients ?? null,
     operationsPerSecond: workload.operationsPerSecond ?? defaultWorkload.operationsPerSecond,
     latencyUs: file.latency === undefined ? 0 : parseDurationUs(file.latency),
-    faults: resolveFaults(file, durationUs, problems),
+    faults: resolveFaults(file, head.durationUs, problems),
   };
   refuseSettings(file, problems);
   for (const [position, scheduled] of experiment.faults.entries()) {

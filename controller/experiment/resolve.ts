@@ -53,12 +53,11 @@ export function followersIn({ voters, leader, boards }: ClusterView): readonly s
 export function resolveCables(target: Target, surroundings: Surroundings): readonly string[] {
   const { cables } = surroundings.bench;
   const names = target.kind === "named" ? target.names : resolveBoards(target, surroundings);
-  const wanted = new Set<string>();
-  for (const name of names) {
-    if (cables.some((cable) => cable.name === name)) wanted.add(name);
-    else for (const cable of cables) if (cable.ends.some((end) => end.node === name)) wanted.add(cable.name);
-  }
-  return cables.map((cable) => cable.name).filter((name) => wanted.has(name));
+  const nodes = names.filter((name) => !cables.some((cable) => cable.name === name));
+  const matching = cables.filter(
+    ({ name, ends }) => names.includes(name) || ends.some(({ node }) => nodes.includes(node)),
+  );
+  return matching.map(({ name }) => name);
 }
 
 /** The brokers or switches among `things` that a target matches: all, or those named. */

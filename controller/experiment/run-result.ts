@@ -1,9 +1,8 @@
 /** The results of a run on any kind of bench: its events, history and figures. */
 
 import type { Happening } from "../../device/board/telemetry/happening.ts";
-import type { LivenessFailure } from "../../sim/checks/liveness.ts";
 import type { Situation } from "../../sim/checks/situations.ts";
-import type { Violation } from "../../sim/checks/violation.ts";
+import type { LivenessFailure, Violation } from "../../sim/checks/violation.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
 import type { NetworkCounters } from "../../sim/network/network-types.ts";

@@ -8,16 +8,12 @@ import type { RaftOptions } from "../../device/raft/index.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/model.ts";
-import { chooseSufficientPart, demandLiveness, healPart, type LivenessFailure } from "../../sim/checks/liveness.ts";
-import type { Differences } from "../../sim/cluster/differences.ts";
+import { chooseSufficientPart, demandLiveness, healPart } from "../../sim/checks/liveness.ts";
+import type { LivenessFailure } from "../../sim/checks/violation.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
-import type { Watch } from "../../sim/cluster/watch.ts";
 import { World } from "../../sim/cluster/world.ts";
 import type { WorldSettings } from "../../sim/cluster/world-settings.ts";
-import type { DiskTiming } from "../../sim/kernel/disk.ts";
 import { type Laws, lawful, unprotected } from "../../sim/laws.ts";
-import type { NetworkOptions } from "../../sim/network/network-types.ts";
-import type { ServiceSettings } from "../../sim/services/services.ts";
 import type { BenchAction } from "../bench-action.ts";
 import { hasWrongAnswer } from "../services/check-history.ts";
 import { type Act, effectOf } from "./acts.ts";
@@ -31,45 +27,39 @@ import { carryOut, type SimulatedBenchOptions, viewOf } from "./simulated-bench.
 import type { SlowHardware } from "./slow-hardware.ts";
 import { Triggers } from "./triggers.ts";
 
+type WorldConditions = Pick<
+  WorldSettings,
+  "network" | "disk" | "pendingPerClientMax" | "diskErrorPpm" | "turnUs" | "differences" | "serviceSettings"
+>;
+
 /** The conditions of a simulation that experiments cannot express. Plain data. */
-export type Conditions = {
+export type Conditions = WorldConditions & {
   /** Finally heals only a random sufficient part, and never erases the data of a majority. */
   readonly adversarial?: boolean;
-  readonly network?: Partial<NetworkOptions>;
-  readonly disk?: DiskTiming;
   readonly replica?: Partial<ReplicaOptions>;
   readonly raft?: Partial<RaftOptions>;
-  /** The maximum number of pending operations of each client. Default: 1. */
-  readonly pendingPerClientMax?: number;
-  /** See `WorldSettings`. */
-  readonly diskErrorPpm?: number;
-  readonly turnUs?: number;
-  readonly differences?: Differences;
-  readonly serviceSettings?: ServiceSettings;
 };
 
+type Observers = Pick<WorldSettings, "checkDisk" | "watchLimits" | "watch">;
+
 /** Settings of the simulation that experiments do not have. */
-export type SimulationSettings = Conditions & {
-  readonly seed: string | number;
-  /** The laws that boards follow, for instance those of a mutant; lawful by default. */
-  readonly laws?: Laws;
-  /**
-   * Continues after a broken invariant until a client observes a wrong answer. Boards then do not stop before they
-   * overwrite committed entries.
-   */
-  readonly showsDamage?: boolean;
-  /** See `WorldSettings`. */
-  readonly checkDisk?: NonNullable<WorldSettings["checkDisk"]>;
-  readonly watchLimits?: NonNullable<WorldSettings["watchLimits"]>;
-  /** A further demand, after the healed bench has met those of liveness. */
-  readonly demandMore?: (world: World) => LivenessFailure | null;
-  /** Called for each event. */
-  readonly onEvent?: (event: RunEvent) => void;
-  /** Called before each action on the bench. */
-  readonly onAction?: (action: BenchAction) => void;
-  /** Observes the messages between boards. */
-  readonly watch?: Watch;
-};
+export type SimulationSettings = Conditions &
+  Observers & {
+    readonly seed: string | number;
+    /** The laws that boards follow, for instance those of a mutant; lawful by default. */
+    readonly laws?: Laws;
+    /**
+     * Continues after a broken invariant until a client observes a wrong answer. Boards then do not stop before they
+     * overwrite committed entries.
+     */
+    readonly showsDamage?: boolean;
+    /** A further demand, after the healed bench has met those of liveness. */
+    readonly demandMore?: (world: World) => LivenessFailure | null;
+    /** Called for each event. */
+    readonly onEvent?: (event: RunEvent) => void;
+    /** Called before each action on the bench. */
+    readonly onAction?: (action: BenchAction) => void;
+  };
 
 /** The longest time between two checkpoints. */
 const checkpointEveryUs = 1_000_000;
@@ -100,7 +90,6 @@ export class Session {
   /** Starts all boards and clients. */
   constructor(experiment: Experiment, bench: Bench, settings: SimulationSettings, parts: Parts) {
     const { seed, laws = lawful, showsDamage = false, adversarial = false } = settings;
-    const { network, disk, differences, serviceSettings = {}, checkDisk, watchLimits } = settings;
     const replica = {
       ...replicaOptionsOf({ ...bench, raft: experiment.raft, rejoinAfterDamage: true }),
       ...settings.replica,
@@ -113,8 +102,8 @@ export class Session {
     this.#options = { sparesQuorum: adversarial };
     this.#steps = [...planExperiment(experiment)];
     this.world = new World({
+      ...settings,
       bench,
-      seed,
       replica: { ...replica, raft: { ...replica.raft, ...settings.raft } },
       workload: experiment.workload,
       record: (event) => this.history.push(event),
@@ -123,16 +112,7 @@ export class Session {
       readsAtFollowers: adversarial,
       shortensAppends: adversarial,
       hasCarelessClient: adversarial,
-      diskErrorPpm: settings.diskErrorPpm ?? 0,
-      turnUs: settings.turnUs ?? 0,
-      ...(network === undefined ? {} : { network }),
-      ...(disk === undefined ? {} : { disk }),
-      ...(checkDisk === undefined ? {} : { checkDisk }),
-      ...(differences === undefined ? {} : { differences }),
-      ...(watchLimits === undefined ? {} : { watchLimits }),
       services: parts.simServices,
-      serviceSettings,
-      pendingPerClientMax: settings.pendingPerClientMax ?? 1,
       ...this.#observers(experiment),
     });
     if (bench.delays !== undefined) {
@@ -231,14 +211,14 @@ export class Session {
     return scheduleUs + (this.#hardware?.waitsUs ?? 0);
   }
 
-  /** The caller's observers of the world, and those that trigger faults. */
+  /** If the experiment has triggered faults, observers of the world that begin them and call those of the settings. */
   #observers(experiment: Experiment): Pick<WorldSettings, "onEvent" | "watch"> {
     const { onEvent, watch } = this.#settings;
     const triggers = new Triggers(experiment, this.#steps.length, {
       nowUs: () => this.scheduleUs,
       schedule: (step) => this.#performWhenDue(step),
     });
-    if (!triggers.areNeeded) return { ...(onEvent && { onEvent }), ...(watch && { watch }) };
+    if (!triggers.areNeeded) return {};
     return {
       onEvent: (event) => {
         onEvent?.(event);

@@ -2,22 +2,13 @@
 
 import { readFileSync } from "node:fs";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
-import type { Benches } from "./scenario.ts";
 
-let benches: Benches | null = null;
+const benches = new Map<string, Bench>();
 
-/** Reads the ready benches on the first call. */
-export function readyBenches(): Benches {
-  benches ??= {
-    fiveBoards: readBench("five-boards"),
-    threeBoards: readBench("three-boards"),
-    twoSwitches: readBench("two-switches"),
-    inboxPerBoard: readBench("inbox-per-board"),
-  };
-  return benches;
-}
-
-function readBench(name: string): Bench {
+/** A ready bench, which is read on the first call. */
+export function campaignBench(name: string): Bench {
   const file = new URL(`../../hardware/benches/${name}.yaml`, import.meta.url);
-  return parseBench(readFileSync(file, "utf8"), `${name}.yaml`);
+  const bench = benches.get(name) ?? parseBench(readFileSync(file, "utf8"), `${name}.yaml`);
+  benches.set(name, bench);
+  return bench;
 }

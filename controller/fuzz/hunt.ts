@@ -1,7 +1,6 @@
 /** Hunts a mutant: runs seeds with its broken rule until a check detects it. */
 
 import { lawful, type Mutant } from "../../sim/laws.ts";
-import { readyBenches } from "./benches.ts";
 import { drawScenario } from "./scenario.ts";
 import { failureOfSeed, isHostileSeed } from "./seed.ts";
 import type { Failure } from "./seed-run.ts";
@@ -52,7 +51,7 @@ export function firstFailure(
 /** Whether the part with the broken rule runs in this seed. */
 function usesRuleOf({ laws, service }: Mutant, seed: number): boolean {
   if (isHostileSeed(seed)) return laws.rules !== lawful.rules;
-  return service === undefined || drawScenario(seed, readyBenches()).service?.name === service;
+  return service === undefined || drawScenario(seed).service?.name === service;
 }
 
 /** Finds a seed that catches the mutant, and the few faults that it needs. Prefers a bench, whose run the page can show. */

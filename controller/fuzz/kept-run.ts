@@ -2,7 +2,6 @@
 
 import type { Expectation } from "../experiment/file/expectations.ts";
 import type { RunSource } from "../experiment/run-result.ts";
-import { readyBenches } from "./benches.ts";
 import { drawScenario, type Scenario } from "./scenario.ts";
 import { withFaults } from "./seed-run.ts";
 
@@ -17,7 +16,7 @@ export function keptScenario(
   seed: number,
   { mutant, onlyFaults }: Omit<Extract<RunSource, { readonly kind: "fuzz" }>, "kind">,
 ): Scenario {
-  const scenario = withFaults(drawScenario(seed, readyBenches()), onlyFaults);
+  const scenario = withFaults(drawScenario(seed), onlyFaults);
   const name = mutant === null ? `seed-${seed}` : `${mutant}-seed-${seed}`;
   return { ...scenario, experiment: { ...scenario.experiment, name, expect } };
 }

@@ -2,7 +2,6 @@
 
 import type { Random } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import type { BrokerLoss } from "../bench-action.ts";
 import type { Fault, FaultKind, ScheduledFault, Target } from "../experiment/model.ts";
 import { drawWithEnds } from "./ranges.ts";
 
@@ -74,7 +73,7 @@ export function drawFault(
     case "broker-down": {
       const loses = (["sessions", "retained"] as const).filter((): boolean => random.chance(1, 2));
       const broker = named(random.pick(draw.bench.brokers).name);
-      return [once({ kind, target: broker, loses: loses satisfies readonly BrokerLoss[] }, beginUs, lastsUs)];
+      return [once({ kind, target: broker, loses }, beginUs, lastsUs)];
     }
     case "noise":
       return [once(drawNoise(random), beginUs, lastsUs)];
@@ -86,34 +85,30 @@ export function drawFault(
       const driftPpm = random.chance(1, 2) ? random.between(-draw.driftPpmMax, draw.driftPpmMax + 1) : edge;
       return [once({ kind, target, driftPpm }, beginUs, lastsUs + 3_000_000)];
     }
-    case "clock-jump":
-      return [
-        once(
-          { kind, target, byUs: random.pick([-1, 1]) * drawWithEnds(random, 1_000_000, 3_600_000_000) },
-          beginUs,
-          null,
-        ),
-      ];
+    case "clock-jump": {
+      const byUs = random.pick([-1, 1]) * drawWithEnds(random, 1_000_000, 3_600_000_000);
+      return [once({ kind, target, byUs }, beginUs, null)];
+    }
     case "bit-rot":
       // Bit rot is detected when the data are read, at the next start.
       return [once({ kind, target }, beginUs, null), once({ kind: "crash", target }, beginUs + 1, lastsUs)];
     case "transfer-leadership":
       return [once({ kind, target }, beginUs, null)];
     case "add-member":
-      return [once({ kind, target: { kind: "all" } }, beginUs, null)];
+      return [addAll(beginUs)];
     case "demote-member": {
-      const back = once({ kind: "add-member", target: { kind: "all" } }, beginUs + lastsUs, null);
-      return [
-        once({ kind, target: drawMembers(random, draw.bench) }, beginUs, null),
-        ...(random.chance(1, 2) ? [back] : []),
-      ];
+      const demotion = once({ kind, target: drawMembers(random, draw.bench) }, beginUs, null);
+      return random.chance(1, 2) ? [demotion, addAll(beginUs + lastsUs)] : [demotion];
     }
     case "remove-member": {
       const gone = drawMembers(random, draw.bench);
-      const back = once({ kind: "add-member", target: { kind: "all" } }, beginUs + lastsUs, null);
       // A second change in quick succession must wait for the first.
       const second = once({ kind, target: drawMembers(random, draw.bench) }, beginUs + random.between(1, 4_000), null);
-      return [once({ kind, target: gone }, beginUs, null), ...(random.chance(1, 2) ? [second] : []), back];
+      return [
+        once({ kind, target: gone }, beginUs, null),
+        ...(random.chance(1, 2) ? [second] : []),
+        addAll(beginUs + lastsUs),
+      ];
     }
     default:
       return kind satisfies never;
@@ -123,6 +118,11 @@ export function drawFault(
 /** A fault that happens once. `lastsUs` is `null` for a momentary fault. */
 export function once(fault: Fault, atUs: number, lastsUs: number | null): ScheduledFault {
   return { fault, schedule: { kind: "once", atUs }, lastsUs, line: 0 };
+}
+
+/** Makes all boards members again. */
+export function addAll(atUs: number): ScheduledFault {
+  return once({ kind: "add-member", target: { kind: "all" } }, atUs, null);
 }
 
 function drawTarget(random: Random, bench: Bench): Target {

@@ -1,11 +1,9 @@
 import { expect, test } from "vitest";
 import { triggers } from "../experiment/model.ts";
-import { readyBenches } from "./benches.ts";
 import { drawScenario } from "./scenario.ts";
 
 test("given applications with sessions, then more than one entry fits into a round trip", () => {
-  const benches = readyBenches();
-  const scenarios = Array.from({ length: 1_000 }, (_, seed) => drawScenario(seed, benches));
+  const scenarios = Array.from({ length: 1_000 }, (_, seed) => drawScenario(seed));
   const withSessions = scenarios.filter(({ service }) => service !== null);
   expect(withSessions.length).toBeGreaterThan(50);
   for (const { raft } of withSessions) {
@@ -14,8 +12,7 @@ test("given applications with sessions, then more than one entry fits into a rou
 });
 
 test("given 1,000 seeds, then every trigger is drawn, and noise that delays or duplicates every message", () => {
-  const benches = readyBenches();
-  const faults = Array.from({ length: 1_000 }, (_, seed) => drawScenario(seed, benches).experiment.faults).flat();
+  const faults = Array.from({ length: 1_000 }, (_, seed) => drawScenario(seed).experiment.faults).flat();
   const drawn = faults.flatMap(({ schedule }) => (schedule.kind === "triggered" ? [schedule.on] : []));
   expect(new Set(drawn)).toEqual(new Set(triggers));
   const noises = faults.flatMap(({ fault }) => (fault.kind === "noise" ? [fault] : []));

@@ -4,18 +4,15 @@
  * quiet periods.
  */
 
-import type { RaftOptions } from "../../device/raft/index.ts";
 import { hangTimeoutUs } from "../../device/raft/options.ts";
 import { createRandom, type Random } from "../../device/random.ts";
-import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type { Differences } from "../../sim/cluster/differences.ts";
 import type { Workload } from "../../sim/cluster/workload.ts";
-import type { DiskTiming } from "../../sim/kernel/disk.ts";
-import type { NetworkOptions } from "../../sim/network/network-types.ts";
 import { type ListedService, simServices } from "../../sim/services/services.ts";
 import type { Experiment, ScheduledFault } from "../experiment/model.ts";
 import { isRoleName } from "../services/services.ts";
+import { campaignBench } from "./benches.ts";
 import { drawDifferences } from "./differences.ts";
 import { drawLeaderFaults } from "./leader-story.ts";
 import { drawFault, type FaultDraw, faultKinds } from "./random-fault.ts";
@@ -25,36 +22,21 @@ import { drawElectionStory, drawSessionStory, drawSnapshotStory, drawStory, type
 import { drawTriggeredFault } from "./triggered-fault.ts";
 
 /** Everything that a seed determines. */
-export type Scenario = {
+export type Scenario = Omit<Settings, "workload" | "written"> & {
   readonly seed: number;
   readonly bench: Bench;
   readonly experiment: Experiment;
-  readonly network: Partial<NetworkOptions>;
-  readonly disk: DiskTiming;
-  readonly diskErrorPpm: number;
-  readonly turnUs: number;
-  readonly replica: Partial<ReplicaOptions>;
   readonly differences: Differences;
-  readonly raft: Partial<RaftOptions>;
-  readonly pendingPerClientMax: number;
   /** The service whose clients use the boards' gateways; `null` in most scenarios. */
   readonly service: DrawnService | null;
 };
 
 type DrawnService = Pick<ListedService, "name"> & ReturnType<ListedService["draw"]>;
 
-/** The benches that scenarios use. */
-export type Benches = {
-  readonly fiveBoards: Bench;
-  readonly threeBoards: Bench;
-  readonly twoSwitches: Bench;
-  readonly inboxPerBoard: Bench;
-};
-
 /** Draws the scenario of a seed. The result is the same on every machine. */
-export function drawScenario(seed: number, benches: Benches): Scenario {
+export function drawScenario(seed: number): Scenario {
   const random = createRandom(`scenario ${seed}`);
-  const bench = drawBench(random.fork("bench"), benches);
+  const bench = drawBench(random.fork("bench"));
   const subject = drawSubject(random.fork("focus"));
   const focus = typeof subject === "object" ? "service" : (subject ?? null);
   const { workload, written, ...conditions } = drawSettings(random.fork("settings"), bench, focus);
@@ -111,11 +93,10 @@ function drawDurationUs(random: Random, workload: Workload, raft: Settings["raft
   return Math.max(6, Math.min(seconds, Math.floor((seconds * usualRoundsPerSecond) / roundsPerSecond))) * second;
 }
 
-function drawBench(random: Random, benches: Benches): Bench {
-  const { fiveBoards, threeBoards, twoSwitches, inboxPerBoard } = benches;
+function drawBench(random: Random): Bench {
   // Only behind a trunk does a minority still receive requests, so that its log grows.
-  const often = [fiveBoards, fiveBoards, twoSwitches, twoSwitches, twoSwitches];
-  return random.pick([...often, threeBoards, inboxPerBoard, inboxPerBoard]);
+  const often = ["five-boards", "five-boards", "two-switches", "two-switches", "two-switches"];
+  return campaignBench(random.pick([...often, "three-boards", "inbox-per-board", "inbox-per-board"]));
 }
 
 function drawFaults(random: Random, draw: FaultDraw, durationUs: number, focus: Focus): readonly ScheduledFault[] {

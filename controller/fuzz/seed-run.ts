@@ -3,23 +3,17 @@
 import { createDiskTrials } from "../../sim/checks/disks/disk-trials.ts";
 import { watchLimits } from "../../sim/checks/limit-watch.ts";
 import { demandRepairOfLoss } from "../../sim/cluster/unnoticed-loss.ts";
-import type { Laws } from "../../sim/laws.ts";
 import { historyOf } from "../check/index.ts";
-import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
+import type { SimulatedRun } from "../experiment/run-result.ts";
 import type { Conditions } from "../experiment/session.ts";
-import { simulate } from "../experiment/simulate.ts";
+import { type RunSettings, simulate } from "../experiment/simulate.ts";
 import { checkerOf } from "../services/check-history.ts";
 import { services } from "../services/services.ts";
-import { readyBenches } from "./benches.ts";
 import { drawScenario, type Scenario } from "./scenario.ts";
 
-export type SeedOptions = {
-  /** The laws that boards follow, for instance those of a mutant; lawful by default. */
-  readonly laws?: Laws;
+export type SeedOptions = Pick<RunSettings, "laws" | "onEvent" | "shouldContinue"> & {
   /** The numbers (from 1) of the faults to apply; all by default. */
   readonly onlyFaults?: readonly number[];
-  readonly onEvent?: (event: RunEvent) => void;
-  readonly shouldContinue?: (atUs: number) => boolean;
 };
 
 /** What was wrong with a run: the invariant, demand or check that failed, and details. */
@@ -35,18 +29,16 @@ export type SeedResult = {
 };
 
 /** Runs one seed. The same seed and options always give an identical result. */
-export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
-  const drawn = drawScenario(seed, readyBenches());
-  const scenario = options.onlyFaults === undefined ? drawn : withFaults(drawn, options.onlyFaults);
+export function runSeed(seed: number, { onlyFaults, ...settings }: SeedOptions = {}): SeedResult {
+  const drawn = drawScenario(seed);
+  const scenario = onlyFaults === undefined ? drawn : withFaults(drawn, onlyFaults);
   const run = simulate(scenario.experiment, scenario.bench, {
     seed,
     ...conditionsOf(scenario),
     checkDisk: createDiskTrials(seed, scenario.bench.cluster),
     watchLimits,
     demandMore: demandRepairOfLoss,
-    ...(options.laws === undefined ? {} : { laws: options.laws }),
-    ...(options.onEvent === undefined ? {} : { onEvent: options.onEvent }),
-    ...(options.shouldContinue === undefined ? {} : { shouldContinue: options.shouldContinue }),
+    ...settings,
   });
   return { seed, scenario, run, ...judge(run, scenario) };
 }
@@ -68,10 +60,7 @@ export function withFaults(scenario: Scenario, numbers: readonly number[]): Scen
 /** Usually a few hundred configurations suffice. Without this limit, a single history could take many minutes. */
 const limits = { configurationsMax: 3_000_000 };
 
-function judge(
-  run: SimulatedRun,
-  scenario: Scenario,
-): { readonly failure: Failure | null; readonly undecided: boolean } {
+function judge(run: SimulatedRun, scenario: Scenario): Pick<SeedResult, "failure" | "undecided"> {
   if (run.violation !== null) {
     const { invariant, board, detail, atUs } = run.violation;
     return { failure: { by: invariant, detail: `${board}: ${detail}`, atUs }, undecided: false };

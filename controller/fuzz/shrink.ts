@@ -3,7 +3,6 @@
 import { runHostileSeed, runSchedule } from "../../sim/hostile/run.ts";
 import { transcribe } from "../../sim/hostile/transcript.ts";
 import { type Laws, lawful } from "../../sim/laws.ts";
-import { readyBenches } from "./benches.ts";
 import { describeFaults } from "./describe-fault.ts";
 import { failureOf, withSteps } from "./hostile-seed.ts";
 import { drawScenario, firstStartUs } from "./scenario.ts";
@@ -80,7 +79,7 @@ export function shrink(
 }
 
 function shrinkableScenario(seed: number, { atUs }: Failure, laws: Laws): Shrinkable {
-  const scenario = drawScenario(seed, readyBenches());
+  const scenario = drawScenario(seed);
   const { faults } = scenario.experiment;
   const begun = faults.filter((fault) => firstStartUs(fault) <= (atUs ?? Number.POSITIVE_INFINITY));
   return {

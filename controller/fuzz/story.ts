@@ -6,7 +6,7 @@
 import { type Random, shuffled } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type { Fault, ScheduledFault, Target } from "../experiment/model.ts";
-import { type FaultDraw, named, once } from "./random-fault.ts";
+import { addAll, type FaultDraw, named, once } from "./random-fault.ts";
 import { drawWithEnds } from "./ranges.ts";
 import { whenBoard } from "./triggered-fault.ts";
 
@@ -118,7 +118,7 @@ const changeTakenBack: Story = (random, { bench }, beginUs) => {
     transferTo(few[0] ?? "", beginUs),
     once({ kind: "split", groups: [few, many] }, splitUs, lastsUs),
     once({ kind: "remove-member", target: gone }, splitUs + random.between(1_000, 200_000), null),
-    once({ kind: "add-member", target: { kind: "all" } }, splitUs + lastsUs + random.between(500_000, 2_000_000), null),
+    addAll(splitUs + lastsUs + random.between(500_000, 2_000_000)),
   ];
 };
 
@@ -130,7 +130,7 @@ const changeInterrupted: Story = (random, _draw, beginUs) => {
     once({ kind: "disk-slow", target: { kind: "majority" }, flushUs: random.between(5_000, 60_000) }, beginUs, 500_000),
     once(change, beginUs + 1_000, null),
     once(end, beginUs + random.between(2_000, 120_000), random.between(500_000, 2_000_000)),
-    once({ kind: "add-member", target: { kind: "all" } }, beginUs + random.between(2_000_000, 3_000_000), null),
+    addAll(beginUs + random.between(2_000_000, 3_000_000)),
   ];
 };
 
@@ -285,7 +285,7 @@ const longLogDiscarded: Story = (random, { bench }, beginUs) => {
     once(change, endUs - random.between(10_000, 300_000), null),
     once({ kind: "crash", target: named(first) }, endUs, random.between(400_000, 1_200_000)),
     once({ kind: "power-cut", target: others }, endUs, random.between(1_000, 50_000)),
-    once({ kind: "add-member", target: { kind: "all" } }, endUs + 2_000_000, null),
+    addAll(endUs + 2_000_000),
   ];
 };
 

@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import type { Situation } from "../../sim/checks/situations.ts";
-import type { LossReason, NetworkCounters } from "../../sim/network/network-types.ts";
+import { createNetworkCounters, type LossReason, type NetworkCounters } from "../../sim/network/network-types.ts";
 import type { FaultKind } from "../experiment/model.ts";
 import type { SeedSummary } from "./jobs.ts";
 
@@ -53,14 +53,7 @@ export class Tally {
   readonly #faults: Partial<Record<FaultKind, number>> = {};
   readonly #situations: Partial<Record<Situation, number>> = {};
   readonly #messages = { published: 0, delivered: 0, duplicated: 0, late: 0, stale: 0 };
-  readonly #lostBecause = {
-    notConnected: 0,
-    noSubscriber: 0,
-    bufferFull: 0,
-    connectionEnded: 0,
-    noise: 0,
-    withheld: 0,
-  };
+  readonly #lostBecause = createNetworkCounters().lost;
   #fingerprint = 0n;
 
   add(summary: SeedSummary): void {

@@ -9,21 +9,13 @@ import type { SimulatedRun } from "../experiment/run-result.ts";
 import { crashedSeed, emptySummary } from "./crash.ts";
 import { failureOf } from "./hostile-seed.ts";
 import { firstFailure, hunt } from "./hunt.ts";
-import type {
-  Answer,
-  HuntResult,
-  Job,
-  ProbeResult,
-  Progress,
-  SeedSummary,
-  ShrunkFailure,
-  WorkerSetup,
-} from "./jobs.ts";
+import type { Answer, Job, Progress, SeedSummary, WorkerSetup } from "./jobs.ts";
 import { isHostileSeed } from "./seed.ts";
 import { runSeed } from "./seed-run.ts";
 import { shrink } from "./shrink.ts";
 
 const { stop } = workerData as WorkerSetup;
+const supervision = { shouldContinue: () => Atomics.load(stop, 0) === 0, onRun };
 
 parentPort?.on("message", (job: Job) => parentPort?.postMessage(answerTo(job)));
 
@@ -32,11 +24,13 @@ function answerTo(job: Job): Answer {
     case "seed":
       return summaryOf(job);
     case "shrink":
-      return shrunk(job);
+      return { kind: "shrink", ...shrink(job.seed, job.failure, { laws: lawsOf(job.mutant), ...supervision }) };
     case "hunt":
-      return hunted(job);
-    case "probe":
-      return probed(job);
+      return { kind: "hunt", report: hunt(find(job.mutant), { ...job, ...supervision }), crashed: false };
+    case "probe": {
+      const { seeds, found } = firstFailure(find(job.mutant), { ...job, ...supervision });
+      return { kind: "probe", mutant: job.mutant, caught: found !== null || (seeds < job.seedsMax ? null : false) };
+    }
     default:
       return job satisfies never;
   }
@@ -47,12 +41,12 @@ function summaryOf({ seed, mutant }: Extract<Job, { readonly kind: "seed" }>): S
   onRun(seed, null);
   try {
     if (isHostileSeed(seed)) {
-      const run = runHostileSeed(seed, (lawsOf(mutant).laws ?? lawful).rules);
+      const run = runHostileSeed(seed, lawsOf(mutant).rules);
       const { fingerprint, elections, schedules, steps } = run;
       const figures = { fingerprint, elections, hostile: { schedules, steps } };
       return { ...emptySummary(seed, performance.now() - startedMs), ...figures, failure: failureOf(run) };
     }
-    const { run, failure, undecided } = runSeed(seed, lawsOf(mutant));
+    const { run, failure, undecided } = runSeed(seed, { laws: lawsOf(mutant) });
     return {
       kind: "seed",
       seed,
@@ -83,30 +77,12 @@ function outcomesOf({ history }: SimulatedRun): SeedSummary["operations"] {
   return { ok, fail, info: invoke - ok - fail };
 }
 
-function shrunk({ seed, failure, mutant }: Extract<Job, { readonly kind: "shrink" }>): ShrunkFailure {
-  return { kind: "shrink", ...shrink(seed, failure, { ...lawsOf(mutant), shouldContinue, onRun }) };
-}
-
-function hunted({ mutant, fromSeed, seedsMax }: Extract<Job, { readonly kind: "hunt" }>): HuntResult {
-  return { kind: "hunt", report: hunt(find(mutant), { fromSeed, seedsMax, shouldContinue, onRun }), crashed: false };
-}
-
-function probed({ mutant, fromSeed, seedsMax }: Extract<Job, { readonly kind: "probe" }>): ProbeResult {
-  const { seeds, found } = firstFailure(find(mutant), { fromSeed, seedsMax, shouldContinue, onRun });
-  return { kind: "probe", mutant, caught: found !== null || (seeds < seedsMax ? null : false) };
-}
-
 function onRun(seed: number, shrinks: Progress["shrinks"]): void {
   parentPort?.postMessage({ kind: "progress", seed, shrinks } satisfies Progress);
 }
 
-function shouldContinue(): boolean {
-  return Atomics.load(stop, 0) === 0;
-}
-
-/** The laws of a mutant, as an option for `runSeed`. */
-function lawsOf(mutant: string | null): { readonly laws?: Laws } {
-  return mutant === null ? {} : { laws: find(mutant).laws };
+function lawsOf(mutant: string | null): Laws {
+  return mutant === null ? lawful : find(mutant).laws;
 }
 
 function find(name: string): Mutant {

@@ -8,7 +8,6 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { damageOf } from "../../controller/experiment/damage.ts";
 import { expectsWrongAnswer } from "../../controller/experiment/file/expectations.ts";
 import type { Experiment } from "../../controller/experiment/model.ts";
-import { readyBenches } from "../../controller/fuzz/benches.ts";
 import { drawScenario, firstStartUs } from "../../controller/fuzz/scenario.ts";
 import { conditionsOf } from "../../controller/fuzz/seed-run.ts";
 import { readOffered } from "../../controller/page/site.ts";
@@ -73,7 +72,7 @@ function inReadyExperiments({ name: mutant, service }: Mutant): FailingStart | n
 function inCampaign({ name: mutant, service }: Mutant): FailingStart | null {
   let other: FailingStart | null = null;
   for (let seed = 1; seed <= (other === null ? seedsMax.campaign : other.seed + 100); seed += 1) {
-    const scenario = drawScenario(seed, readyBenches());
+    const scenario = drawScenario(seed);
     if (service !== scenario.service?.name) continue;
     const description = `Faults drawn at random, and reduced to those that expose ${mutant}.`;
     const experiment = { ...scenario.experiment, name: `exposes-${mutant}`, description };

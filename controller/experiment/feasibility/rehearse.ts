@@ -3,8 +3,7 @@
 import { createRandom } from "../../../device/random.ts";
 import { type Bench, reachability } from "../../../hardware/bench.ts";
 import type { BenchKind } from "../../bench.ts";
-import type { OneWayCables, PlanAction } from "../../planner/fault-actions.ts";
-import { faultActions } from "../../planner/fault-actions.ts";
+import { faultActions, type OneWayCables, type PlanAction } from "../../planner/fault-actions.ts";
 import { type Impossible, type PlanStep, planFault, stepOf, type Wish } from "../../planner/plan.ts";
 import { listed } from "../../words.ts";
 import { effectsOf } from "../actions.ts";
@@ -115,7 +114,7 @@ function subsetsOf(boards: readonly string[], size: number): readonly (readonly 
 }
 
 function rehearseCase(fault: CuttingFault, boards: readonly string[] | null, benches: Benches): RehearsedCase {
-  const meant = boards === null ? fault : withTarget(fault, { kind: "named", names: boards });
+  const meant = boards === null ? fault : { ...fault, target: { kind: "named", names: boards } as const };
   const actions = actionsOf(meant, benches);
   if ("kind" in actions) return { boards, outcome: actions };
   const steps = actions.map((action) => stepOf(action, benches.shown));
@@ -139,10 +138,6 @@ function withoutPower(fault: Fault, { described, isRack }: Benches): readonly Re
   const why = [`${listed(names)} ${names.length === 1 ? "has" : "have"} no power source.`];
   const suggestions = ['Add it under each board, as in "power: poe:3".'];
   return [{ boards: null, outcome: { kind: "impossible", why, suggestions } }];
-}
-
-function withTarget(fault: CuttingFault, target: Target): CuttingFault {
-  return fault.kind === "split" ? fault : { ...fault, target };
 }
 
 /** The actions for a fault: on a rack those of the planner, which may refuse; elsewhere the same as in a run. */

@@ -1,5 +1,4 @@
 import { describe, expect, inject, it } from "vitest";
-import { readyBenches } from "../../fuzz/benches.ts";
 import { drawScenario } from "../../fuzz/scenario.ts";
 import { readyExperiment, readyExperimentNames } from "../../ready.ts";
 import { parseExperiment } from "../experiment.ts";
@@ -24,7 +23,7 @@ describe("formatting an experiment", () => {
   it("given random experiments, made writable, then parsing them again gives the same experiments", () => {
     const seeds = inject("isThorough") ? 200 : 20;
     for (let seed = 1; seed <= seeds; seed += 1) {
-      const experiment = asWritable(drawScenario(seed, readyBenches()).experiment);
+      const experiment = asWritable(drawScenario(seed).experiment);
       const again = parseExperiment(formatExperiment(experiment), "again.yaml");
       expect(comparable(again)).toEqual(comparable(experiment));
     }

@@ -134,119 +134,80 @@ const lasting = { ...moments, for: duration.describe("How long the fault lasts e
 const partsPercent = number(0, 100).optional();
 
 const aSplit = 'groups of boards with "|" between them, such as "pi-1, pi-2 | pi-3, pi-4, pi-5"';
+const groups = z
+  .union(
+    [
+      z.string(),
+      z
+        .array(z.union([z.string(), z.array(name).min(1)]))
+        .min(1)
+        .max(64),
+    ],
+    { error: aSplit },
+  )
+  .describe(aSplit);
+
+function faultOf<Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, description: string, shape: Shape) {
+  return z.strictObject({ fault: z.literal(kind), ...shape }).describe(description);
+}
+
+/** The fields of a fault with a target: one that lasts, and a momentary one. */
+const held = { ...lasting, target };
+const momentary = { ...moments, target };
+
 const fault = z.discriminatedUnion("fault", [
-  z
-    .strictObject({ fault: z.literal("cut"), ...lasting, target })
-    .describe("Cuts cables, given by name or as those of boards"),
-  z
-    .strictObject({
-      fault: z.literal("flap"),
-      ...lasting,
-      target,
-      period: duration.describe("The cables are cut for half of each period"),
-    })
-    .describe("Cuts and heals cables repeatedly"),
-  z
-    .strictObject({ fault: z.literal("one-way"), ...lasting, target, loses: z.enum(["incoming", "outgoing"]) })
-    .describe("Cuts one direction of boards' cables"),
-  z
-    .strictObject({
-      fault: z.literal("split"),
-      ...lasting,
-      groups: z
-        .union(
-          [
-            z.string(),
-            z
-              .array(z.union([z.string(), z.array(name).min(1)]))
-              .min(1)
-              .max(64),
-          ],
-          { error: aSplit },
-        )
-        .describe(aSplit),
-    })
-    .describe("Separates groups of boards"),
-  z
-    .strictObject({ fault: z.literal("isolate"), ...lasting, target })
-    .describe("Separates these boards from all others"),
-  z
-    .strictObject({ fault: z.literal("switch-off"), ...lasting, target })
-    .describe("Switches off switches, by name or all"),
-  z
-    .strictObject({
-      fault: z.literal("broker-down"),
-      ...lasting,
-      target,
-      loses: z
-        .array(z.enum(["sessions", "retained"]))
-        .max(2)
-        .optional()
-        .describe("What the broker loses; both by default"),
-    })
-    .describe("Stops brokers, by name or all"),
-  z
-    .strictObject({
-      fault: z.literal("noise"),
-      ...lasting,
-      lossPercent: partsPercent,
-      duplicationPercent: partsPercent,
-      delayPercent: partsPercent.describe("Delayed, so that later messages overtake them"),
-      delayMax: duration.optional().describe("The longest delay; 50ms by default"),
-    })
-    .describe("Loses, duplicates, delays and reorders messages, beyond what MQTT allows: simulated benches only"),
-  z
-    .strictObject({ fault: z.literal("power-cut"), ...lasting, target })
-    .describe("Cuts the power of boards, which lose unflushed data"),
-  z
-    .strictObject({ fault: z.literal("crash"), ...lasting, target })
-    .describe("Kills boards' processes, then starts them"),
-  z.strictObject({ fault: z.literal("pause"), ...lasting, target }).describe("Pauses boards' processes"),
-  z
-    .strictObject({ fault: z.literal("disk-stall"), ...lasting, target })
-    .describe("Stops disks from completing flushes"),
-  z
-    .strictObject({
-      fault: z.literal("disk-slow"),
-      ...lasting,
-      target,
-      flush: duration.describe("The duration of each flush"),
-    })
-    .describe("Slows down flushes"),
-  z.strictObject({ fault: z.literal("disk-full"), ...lasting, target }).describe("Fills the disks"),
-  z.strictObject({ fault: z.literal("bit-rot"), ...moments, target }).describe("Flips one stored bit"),
-  z
-    .strictObject({ fault: z.literal("lost-flush"), ...lasting, target })
-    .describe("Kills processes, and erases data that their cards reported as written"),
-  z.strictObject({ fault: z.literal("wipe"), ...moments, target }).describe("Restarts boards with an empty card"),
-  z
-    .strictObject({ fault: z.literal("replace"), ...lasting, target })
-    .describe("Removes boards, which return with an empty card"),
-  z
-    .strictObject({
-      fault: z.literal("clock-drift"),
-      ...lasting,
-      target,
-      driftPercent: number(-50, 50).describe("How much too fast clocks run or, if negative, too slow"),
-    })
-    .describe("Makes clocks drift"),
-  z.strictObject({ fault: z.literal("clock-jump"), ...moments, target, by: shift }).describe("Sets wall clocks wrong"),
-  z
-    .strictObject({
-      fault: z.literal("lie"),
-      ...lasting,
-      target,
-      manner: z
-        .enum(manners)
-        .describe("two-faced: every second node gets false values; echoes-falsely: all do; silent: it sends nothing"),
-    })
-    .describe("Lets nodes lie to others. Only with `program`"),
-  z
-    .strictObject({ fault: z.literal("transfer-leadership"), ...moments, target: target.optional() })
-    .describe("Transfers leadership to the target, by default a follower"),
-  z.strictObject({ fault: z.literal("add-member"), ...moments, target }).describe("Adds boards to the cluster"),
-  z.strictObject({ fault: z.literal("remove-member"), ...moments, target }).describe("Removes boards from the cluster"),
-  z.strictObject({ fault: z.literal("demote-member"), ...moments, target }).describe("Turns voters into learners"),
+  faultOf("cut", "Cuts cables, given by name or as those of boards", held),
+  faultOf("flap", "Cuts and heals cables repeatedly", {
+    ...held,
+    period: duration.describe("The cables are cut for half of each period"),
+  }),
+  faultOf("one-way", "Cuts one direction of boards' cables", { ...held, loses: z.enum(["incoming", "outgoing"]) }),
+  faultOf("split", "Separates groups of boards", { ...lasting, groups }),
+  faultOf("isolate", "Separates these boards from all others", held),
+  faultOf("switch-off", "Switches off switches, by name or all", held),
+  faultOf("broker-down", "Stops brokers, by name or all", {
+    ...held,
+    loses: z
+      .array(z.enum(["sessions", "retained"]))
+      .max(2)
+      .optional()
+      .describe("What the broker loses; both by default"),
+  }),
+  faultOf("noise", "Loses, duplicates, delays and reorders messages, beyond what MQTT allows: simulated benches only", {
+    ...lasting,
+    lossPercent: partsPercent,
+    duplicationPercent: partsPercent,
+    delayPercent: partsPercent.describe("Delayed, so that later messages overtake them"),
+    delayMax: duration.optional().describe("The longest delay; 50ms by default"),
+  }),
+  faultOf("power-cut", "Cuts the power of boards, which lose unflushed data", held),
+  faultOf("crash", "Kills boards' processes, then starts them", held),
+  faultOf("pause", "Pauses boards' processes", held),
+  faultOf("disk-stall", "Stops disks from completing flushes", held),
+  faultOf("disk-slow", "Slows down flushes", { ...held, flush: duration.describe("The duration of each flush") }),
+  faultOf("disk-full", "Fills the disks", held),
+  faultOf("bit-rot", "Flips one stored bit", momentary),
+  faultOf("lost-flush", "Kills processes, and erases data that their cards reported as written", held),
+  faultOf("wipe", "Restarts boards with an empty card", momentary),
+  faultOf("replace", "Removes boards, which return with an empty card", held),
+  faultOf("clock-drift", "Makes clocks drift", {
+    ...held,
+    driftPercent: number(-50, 50).describe("How much too fast clocks run or, if negative, too slow"),
+  }),
+  faultOf("clock-jump", "Sets wall clocks wrong", { ...momentary, by: shift }),
+  faultOf("lie", "Lets nodes lie to others. Only with `program`", {
+    ...held,
+    manner: z
+      .enum(manners)
+      .describe("two-faced: every second node gets false values; echoes-falsely: all do; silent: it sends nothing"),
+  }),
+  faultOf("transfer-leadership", "Transfers leadership to the target, by default a follower", {
+    ...moments,
+    target: target.optional(),
+  }),
+  faultOf("add-member", "Adds boards to the cluster", momentary),
+  faultOf("remove-member", "Removes boards from the cluster", momentary),
+  faultOf("demote-member", "Turns voters into learners", momentary),
 ]);
 
 const aPromise = `${safetyWords.join(", ")}, or as in: available within 2s of heal, leader within 1s of fault`;
