@@ -1,5 +1,7 @@
 /** A growing table of numbers, stored by column in typed arrays: a million rows of a film need little memory. */
 
+import { countLeading } from "../../../device/lists.ts";
+
 const arrays = { f64: Float64Array, u32: Uint32Array, u16: Uint16Array, u8: Uint8Array } as const;
 
 /** The columns of a table with their types. The first column is the time by which rows are ordered. */
@@ -86,15 +88,7 @@ export class Columns<Types extends ColumnTypes> {
 
   /** The number of rows with a time before `atUs`, which is also the index of the first row at or after it. */
   countBefore(atUs: number): number {
-    const times = this.column(this.#time);
-    let low = 0;
-    let high = this.#length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((times[middle] ?? 0) < atUs) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countLeading(this.#arrays[this.#time]?.subarray(0, this.#length) ?? [], (timeUs) => timeUs < atUs);
   }
 
   #reserve(length: number): void {

@@ -6,6 +6,7 @@
  */
 
 import type { Bench } from "../../../hardware/model.ts";
+import type { JudgedExpectation } from "../../analysis/judge.ts";
 import type { Recovery } from "../../analysis/recovery.ts";
 import type { AnyEvent, Figure, LaneSpan, Section } from "../../services/findings.ts";
 import type { StoryLine } from "../../story-line.ts";
@@ -40,13 +41,10 @@ export const messageColumns = {
 } as const;
 
 /**
- * The end of a board's log after each change: its last entry with its term, the last committed entry, and the last entry that
- * a snapshot replaced. Where several entries were added at once, there is a row for each of their terms.
+ * The end of a board's log after each change: its last entry with its term, and the last committed entry. Where several
+ * entries were added at once, there is a row for each of their terms.
  */
-export const logColumns = { atUs: "f64", last: "u32", term: "u32", committed: "u32", compacted: "u32" } as const;
-
-export type MessageRows = Rows<typeof messageColumns>;
-export type LogRows = Rows<typeof logColumns>;
+export const logColumns = { atUs: "f64", last: "u32", term: "u32", committed: "u32" } as const;
 
 /** A period in which a board's state and term did not change. `toUs` is `null` for the current one. */
 export type FilmSpan = {
@@ -92,9 +90,6 @@ export type CableState = "whole" | "cut";
 /** Boards report every second, and most cables are observed as often, so a longer silence indicates a problem. */
 export const silentAfterUs = 3_000_000;
 
-/** A sentence of the story. */
-export type FilmSentence = StoryLine;
-
 /** A period in which a client or a board had a role in a service. */
 export type FilmRole = Pick<LaneSpan, "fromUs" | "toUs" | "status">;
 
@@ -117,14 +112,6 @@ export type FilmContradiction = {
 /** A failure that clients may not have noticed, such as a broken invariant. */
 export type FilmFailure = { readonly atUs: number; readonly text: string };
 
-/** An expectation of the experiment, after its end. */
-export type FilmExpectation = {
-  readonly expects: string;
-  /** `null` if it could not be decided. */
-  readonly met: boolean | null;
-  readonly detail: string;
-};
-
 /** The part of a film that later events can change. Each update replaces it as a whole. */
 export type FilmSummary = {
   /** The film is complete up to this time. */
@@ -141,7 +128,7 @@ export type FilmSummary = {
   readonly figures?: readonly Figure[];
   /** When each lost answer arrived, by `keyOf` its operation. Only if the answers need not have one order. */
   readonly lost?: Readonly<Record<string, number>> | undefined;
-  readonly story: readonly FilmSentence[];
+  readonly story: readonly StoryLine[];
   /** What followed each fault. */
   readonly recoveries: readonly Recovery[];
   readonly contradiction: FilmContradiction | null;
@@ -149,7 +136,7 @@ export type FilmSummary = {
   /** Why the verdict of a stored run is `unknown`, if it is. */
   readonly undecided?: string;
   /** Empty before the end of the experiment. */
-  readonly expectations: readonly FilmExpectation[];
+  readonly expectations: readonly Omit<JudgedExpectation, "outcome">[];
   /** Only for learners' nodes: the contents of their messages, indexed by the column `number`. */
   readonly messageTexts?: readonly string[];
 };
@@ -157,9 +144,9 @@ export type FilmSummary = {
 /** The continuation of a film. Can be posted to another thread. */
 export type FilmPart = {
   readonly summary: FilmSummary;
-  readonly messages: MessageRows;
+  readonly messages: Rows<typeof messageColumns>;
   /** By board. */
-  readonly logs: readonly LogRows[];
+  readonly logs: readonly Rows<typeof logColumns>[];
   /** The operations from number `firstOperation` on; some of them may replace earlier, open ones. */
   readonly firstOperation: number;
   readonly operations: readonly FilmOperation[];
@@ -210,6 +197,16 @@ export class Film {
     const { serviceEvents, summary } = this;
     const names = Object.keys({ ...summary.sections, ...serviceEvents });
     return names.filter((name) => serviceEvents[name]?.length || summary.sections[name]?.length);
+  }
+
+  /** The index of a board in the bench; -1 if there is no such board. */
+  placeOf(board: string | null): number {
+    return this.bench.boards.findIndex(({ name }) => name === board);
+  }
+
+  /** The states of a board; none if there is no such board. */
+  spansOf(board: string | null): readonly FilmSpan[] {
+    return this.summary.boards[this.placeOf(board)] ?? [];
   }
 
   /** Removes what happened from `atUs` on. The next part begins there, and replaces the summary and the operations. */

@@ -19,14 +19,11 @@ export class LogRecorder {
   #last = 0;
   #term = 0;
   #committed = 0;
-  #compacted = 0;
 
   read(log: LogEnd, atUs: number): void {
     const { lastIndex, lastTerm, commitIndex, snapshotIndex } = log;
-    const isSame = lastIndex === this.#last && lastTerm === this.#term;
-    if (isSame && commitIndex === this.#committed && snapshotIndex === this.#compacted) return;
+    if (lastIndex === this.#last && lastTerm === this.#term && commitIndex === this.#committed) return;
     this.#committed = commitIndex;
-    this.#compacted = snapshotIndex;
     // Entries of several terms may arrive together.
     for (let index = Math.max(this.#last, snapshotIndex) + 1; index < lastIndex; index += 1) {
       const term = log.termAt(index) ?? lastTerm;
@@ -43,6 +40,6 @@ export class LogRecorder {
   #add(atUs: number, last: number, term: number): void {
     this.#last = last;
     this.#term = term;
-    this.rows.append({ atUs, last, term, committed: this.#committed, compacted: this.#compacted });
+    this.rows.append({ atUs, last, term, committed: this.#committed });
   }
 }

@@ -1,13 +1,12 @@
 /** The cut cables and stopped nodes of a run, from the actions on its bench. */
 
+import type { Draft } from "../../analysis/draft.ts";
 import type { BenchAction } from "../../bench-action.ts";
 import type { FilmOutage } from "./film.ts";
 
-type Open = { -readonly [Field in keyof FilmOutage]: FilmOutage[Field] };
-
 /** Collects the outages of a run. */
 export class Outages {
-  #all: Open[] = [];
+  #all: Draft<FilmOutage>[] = [];
 
   get all(): readonly FilmOutage[] {
     return this.#all;

@@ -10,13 +10,13 @@ import { lossReasons } from "../../analysis/trial.ts";
 import type { Judged } from "../../check/workloads/calls.ts";
 import type { trialDocument } from "../../report/trial-document.ts";
 import { bodyText } from "../../report/trial-text.ts";
+import type { StoryLine } from "../../story-line.ts";
 import { listed } from "../../words.ts";
 import { Columns } from "./columns.ts";
 import {
   type FilmContradiction,
   type FilmOutage,
   type FilmPart,
-  type FilmSentence,
   type FilmSpan,
   fates,
   logColumns,
@@ -24,6 +24,7 @@ import {
   messageKinds,
 } from "./film.ts";
 import type { FilmOperation } from "./operation-list.ts";
+import { Outages } from "./outages.ts";
 
 /** What was stored of a trial. All times are microseconds since its start. */
 export type TrialRecording = {
@@ -51,7 +52,8 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
   const all = flightsBetween(bench, events, endUs);
   const untilUs = contradiction?.atUs ?? endUs;
   const shown = all.length <= messagesMax ? all : all.filter((each) => each.endUs <= untilUs).slice(-messagesMax);
-  const texts = new Texts();
+  /** The number of each distinct text. Most messages are sent to several nodes. */
+  const texts = new Map<string, number>();
   const messages = new Columns(messageColumns);
   const places = new Map(bench.boards.map(({ name }, place) => [name, place]));
   const story = new Set(verdict.story.map(keyOf));
@@ -59,6 +61,9 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
   for (const [row, { flight, endUs: atUs }] of shown.entries()) {
     if (story.has(keyOf(flight))) explaining.push(row);
     const { by, message, arrivedUs, lost } = flight;
+    const text = `${bodyText(message.body, textLengthMax)}${flight.meant === undefined ? "" : ", a lie"}`;
+    const number = texts.get(text) ?? texts.size;
+    texts.set(text, number);
     messages.append({
       endUs: atUs,
       flightUs: atUs - flight.atUs,
@@ -70,7 +75,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
       fate: fates.indexOf(lost !== null ? "lost" : arrivedUs === null ? "unobserved" : "arrived"),
       term: termOf(flight),
       entries: 0,
-      number: texts.numberOf(`${bodyText(message.body, textLengthMax)}${flight.meant === undefined ? "" : ", a lie"}`),
+      number,
     });
   }
   return {
@@ -94,7 +99,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
       expectations: (failure === null ? verdict.promises : []).map(({ name, verdict: each, reason }) => {
         return { expects: name, met: each === "unknown" ? null : each === "valid", detail: reason };
       }),
-      messageTexts: texts.all,
+      messageTexts: [...texts.keys()],
     },
     messages: messages.take(),
     logs: bench.boards.map(() => new Columns(logColumns).take()),
@@ -106,19 +111,6 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
 
 function keyOf({ atUs, by, message }: Flight): string {
   return JSON.stringify([atUs, by, message]);
-}
-
-/** Assigns a number to each distinct text. Most messages are sent to several nodes. */
-class Texts {
-  readonly all: string[] = [];
-  readonly #numbers = new Map<string, number>();
-
-  numberOf(text: string): number {
-    const known = this.#numbers.get(text);
-    if (known !== undefined) return known;
-    this.#numbers.set(text, this.all.length);
-    return this.all.push(text) - 1;
-  }
 }
 
 /** The latest time. Spreading this many numbers into `Math.max` would overflow the stack. */
@@ -195,19 +187,13 @@ class Lane {
 }
 
 function outagesOf(events: readonly NodeEvent[]): readonly FilmOutage[] {
-  const open = new Map<string, FilmOutage>();
-  const ended: FilmOutage[] = [];
+  const outages = new Outages();
   for (const event of events) {
-    if (event.kind !== "cut" && event.kind !== "heal") continue;
-    const { atUs, cable: name } = event;
-    const outage = open.get(name);
-    if (outage !== undefined) ended.push({ ...outage, toUs: atUs });
-    open.delete(name);
-    if (event.kind === "heal") continue;
-    const loses = event.direction ?? "both";
-    open.set(name, { kind: "cable", name, fromUs: atUs, toUs: null, loses, leaseEndsUs: null });
+    if (event.kind === "cut")
+      outages.add({ kind: "cut", cable: event.cable, direction: event.direction ?? "both" }, event.atUs, null);
+    if (event.kind === "heal") outages.add({ kind: "heal", cable: event.cable }, event.atUs, null);
   }
-  return [...ended, ...open.values()].sort((one, other) => one.fromUs - other.fromUs);
+  return outages.all;
 }
 
 /** The calls that violate the first broken promise. */
@@ -231,10 +217,10 @@ function storyOf(
   contradiction: FilmContradiction | null,
   leftOut: number,
   endUs: number,
-): readonly FilmSentence[] {
+): readonly StoryLine[] {
   const nodes = bench.boards.map(({ name }) => name);
   const begin = nodes.length === 1 ? `${nodes[0]} starts.` : `${listed(nodes)} start.`;
-  const sentences: FilmSentence[] = [{ atUs: 0, kind: "board", text: begin }];
+  const sentences: StoryLine[] = [{ atUs: 0, kind: "board", text: begin }];
   if (leftOut > 0) {
     const text = `There were too many messages to show them all: ${leftOut} are missing here.`;
     sentences.push({ atUs: 0, kind: "board", text });

@@ -15,8 +15,9 @@ import type { Experiment } from "../../experiment/model.ts";
 import type { RealRun, RunEvent } from "../../experiment/run-result.ts";
 import { serviceOf } from "../../services/service.ts";
 import { services } from "../../services/services.ts";
+import type { StoryLine } from "../../story-line.ts";
 import { FilmBuilder } from "../film/builder.ts";
-import { Film, type FilmContradiction, type FilmSentence, type FilmSummary } from "../film/film.ts";
+import { Film, type FilmContradiction, type FilmSummary } from "../film/film.ts";
 import { BoardFollower } from "./board-follower.ts";
 import { LiveCables } from "./live-cables.ts";
 import { SeenLogs } from "./seen-logs.ts";
@@ -59,7 +60,7 @@ export class LiveRecorder {
   /** How long the last update took. */
   #updateUs = 0;
   /** What earlier histories have shown. */
-  #storyBefore: readonly FilmSentence[] = [];
+  #storyBefore: readonly StoryLine[] = [];
   #contradiction: FilmContradiction | null = null;
 
   constructor(experiment: Experiment, bench: ShownBench, time: Time, limits = usualLimits) {

@@ -2,18 +2,11 @@
 
 import { extras } from "./extras.ts";
 import { Head } from "./head.tsx";
-import type { Player } from "./player.ts";
-import type { OpenRun, Ready } from "./ready.ts";
+import type { PageProps } from "./props.ts";
 import { Stage } from "./stage.tsx";
 import { Verdict } from "./verdict.tsx";
 
-type AppProps = {
-  readonly player: Player;
-  readonly ready: Ready;
-  readonly onOpen: OpenRun;
-};
-
-export function App({ player, ready, onOpen }: AppProps) {
+export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
   const branch = player.branch.value;
   const failure = player.failure.value;
   const { Dialogs, Comparison } = extras.value ?? {};

@@ -9,7 +9,6 @@ import type { SidePlan } from "./sides.ts";
 const distances = { drag: 6, home: 40 } as const;
 
 type Drag = {
-  readonly board: NodeName;
   readonly element: SVGElement;
   readonly from: { readonly x: number; readonly y: number };
   /** The copy that follows the pointer; `null` until the drag starts. */
@@ -53,8 +52,8 @@ function withSidePlan(
   );
 }
 
-/** Returns the handlers for each board. */
-export function dragBoards(player: Player) {
+/** Returns the handlers for a board. */
+export function dragBoard(player: Player, board: NodeName) {
   let drag: Drag | null = null;
   /** Whether a board was dragged since the pointer went down. If so, the release is not a click. */
   let wasDragged = false;
@@ -82,19 +81,19 @@ export function dragBoards(player: Player) {
     }
     const zoom = moved.element.currentCSSZoom ?? 1;
     moved.copy.style.transform = `translate(${dx / zoom}px, ${dy / zoom}px)`;
-    const over = distance < distances.home ? undefined : boardAt(clientX, clientY, moved.board);
+    const over = distance < distances.home ? undefined : boardAt(clientX, clientY, board);
     if (over === moved.over) return;
     moved.over = over;
     if (over === undefined) player.ui.showPlan(null);
-    else showSidePlan(player, moved.board, over, () => drag === moved && moved.over === over);
+    else showSidePlan(player, board, over, () => drag === moved && moved.over === over);
   };
-  return (board: NodeName) => ({
+  return {
     onPointerDown(event: PointerEvent) {
       const element = (event.currentTarget as Element).closest<SVGElement>(".board");
       if (element === null || player.isRecorded.value) return;
       wasDragged = false;
       (event.currentTarget as Element).setPointerCapture(event.pointerId);
-      drag = { board, element, from: { x: event.clientX, y: event.clientY }, copy: null, over: undefined };
+      drag = { element, from: { x: event.clientX, y: event.clientY }, copy: null, over: undefined };
     },
     onPointerMove(event: PointerEvent) {
       if (drag !== null && event.buttons !== 0) move(drag, event);
@@ -109,7 +108,7 @@ export function dragBoards(player: Player) {
       // Keyboard clicks have `detail` 0.
       if (wasDragged && event.detail > 0) event.stopPropagation();
     },
-  });
+  };
 }
 
 /** Adds a copy of a board above everything else on the table. The board itself marks its place. */

@@ -4,7 +4,7 @@ import type { Bench, NodeName } from "../../../hardware/model.ts";
 import type { ActName } from "../../experiment/acts.ts";
 import { listed } from "../../words.ts";
 import { changeSide, showSidePlan } from "./board-drag.ts";
-import { boardAt } from "./board-state.ts";
+import { spanAt } from "./board-state.ts";
 import type { BoardMenuProps } from "./extras.ts";
 import { groupsOf } from "./preview.ts";
 
@@ -26,11 +26,7 @@ export function BoardMenu({ player, rows }: BoardMenuProps) {
   const row = rows.find((each) => each.kind === "board" && each.name === name);
   const film = player.branch.value?.film;
   if (name === null || row === undefined || film === undefined) return null;
-  const { state } = boardAt(
-    film,
-    film.bench.boards.findIndex((board) => board.name === name),
-    player.nowUs.value,
-  );
+  const { state } = spanAt(film.spansOf(name), player.nowUs.value);
   const kind = state === "down" || state === "paused" ? state : "running";
   return (
     <ul class="board-menu" style={{ top: `${row.y + row.height / 2 - 12}px` }} aria-label={`What to do to ${name}`}>

@@ -1,28 +1,23 @@
 /** A cable between its two plugs. */
 
-import type { Cable } from "../../../hardware/model.ts";
 import type { CableNow } from "./cable-state.ts";
+import type { Point } from "./drawing.ts";
+import type { Player } from "./player.ts";
 
 export type Plug = { readonly x: number; readonly y: number; readonly isSwitch: boolean };
 
 type CableLineProps = {
-  readonly cable: Cable;
+  readonly player: Player;
+  readonly name: string;
   readonly plugs: readonly [Plug, Plug];
   readonly now: CableNow;
-  /** What a click does. */
-  readonly action: string;
-  /** Whether the bench supports that. */
-  readonly isPossible: boolean;
-  /** Whether a plan would change its state. */
-  readonly isPlanned: boolean;
-  readonly onCable: (cable: string) => void;
-  /** Called with the cable under the pointer; `null` when the pointer leaves it. */
-  readonly onPoint: (cable: string | null) => void;
 };
 
-export function CableLine(props: CableLineProps) {
-  const { cable, plugs, now, action, isPossible, isPlanned, onCable, onPoint } = props;
-  const { name } = cable;
+export function CableLine({ player, name, plugs, now }: CableLineProps) {
+  const { acts, live, ui } = player;
+  const { cut = [], plugIn = [] } = ui.planned.value ?? {};
+  const isPlanned = cut.includes(name) || plugIn.includes(name);
+  const action = actionOn(name, player);
   const whole = curveBetween(plugs);
   const centre = halvesOf(whole)[0][3];
   return (
@@ -31,12 +26,12 @@ export function CableLine(props: CableLineProps) {
       role="button"
       tabindex={0}
       aria-label={action}
-      aria-disabled={!isPossible}
-      onClick={() => onCable(name)}
-      onPointerEnter={() => onPoint(name)}
-      onPointerLeave={() => onPoint(null)}
-      onFocus={() => onPoint(name)}
-      onBlur={() => onPoint(null)}
+      aria-disabled={live !== null && live.refusalOf("cut", name) !== null}
+      onClick={() => acts.toggleCable(name)}
+      onPointerEnter={() => acts.pointAt(name)}
+      onPointerLeave={() => acts.pointAt(null)}
+      onFocus={() => acts.pointAt(name)}
+      onBlur={() => acts.pointAt(null)}
     >
       <title>{action}</title>
       <path class="target" d={pathOf(whole)} />
@@ -50,6 +45,12 @@ export function CableLine(props: CableLineProps) {
       )}
     </g>
   );
+}
+
+/** What a click on a cable does. */
+function actionOn(cable: string, { acts, live }: Player): string {
+  if (live?.request.value?.task?.cable === cable) return `Leave cable ${cable} as it is`;
+  return `${acts.cutCables.value.has(cable) ? "Plug in" : "Cut"} cable ${cable}`;
 }
 
 const leaseRadius = 11;
@@ -99,7 +100,6 @@ function Half({ curve }: { readonly curve: Curve }) {
   );
 }
 
-type Point = { readonly x: number; readonly y: number };
 /** A cubic Bézier curve. */
 type Curve = readonly [Point, Point, Point, Point];
 

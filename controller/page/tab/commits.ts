@@ -1,6 +1,6 @@
 /** Marks the moments when a leader committed an entry, if the strip is zoomed in far enough. */
 
-import { type Drawing, font, type PlacedView } from "./drawing.ts";
+import { type Drawing, font, type PlacedView, rowOf } from "./drawing.ts";
 import { isClose } from "./messages.ts";
 import { textColourOn } from "./theme.ts";
 
@@ -31,13 +31,12 @@ export function commitsIn(view: PlacedView): readonly Commit[] {
 
 /** Writes the number of each committed entry on the leader's bar. */
 export function drawCommits(drawing: Drawing): void {
-  const { canvas, film, boards, theme, x, fontSize } = drawing;
+  const { canvas, theme, x, fontSize } = drawing;
   canvas.font = font(fontSize - 2, 700);
   canvas.textAlign = "center";
   for (const { board, term, entry, atUs } of commitsIn(drawing)) {
-    const row = boards.find(({ name }) => name === film.bench.boards[board]?.name);
     canvas.fillStyle = textColourOn(term, theme);
-    canvas.fillText(`✓${entry}`, x(atUs), (row?.y ?? 0) + fontSize * 0.33);
+    canvas.fillText(`✓${entry}`, x(atUs), (rowOf(drawing, board)?.y ?? 0) + fontSize * 0.33);
   }
   canvas.textAlign = "left";
 }

@@ -28,12 +28,12 @@ export function Controls({ player }: { readonly player: Player }) {
       <p>
         {isPresent === true ? "as it happens" : <Speed player={player} />}
         {isPresent === false && (
-          <button type="button" class="quiet branches" onClick={() => player.showPresent()}>
+          <button type="button" class="quiet" onClick={() => player.showPresent()}>
             back to now
           </button>
         )}
         {branches > 1 && (
-          <button type="button" class="quiet branches" title="Key b" onClick={() => player.nextBranch()}>
+          <button type="button" class="quiet" title="Key b" onClick={() => player.nextBranch()}>
             next of {branches} branches
           </button>
         )}

@@ -11,36 +11,6 @@ const dragFromPx = 4;
 /** How far from an event a user may click, in pixels. */
 const reachPx = { mouse: 10, finger: 24 } as const;
 
-/** Handlers that pan the strip on drag. `hasMoved`: whether the last press was a drag. */
-function dragTime(player: Player) {
-  let first = 0;
-  let last: number | null = null;
-  let isDrag = false;
-  return {
-    hasMoved: () => isDrag,
-    handlers: {
-      onPointerDown(event: PointerEvent) {
-        first = event.clientX;
-        last = first;
-        isDrag = false;
-        player.isPlaying.value = false;
-        (event.currentTarget as Element).setPointerCapture(event.pointerId);
-      },
-      onPointerMove(event: PointerEvent) {
-        if (event.buttons === 0) return;
-        isDrag ||= Math.abs(event.clientX - first) > dragFromPx;
-        if (last === null || !isDrag) return;
-        const { width } = (event.currentTarget as Element).getBoundingClientRect();
-        player.pan(-((event.clientX - last) / width) * player.spanUs.value);
-        last = event.clientX;
-      },
-      onPointerUp() {
-        last = null;
-      },
-    },
-  };
-}
-
 /** What a strip shows. */
 export type ShownStrip = {
   readonly view: StripView;
@@ -51,7 +21,11 @@ export type ShownStrip = {
 
 /** The strip's handlers: a drag pans, and a click explains an event. @param shown what the strip currently shows */
 export function handleStrip(player: Player, shown: { readonly current: ShownStrip }) {
-  const { hasMoved, handlers } = dragTime(player);
+  let firstX = 0;
+  /** Where the pointer was last; `null` while it is not pressed. */
+  let lastX: number | null = null;
+  /** Whether the last press was a drag. */
+  let isDrag = false;
   const eventAt = ({ pickEvent }: Extras, element: Element, { clientX, clientY }: MouseEvent): FilmEvent | null => {
     const { left, top } = element.getBoundingClientRect();
     const zoom = element.currentCSSZoom ?? 1;
@@ -59,17 +33,30 @@ export function handleStrip(player: Player, shown: { readonly current: ShownStri
     return pickEvent(shown.current.view, { x: (clientX - left) / zoom, y: (clientY - top) / zoom }, reach);
   };
   return {
-    ...handlers,
     onPointerEnter: () => void withExtras(player),
+    onPointerDown(event: PointerEvent) {
+      firstX = event.clientX;
+      lastX = firstX;
+      isDrag = false;
+      player.isPlaying.value = false;
+      (event.currentTarget as Element).setPointerCapture(event.pointerId);
+    },
     onPointerMove(event: PointerEvent) {
       const element = event.currentTarget as HTMLElement;
       if (event.buttons === 0 && extras.value !== null) {
         element.style.cursor = eventAt(extras.value, element, event) === null ? "" : "pointer";
       }
-      handlers.onPointerMove(event);
+      if (event.buttons === 0) return;
+      isDrag ||= Math.abs(event.clientX - firstX) > dragFromPx;
+      if (lastX === null || !isDrag) return;
+      player.pan(-((event.clientX - lastX) / element.getBoundingClientRect().width) * player.spanUs.value);
+      lastX = event.clientX;
+    },
+    onPointerUp() {
+      lastX = null;
     },
     onClick(event: MouseEvent) {
-      if (hasMoved()) return;
+      if (isDrag) return;
       const element = event.currentTarget as Element;
       void withExtras(player, (loaded) => {
         const chosen = eventAt(loaded, element, event);

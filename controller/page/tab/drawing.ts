@@ -42,6 +42,11 @@ export function placeView(view: StripView): PlacedView {
   };
 }
 
+/** The row of the board with this index in the bench. */
+export function rowOf({ film, boards }: PlacedView, board: number): Row | undefined {
+  return boards.find(({ name }) => name === film.bench.boards[board]?.name);
+}
+
 /** The middle between two neighbouring boards. */
 export function slitY(boards: readonly Row[], after: number): number {
   return ((boards[after]?.y ?? 0) + (boards[after + 1]?.y ?? 0)) / 2;
@@ -81,4 +86,12 @@ export function fillDisc(canvas: CanvasRenderingContext2D, x: number, y: number,
   canvas.arc(x, y, radius, 0, 2 * Math.PI);
   canvas.fillStyle = colour;
   canvas.fill();
+}
+
+/** Fades all that was drawn so far. */
+export function fade({ canvas, theme, width, height }: Drawing, alpha: number): void {
+  canvas.globalAlpha = alpha;
+  canvas.fillStyle = theme.paper;
+  canvas.fillRect(0, 0, width, height);
+  canvas.globalAlpha = 1;
 }

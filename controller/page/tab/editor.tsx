@@ -4,10 +4,9 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../../../device/errors.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { EditorProgram } from "../editor/program.ts";
-import type { Branch } from "./branch.ts";
 import { Dialog } from "./dialog.tsx";
 import { loadScript } from "./load-script.ts";
-import type { Player } from "./player.ts";
+import type { RunProps } from "./props.ts";
 
 declare const adriftEditor: EditorProgram;
 
@@ -22,7 +21,7 @@ type Draft = {
 
 const noDraft: Draft = { shown: null, text: "", experiment: null };
 
-export function Editor({ player, branch }: { readonly player: Player; readonly branch: Branch }) {
+export function Editor({ player, branch }: RunProps) {
   const element = useRef<HTMLDivElement>(null);
   const [draft, setDraft] = useState(noDraft);
   const [failure, setFailure] = useState<string | null>(null);

@@ -8,11 +8,12 @@ import { pickEvent } from "./cause/pick.ts";
 import { Choices } from "./compare/choices.tsx";
 import { Comparison } from "./compare/comparison.tsx";
 import { Editor } from "./editor.tsx";
-import type { DialogsProps, Extras } from "./extras.ts";
+import type { Extras } from "./extras.ts";
 import { withExposingExperiments } from "./failing-runs.ts";
 import { followBench } from "./follow-bench.ts";
 import { Legend } from "./legend.tsx";
 import { drawMessageTexts } from "./message-texts.ts";
+import type { PageProps } from "./props.ts";
 import { Rules } from "./rules.tsx";
 import { Search } from "./search.tsx";
 import { Seeds } from "./seeds.tsx";
@@ -20,7 +21,7 @@ import { Panel } from "./services/panel.tsx";
 import { planSide } from "./sides.ts";
 import { Write } from "./write.tsx";
 
-function Dialogs(props: DialogsProps) {
+function Dialogs(props: PageProps) {
   return (
     <>
       <Legend {...props} />

@@ -15,13 +15,13 @@ import type { Row } from "./layout.ts";
 import { loadScript, loadStyle } from "./load-script.ts";
 import type { drawMessageTexts } from "./message-texts.ts";
 import type { Player } from "./player.ts";
-import type { OpenRun, Ready } from "./ready.ts";
+import type { PageProps } from "./props.ts";
 import type { PanelProps } from "./services/service-panel.ts";
 import type { planSide } from "./sides.ts";
 
 /** What the script offers. */
 export type Extras = {
-  readonly Dialogs: preact.FunctionComponent<DialogsProps>;
+  readonly Dialogs: preact.FunctionComponent<PageProps>;
   readonly BoardMenu: preact.FunctionComponent<BoardMenuProps>;
   readonly pickEvent: typeof pickEvent;
   readonly explain: typeof explain;
@@ -39,13 +39,6 @@ export type BoardMenuProps = { readonly player: Player; readonly rows: readonly 
 
 /** Two runs, the upper one first. */
 export type ComparisonProps = { readonly player: Player; readonly runs: readonly [Branch, Branch] };
-
-export type DialogsProps = {
-  readonly player: Player;
-  readonly branch: Branch;
-  readonly ready: Ready;
-  readonly onOpen: OpenRun;
-};
 
 declare const adriftExtras: Extras;
 

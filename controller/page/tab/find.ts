@@ -1,7 +1,7 @@
 /** Finds messages by their fields: `vote term=3 to=pi-2`. */
 
-import type { Film } from "../film/film.ts";
-import { fates, messageKinds } from "../film/film.ts";
+import type { Draft } from "../../analysis/draft.ts";
+import { type Film, fates, messageKinds } from "../film/film.ts";
 
 /** A message that was found. */
 export type FoundMessage = {
@@ -14,7 +14,7 @@ export type FoundMessage = {
 /** What a search asks for; fields that are missing match everything. */
 type Query = {
   readonly kind: number | null;
-  readonly isReply: boolean | null;
+  readonly isReply: boolean;
   readonly isLost: boolean;
   readonly term: number | null;
   readonly from: number | null;
@@ -40,7 +40,7 @@ export function findMessages(film: Film, text: string, fromUs: number): readonly
     const isLost = fates[fate[row] ?? 0] === "lost";
     if (!matches(query.kind, kind[row]) || !matches(query.term, term[row]) || (query.isLost && !isLost)) continue;
     if (!matches(query.from, from[row]) || !matches(query.to, to[row])) continue;
-    if (query.isReply !== null && query.isReply !== (isReply[row] === 1)) continue;
+    if (query.isReply && isReply[row] !== 1) continue;
     const name = (board: number | undefined): string => bench.boards[board ?? -1]?.name ?? "?";
     const content = film.summary.messageTexts?.[numbers[row] ?? 0];
     if (!query.words.every((word) => content?.toLowerCase().includes(word))) continue;
@@ -57,19 +57,8 @@ export function findMessages(film: Film, text: string, fromUs: number): readonly
 
 function parseQuery(text: string, { bench, summary }: Film): Query | string {
   const words: string[] = [];
-  const query: { -readonly [Field in keyof Query]: Query[Field] } = {
-    words,
-    kind: null,
-    isReply: null,
-    isLost: false,
-    term: null,
-    from: null,
-    to: null,
-  };
-  for (const word of text
-    .trim()
-    .split(/\s+/)
-    .filter((each) => each !== "")) {
+  const query: Draft<Query> = { words, kind: null, isReply: false, isLost: false, term: null, from: null, to: null };
+  for (const word of text.match(/\S+/g) ?? []) {
     // While the user types, a field has no value yet.
     const [field = "", value = ""] = /^(\w+)=(.+)$/.exec(word)?.slice(1) ?? [];
     const kind = messageKinds.findIndex((each) => each.toLowerCase() === word.toLowerCase());

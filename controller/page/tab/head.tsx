@@ -2,20 +2,12 @@
 
 import { useState } from "preact/hooks";
 import { Aids } from "./aids.tsx";
-import type { Branch } from "./branch.ts";
 import type { LiveBench } from "./live.ts";
-import type { Player } from "./player.ts";
-import type { OpenRun, Ready } from "./ready.ts";
+import type { PageProps, RunProps } from "./props.ts";
 import { formatMoment, withUnits } from "./time.ts";
+import type { DialogName } from "./ui-state.ts";
 
-type HeadProps = {
-  readonly player: Player;
-  readonly branch: Branch;
-  readonly ready: Ready;
-  readonly onOpen: OpenRun;
-};
-
-export function Head({ player, branch, ready, onOpen }: HeadProps) {
+export function Head({ player, branch, ready, onOpen }: PageProps) {
   const [isStoryOpen, setStoryOpen] = useState(false);
   const { run, film } = branch;
   const nowUs = player.nowUs.value;
@@ -101,7 +93,12 @@ function Choice({ label, value, options, onChoose }: ChoiceProps) {
 const isServed = document.getElementById("worker") === null;
 
 /** The options for simulated runs. */
-function Choices({ player, branch: { run }, ready, onOpen }: HeadProps) {
+function Choices({ player, branch: { run }, ready, onOpen }: PageProps) {
+  const opener = (dialog: DialogName, label: string) => (
+    <button type="button" class="quiet" onClick={() => player.ui.dialog(dialog)}>
+      {label}
+    </button>
+  );
   return (
     <>
       <Choice label="Bench" value={run.bench.name} options={ready.benches} onChoose={(bench) => onOpen({ bench })} />
@@ -114,28 +111,16 @@ function Choices({ player, branch: { run }, ready, onOpen }: HeadProps) {
       <button type="button" class="quiet" onClick={() => onOpen({ seed: (player.run ?? run).seed + 1 })}>
         another run
       </button>
-      <button type="button" class="quiet" onClick={() => player.ui.dialog("compare")}>
-        compare
-      </button>
-      {isServed && run.conditions === undefined && (
-        <button type="button" class="quiet" onClick={() => player.ui.dialog("editor")}>
-          edit
-        </button>
-      )}
-      <button type="button" class="quiet" onClick={() => player.ui.dialog("seeds")}>
-        a hundred runs
-      </button>
-      <button type="button" class="quiet" onClick={() => player.ui.dialog("rules")}>
-        break a rule
-      </button>
+      {opener("compare", "compare")}
+      {isServed && run.conditions === undefined && opener("editor", "edit")}
+      {opener("seeds", "a hundred runs")}
+      {opener("rules", "break a rule")}
     </>
   );
 }
 
-type StoryProps = { readonly player: Player; readonly branch: Branch; readonly onClose: () => void };
-
 /** The whole story so far. Clicking a line seeks to its moment. */
-function Story({ player, branch, onClose }: StoryProps) {
+function Story({ player, branch, onClose }: RunProps & { readonly onClose: () => void }) {
   return (
     <ol class="story">
       {branch.film.summary.story.map(({ atUs, text }, at) => (

@@ -1,11 +1,11 @@
 /** The history of each board as text, for screen readers: they cannot read the strip. */
 
 import { useMemo } from "preact/hooks";
-import type { FilmSentence } from "../film/film.ts";
+import type { StoryLine } from "../../story-line.ts";
 import { formatMoment } from "./time.ts";
 
 type HistoriesProps = {
-  readonly story: readonly FilmSentence[];
+  readonly story: readonly StoryLine[];
   readonly boards: readonly string[];
   readonly nowUs: number;
 };
@@ -33,7 +33,7 @@ export function Histories({ story, boards, nowUs }: HistoriesProps) {
   );
 }
 
-function sentencesAbout(board: string, story: readonly FilmSentence[]): readonly FilmSentence[] {
+function sentencesAbout(board: string, story: readonly StoryLine[]): readonly StoryLine[] {
   const name = new RegExp(`\\b${board}\\b(?!-)`);
   return story.filter(({ text }) => name.test(text));
 }

@@ -24,8 +24,6 @@ export type PlacedSwitch = {
 export type Layout = {
   readonly rows: readonly Row[];
   readonly switches: readonly PlacedSwitch[];
-  /** The height of a board's row. */
-  readonly unit: number;
 };
 
 /** The heights of rows, in units. */
@@ -44,7 +42,7 @@ export function layOut(bench: Bench, top: number, bottom: number): Layout {
     y += height;
     return { kind, name, y: y - height / 2, height };
   });
-  return { rows: placed, unit, switches: placeSwitches(bench, placed) };
+  return { rows: placed, switches: placeSwitches(bench, placed) };
 }
 
 /** The boards and brokers in the order of the ports into which they are plugged. */

@@ -6,13 +6,11 @@ import type { Film } from "../film/film.ts";
 export type ShownLog = {
   readonly last: number;
   readonly committed: number;
-  /** The last entry that a snapshot replaced; 0 without one. */
-  readonly compacted: number;
   /** The terms of the entries from `last - terms.length + 1` to `last`. */
   readonly terms: readonly number[];
 };
 
-const noLog: ShownLog = { last: 0, committed: 0, compacted: 0, terms: [] };
+const noLog: ShownLog = { last: 0, committed: 0, terms: [] };
 
 /** The log of a board at `atUs`, with the terms of at most `countMax` entries. */
 export function logAt({ logs }: Film, board: number, atUs: number, countMax: number): ShownLog {
@@ -31,11 +29,5 @@ export function logAt({ logs }: Film, board: number, atUs: number, countMax: num
     const before = Math.max(first, row === 0 ? 0 : (lasts[row - 1] ?? 0));
     for (; left > before; left -= 1) terms.unshift(termsOf[row] ?? 0);
   }
-  const at = count - 1;
-  return {
-    last,
-    committed: rows.column("committed")[at] ?? 0,
-    compacted: rows.column("compacted")[at] ?? 0,
-    terms,
-  };
+  return { last, committed: rows.column("committed")[count - 1] ?? 0, terms };
 }

@@ -1,7 +1,7 @@
 /** Starts the page. */
 
 import { effect } from "@preact/signals-core";
-import { type ComponentProps, render } from "preact";
+import { render } from "preact";
 import { type Address, formatAddress, parseAddress } from "./address.ts";
 import { App } from "./app.tsx";
 import { font } from "./drawing.ts";
@@ -10,7 +10,7 @@ import { withExtras } from "./extras.ts";
 import { addressOf, findRun, hasRunOf, lacksExperiment } from "./found-run.ts";
 import { pressKey } from "./keys.ts";
 import { Player } from "./player.ts";
-import { type FoundRun, type Ready, readOpened, readReady } from "./ready.ts";
+import { type FoundRun, type OpenRun, type Ready, readOpened, readReady } from "./ready.ts";
 
 const ready = readReady();
 const root = document.getElementById("page") ?? document.body;
@@ -149,7 +149,7 @@ function onFrame(nowMs: number): void {
   requestAnimationFrame(onFrame);
 }
 requestAnimationFrame(onFrame);
-const onOpen: ComponentProps<typeof App>["onOpen"] = (choice) => {
+const onOpen: OpenRun = (choice) => {
   // The user may have edited the current experiment.
   const edited = player.run === null ? [] : [player.run.experiment];
   const conditions = player.run === null ? {} : { [player.run.experiment.name]: player.run.conditions };

@@ -1,7 +1,7 @@
 /** For learners' nodes only: draws the contents of messages, and highlights those that explain a contradiction. */
 
 import { messageAt } from "../film/film-message.ts";
-import { type Drawing, font, placeView, type StripView } from "./drawing.ts";
+import { type Drawing, font, placeView, rowOf, type StripView } from "./drawing.ts";
 import { drawChosenMessages, isClose } from "./messages.ts";
 
 const chosenWidth = 2.5;
@@ -20,35 +20,29 @@ export function drawMessageTexts(canvas: CanvasRenderingContext2D, view: StripVi
     drawChosenMessages(drawing, new Map(messages.map((row) => [row, chosenWidth])));
     // Nodes that pass a message on send the same text.
     const texts = new Set<number>();
-    drawTexts(
-      drawing,
-      messageTexts,
-      messages.filter((row) => {
-        const { number } = messageAt(film, row);
-        return !texts.has(number) && texts.add(number);
-      }),
-    );
+    const firsts = messages.filter((row) => {
+      const { number } = messageAt(film, row);
+      return !texts.has(number) && texts.add(number);
+    });
+    drawTexts(drawing, messageTexts, firsts);
   } else if (isClose(drawing) && (drawing.boards[0]?.height ?? 0) >= rowHeightMin) {
     const first = film.messages.countBefore(nowUs - spanUs);
     const count = film.messages.countBefore(nowUs) - first;
-    drawTexts(
-      drawing,
-      messageTexts,
-      Array.from({ length: count }, (_, place) => first + place),
-    );
+    const rows = Array.from({ length: count }, (_, place) => first + place);
+    drawTexts(drawing, messageTexts, rows);
   }
 }
 
 /** Writes each message's text above its sender's row, once for all receivers, where there is room. */
 function drawTexts(drawing: Drawing, texts: readonly string[], rows: readonly number[]): void {
-  const { canvas, film, boards, theme, x, fontSize } = drawing;
+  const { canvas, film, theme, x, fontSize } = drawing;
   canvas.font = font(fontSize - 3, 560);
   /** By sender: where its last text ends. */
   const ends = new Map<number, number>();
   const messages = rows.map((row) => messageAt(film, row)).toSorted((one, other) => one.sentUs - other.sentUs);
   for (const { from, sentUs, number } of messages) {
     const left = x(sentUs) + 4;
-    const y = boards.find(({ name }) => name === film.bench.boards[from]?.name)?.y;
+    const y = rowOf(drawing, from)?.y;
     const text = texts[number] ?? "";
     if (y === undefined || left < (ends.get(from) ?? 0)) continue;
     const { width } = canvas.measureText(text);

@@ -1,6 +1,7 @@
 /** Draws the messages between boards: as a tint, as thin lines or as arrows, depending on how much time is visible. */
 
 import { fates, type MessageKind, messageKinds } from "../film/film.ts";
+import type { FilmMessage } from "../film/film-message.ts";
 import { type Drawing, fillDisc, fillHead, font, type PlacedView, type Point, slitY, strokeLine } from "./drawing.ts";
 import { colourOf } from "./theme.ts";
 
@@ -10,17 +11,9 @@ const drawnMax = 4_000;
 const arrowsFromPx = 100;
 const lineAlphaMax = 0.75;
 
-type Message = {
-  /** Its row in the film's message table. */
-  readonly row: number;
-  readonly from: number;
-  readonly to: number;
-  readonly sentUs: number;
-  readonly endUs: number;
-  readonly kind: MessageKind;
-  readonly isReply: boolean;
+/** `from` and `to` are indexes of rows. */
+type Message = Pick<FilmMessage, "row" | "from" | "to" | "sentUs" | "endUs" | "kind" | "isReply" | "term"> & {
   readonly isLost: boolean;
-  readonly term: number;
   /** Whether the sender sent the same request shortly before. */
   readonly isRepeated: boolean;
 };

@@ -1,8 +1,9 @@
 /** Draws the operations of clients below the boards, and those that contradict each other. */
 
+import { seconds } from "../../words.ts";
 import type { Film, FilmContradiction } from "../film/film.ts";
 import { type FilmOperation, keyOf } from "../film/operation-list.ts";
-import { type Drawing, fillDisc, font } from "./drawing.ts";
+import { type Drawing, fade, fillDisc, font, strokeLine } from "./drawing.ts";
 import type { Row } from "./layout.ts";
 
 const linesMax = 5;
@@ -87,7 +88,7 @@ function drawOperation(drawing: Drawing, operation: FilmOperation, { y, gap, tex
 }
 
 function describeWait({ client, fromUs, outcome }: FilmOperation, toUs: number, isOpen: boolean): string {
-  const waited = `${((toUs - fromUs) / 1_000_000).toFixed(2)} s`;
+  const waited = seconds(toUs - fromUs);
   if (isOpen) return `${client} has waited ${waited}`;
   if (outcome === "failed") return "refused";
   return outcome === "unknown" ? "outcome unknown" : `waited ${waited}`;
@@ -100,20 +101,14 @@ const discRadius = 12;
  * with a line up to the board that answered.
  */
 export function drawContradiction(drawing: Drawing, { operations }: FilmContradiction, clients: Row): void {
-  const { canvas, theme, boards, x, width, height, fontSize } = drawing;
-  canvas.globalAlpha = 0.65;
-  canvas.fillStyle = theme.paper;
-  canvas.fillRect(0, 0, width, height);
-  canvas.globalAlpha = 1;
+  const { canvas, theme, boards, x, width, fontSize } = drawing;
+  fade(drawing, 0.65);
   for (const [place, { operation, y }] of numberedOperations(operations, clients).entries()) {
     const at = x(timeOf(operation));
     const board = boards.find(({ name }) => name === operation.board);
     canvas.strokeStyle = theme.ink;
     canvas.lineWidth = 2.5;
-    canvas.beginPath();
-    canvas.moveTo(at, board?.y ?? y);
-    canvas.lineTo(at, y);
-    canvas.stroke();
+    strokeLine(canvas, { x: at, y: board?.y ?? y }, { x: at, y });
     if (board !== undefined) fillDisc(canvas, at, board.y, 7, theme.ink);
     fillDisc(canvas, at, y, discRadius, theme.ink);
     canvas.font = font(fontSize - 1, 700);

@@ -2,7 +2,7 @@
 
 import type { Film, FilmSpan } from "../film/film.ts";
 import { type Branch, partedUs } from "./branch.ts";
-import { font } from "./drawing.ts";
+import { font, strokeLine } from "./drawing.ts";
 import type { Slit } from "./slits.ts";
 import { colourOf, type Theme } from "./theme.ts";
 import { ticksOf } from "./time.ts";
@@ -40,18 +40,13 @@ export function drawOverview(canvas: CanvasRenderingContext2D, view: OverviewVie
   const step = rowsHeight / Math.max(1, boards.length);
   canvas.clearRect(0, 0, width, height);
   for (const [place, name] of boards.entries()) {
-    const board = film.bench.boards.findIndex((each) => each.name === name);
-    drawRow(canvas, view, film.summary.boards[board] ?? [], rowsTop + step * (place + 0.5), x);
+    drawRow(canvas, view, film.spansOf(name), rowsTop + step * (place + 0.5), x);
   }
   canvas.fillStyle = theme.cut;
   for (const { after, fromUs, toUs } of slits) {
     canvas.globalAlpha = fromUs > nowUs ? futureAlpha : 1;
-    canvas.fillRect(
-      x(fromUs),
-      rowsTop + step * (after + 1) - 1,
-      Math.max(2, x(toUs ?? film.summary.endUs) - x(fromUs)),
-      2,
-    );
+    const length = Math.max(2, x(toUs ?? film.summary.endUs) - x(fromUs));
+    canvas.fillRect(x(fromUs), rowsTop + step * (after + 1) - 1, length, 2);
   }
   canvas.globalAlpha = 1;
   drawBranches(canvas, view, x);
@@ -97,10 +92,8 @@ function drawBranches(canvas: CanvasRenderingContext2D, view: OverviewView, x: (
   const { branches, current, theme, width } = view;
   const shown = branches[current];
   if (shown === undefined) return;
-  for (const [line, branch] of branches
-    .filter((each) => each !== shown)
-    .slice(-branchesMax)
-    .entries()) {
+  const others = branches.filter((each) => each !== shown).slice(-branchesMax);
+  for (const [line, branch] of others.entries()) {
     const y = branchesTop + line * branchHeight;
     const partUs = partedUs(branch, shown);
     const { boards, endUs } = branch.film.summary;
@@ -111,9 +104,6 @@ function drawBranches(canvas: CanvasRenderingContext2D, view: OverviewView, x: (
       canvas.fillRect(from, y, to - from, branchHeight - 4);
     }
     canvas.strokeStyle = theme["ink-3"];
-    canvas.beginPath();
-    canvas.moveTo(x(partUs), rowsTop + rowsHeight);
-    canvas.lineTo(x(partUs), y + branchHeight / 2);
-    canvas.stroke();
+    strokeLine(canvas, { x: x(partUs), y: rowsTop + rowsHeight }, { x: x(partUs), y: y + branchHeight / 2 });
   }
 }

@@ -5,7 +5,8 @@
 
 import { batch, computed, type ReadonlySignal, signal } from "@preact/signals-core";
 import type { ActName } from "../../experiment/acts.ts";
-import { Film, type FilmPart, type FilmSentence, type FilmSummary } from "../film/film.ts";
+import type { StoryLine } from "../../story-line.ts";
+import { Film, type FilmPart, type FilmSummary } from "../film/film.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 import { Acts } from "./acts.ts";
 import { type Branch, openingUs, partedUs, setupOf, withSummaryOnly } from "./branch.ts";
@@ -260,7 +261,7 @@ export class Player {
   }
 
   /** Moves to the previous or next sentence of the story. */
-  step(direction: -1 | 1, isWanted: (sentence: FilmSentence) => boolean = () => true): void {
+  step(direction: -1 | 1, isWanted: (sentence: StoryLine) => boolean = () => true): void {
     const nowUs = this.nowUs.value;
     const story = (this.branch.value?.film.summary.story ?? []).filter(isWanted);
     const next = direction === 1 ? story.find(({ atUs }) => atUs > nowUs) : story.findLast(({ atUs }) => atUs < nowUs);
@@ -268,17 +269,13 @@ export class Player {
     if (next !== undefined) this.seek(next.atUs);
   }
 
-  /** Shows another branch at the same moment. */
-  choose(branch: number): void {
-    const chosen = this.branches.value[branch];
-    if (chosen === undefined || branch === this.current.value) return;
-    const others = this.branches.value.filter((each) => each !== chosen);
-    this.#start(chosen.run, this.nowUs.value, others);
-  }
-
-  /** Shows the next of several branches. */
+  /** Shows the next of several branches at the same moment. */
   nextBranch(): void {
-    this.choose((this.current.value + 1) % this.branches.value.length);
+    const branches = this.branches.value;
+    const next = branches[(this.current.value + 1) % branches.length];
+    if (next === undefined || next === this.branch.value) return;
+    const others = branches.filter((each) => each !== next);
+    this.#start(next.run, this.nowUs.value, others);
   }
 
   faster(factor: number): void {

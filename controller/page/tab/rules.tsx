@@ -3,16 +3,16 @@
 import { useEffect, useState } from "preact/hooks";
 import { count } from "../../words.ts";
 import { Dialog } from "./dialog.tsx";
-import type { DialogsProps } from "./extras.ts";
 import { failingStarts, findFailingRun, type Progress } from "./failing-runs.ts";
 import type { FailingStart } from "./failing-start.ts";
+import type { PageProps } from "./props.ts";
 import { readOffered } from "./ready.ts";
 
 const noProgress: Progress = { tried: 0, isOver: false, run: null };
 /** How much time the strip shows before a failure. */
 const spanUs = 3_200_000;
 
-export function Rules({ player, branch, ready, onOpen }: DialogsProps) {
+export function Rules({ player, branch, ready, onOpen }: PageProps) {
   const [wanted, setWanted] = useState<FailingStart | null>(null);
   const [progress, setProgress] = useState(noProgress);
   const isOpen = player.ui.shownDialog.value === "rules";

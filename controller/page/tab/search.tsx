@@ -2,15 +2,14 @@
 
 import { useState } from "preact/hooks";
 import { messageAt } from "../film/film-message.ts";
-import type { Branch } from "./branch.ts";
 import { explain } from "./cause/explanation.ts";
 import { sending } from "./cause/film-event.ts";
 import { Dialog } from "./dialog.tsx";
 import { findMessages } from "./find.ts";
-import type { Player } from "./player.ts";
+import type { RunProps } from "./props.ts";
 import { formatMoment } from "./time.ts";
 
-export function Search({ player, branch }: { readonly player: Player; readonly branch: Branch }) {
+export function Search({ player, branch }: RunProps) {
   const [text, setText] = useState(branch.film.summary.messageTexts === undefined ? "vote" : "");
   const isOpen = player.ui.shownDialog.value === "search";
   const found = isOpen ? findMessages(branch.film, text, player.nowUs.value) : [];

@@ -3,18 +3,10 @@
 import { useEffect, useState } from "preact/hooks";
 import { seconds } from "../../words.ts";
 import type { SurveyedRun } from "../worker/protocol.ts";
-import type { Branch } from "./branch.ts";
 import { Dialog } from "./dialog.tsx";
 import { electionMsMin, withElectionTimeout } from "./election-timeout.ts";
-import type { Player } from "./player.ts";
-import type { OpenRun } from "./ready.ts";
+import type { PageProps } from "./props.ts";
 import { ticksOf } from "./time.ts";
-
-type SeedsProps = {
-  readonly player: Player;
-  readonly branch: Branch;
-  readonly onOpen: OpenRun;
-};
 
 const runs = 100;
 const electionsMs = { max: 1_000, step: 20 } as const;
@@ -24,7 +16,7 @@ const dotRadius = 4;
 /** The diagram ends at the first of these times that no run exceeds. */
 const scalesUs = [500_000, 1_000_000, 2_000_000, 5_000_000, 10_000_000, 60_000_000] as const;
 
-export function Seeds({ player, branch, onOpen }: SeedsProps) {
+export function Seeds({ player, branch, onOpen }: PageProps) {
   const isOpen = player.ui.shownDialog.value === "seeds";
   const { bench, experiment } = branch.run;
   const [chosenMs, setChosenMs] = useState<number | null>(null);

@@ -29,12 +29,8 @@ export function slitsOf(bench: Bench, boards: readonly NodeName[], outages: read
       const slit = open.get(after);
       const isParted = !receives(above, below) || !receives(below, above);
       if (isParted && slit === undefined) {
-        open.set(after, {
-          after,
-          fromUs: atUs,
-          toUs: null,
-          cause: causeOf(present.filter((each) => each.fromUs === atUs)),
-        });
+        const cause = causeOf(present.filter((each) => each.fromUs === atUs));
+        open.set(after, { after, fromUs: atUs, toUs: null, cause });
       } else if (!isParted && slit !== undefined) {
         closed.push({ ...slit, toUs: atUs });
         open.delete(after);

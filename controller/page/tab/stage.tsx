@@ -1,8 +1,6 @@
 /** The picture: history on the left, the present on the right, and the whole run below. */
 
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import { dragBoards } from "./board-drag.ts";
-import type { Branch } from "./branch.ts";
 import { Canvas } from "./canvas.tsx";
 import { handleStrip, type ShownStrip, zoomByWheel } from "./drag.ts";
 import { extras } from "./extras.ts";
@@ -10,7 +8,7 @@ import { Foot } from "./foot.tsx";
 import { Histories } from "./histories.tsx";
 import { layOut } from "./layout.ts";
 import type { Period } from "./period.ts";
-import type { Player } from "./player.ts";
+import type { RunProps } from "./props.ts";
 import { type Size, useSize } from "./size.ts";
 import { slitsOf } from "./slits.ts";
 import { drawStrip } from "./strip.ts";
@@ -22,20 +20,16 @@ import { readTheme } from "./theme.ts";
 const top = 48;
 const bottom = 8;
 
-type StageProps = { readonly player: Player; readonly branch: Branch };
-
-export function Stage({ player, branch }: StageProps) {
+export function Stage({ player, branch }: RunProps) {
   const [strip, stripSize] = useSize<HTMLDivElement>();
   const [side, sideSize] = useSize<HTMLDivElement>();
   const { film } = branch;
   const { bench, summary } = film;
   const { nowUs, spanUs, branches, current } = player;
-  const { theme: themeChanges, selected } = player.ui;
-  const { cutCables } = player.acts;
   const layout = useMemo(() => layOut(bench, top, sideSize.height - bottom), [bench, sideSize.height]);
   const boards = useMemo(() => layout.rows.filter(({ kind }) => kind === "board").map(({ name }) => name), [layout]);
   const slits = useMemo(() => slitsOf(bench, boards, summary.outages), [bench, boards, summary]);
-  const theme = useMemo(() => readTheme(document.documentElement), [themeChanges.value]);
+  const theme = useMemo(() => readTheme(document.documentElement), [player.ui.theme.value]);
   const view = { film, slits, theme, nowUs: nowUs.value, spanUs: spanUs.value };
   useEffect(() => zoomByWheel(strip.current, player), [strip, player]);
   const paper =
@@ -46,8 +40,6 @@ export function Stage({ player, branch }: StageProps) {
   const shown = useRef(present);
   shown.current = present;
   const pointer = useMemo(() => handleStrip(player, shown), [player]);
-  const planned = player.ui.planned.value;
-  const dragOf = useMemo(() => dragBoards(player), [player]);
   const { Panel, BoardMenu } = extras.value ?? {};
   return (
     <>
@@ -68,25 +60,7 @@ export function Stage({ player, branch }: StageProps) {
         <Histories story={summary.story} boards={boards} nowUs={nowUs.value} />
       </div>
       <div class="side" ref={side}>
-        {sideSize.height > 0 && (
-          <Table
-            film={film}
-            layout={layout}
-            {...sideSize}
-            nowUs={nowUs.value}
-            cutCables={cutCables.value}
-            live={player.live}
-            selected={selected.value}
-            planned={planned === null ? [] : [...planned.cut, ...planned.plugIn]}
-            dragOf={dragOf}
-            isFixed={player.isRecorded.value}
-            onCable={(cable) => player.acts.toggleCable(cable)}
-            onPoint={(cable) => player.acts.pointAt(cable)}
-            onBoard={(board) => {
-              selected.value = selected.value === board ? null : board;
-            }}
-          />
-        )}
+        {sideSize.height > 0 && <Table player={player} film={film} nowUs={nowUs.value} layout={layout} {...sideSize} />}
         {!player.isRecorded.value && BoardMenu !== undefined && <BoardMenu player={player} rows={layout.rows} />}
       </div>
       <Foot player={player} view={{ ...view, boards, branches: branches.value, current: current.value }} />

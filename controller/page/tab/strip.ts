@@ -5,7 +5,7 @@
 
 import type { FilmSpan } from "../film/film.ts";
 import { drawCommits } from "./commits.ts";
-import { type Drawing, fillDisc, font, placeView, type StripView, slitY } from "./drawing.ts";
+import { type Drawing, fillDisc, font, placeView, type StripView, slitY, strokeLine } from "./drawing.ts";
 import type { Row } from "./layout.ts";
 import { drawMessages } from "./messages.ts";
 import { drawContradiction, drawOperations } from "./operations.ts";
@@ -55,11 +55,9 @@ function drawGrid({ canvas, theme, nowUs, spanUs, zero, x, height, rows, fontSiz
   canvas.textAlign = "left";
 }
 
-/** The spans of a board that are visible. The film lists boards in the order of the bench. */
+/** The spans of a board that are visible. */
 function spansOf({ film, nowUs, spanUs }: Drawing, { name }: Row): readonly FilmSpan[] {
-  const board = film.bench.boards.findIndex((each) => each.name === name);
-  const spans = film.summary.boards[board] ?? [];
-  return spans.filter(({ fromUs, toUs }) => fromUs <= nowUs && (toUs === null || toUs > nowUs - spanUs));
+  return film.spansOf(name).filter(({ fromUs, toUs }) => fromUs <= nowUs && (toUs === null || toUs > nowUs - spanUs));
 }
 
 function drawBoard(drawing: Drawing, { y, height }: Row, spans: readonly FilmSpan[]): void {
@@ -151,10 +149,7 @@ function drawDots({ canvas }: Drawing, from: number, to: number, y: number, colo
   canvas.lineWidth = lineWidth;
   canvas.lineCap = "round";
   canvas.setLineDash([1, 8]);
-  canvas.beginPath();
-  canvas.moveTo(from, y);
-  canvas.lineTo(to, y);
-  canvas.stroke();
+  strokeLine(canvas, { x: from, y }, { x: to, y });
   canvas.setLineDash([]);
   canvas.lineCap = "butt";
 }
@@ -174,12 +169,8 @@ function drawQuestion({ canvas, theme, fontSize }: Drawing, x: number, y: number
 function drawCross({ canvas, theme }: Drawing, x: number, y: number): void {
   canvas.strokeStyle = theme.ink;
   canvas.lineWidth = 3;
-  canvas.beginPath();
-  canvas.moveTo(x - 6, y - 6);
-  canvas.lineTo(x + 6, y + 6);
-  canvas.moveTo(x - 6, y + 6);
-  canvas.lineTo(x + 6, y - 6);
-  canvas.stroke();
+  strokeLine(canvas, { x: x - 6, y: y - 6 }, { x: x + 6, y: y + 6 });
+  strokeLine(canvas, { x: x - 6, y: y + 6 }, { x: x + 6, y: y - 6 });
 }
 
 /** Draws a slit between two rows, tapering to a point where the cut began and where it was healed. */

@@ -1,37 +1,24 @@
 /** The table: the machines as they are at the shown moment, with their logs, cables and switches. */
 
+import { useMemo } from "preact/hooks";
 import type { Bench, Cable } from "../../../hardware/model.ts";
 import { count } from "../../words.ts";
 import type { Film } from "../film/film.ts";
-import type { dragBoards } from "./board-drag.ts";
+import { dragBoard } from "./board-drag.ts";
 import { type BoardNow, boardAt, timerAt } from "./board-state.ts";
 import { CableLine, type Plug } from "./cable-line.tsx";
 import { type CableNow, cableAt } from "./cable-state.ts";
 import type { Layout, Row } from "./layout.ts";
-import type { LiveBench } from "./live.ts";
 import { logAt, type ShownLog } from "./logs.ts";
+import type { Player } from "./player.ts";
+import type { Size } from "./size.ts";
+import { termClass } from "./theme.ts";
 
-type TableProps = {
+type TableProps = Size & {
+  readonly player: Player;
   readonly film: Film;
   readonly nowUs: number;
   readonly layout: Layout;
-  readonly width: number;
-  readonly height: number;
-  /** The cables that are cut or about to be, including cuts that the simulator or bench has not processed yet. */
-  readonly cutCables: ReadonlySet<string>;
-  /** The live bench; `null` for other runs. */
-  readonly live: LiveBench | null;
-  readonly selected: string | null;
-  /** The cables whose state a plan would change. */
-  readonly planned: readonly string[];
-  /** Whether the run is over and cannot be changed. */
-  readonly isFixed: boolean;
-  readonly onCable: (cable: string) => void;
-  /** Called with the cable under the pointer; `null` when the pointer leaves it. */
-  readonly onPoint: (cable: string | null) => void;
-  readonly onBoard: (board: string) => void;
-  /** The handlers that let the user drag a board. */
-  readonly dragOf: ReturnType<typeof dragBoards>;
 };
 
 const circleRadiusMax = 29;
@@ -47,14 +34,14 @@ const cablesMax = 60;
 const entries = 12;
 
 export function Table(props: TableProps) {
-  const { film, nowUs, layout, width, height } = props;
+  const { player, film, nowUs, layout, width, height } = props;
   const { bench } = film;
   const logs = bench.boards.map((_, board) => logAt(film, board, nowUs, 4 * entries));
   const last = Math.max(...logs.map((log) => log.last));
   const place = placesIn(width);
   const drawn = bench.cables.length > cablesMax ? [] : bench.cables;
   const cables = new Map(
-    drawn.map(({ name }) => [name, cableAt(film, name, nowUs, props.cutCables.has(name), props.live)]),
+    drawn.map(({ name }) => [name, cableAt(film, name, nowUs, player.acts.cutCables.value.has(name), player.live)]),
   );
   const top = (layout.rows[0]?.y ?? 0) - (layout.rows[0]?.height ?? 0) / 2;
   return (
@@ -63,7 +50,7 @@ export function Table(props: TableProps) {
         {last === 0 ? "" : `log, entries ${Math.max(1, last - entries + 1)} to ${last}`}
       </text>
       <text class="small end" x={place.switchRight} y={top - 16}>
-        {props.isFixed ? "" : "click a cable to cut it"}
+        {player.isRecorded.value ? "" : "click a cable to cut it"}
       </text>
       {layout.rows.map((row) => (
         <Machine key={row.name} row={row} place={place} logs={logs} last={last} {...props} />
@@ -89,19 +76,7 @@ export function Table(props: TableProps) {
         const plugs = plugsOf(cable, layout, place);
         const now = cables.get(cable.name);
         if (plugs === null || now === undefined) return null;
-        return (
-          <CableLine
-            key={cable.name}
-            cable={cable}
-            plugs={plugs}
-            now={now}
-            action={actionOn(cable.name, props)}
-            isPossible={props.live === null || props.live.refusalOf("cut", cable.name) === null}
-            isPlanned={props.planned.includes(cable.name)}
-            onCable={props.onCable}
-            onPoint={props.onPoint}
-          />
-        );
+        return <CableLine key={cable.name} player={player} name={cable.name} plugs={plugs} now={now} />;
       })}
       {film.operations.length > 0 && <ClientsLine layout={layout} place={place} />}
     </svg>
@@ -127,8 +102,7 @@ type MachineProps = TableProps & {
 
 function Machine(props: MachineProps) {
   const { row, place, film, nowUs } = props;
-  if (row.kind === "board")
-    return <Board {...props} board={film.bench.boards.findIndex(({ name }) => name === row.name)} />;
+  if (row.kind === "board") return <Board {...props} />;
   if (row.kind === "clients") {
     const clients = film.operations.clients.length;
     const role = film.summary.roles.findLast(({ fromUs, toUs }) => fromUs <= nowUs && toUs > nowUs);
@@ -160,31 +134,25 @@ function Machine(props: MachineProps) {
   );
 }
 
-function Board({
-  row,
-  board,
-  film,
-  nowUs,
-  place,
-  logs,
-  last,
-  selected,
-  onBoard,
-  dragOf,
-}: MachineProps & { board: number }) {
+function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
+  const { selected } = player.ui;
+  const board = film.placeOf(row.name);
   const now = boardAt(film, board, nowUs);
   const height = Math.min(68, row.height - 16);
   const hasLog = height >= logHeightMin;
   const top = row.y - height / 2;
   const name = row.name;
+  const drag = useMemo(() => dragBoard(player, name), [player, name]);
   return (
-    <g class={`board ${now.state} ${selected === name ? "selected" : ""}`} data-board={name}>
+    <g class={`board ${now.state} ${selected.value === name ? "selected" : ""}`} data-board={name}>
       <g
         role="button"
         tabindex={0}
         aria-label={`${name} ${now.words}${now.term === 0 ? "" : `, term ${now.term}`}`}
-        onClick={() => onBoard(name)}
-        {...dragOf(name)}
+        onClick={() => {
+          selected.value = selected.value === name ? null : name;
+        }}
+        {...drag}
       >
         <rect class="target" x={-circleRadiusMax} y={top} width={circleRadiusMax} height={height} />
         <rect class="body" x={0} y={top} width={place.plug} height={height} rx={9} />
@@ -214,7 +182,7 @@ function Board({
 function TermCircle({ now, row: { y, height }, timer }: { now: BoardNow; row: Row; timer: number | null }) {
   const { state, term } = now;
   const radius = Math.min(circleRadiusMax, height * 0.46);
-  const colour = term === 0 || state === "down" ? "no-term" : `term-${((term - 1) % 4) + 1}`;
+  const colour = term === 0 || state === "down" ? "no-term" : termClass(term);
   const rim = 2 * Math.PI * (radius - 1);
   return (
     <g class={`circle ${colour} ${state} ${now.isCutOff ? "cut-off" : ""}`}>
@@ -257,7 +225,7 @@ function Log({ log, last, x, y, width }: LogProps) {
         return (
           <rect
             key={index}
-            class={`term-${((term - 1) % 4) + 1} ${kind}`}
+            class={`${termClass(term)} ${kind}`}
             x={left + 1}
             y={y}
             width={size - 1}
@@ -303,12 +271,6 @@ function ClientsLine({ layout, place }: { layout: Layout; place: Places }) {
       d={`M${place.text + 78} ${clients.y}C${x - 60} ${clients.y} ${x} ${clients.y - 20} ${x} ${bottom}`}
     />
   );
-}
-
-/** What a click on a cable does. */
-function actionOn(cable: string, { cutCables, live }: TableProps): string {
-  if (live?.request.value?.task?.cable === cable) return `Leave cable ${cable} as it is`;
-  return `${cutCables.has(cable) ? "Plug in" : "Cut"} cable ${cable}`;
 }
 
 function isPortUp({ cables }: Bench, node: string, port: string, now: ReadonlyMap<string, CableNow>): boolean {

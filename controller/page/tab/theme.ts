@@ -1,6 +1,6 @@
 /** The colours of the page. Colour shows the term, and red shows a cut; everything else is shown by shape. */
 
-const names = ["paper", "table", "ink", "ink-2", "ink-3", "rule", "grid", "cut"] as const;
+const names = ["paper", "table", "ink", "ink-2", "ink-3", "grid", "cut"] as const;
 
 export type Theme = { readonly [Name in (typeof names)[number]]: string } & {
   /** The colours of terms, and of text on them, by `(term - 1) % 4`. */
@@ -13,6 +13,11 @@ const termColours = 4;
 /** The colour of a term. Terms start at 1; before the first election, boards are grey. */
 export function colourOf(term: number, { terms, ...theme }: Theme): string {
   return term === 0 ? theme["ink-3"] : (terms[(term - 1) % termColours] ?? theme.ink);
+}
+
+/** The CSS class with the colours of a term. */
+export function termClass(term: number): string {
+  return `term-${((term - 1) % termColours) + 1}`;
 }
 
 export function textColourOn(term: number, { onTerms, ink }: Theme): string {

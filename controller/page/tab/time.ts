@@ -21,13 +21,8 @@ export function ticksOf(fromUs: number, toUs: number, width: number, firstUs = 0
   for (let at = Math.ceil(Math.max(firstUs, fromUs) / stepUs); at * stepUs <= toUs; at += 1) {
     const atUs = at * stepUs;
     const isWhole = atUs % unit.us === 0;
-    ticks.push({
-      atUs,
-      label: (isWhole ? `${atUs / unit.us} ${unit.name}` : String(Number((atUs / unit.us).toFixed(1)))).replace(
-        "-",
-        "−",
-      ),
-    });
+    const label = isWhole ? `${atUs / unit.us} ${unit.name}` : String(Number((atUs / unit.us).toFixed(1)));
+    ticks.push({ atUs, label: label.replace("-", "−") });
   }
   return ticks;
 }

@@ -2,10 +2,8 @@
 
 import type { ComponentChildren } from "preact";
 import { count, grouped } from "../../words.ts";
-import { type Branch, openingUs } from "./branch.ts";
-import type { Player } from "./player.ts";
-
-type VerdictProps = { readonly player: Player; readonly branch: Branch };
+import { openingUs } from "./branch.ts";
+import type { RunProps } from "./props.ts";
 
 /** What is written about a run. */
 type Words = { readonly isInvalid: boolean; readonly title: string; readonly text: ComponentChildren };
@@ -17,7 +15,7 @@ const unchecked: Words = {
   text: "Answers to you are not checked: other programs may write the same keys",
 };
 
-export function Verdict(props: VerdictProps) {
+export function Verdict(props: RunProps) {
   const { isInvalid, title, text } = wordsOf(props);
   const { mutant } = props.branch.run;
   return (
@@ -35,7 +33,7 @@ export function Verdict(props: VerdictProps) {
   );
 }
 
-function wordsOf({ player, branch }: VerdictProps): Words {
+function wordsOf({ player, branch }: RunProps): Words {
   const { summary, operations } = branch.film;
   const { contradiction, failure, expectations } = summary;
   const nowUs = player.nowUs.value;

@@ -127,7 +127,7 @@ function causesOfAnswer(film: Film, operation: FilmOperation): readonly Cause[] 
   if (outcome !== "ok" || toUs === null) return near([requestOf(operation)]);
   const commit = commitOf(film, operation);
   const confirmed = near(commit === null ? confirmationsOf(film, operation).map(sending) : [commit]);
-  const place = film.bench.boards.findIndex(({ name }) => name === board);
+  const place = film.placeOf(board);
   const leadership = film.summary.boards[place]?.findLast((span) => span.state === "leader" && span.fromUs <= toUs);
   const elected = leadership === undefined ? null : electionOf(film, place, leadership.term);
   return [
@@ -142,9 +142,7 @@ function causesOfAnswer(film: Film, operation: FilmOperation): readonly Cause[] 
  * majority answered or, without one, of the round with the most replies.
  */
 function confirmationsOf(film: Film, operation: FilmOperation): readonly FilmMessage[] {
-  const known = confirmations.get(operation);
-  if (known !== undefined) return known;
-  const found = findConfirmations(film, operation);
+  const found = confirmations.get(operation) ?? findConfirmations(film, operation);
   confirmations.set(operation, found);
   return found;
 }
@@ -154,7 +152,7 @@ const confirmations = new WeakMap<FilmOperation, readonly FilmMessage[]>();
 
 function findConfirmations(film: Film, { board, fromUs, toUs, entry }: FilmOperation): readonly FilmMessage[] {
   if (toUs === null || entry !== null) return [];
-  const leader = film.bench.boards.findIndex(({ name }) => name === board);
+  const leader = film.placeOf(board);
   const needed = Math.floor(film.bench.boards.length / 2);
   const rounds = new Map<number, FilmMessage[]>();
   for (const each of messagesBefore(film, toUs, linkedWithinUs)) {

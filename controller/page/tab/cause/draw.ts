@@ -3,11 +3,13 @@
 import type { FilmOperation } from "../../film/operation-list.ts";
 import {
   type Drawing,
+  fade,
   fillDisc,
   fillHead,
   font,
   type Point,
   placeView,
+  rowOf,
   type StripView,
   strokeLine,
 } from "../drawing.ts";
@@ -28,20 +30,11 @@ export function drawExplanation(
   { chain, notes }: Explanation,
 ): void {
   const drawing: Drawing = { ...placeView(view), canvas };
-  const { theme, width, height } = drawing;
-  canvas.globalAlpha = fadedAlpha;
-  canvas.fillStyle = theme.paper;
-  canvas.fillRect(0, 0, width, height);
-  canvas.globalAlpha = 1;
+  fade(drawing, fadedAlpha);
   const events = [...chain.before.map(({ event }) => event), chain.event, ...chain.after];
-  drawChosenMessages(
-    drawing,
-    new Map(
-      events.flatMap((event) =>
-        event.kind === "message" ? [[event.message.row, event === chain.event ? widths.event : widths.others]] : [],
-      ),
-    ),
-  );
+  const widthOf = (event: FilmEvent): number => (event === chain.event ? widths.event : widths.others);
+  const messages = events.filter((event) => event.kind === "message");
+  drawChosenMessages(drawing, new Map(messages.map((event) => [event.message.row, widthOf(event)])));
   const operations = new Set(events.flatMap((event) => ("operation" in event ? [event.operation] : [])));
   for (const operation of operations) drawOperation(drawing, operation, events);
   for (const { event, text } of notes) if (event.atUs <= drawing.nowUs) drawNote(drawing, chain, event, text);
@@ -104,9 +97,7 @@ function drawNote(drawing: Drawing, chain: Chain, event: FilmEvent, text: string
 
 function yOf(drawing: Drawing, event: FilmEvent): number {
   if ("operation" in event) return clientY(drawing, event.operation);
-  const { film, boards } = drawing;
-  const board = "message" in event ? event.message.from : event.board;
-  return boards.find(({ name }) => name === film.bench.boards[board]?.name)?.y ?? 0;
+  return rowOf(drawing, "message" in event ? event.message.from : event.board)?.y ?? 0;
 }
 
 function clientY({ film, rows }: Drawing, { client }: FilmOperation): number {

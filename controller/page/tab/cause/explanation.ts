@@ -1,7 +1,7 @@
 /** What the page shows of an event that the user chose. */
 
 import type { Film } from "../../film/film.ts";
-import type { RunDescription } from "../../worker/protocol.ts";
+import type { Branch } from "../branch.ts";
 import { type Chain, chainOf } from "./chain.ts";
 import type { FilmEvent } from "./film-event.ts";
 import { noteOf, sentenceOf, warningOf } from "./sentences.ts";
@@ -18,9 +18,7 @@ export type Explanation = {
   readonly toUs: number;
 };
 
-type Explained = { readonly film: Film; readonly run: RunDescription };
-
-export function explain({ film, run }: Explained, event: FilmEvent): Explanation {
+export function explain({ film, run }: Branch, event: FilmEvent): Explanation {
   const chain = chainOf(film, event);
   const near = chain.before.filter(({ isFar }) => !isFar).map((cause) => cause.event);
   const events = [event, ...near, ...chain.after];

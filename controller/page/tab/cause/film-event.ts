@@ -60,7 +60,7 @@ export function campaignOf({ summary }: Film, board: number, atUs: number): Film
 
 /** When the board that answered an operation committed its entry; `null` without an entry, or if it answered first. */
 export function commitOf(film: Film, { board, entry, toUs }: FilmOperation): FilmEvent | null {
-  const place = film.bench.boards.findIndex(({ name }) => name === board);
+  const place = film.placeOf(board);
   const log = film.logs[place];
   if (log === undefined || entry === null || toUs === null) return null;
   const [committed, times] = [log.column("committed"), log.column("atUs")];

@@ -33,7 +33,7 @@ export function answerOf(operation: FilmOperation): FilmEvent {
 /** On a board's row, a question mark stands for a campaign, a number for a commit, and a bar for the election before it. */
 function boardEventAt(view: PlacedView, { name }: Row, x: number, reach: number): FilmEvent | null {
   const { film, nowUs } = view;
-  const board = film.bench.boards.findIndex((each) => each.name === name);
+  const board = film.placeOf(name);
   const spans = (film.summary.boards[board] ?? []).filter(({ fromUs }) => fromUs <= nowUs);
   const isNear = ({ atUs }: { readonly atUs: number }): boolean => Math.abs(view.x(atUs) - x) <= reach;
   const asked = spans.find(({ state, fromUs }) => state === "candidate" && isNear({ atUs: fromUs }));

@@ -3,9 +3,9 @@
  * never what the rules imply: under a mutant, an acknowledged entry need not be saved.
  */
 
-import { votesText } from "../../../story-line.ts";
+import { type StoryLine, votesText } from "../../../story-line.ts";
 import { count, listed, seconds } from "../../../words.ts";
-import type { Film, FilmSentence } from "../../film/film.ts";
+import type { Film } from "../../film/film.ts";
 import { type FilmMessage, hasAllMessages } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import { spanAt } from "../board-state.ts";
@@ -89,7 +89,7 @@ function electionSentence(film: Film, event: EventOf<"elected">): string {
 /** The votes as the new leader counted them, among the voters of its configuration. */
 function recordedVotesOf(film: Film, { atUs, board }: EventOf<"elected">) {
   const start = `${nameOf(film, board)} `.toLowerCase();
-  const isOwn = (line: FilmSentence) => line.atUs === atUs && line.text.toLowerCase().startsWith(start);
+  const isOwn = (line: StoryLine) => line.atUs === atUs && line.text.toLowerCase().startsWith(start);
   return film.summary.story.find((line) => line.kind === "elected" && isOwn(line))?.votes;
 }
 
@@ -145,7 +145,7 @@ function operationSentence(film: Film, event: EventOf<"request" | "answer">): st
 function missingStepOf(film: Film, operation: FilmOperation): string {
   const { board, entry, toUs, fromUs } = operation;
   if (entry !== null) return commitOf(film, operation) === null ? `, before it had committed entry ${entry}` : "";
-  const spans = film.summary.boards[film.bench.boards.findIndex(({ name }) => name === board)] ?? [];
+  const spans = film.spansOf(board);
   const hasLed = [fromUs, toUs ?? fromUs].every((atUs) => spanAt(spans, atUs).state === "leader");
   return hasLed && (toUs ?? 0) - fromUs < linkedWithinUs ? ", before any heartbeat was confirmed" : "";
 }

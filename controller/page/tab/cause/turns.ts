@@ -15,7 +15,7 @@ export function causesInTurns(film: Film, event: FilmEvent): readonly FilmEvent[
   if (event.kind === "message") return startOfTurn(film, event.message.from, event.message.sentUs);
   if (event.kind !== "answer") return [];
   const { board, toUs } = event.operation;
-  const place = film.bench.boards.findIndex(({ name }) => name === board);
+  const place = film.placeOf(board);
   const causes = toUs === null ? [] : startOfTurn(film, place, toUs - besideUs);
   return causes.length > 0 ? causes : [requestOf(event.operation)];
 }

@@ -3,10 +3,10 @@
 import type { RunDescription } from "../../worker/protocol.ts";
 import type { Branch } from "../branch.ts";
 import { Dialog } from "../dialog.tsx";
-import type { DialogsProps } from "../extras.ts";
+import type { PageProps } from "../props.ts";
 import { ownActs } from "./titles.ts";
 
-export function Choices({ player, branch }: DialogsProps) {
+export function Choices({ player, branch }: PageProps) {
   const others = player.branches.value.filter((each) => each !== branch);
   return (
     <Dialog player={player} name="compare" title="Compare this run with">

@@ -14,6 +14,7 @@ import type { Player } from "../player.ts";
 import { type Size, useSize } from "../size.ts";
 import { drawStrip } from "../strip.ts";
 import { StripNote } from "../strip-note.tsx";
+import { termClass } from "../theme.ts";
 
 type HalfProps = {
   readonly player: Player;
@@ -92,10 +93,9 @@ function until<View extends Size & Pick<StripView, "nowUs" | "spanUs">>(endUs: n
 type BoardNowProps = { readonly film: Film; readonly name: string; readonly y: number; readonly atUs: number };
 
 function BoardNow({ film, name, y, atUs }: BoardNowProps) {
-  const board = film.bench.boards.findIndex((each) => each.name === name);
-  const { state, term, isCutOff, isWrong, words } = boardAt(film, board, atUs);
+  const { state, term, isCutOff, isWrong, words } = boardAt(film, film.placeOf(name), atUs);
   return (
-    <li class={`${state} ${isCutOff ? "cut-off" : ""} term-${((term - 1) % 4) + 1}`} style={{ top: `${y}px` }}>
+    <li class={`${state} ${isCutOff ? "cut-off" : ""} ${termClass(term)}`} style={{ top: `${y}px` }}>
       <b>{state === "down" ? "×" : term}</b> <strong>{name}</strong> <span class={isWrong ? "wrong" : ""}>{words}</span>
     </li>
   );

@@ -23,7 +23,7 @@ function Content({ player, film, events }: ContentProps<CoordinationEvent>) {
   const nowUs = player.nowUs.value;
   const state = latest.to(events, nowUs);
   const board = player.ui.selected.value;
-  const place = film.bench.boards.findIndex(({ name }) => name === board);
+  const place = film.placeOf(board);
   const shown = place === -1 ? state : onBoard.to(events, nowUs, logAt(film, place, nowUs, 0).committed);
   return (
     <>

@@ -68,11 +68,10 @@ function TimeLeft({ session, nowUs }: { readonly session: SessionNow; readonly n
 
 const beliefs = { safe: "safe", jeopardy: "in jeopardy", expired: "expired" } as const;
 
-function beliefOf(session: SessionNow, { dead }: CoordinationState, { bench, summary }: Film, nowUs: number) {
-  const board = bench.boards.findIndex(({ name }) => name === session.board);
+function beliefOf(session: SessionNow, { dead }: CoordinationState, film: Film, nowUs: number) {
   if (dead.has(session.client)) return { look: "off", words: "off" };
   // A client is paused with its machine, and notices nothing.
-  if (spanAt(summary.boards[board] ?? [], nowUs).state === "paused") return { look: "paused", words: "paused" };
+  if (spanAt(film.spansOf(session.board), nowUs).state === "paused") return { look: "paused", words: "paused" };
   const look = beliefAt(session, nowUs);
   return { look, words: beliefs[look] };
 }
