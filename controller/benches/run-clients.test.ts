@@ -12,7 +12,8 @@ test("given a client that cannot connect, then the others are closed, since they
     name === "c1" ? Promise.reject(new Error("No broker can be reached.")) : Promise.resolve(client);
   const { workload } = parseExperiment("duration: 1s\nworkload: { clients: 3 }\n", "short.yaml");
   const records = { time: realTime, random: createRandom(1), record: () => undefined, note: () => undefined };
-  const connecting = connectClients({ connectClient } as unknown as ExperimentBench, workload, records);
+  const bench = { bench: { boards: [{ name: "pi-1" }] }, connectClient } as unknown as ExperimentBench;
+  const connecting = connectClients(bench, workload, records);
   await expect(connecting).rejects.toThrow("No broker can be reached.");
   expect(close).toHaveBeenCalledTimes(2);
 });

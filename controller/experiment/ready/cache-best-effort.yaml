@@ -4,7 +4,7 @@
 # Compare with cache-majority. Then try `lagMax: none`, which is Redis with Sentinel, and `waitEvery: 10` in the workload.
 name: cache-best-effort
 description: The cache answers before the other boards have a change; its leader is cut off, and acknowledged increments are lost.
-duration: 12s
+duration: 20s
 workload: { kind: cache, clients: 5, operationsPerSecond: 250 }
 protocols:
   redis: { mode: best-effort, lagMax: 100 }

@@ -4,7 +4,7 @@
 # leader, where it counts once. Compare with cache-best-effort.
 name: cache-majority
 description: The cache answers when a majority has a change; its leader is cut off, and nothing is lost.
-duration: 12s
+duration: 20s
 workload: { kind: cache, clients: 5, operationsPerSecond: 250 }
 protocols:
   redis: { mode: majority }
