@@ -167,6 +167,15 @@ test("without room, a batch fits only if it frees as much as it adds", () => {
   );
 });
 
+test("without room, a batch of many entries can still replace all keys, but cannot grow without limit", () => {
+  const machine = new CacheMachine();
+  const value = "x".repeat(15_000);
+  const sets = (count: number) => Array.from({ length: count }, (_, at) => set(`k${at}`, value));
+  machine.apply(entry(1, sets(1_700)));
+  const fits = (count: number) => machine.footprint.fit(entry(2, sets(count), { more: true }), 0) !== null;
+  expect([fits(1_700), fits(5_000)]).toEqual([true, false]);
+});
+
 test("any bytes survive the log's encoding", () => {
   const property = fc.property(fc.uint8Array(), (codes) => {
     const text = String.fromCharCode(...codes);

@@ -34,8 +34,12 @@ const tokensMax = 8;
 /** Keeps a string of pieces far below the longest that an engine can hold. */
 const piecesMax = 4_096;
 
-/** An incomplete batch may exceed the quota by this much: a large value must be able to replace another. */
+/**
+ * An incomplete batch may exceed the quota by this much, and by a multiple of the state, since it may replace or delete all
+ * keys. Base64 and the names of operations make it larger than those keys are.
+ */
 const draftBytesFree = 24_000_000;
+const draftStatesFree = 1.5;
 
 /** Each item of a snapshot ends with the operation that reaches this length. */
 const itemLength = 16_000;
@@ -218,7 +222,10 @@ export class CacheMachine implements Machine, Contents {
   #fit(command: CacheEntry, roomBytes: number): Fitted | null {
     const before = command.token === this.#token ? this.#draft : this.#newDraft();
     const growthBytesMax = before.growthBytesMax + growthBytesMaxOf(command.changes);
-    if (command.more === true) return growthBytesMax <= roomBytes + draftBytesFree ? { command, growthBytes: 0 } : null;
+    if (command.more === true) {
+      const fits = growthBytesMax <= roomBytes + draftBytesFree + draftStatesFree * this.heapBytes;
+      return fits ? { command, growthBytes: 0 } : null;
+    }
     if (growthBytesMax <= roomBytes) return { command, growthBytes: growthBytesMax };
     if (this.#whyRefused(command) !== null) return { command, growthBytes: 0 };
     const draft = before.fork();
