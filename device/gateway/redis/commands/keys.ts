@@ -1,9 +1,10 @@
 /** The commands on keys of any type. */
 
+import { databaseCount } from "../../../machine/cache/index.ts";
 import { error, isError, ok, type Reply, type Request, status } from "../resp/index.ts";
 import { eachArgument, notAnInteger, optionAt, parseInteger, syntaxError } from "./arguments.ts";
 import { eachField } from "./hashes.ts";
-import { databaseCount, type Keyspace, type Steps } from "./keyspace.ts";
+import type { Keyspace, Steps } from "./keyspace.ts";
 
 const noSuchKey = error("ERR no such key");
 

@@ -2,9 +2,6 @@
 
 import type { Reply, Request } from "../resp/index.ts";
 
-/** `SELECT` accepts the numbers below this. */
-export const databaseCount = 16;
-
 /**
  * One database of the cache. All strings are binary strings. An expired key is absent for every method except `size`.
  * Every method takes a short time, however many keys there are.
@@ -67,7 +64,7 @@ export type Command = {
   readonly arity: number;
   /** The positions of its keys, as in Redis's `COMMAND`: `last` -1 is the last argument, and `first` 0 means no keys. */
   readonly keys: { readonly first: number; readonly last: number; readonly step: number };
-  /** Whether it may change keys. One that `grows` may also need more memory, so a full cache rejects it before it runs. */
+  /** Whether it may change keys. A full cache rejects one that `grows`, and a `RENAME` to a longer name. */
   readonly access: "reads" | "writes" | "grows";
   /** Executes a request of the right arity. A command that replies with an error has changed nothing. */
   readonly run: (keyspace: Keyspace, request: Request) => Reply | Steps;

@@ -22,6 +22,7 @@ export class TestBoard implements Backend {
   /** Which commands get a `Pending`, and whether it blocks. */
   holds: Readonly<Record<string, boolean>> = {};
   isLeader = true;
+  nowUs = 0;
   /** If set, the reply to every command on keys. */
   fixedReply: Reply | undefined;
   hasTime = (): boolean => true;
@@ -47,12 +48,12 @@ export class TestBoard implements Backend {
 
   /** Runs the board until it has nothing to do. */
   settle(): void {
-    while (this.connections.nextWakeUs() === 0) this.turn();
+    while (this.connections.nextWakeUs() <= this.nowUs) this.turn();
   }
 
   turn(): void {
-    this.connections.wake(0);
-    const { send, close } = this.connections.drain(0);
+    this.connections.wake(this.nowUs);
+    const { send, close } = this.connections.drain(this.nowUs);
     for (const { connection, bytes } of send) this.#clients[connection]?.arrive(bytes);
     for (const client of this.#clients) client.isClosed ||= close.includes(client.id);
   }

@@ -4,7 +4,7 @@ import type { Peer } from "../../gateway.ts";
 import { type Caller, Pending, type TransactionStep } from "../backend.ts";
 import type { Reply, RespVersion } from "../resp/index.ts";
 import type { RedisRules } from "../rules.ts";
-import { limits, listedBytes } from "./limits.ts";
+import { limits, listedBytes, watchBytes } from "./limits.ts";
 import { Replies } from "./replies.ts";
 import { Requests } from "./requests.ts";
 
@@ -38,6 +38,8 @@ export class Connection {
   readonly connectedUs: number;
   /** When it last sent bytes. */
   activeUs: number;
+  /** When it last took output. */
+  readUs: number;
   /** `null` from `QUIT` or a protocol error on: the connection is closed after its last reply. */
   requests: Requests | null = new Requests();
   version: RespVersion = 2;
@@ -51,6 +53,8 @@ export class Connection {
   readonly subscribed = { channel: new Set<string>(), pattern: new Set<string>(), bytes: 0 };
   /** The value of `storedBytes` that the sum of all connections contains. */
   countedBytes = 0;
+  /** The size of the request or transaction that the backend keeps while its reply blocks. */
+  blockingBytes = 0;
   /** The last reply that blocks the next request while it has not settled. */
   #blocking: Pending | null = null;
 
@@ -62,6 +66,7 @@ export class Connection {
     this.replies = new Replies(rules);
     this.connectedUs = nowUs;
     this.activeUs = nowUs;
+    this.readUs = nowUs;
   }
 
   get subscriptionCount(): number {
@@ -73,16 +78,17 @@ export class Connection {
     return this.version === 2 && this.subscriptionCount > 0;
   }
 
-  /** What counts for `limits.totalBytes`. The values in replies do not: they are shared with the cache. */
+  /** What counts for `limits.totalBytes`. The values in replies do not: they are usually shared with the cache. */
   get storedBytes(): number {
     const requestBytes = (this.requests?.storedBytes ?? 0) + (this.transaction?.bytes ?? 0);
-    return requestBytes + this.watchedBytes + this.subscribed.bytes + listedBytes * this.replies.writer.listedItems;
+    const registeredBytes = this.watchedBytes + watchBytes * this.watched.size + this.subscribed.bytes;
+    const waitingBytes = this.#isBlocked ? this.blockingBytes : 0;
+    return requestBytes + registeredBytes + waitingBytes + listedBytes * this.replies.writer.listedItems;
   }
 
   /** Whether it has bytes to handle, and need not wait for earlier replies or for its client. */
   get hasWork(): boolean {
-    if (this.requests === null || this.requests.unreadBytes === 0) return false;
-    if (this.#blocking !== null && this.#blocking.reply === undefined) return false;
+    if (this.requests === null || this.requests.unreadBytes === 0 || this.#isBlocked) return false;
     return this.replies.heldCount < limits.heldReplies && this.replies.writer.waitingBytes < limits.unsentBytes;
   }
 
@@ -90,5 +96,9 @@ export class Connection {
   reply(reply: Reply | Pending): void {
     this.#blocking = reply instanceof Pending && reply.blocks ? reply : null;
     this.replies.add(reply, this.version);
+  }
+
+  get #isBlocked(): boolean {
+    return this.#blocking !== null && this.#blocking.reply === undefined;
   }
 }

@@ -135,6 +135,52 @@ describe("shares and bounds", () => {
     expect(clients.filter(({ isClosed }) => isClosed)).toHaveLength(1);
   });
 
+  test("requests that wait for the backend count as unfinished ones do", () => {
+    const board = new TestBoard();
+    board.holds = { DEL: true };
+    const clients = Array.from({ length: 8 }, () => board.connect());
+    for (const client of clients) client.write("*1\r\n$8380000\r\n");
+    const waiting = board.connect();
+    for (let count = 0; count < 2; count += 1) {
+      waiting.replies(["DEL", "x".repeat(30_000)]);
+      board.held.pop()?.();
+    }
+    expect([waiting.ask(), board.warnings]).toEqual([":0|", []]);
+    for (const client of [waiting, board.connect(), board.connect()]) client.replies(["DEL", "x".repeat(30_000)]);
+    expect(clients.filter(({ isClosed }) => isClosed)).toHaveLength(1);
+  });
+
+  test("clients that have stopped reading are closed when their values take too much memory", () => {
+    const board = new TestBoard();
+    board.fixedReply = "x".repeat(8_000_000);
+    const clients = Array.from({ length: 10 }, () => board.connect());
+    for (const client of clients) {
+      client.isPaused = true;
+      client.write("GET a\r\n");
+    }
+    const closed = [0, limits.stalledUs].map((nowUs) => {
+      board.nowUs = nowUs;
+      board.turn();
+      board.settle();
+      return clients.filter(({ isClosed }) => isClosed).length;
+    });
+    expect(closed).toEqual([0, 2]);
+  });
+
+  test("a watched key counts with the memory that its watch takes", () => {
+    const client = new TestBoard().connect();
+    client.replies(["WATCH", ...names(1_000, 4)]);
+    expect(Number(/tot-mem=(\d+)/.exec(client.ask("CLIENT INFO"))?.[1])).toBeGreaterThan(350_000);
+  });
+
+  test("PUBSUB CHANNELS refuses a search that would block the board", () => {
+    const board = new TestBoard();
+    board.connect().replies(["SUBSCRIBE", ...names(50, 1_000)]);
+    const client = board.connect();
+    expect(client.ask(`PUBSUB CHANNELS ${"*".repeat(4_000)}y`).slice(0, 40)).toMatch(/^-ERR there are too many/);
+    expect(client.replies(["PUBSUB", "CHANNELS", "4?x*"])[0]).toHaveLength(11);
+  });
+
   test("a transaction that is too large fails, and executes nothing", () => {
     const board = new TestBoard();
     const client = board.connect();

@@ -122,6 +122,7 @@ export class Connections {
     for (const connection of this.#congested) {
       if (!this.#settings.isCongested(connection.id, 0)) this.#withOutput.add(connection);
     }
+    this.#dropStalled(nowUs);
     let bytes = 0;
     for (const connection of this.#withOutput) {
       if (bytes > drainBytesMin && !this.#settings.hasTime()) break;
@@ -162,9 +163,24 @@ export class Connections {
       send.push({ connection: id, bytes });
       sentBytes += bytes.length;
     }
+    if (sentBytes > 0) connection.readUs = this.#server.nowUs;
     if (replies.writer.waitingBytes > 0) this.#congested.add(connection);
     else this.#congested.delete(connection);
     return sentBytes;
+  }
+
+  /** An unread reply keeps its values in memory after the cache has replaced them. Messages and `ECHO` have their own. */
+  #dropStalled(nowUs: number): void {
+    let bytes = 0;
+    let largest: Connection | null = null;
+    for (const connection of this.#congested) {
+      if (nowUs - connection.readUs < limits.stalledUs || !this.#settings.isCongested(connection.id, 0)) continue;
+      bytes += connection.replies.unsentBytes;
+      if (connection.replies.unsentBytes > (largest?.replies.unsentBytes ?? 0)) largest = connection;
+    }
+    if (largest === null || bytes <= limits.stalledBytes) return;
+    this.#settings.warn("closed a Redis client that does not read its large replies", { client: largest.peer.address });
+    this.#drop(largest);
   }
 
   #deliver(subscriber: Connection, message: Reply, bytes: number): void {

@@ -1,6 +1,6 @@
 /** Decides what happens to a request: it is rejected, queued in a transaction, executed here, or by the backend. */
 
-import type { Pending } from "../backend.ts";
+import { Pending } from "../backend.ts";
 import { hasArity, unknownCommand, wrongArity } from "../commands/index.ts";
 import { type ErrorReply, error, type Reply, type Request } from "../resp/index.ts";
 import type { Connection } from "./connection.ts";
@@ -15,7 +15,9 @@ const nameBytesMax = 128;
 /** Handles a request, and adds its replies to the connection. */
 export function dispatch(connection: Connection, request: Request, server: Server): void {
   server.counts.commands += 1;
+  const transactionBytes = connection.transaction?.bytes ?? 0;
   const reply = replyTo(connection, request, server);
+  if (reply instanceof Pending && reply.blocks) connection.blockingBytes = transactionBytes + sizeOf(request);
   if (reply !== undefined) connection.reply(reply);
 }
 

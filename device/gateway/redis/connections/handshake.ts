@@ -1,6 +1,7 @@
 /** The commands with which a client sets up, tests and ends its connection. */
 
-import { databaseCount, notAnInteger, parseInteger, syntaxError, wrongArity } from "../commands/index.ts";
+import { databaseCount } from "../../../machine/cache/index.ts";
+import { notAnInteger, parseInteger, syntaxError, wrongArity } from "../commands/index.ts";
 import { error, map, ok, type Reply, type Request, status } from "../resp/index.ts";
 import { isName, notAName } from "./clients.ts";
 import type { Connection } from "./connection.ts";

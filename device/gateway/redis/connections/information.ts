@@ -1,7 +1,8 @@
 /** The commands that describe the cache: `INFO`, `ROLE`, `TIME` and `CONFIG GET`. */
 
+import { databaseCount } from "../../../machine/cache/index.ts";
 import type { CacheFigures } from "../backend.ts";
-import { databaseCount, Glob } from "../commands/index.ts";
+import { Glob } from "../commands/index.ts";
 import { isError, map, type Reply, type Request, verbatim } from "../resp/index.ts";
 import type { Connection } from "./connection.ts";
 import { leaderFor, standbysFor } from "./sentinel.ts";

@@ -10,6 +10,9 @@ export const overheadBytes = 48;
 /** What each item of an unsent array counts: its place, and a short key that the cache has deleted since. */
 export const listedBytes = 32;
 
+/** What each watched key counts beside its name: it is an entry of four collections, one of which is its own. */
+export const watchBytes = 7 * overheadBytes;
+
 /** The limits of one connection, unless stated otherwise. */
 export const limits = {
   /** The requests that are handled before the next connection has its turn. */
@@ -33,6 +36,11 @@ export const limits = {
   messageBytes: 8 * mebibyte,
   /** The requests, transactions, watches, subscriptions and unsent arrays of all connections. Above this, the largest is closed. */
   totalBytes: 64 * mebibyte,
+  /** The replies to all clients that have read nothing for `stalledUs`. Above this, the largest is closed. */
+  stalledBytes: 64 * mebibyte,
+  stalledUs: 2_000_000,
+  /** The steps of `Glob.filter` for `PUBSUB CHANNELS`, which cannot pause. */
+  searchSteps: 20,
 } as const;
 
 /** What a list of binary strings counts. */

@@ -76,5 +76,11 @@ function channels(_: Connection, request: Request, { subscriptions }: Server): R
     return error(`ERR unknown subcommand or wrong number of arguments for '${word}'. Try PUBSUB HELP.`);
   }
   const glob = Glob.compile(pattern);
-  return isError(glob) ? glob : [...subscriptions.subscribers.channel.keys()].filter((name) => glob.matches(name));
+  if (isError(glob)) return glob;
+  const steps = glob.filter([...subscriptions.subscribers.channel.keys()]);
+  for (let count = 0; count < limits.searchSteps; count += 1) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+  return error("ERR there are too many channels to search with this pattern; use a shorter one, or none");
 }

@@ -19,6 +19,8 @@ export class CacheCaller implements Caller {
   isDirty = false;
   /** The last batch that its commands have made or seen, for `WAIT`. */
   batch = 0;
+  /** The jobs to which it last added a command. */
+  queuedAt: { cancel(caller: CacheCaller): void } | null = null;
   readonly onSettled: () => void;
   readonly #executor: () => Executor;
   /** The executor that has this connection's watches, if it ever had any. */
@@ -49,6 +51,7 @@ export class CacheCaller implements Caller {
 
   close(): void {
     this.#watchedAt?.unwatch(this);
+    this.queuedAt?.cancel(this);
     this.isClosed = true;
   }
 }

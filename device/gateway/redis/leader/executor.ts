@@ -5,7 +5,7 @@ import type { HttpResult } from "../../gateway.ts";
 import type { Pending, TransactionStep } from "../backend.ts";
 import { isSteps, type Steps } from "../commands/index.ts";
 import { stringAt } from "../commands/values.ts";
-import { type ErrorReply, error, isError, nullArray, type Reply, type Request } from "../resp/index.ts";
+import { type ErrorReply, error, isError, lengthOf, nullArray, type Reply, type Request } from "../resp/index.ts";
 import { maxmemoryBytesOf } from "../settings.ts";
 import type { CacheCaller, Executor } from "./caller.ts";
 import type { Clock } from "./clock.ts";
@@ -14,7 +14,7 @@ import type { Copy } from "./copy.ts";
 import type { Job, Jobs } from "./jobs.ts";
 import type { Growth, Memory } from "./memory.ts";
 import { once } from "./once.ts";
-import { type Call, fetchExpiryOf, growthOf, parseCall } from "./requests.ts";
+import { type Call, dependsOnKeys, fetchExpiryOf, growthOf, parseCall } from "./requests.ts";
 import type { Waits } from "./waits.ts";
 import type { Watches } from "./watches.ts";
 import { replyOf, type Work, type Works } from "./works.ts";
@@ -40,6 +40,11 @@ const outOfMemory = error("OOM command not allowed when used memory > 'maxmemory
 /** A transaction that copies its own keys can grow beyond any estimate. It gets errors from this much above the limit. */
 const excessBytesMax = 32_000_000;
 
+/** A short transaction can read the whole cache many times over. So only its short replies may exceed this sum. */
+const replyBytesMax = 64 * 1_024 * 1_024;
+const shortReplyBytes = 256;
+const replyTooLarge = error("ERR the command was executed, but the replies of a transaction are limited to 64 MiB");
+
 /** The commands of one leader. */
 export class LeaderExecutor implements Executor {
   readonly #parts: ExecutionParts;
@@ -59,7 +64,7 @@ export class LeaderExecutor implements Executor {
       case "fetch":
         return jobs.run(caller, this.#fetch(caller, call.key, request));
       case "command": {
-        const needsRoom = call.command.access === "grows" || call.id !== null;
+        const needsRoom = call.command.access !== "reads" || call.id !== null;
         if (!jobs.isIdle || (needsRoom && !memory.fits(this.#growthOf(caller, call)))) {
           return jobs.run(caller, this.#runWithRoom(caller, call, request));
         }
@@ -96,10 +101,12 @@ export class LeaderExecutor implements Executor {
   }
 
   #run(caller: CacheCaller, { command, request, id }: CommandCall): Reply | Steps {
-    const { copy } = this.#parts;
+    const { copy, memory } = this.#parts;
     const layer = copy.database(caller.database);
     copy.isReading = command.access === "reads";
-    return id === null ? command.run(layer, request) : once(copy, id, () => command.run(layer, request));
+    return id === null
+      ? command.run(layer, request)
+      : once(copy, memory, id, command, () => command.run(layer, request));
   }
 
   *#complete(caller: CacheCaller, request: Request, steps: Steps): Job {
@@ -109,8 +116,12 @@ export class LeaderExecutor implements Executor {
   *#runWithRoom(caller: CacheCaller, call: CommandCall, request: Request): Job {
     const { copy, clock, finish } = this.#parts;
     copy.begin(clock.nowMs);
-    const result = (yield* this.#makeRoom(this.#growthOf(caller, call))) ? this.#run(caller, call) : outOfMemory;
-    return finish(caller, [request], isSteps(result) ? yield* result : result);
+    return finish(caller, [request], yield* this.#runIfRoom(caller, call, this.#growthOf(caller, call)));
+  }
+
+  *#runIfRoom(caller: CacheCaller, call: CommandCall, growth: Growth): Steps {
+    const result = (yield* this.#makeRoom(growth)) ? this.#run(caller, call) : outOfMemory;
+    return isSteps(result) ? yield* result : result;
   }
 
   /** A command that needs no room must run in a full cache too: `DEL`, or a `ONCE` that has its reply. */
@@ -146,9 +157,14 @@ export class LeaderExecutor implements Executor {
       return finish(caller, steps, error(`EXECABORT Transaction discarded because of: ${outOfMemory.text}`));
     if (!isClean) return finish(caller, steps, nullArray);
     const replies: Reply[] = [];
+    let replyBytes = 0;
     for (const call of calls) {
       const result = typeof call === "function" ? call() : this.#runWithin(caller, call);
-      replies.push(isSteps(result) ? yield* result : result);
+      const reply = isSteps(result) ? yield* result : result;
+      const bytes = lengthOf(reply);
+      const fits = bytes <= shortReplyBytes || replyBytes + bytes <= replyBytesMax;
+      if (fits) replyBytes += bytes;
+      replies.push(fits ? reply : replyTooLarge);
       yield;
     }
     return finish(caller, steps, replies);
@@ -156,7 +172,7 @@ export class LeaderExecutor implements Executor {
 
   /** Runs a command of a transaction, which cannot wait. */
   #runWithin(caller: CacheCaller, call: Call | ErrorReply): Reply | Steps {
-    const { context, copy, waits } = this.#parts;
+    const { context, copy, memory, waits } = this.#parts;
     switch (call.kind) {
       case "error":
         return call;
@@ -166,7 +182,11 @@ export class LeaderExecutor implements Executor {
         return error("ERR FETCH is not allowed in a transaction");
       case "command": {
         const isFarOver = copy.usedBytes > maxmemoryBytesOf(context.settings) + excessBytesMax;
-        return isFarOver && call.command.access === "grows" ? outOfMemory : this.#run(caller, call);
+        if (isFarOver && call.command.access === "grows") return outOfMemory;
+        if (!dependsOnKeys(call.command)) return this.#run(caller, call);
+        // An entry that the quota refuses would end the leadership.
+        const growth = this.#growthOf(caller, call);
+        return memory.fitsQuota(growth) ? this.#run(caller, call) : this.#runIfRoom(caller, call, growth);
       }
     }
   }

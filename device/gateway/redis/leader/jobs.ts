@@ -40,7 +40,14 @@ export class Jobs {
     if (result !== undefined) return result;
     const pending = new Deferred(caller, true);
     this.#queue.add({ job, pending });
+    caller.queuedAt = this;
     return pending;
+  }
+
+  /** Drops a caller's job unless it has started: the client may already have repeated it on another connection. */
+  cancel(caller: CacheCaller): void {
+    const started = this.#isRunning ? this.#queue.first : undefined;
+    this.#queue.removeAll((each) => each.pending?.caller === caller && each !== started);
   }
 
   /** Adds a job whose result no caller waits for. */
@@ -51,8 +58,7 @@ export class Jobs {
   /** Takes at least one step if there is any, and further ones while the board has time. */
   continue(): void {
     for (let first = this.#queue.first; first !== undefined && this.canContinue; first = this.#queue.first) {
-      // The client may already have repeated the command on another connection.
-      const result = !this.#isRunning && first.pending?.caller.isClosed === true ? null : this.#advance(first.job);
+      const result = this.#advance(first.job);
       if (result === undefined) return;
       this.#queue.removeFirst();
       first.pending?.settle(result);

@@ -48,7 +48,12 @@ export class Memory {
   }
 
   fits(growth: Growth): boolean {
-    return this.#copy.usedBytes + growth.bytes <= this.#bytesMax && this.#fitsQuota(growth);
+    return this.#copy.usedBytes + growth.bytes <= this.#bytesMax && this.fitsQuota(growth);
+  }
+
+  fitsQuota({ bytes, keys }: Growth): boolean {
+    const { usedBytes, keyCount, answerBytes } = this.#copy;
+    return usedBytes + bytes + heapBytesPerKey * (keyCount + keys) + answerBytes <= this.#heapBytesMax;
   }
 
   /** Evicts keys for a command, and returns whether it may run. As in Redis, the last one may exceed `maxmemory`. */
@@ -60,7 +65,7 @@ export class Memory {
     }
     const isPossible = growth.bytes <= Math.min(this.#bytesMax, this.#heapBytesMax - copy.answerBytes);
     for (let count = 1; isPossible && !this.fits(growth) && this.#evict(); count += 1) if (count % 32 === 0) yield;
-    if (isPossible && copy.usedBytes <= this.#bytesMax && this.#fitsQuota(growth)) return true;
+    if (isPossible && copy.usedBytes <= this.#bytesMax && this.fitsQuota(growth)) return true;
     copy.showAll();
     return false;
   }
@@ -70,11 +75,6 @@ export class Memory {
     const sample = this.#sample("expiry", true);
     const expired = sample.filter(({ layer, key, item }) => layer.removeIfExpired(key, item));
     return this.#copy.settings.deletesExpired && sample.length >= sampleSize && 10 * expired.length >= sample.length;
-  }
-
-  #fitsQuota({ bytes, keys }: Growth): boolean {
-    const { usedBytes, keyCount, answerBytes } = this.#copy;
-    return usedBytes + bytes + heapBytesPerKey * (keyCount + keys) + answerBytes <= this.#heapBytesMax;
   }
 
   /** Evicts one key. Returns `false` if the policy leaves none. */

@@ -56,13 +56,23 @@ export function fetchExpiryOf(layer: Layer, request: Request): number | null | E
   return request[3] === undefined ? null : parseExpiry(layer, request, "ex", request[3]);
 }
 
+/** Whether a command's growth depends on what its key holds, which an earlier command of a transaction may change. */
+export function dependsOnKeys({ name }: Command): boolean {
+  return name === "copy" || name === "setrange";
+}
+
 /** About the most that a command adds to the cache. */
-export function growthOf({ name, access, keys }: Command, request: Request, layer: Layer): Growth {
+export function growthOf(command: Command, request: Request, layer: Layer): Growth {
+  const { name, access, keys } = command;
+  if (name === "rename" || name === "renamenx") {
+    const [, key = "", newKey = ""] = request;
+    return { bytes: Math.max(0, newKey.length - key.length), keys: 0 };
+  }
   if (access !== "grows") return { bytes: 0, keys: 0 };
   const pairs = Math.floor(request.length / 2);
   let bytes = overheadBytes * (keys.step === 2 || name.startsWith("h") ? pairs : 1);
   for (let at = 1; at < request.length; at += 1) bytes += request[at]?.length ?? 0;
-  if (name === "copy" || name === "setrange") {
+  if (dependsOnKeys(command)) {
     const [, key = "", offset] = request;
     const present = bytesOf(key, layer.peek(key));
     bytes += name === "copy" ? present : Math.max(0, (Number(offset) <= valueBytesMax ? Number(offset) : 0) - present);

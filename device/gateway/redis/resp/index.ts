@@ -7,6 +7,7 @@ export {
   error,
   integer,
   isError,
+  lengthOf,
   map,
   nullArray,
   ok,

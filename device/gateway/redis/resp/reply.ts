@@ -57,3 +57,12 @@ export function verbatim(text: string): Reply {
 export function isError(value: unknown): value is ErrorReply {
   return typeof value === "object" && value !== null && "kind" in value && value.kind === "error";
 }
+
+/** About the size of a reply, in memory and encoded. */
+export function lengthOf(reply: Reply): number {
+  if (typeof reply === "string") return 16 + reply.length;
+  if (typeof reply !== "object" || reply === null) return 16;
+  if ("text" in reply) return lengthOf(reply.text);
+  if ("kind" in reply) return "items" in reply ? lengthOf(reply.items) : 16;
+  return reply.reduce((sum: number, item) => sum + lengthOf(item), 16);
+}
