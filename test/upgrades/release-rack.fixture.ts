@@ -1,7 +1,10 @@
 /** A rack that was set up with a release, and an operator of this version. */
 
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { connect as connectTls } from "node:tls";
 import { isInAgreement, leaderOf } from "../../controller/cluster/agreement.ts";
 import { ClusterObserver } from "../../controller/cluster/observer.ts";
 import { hasCaughtUp } from "../../controller/setup/deploy/order.ts";
@@ -68,6 +71,33 @@ export class ReleaseRack {
     await this.rack.control(board, "start");
     await until(`${board} follows`, async () => isInAgreement(board, await this.cluster.statuses()) || null);
     return rounds * together;
+  }
+
+  /** Changes a board's `board.yaml`. It takes effect with the board's next start. */
+  configure(board: string, change: (text: string) => string): void {
+    const file = join(this.rack.folder, board, "etc/adrift/board.yaml");
+    writeFileSync(file, change(readFileSync(file, "utf8")));
+  }
+
+  async restart(board: string): Promise<void> {
+    for (const action of ["stop", "start"] as const) await this.rack.control(board, action);
+    await until(`${board} follows`, async () => isInAgreement(board, await this.cluster.statuses()) || null);
+  }
+
+  addressOf(board: string): string {
+    return this.rack.bench.boards.find(({ name }) => name === board)?.address ?? "";
+  }
+
+  /** Sends a line to a port of a board, with a client's keys. Returns the first bytes of the answer. */
+  async ask(board: string, port: number, line: string): Promise<string> {
+    const { authority: ca, certificate: cert, privateKey: key } = readKeys(join(this.rack.folder, "keys"), "anna");
+    const socket = connectTls({ host: this.addressOf(board), port, ca, cert, key });
+    try {
+      socket.write(`${line}\r\n`);
+      return String(await once(socket, "data")).trim();
+    } finally {
+      socket.destroy();
+    }
   }
 
   /** Waits until all boards have applied what is committed now. */

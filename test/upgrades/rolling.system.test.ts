@@ -1,5 +1,6 @@
 /** Updates a rack from each release with `adrift deploy`, while clients of both versions work. */
 
+import { appendFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findPrograms } from "../../controller/benches/local/programs.ts";
 import { checkHistory } from "../../controller/check/index.ts";
@@ -8,6 +9,7 @@ import { WorkingClients } from "../../controller/setup/deploy/history.fixture.ts
 import { rackParts } from "../../controller/setup/deploy/rack-of-processes.fixture.ts";
 import { createTestShell } from "../../controller/shell.fixture.ts";
 import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
+import { freePort } from "../../device/mqtt/free-port.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { lacksHistory, Release } from "./release.fixture.ts";
 import { boards, ReleaseRack } from "./release-rack.fixture.ts";
@@ -86,6 +88,20 @@ describe.skipIf(isSkipped).each(releases)(
       await expectSnapshotAt("pi-3");
     });
 
+    it("given the cache's port on that board, then its clients are told to update the others, whichever board leads", async () => {
+      const port = await freePort();
+      const line = `redis: { host: ${running.addressOf("pi-3")}, port: ${port}, mode: best-effort }\n`;
+      running.configure("pi-3", (text) => text + line);
+      await running.restart("pi-3");
+      for (const leader of ["pi-1", "pi-3"]) {
+        await running.lead(leader);
+        expect(await running.ask("pi-3", port, "SET early 1")).toMatch(
+          /^-TRYAGAIN .*pi-1 runs an older version.*deploy pi-1"$/,
+        );
+      }
+      running.configure("pi-3", (text) => text.replace(line, ""));
+    });
+
     if (name === "22ce4df") {
       it("when the updated board leads, then it reports what the others cannot do, and deploy starts with the one that waits", async () => {
         await leaveBehind("pi-2", "pi-3");
@@ -116,6 +132,18 @@ describe.skipIf(isSkipped).each(releases)(
         await expectSnapshotAt("pi-1");
         expect((await deploy(release.program)).toSorted()).toEqual(boards);
         expect(await client.tree.list("/")).toContain("late");
+      });
+    }
+
+    if (name === "22ce4df") {
+      it("when deploy opens the cache's port, then each board serves the same counter", async () => {
+        const port = await freePort();
+        for (const board of boards) {
+          running.configure(board, (text) => `${text}redis: { host: ${running.addressOf(board)}, port: 0 }\n`);
+        }
+        appendFileSync(running.rack.benchFile, `protocols: { redis: { port: ${port} } }\n`);
+        await deploy(today);
+        for (const [at, board] of boards.entries()) expect(await running.ask(board, port, "INCR n")).toBe(`:${at + 1}`);
       });
     }
 

@@ -42,6 +42,8 @@ export class TestCluster {
   quotaBytes = Number.POSITIVE_INFINITY;
   /** How many steps a board may take in one turn. */
   stepsPerTurn = Number.POSITIVE_INFINITY;
+  /** Why the cache cannot be used: a member must be updated. */
+  obstacle: string | null = null;
   /** Sees each request to the cluster, and returns `false` to lose it. */
   intercept: (request: Request) => boolean = () => true;
   /** Called before each turn of any board. */
@@ -237,6 +239,7 @@ export class TestCluster {
       name: `${name}.redis.${this.#boots}`,
       board: name,
       machine: (machine) => machines.machines.get(machine),
+      whyNotUsable: () => this.obstacle,
       standing: () => "follower",
       cluster: () => ({
         voters: 3,
