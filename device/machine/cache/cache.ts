@@ -7,7 +7,7 @@ import { isCount, isList, isObject, type Json, toAsciiJson } from "../../json.ts
 import { bucketCount } from "../copy-on-write-map.ts";
 import type { Fitted, Footprint, Machine, MachineResult } from "../machine.ts";
 import { type Databases, Draft, growthBytesMaxOf } from "./draft.ts";
-import { type CacheEntry, checkEntry, isOperation, type Operation } from "./entry.ts";
+import { type CacheEntry, checkEntry, isOperation, jumpMaxMs, type Operation } from "./entry.ts";
 import { type Answer, bytesOf, type Database, heapBytesPerKey, type Item, overheadBytes } from "./item.ts";
 import { answerOperations, itemOperations, pack } from "./operations.ts";
 import { type CacheRules, cacheRules } from "./rules.ts";
@@ -24,6 +24,9 @@ export const outOfOrder = "The entry is out of order";
 /** A saved reply is kept this long by the cache's time, unless there are more than `answersMax`. */
 export const answerLifeMs = 600_000;
 const answersMax = 100_000;
+
+/** Beyond `jumpMaxMs`, an entry advances the time by at most a day. */
+const stepMaxMs = 86_400_000;
 
 /** The most old replies that one entry removes. */
 const removalsMax = 2_000;
@@ -135,7 +138,7 @@ export class CacheMachine implements Machine, Contents {
     if (error !== null) return { ok: false, error };
     if (entry.token !== this.#token) this.#draft = this.#newDraft();
     this.#setNumber(entry.token, entry.number);
-    this.#nowMs = Math.max(this.#nowMs, entry.nowMs);
+    this.#nowMs = Math.max(this.#nowMs, Math.min(entry.nowMs, Math.max(jumpMaxMs, this.#nowMs + stepMaxMs)));
     this.#add(entry.changes, entry.more === true);
     if (entry.more !== true) this.#removeOldAnswers();
     return { ok: true, value: null };

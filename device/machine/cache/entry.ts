@@ -37,6 +37,9 @@ export const databaseCount = 16;
 /** The limit of the cache's time and of write numbers, 2⁴⁸, so that sums with them stay exact. */
 export const countMax = 281_474_976_710_656;
 
+/** The cache's time jumps at most to 2⁴³ ms, in the year 2248. At `countMax` it would stand still, and no key expire. */
+export const jumpMaxMs = 8_796_093_022_208;
+
 /** Returns what is wrong with a command, or `null`. */
 export function checkEntry(command: Json): string | null {
   const { fence, token, number, nowMs, changes, more = true, ...rest } = isObject(command) ? command : {};

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { countMax } from "../../../machine/cache/index.ts";
 import { TestCluster } from "../cluster.fixture.ts";
 import { isError, ok } from "../resp/index.ts";
 
@@ -49,4 +50,30 @@ test("a command that has not started is dropped when its client leaves, and a st
   waiting.send("SET k 0");
   for (const id of [1, 2]) cluster.a.gateway.disconnected(id);
   expect(other.call("GET k")).toBe("50");
+});
+
+test.each([
+  { cause: "a wall clock ten years ahead", offsetMs: 315e9, forged: {} },
+  { cause: "a wall clock beyond the last time", offsetMs: countMax, forged: {} },
+  { cause: "an entry with the last time", offsetMs: 0, forged: { nowMs: countMax } },
+])("after $cause, keys still expire on time under this leader and the next", ({ offsetMs, forged }) => {
+  const cluster = new TestCluster();
+  cluster.a.clockOffsetMs = offsetMs;
+  cluster.intercept = (request) => {
+    if (request.type === "command" && request.machine === "cache") Object.assign(request.command ?? {}, forged);
+    return true;
+  };
+  for (const board of [cluster.a, cluster.b]) {
+    const client = cluster.connect(board);
+    client.call("SET k 1 PX 500");
+    cluster.pass(400);
+    client.call("GET k");
+    cluster.pass(200);
+    client.call("GET k");
+    expect(client.replies).toEqual([ok, "1", null]);
+    cluster.intercept = () => true;
+    board.isCut = true;
+    cluster.pass(1_500);
+  }
+  expect(cluster.cache.nowMs).toBeGreaterThan(2e12);
 });

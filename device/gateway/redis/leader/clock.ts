@@ -1,6 +1,6 @@
 /** The cache's time. It follows the leader's wall clock, but never falls below a time that the log or a client has seen. */
 
-import { countMax } from "../../../machine/cache/index.ts";
+import { countMax, jumpMaxMs } from "../../../machine/cache/index.ts";
 
 /** While it is ahead of the wall clock, it runs at this rate: keys still expire, and the wall clock catches up. */
 const rateWhenAhead = 0.99;
@@ -24,7 +24,8 @@ export class Clock {
 
   advance(nowUs: number): void {
     const elapsedMs = Math.max(0, nowUs - this.nowUs) / 1_000;
-    this.#exactMs = Math.min(Math.max(this.#wallMs(), this.#exactMs + rateWhenAhead * elapsedMs), countMax);
+    const wallMs = Math.min(this.#wallMs(), jumpMaxMs);
+    this.#exactMs = Math.min(Math.max(wallMs, this.#exactMs + rateWhenAhead * elapsedMs), countMax);
     this.nowMs = Math.floor(this.#exactMs);
     this.nowUs = nowUs;
   }
