@@ -77,6 +77,10 @@ const damages: Readonly<Record<string, Damage>> = {
     experiment: "zookeeper-follower-cut",
     observed: "A read after `sync` returns a value that was overwritten before it began.",
   },
+  "answers-before-the-log": {
+    experiment: "cache-majority",
+    observed: "An increment that was acknowledged is gone when the cache's next leader answers.",
+  },
 };
 
 /** The damage of a mutant; `null` if no ready experiment shows any. */
