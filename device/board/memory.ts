@@ -45,9 +45,14 @@ export function defaultsForHeap(heapBytes: number): ReplicaOptions {
   };
 }
 
+/** The memory of the machine, or of the container if that has less. */
+export function memoryBytesHere(): number {
+  return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+}
+
 function limitsHere(): MemoryLimits {
   return {
-    memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
+    memoryBytes: memoryBytesHere(),
     heapLimitBytes: getHeapStatistics().heap_size_limit,
     nodeOptions: [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].join(" "),
   };

@@ -36,6 +36,8 @@ export interface Gateway {
   mayRead(id: number): boolean;
   /** Handles bytes from a client. */
   receive(id: number, bytes: Uint8Array, nowUs: number): void;
+  /** A client has shut down its sending side, and may still read. Without this method, the port closes the connection. */
+  ended?(id: number): void;
   disconnected(id: number): void;
 
   /** Handles the leader's reply to one of this gateway's requests. */
@@ -130,6 +132,8 @@ export type GatewayHost = {
   readonly standing: () => Standing;
   /** What this board knows of the cluster. Call it only while the board has its machines. */
   readonly cluster: () => ClusterFigures;
+  /** The memory of the board, or of its container. A simulated board has no limit. */
+  readonly memoryBytes?: number;
   /** The board's wall clock in milliseconds. It may jump. */
   readonly wallMs: () => number;
   readonly random: Random;

@@ -11,6 +11,7 @@ import type { Request } from "../../transport/protocol.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { type EnabledPort, enabledPorts, type ListenAddress } from "../configuration/enabled-ports.ts";
 import type { Links } from "../links/links.ts";
+import { memoryBytesHere } from "../memory.ts";
 import { measureBoard } from "./figures.ts";
 import { HttpWork } from "./http-work.ts";
 import { GatewayPort } from "./port.ts";
@@ -118,6 +119,7 @@ export class Gateways {
       },
       standing: () => standingOf(replica()),
       cluster: () => replica().cluster,
+      memoryBytes: memoryBytesHere(),
       wallMs: this.#settings.wallMs,
       random: createRandom(createSecret()),
       createSecret,

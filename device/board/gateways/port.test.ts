@@ -1,6 +1,9 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { connect as connectTls } from "node:tls";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { TestCluster as CacheCluster } from "../../gateway/redis/cluster.fixture.ts";
+import { redis } from "../../gateway/redis/protocol.ts";
 import { type Asked, encodeConnect, encodeRequest } from "../../gateway/zookeeper/client-codec.ts";
 import { TestCluster } from "../../gateway/zookeeper/cluster.fixture.ts";
 import { FrameBuffer } from "../../gateway/zookeeper/frames.ts";
@@ -134,3 +137,41 @@ test("given a port with keys and a client that does not begin to speak TLS, when
   await secure.close();
   silent.destroy();
 });
+
+test("given a gateway without `ended`, when a client shuts down its sending side, then it is closed", async () => {
+  socket.end();
+  await expect.poll(() => socket.closed).toBe(true);
+});
+
+test.each(["TCP", "TLS"])(
+  "given a gateway with `ended`, then a client that stops sending over %s can read",
+  async (kind) => {
+    const authority = kind === "TLS" ? createTestAuthority() : null;
+    const ended: number[] = [];
+    const half: GatewayPort = new GatewayPort({
+      protocol: redis,
+      gateway: Object.assign(new CacheCluster().a.gateway, { ended: (id: number) => ended.push(id) }),
+      nowUs: () => 0,
+      keys: authority?.keysFor("pi-1") ?? null,
+      onInput: () => setImmediate(() => half.serve(Number.POSITIVE_INFINITY)),
+    });
+    const address = { host: "127.0.0.1", port: await half.listen("127.0.0.1", 0) };
+    const keys = authority?.keysFor("anna");
+    const client =
+      keys === undefined
+        ? connect(address)
+        : connectTls({
+            ...address,
+            ca: keys.authority,
+            cert: keys.certificate,
+            key: keys.privateKey,
+            checkServerIdentity: () => undefined,
+          });
+    client.end("PING\r\n");
+    await expect.poll(() => ended).toEqual([1]);
+    await pass(3);
+    half.execute({ send: [{ connection: 1, bytes: Buffer.from("late") }], close: [1] });
+    expect((await client.toArray()).join("")).toBe("late");
+    await half.close();
+  },
+);

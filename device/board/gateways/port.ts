@@ -25,6 +25,9 @@ export type GatewayPortSettings = {
 /** The maximum number of connections. */
 const connectionsMax = 16_384;
 
+/** After its client has stopped sending, a connection is closed when nothing was written to it for this long. */
+const halfOpenMs = 20_000;
+
 /** The sockets of one gateway's clients. */
 export class GatewayPort {
   readonly #settings: GatewayPortSettings;
@@ -120,6 +123,14 @@ export class GatewayPort {
     socket.setNoDelay(true);
     socket.on("readable", () => this.#wantToRead(id));
     socket.on("drain", () => this.#wantToRead(id));
+    if (gateway.ended !== undefined) {
+      socket.allowHalfOpen = true;
+      socket.on("end", () => {
+        socket.setTimeout(halfOpenMs, () => socket.destroy());
+        gateway.ended?.(id);
+        this.#settings.onInput();
+      });
+    }
     // The end of the connection follows.
     socket.on("error", () => undefined);
     socket.on("close", () => {

@@ -32,6 +32,8 @@ export type TestClient = {
   isClosed: boolean;
   /** Sends commands at once, without letting time pass. Words are separated by spaces. */
   send(...commands: readonly (string | readonly string[])[]): void;
+  /** Shuts down the sending side. */
+  end(): void;
   /** Sends commands, lets time pass until all are answered, and returns the last reply. */
   call(...commands: readonly (string | readonly string[])[]): Reply | undefined;
 };
@@ -40,6 +42,8 @@ export type TestClient = {
 export class TestCluster {
   nowUs = 1_000_000;
   quotaBytes = Number.POSITIVE_INFINITY;
+  /** The memory of the boards that are restarted from now on. */
+  memoryBytes = Number.POSITIVE_INFINITY;
   /** How many steps a board may take in one turn. */
   stepsPerTurn = Number.POSITIVE_INFINITY;
   /** Why the cache cannot be used: a member must be updated. */
@@ -94,6 +98,7 @@ export class TestCluster {
         }
         this.settle();
       },
+      end: () => board.gateway.ended?.(id),
       call: (...commands) => {
         const wanted = client.replies.length + commands.length;
         client.send(...commands);
@@ -247,6 +252,7 @@ export class TestCluster {
         quotaBytes: this.quotaBytes,
         electionTimeoutMaxUs: 600_000,
       }),
+      memoryBytes: this.memoryBytes,
       wallMs: () => 1_700_000_000_000 + Math.floor(this.nowUs / 1_000) + board().clockOffsetMs,
       random: createRandom(`${name} ${this.#boots}`),
       createSecret: () => "",

@@ -55,6 +55,10 @@ export class RedisGateway implements Gateway {
     this.#relay.receive(id, bytes, nowUs);
   }
 
+  ended(id: number): void {
+    this.#relay.ended(id);
+  }
+
   disconnected(id: number): void {
     this.#relay.disconnected(id);
   }

@@ -42,6 +42,8 @@ export class Connection {
   readUs: number;
   /** `null` from `QUIT` or a protocol error on: the connection is closed after its last reply. */
   requests: Requests | null = new Requests();
+  /** Whether the client has shut down its sending side. */
+  hasEnded = false;
   version: RespVersion = 2;
   name = "";
   readonly library = { name: "", version: "" };

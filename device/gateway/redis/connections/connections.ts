@@ -2,6 +2,7 @@
 
 import type { GatewayHost, Peer, PortEffects } from "../../gateway.ts";
 import type { Backend } from "../backend.ts";
+import { clientsMaxFor, tooManyClients } from "../clients-max.ts";
 import { error, type Reply } from "../resp/index.ts";
 import type { RedisRules } from "../rules.ts";
 import type { CacheSettings } from "../settings.ts";
@@ -13,7 +14,7 @@ import { Subscriptions } from "./subscriptions.ts";
 import { endTransaction } from "./transactions.ts";
 
 /** What the connections need. */
-export type ConnectionsSettings = Pick<GatewayHost, "isCongested" | "hasTime" | "warn"> & {
+export type ConnectionsSettings = Pick<GatewayHost, "isCongested" | "hasTime" | "warn" | "memoryBytes"> & {
   readonly backend: Backend;
   readonly settings: CacheSettings;
   readonly rules: RedisRules;
@@ -60,6 +61,7 @@ export class Connections {
     const clientId = this.#server.counts.connections;
     const connection: Connection = new Connection({ id, clientId, peer, caller, rules, nowUs });
     this.#byId.set(id, connection);
+    if (this.#byId.size > clientsMaxFor(this.#settings.memoryBytes)) this.#refuse(connection, error(tooManyClients));
   }
 
   mayRead(id: number): boolean {
@@ -78,6 +80,14 @@ export class Connections {
     connection.requests.add(bytes);
     if (!this.#withWork.has(connection)) this.#serve(connection);
     this.#count(connection);
+  }
+
+  /** The connection is closed after the reply to its last complete request. */
+  ended(id: number): void {
+    const connection = this.#byId.get(id);
+    if (connection === undefined) return;
+    connection.hasEnded = true;
+    this.#withOutput.add(connection);
   }
 
   /** Requests that were not handled yet are dropped: the client may already repeat them on another connection. */
@@ -131,6 +141,7 @@ export class Connections {
       this.#count(connection);
       const { replies } = connection;
       if (connection.hasWork) this.#withWork.add(connection);
+      if (connection.hasEnded && connection.requests?.unreadBytes === 0) connection.requests = null;
       if (connection.requests !== null || replies.heldCount + replies.unsentBytes > 0) continue;
       close.push(connection.id);
       this.disconnected(connection.id);

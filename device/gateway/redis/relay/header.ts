@@ -14,7 +14,7 @@ export type Header = {
   /** In the standby's first message: the token of the leader that it is for. */
   readonly token?: number;
   readonly open: readonly { readonly id: number; readonly peer: Peer }[];
-  /** Connections, and how many bytes of the body each has. */
+  /** Connections, and how many bytes of the body each has. 0: the client has shut down its sending side. */
   readonly data: readonly Amount[];
   /** Connections, and how many further bytes the receiver may send on each. */
   readonly credit: readonly Amount[];

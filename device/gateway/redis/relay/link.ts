@@ -34,6 +34,7 @@ export type Endpoint = {
   /** The leader has accepted a connection, whose bytes may be sent from now on. */
   accepted(stream: Stream): void;
   mayTake(stream: Stream): boolean;
+  /** No bytes: the client has shut down its sending side. */
   take(stream: Stream, bytes: Uint8Array, nowUs: number): void;
   close(stream: Stream): void;
 };
@@ -210,6 +211,11 @@ export class Link {
       stream.take(bytes, parts);
       stream.credit -= bytes;
       data.push([stream.id, bytes]);
+      bytes += amountBytes;
+    }
+    if (stream.isEnding && stream.outgoingBytes === 0) {
+      stream.isEnding = false;
+      data.push([stream.id, 0]);
       bytes += amountBytes;
     }
     if (stream.owedBytes >= pieceBytes) {

@@ -8,6 +8,8 @@
 
 import type { AddressedMessage, Gateway, GatewayHost, GatewayMessage, Peer, PortEffects } from "../../gateway.ts";
 import { waitingBytesLimit, waitingBytesMax } from "../../port-limits.ts";
+import { clientsMaxFor, tooManyClients } from "../clients-max.ts";
+import { bytesOf } from "../resp/index.ts";
 import { emptyMessage, endNumber, headerOf } from "./header.ts";
 import { type Endpoint, Link } from "./link.ts";
 import { Stream } from "./stream.ts";
@@ -16,9 +18,9 @@ import { Stream } from "./stream.ts";
 export type Leader = { readonly board: string; readonly token: number };
 
 /** Settings of a relay. */
-export type RelaySettings = Pick<GatewayHost, "name" | "board" | "isCongested" | "hasTime"> & {
+export type RelaySettings = Pick<GatewayHost, "name" | "board" | "isCongested" | "hasTime" | "memoryBytes"> & {
   /** Handles connections on this board. It must ask the relay's `isCongested`, not the port's. */
-  readonly server: Pick<Gateway, "connected" | "mayRead" | "receive" | "disconnected">;
+  readonly server: Pick<Gateway, "connected" | "mayRead" | "receive" | "ended" | "disconnected">;
   /**
    * How long a held connection's first request waits for a leader. Then the server gets the connection although this
    * board does not lead, and should answer at once. The connection is closed when another board's leader is in reach.
@@ -84,6 +86,11 @@ export class Relay {
       this.#settings.server.connected(id, peer, nowUs);
       return;
     }
+    if (this.#clients.size + this.#local.size >= clientsMaxFor(this.#settings.memoryBytes)) {
+      this.#send.push({ connection: id, bytes: bytesOf(`-${tooManyClients}\r\n`) });
+      this.#close.push(id);
+      return;
+    }
     const stream = new Stream(id, id, peer);
     this.#clients.set(id, stream);
     this.#held.add(stream);
@@ -104,6 +111,15 @@ export class Relay {
     if (this.#held.has(stream) && !this.#waitingSinceUs.has(stream)) this.#waitingSinceUs.set(stream, nowUs);
     stream.add(bytes);
     this.#uplink?.changed(stream);
+  }
+
+  ended(id: number): void {
+    if (this.#local.has(id)) this.#settings.server.ended?.(id);
+    const stream = this.#clients.get(id);
+    if (stream === undefined) return;
+    stream.isEnding = true;
+    if (this.#held.has(stream) && stream.outgoingBytes === 0) this.#port.close(stream);
+    else this.#uplink?.changed(stream);
   }
 
   /** A client's last commands are still passed on. */
@@ -231,7 +247,10 @@ export class Relay {
       },
       accepted: () => undefined,
       mayTake: ({ connection }) => server.mayRead(connection),
-      take: ({ connection }, bytes, atUs) => server.receive(connection, bytes, atUs),
+      take: ({ connection }, bytes, atUs) => {
+        if (bytes.length === 0) server.ended?.(connection);
+        else server.receive(connection, bytes, atUs);
+      },
       close: (stream) => this.#closeRemote(stream),
     });
     this.#downlinks.set(board, link);
@@ -272,6 +291,7 @@ export class Relay {
     this.#local.add(connection);
     server.connected(connection, peer, nowUs);
     for (const bytes of stream.take(stream.outgoingBytes)) server.receive(connection, bytes, nowUs);
+    if (stream.isEnding) server.ended?.(connection);
     if (stream.isClosedHere) this.disconnected(connection);
   }
 
