@@ -17,9 +17,7 @@ export type LeaderSpan = {
 /** The periods in the order of their tokens. Where the log was not observed, each begins when a client reached its leader. */
 export function leadersOf(events: readonly CacheEvent[], endUs: number): readonly LeaderSpan[] {
   const spans: LeaderSpan[] = [];
-  for (const event of events) {
-    if (event.kind === "cacheBatch") continue;
-    const { atUs, leader } = event;
+  for (const { atUs, leader } of events) {
     const last = spans.at(-1);
     if (last !== undefined && leader !== null && leader.token <= last.token) {
       // A client may reach a leader before the messages show the time without one.
@@ -54,7 +52,5 @@ export function watchLeaders(nowUs: () => number, emit: (event: CacheEvent) => v
 export function withoutPast(events: readonly CacheEvent[], atUs: number): CacheEvent[] {
   const earlier = events.filter((event) => event.atUs < atUs);
   const present = leadersOf(earlier, atUs).findLast(({ toUs }) => toUs === atUs);
-  return events.filter(
-    (event) => event.atUs >= atUs || (event.kind !== "cacheBatch" && event.atUs === present?.fromUs),
-  );
+  return events.filter((event) => event.atUs >= atUs || event.atUs === present?.fromUs);
 }

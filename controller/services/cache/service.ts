@@ -18,15 +18,12 @@ export const cache = {
     "cache-leader": {
       needs: "clients of the cache",
       condition: (board) => `if ${board} leads the cache`,
-      sighting: (event) =>
-        event.kind === "cacheBatch" || event.leader === null
-          ? null
-          : { board: event.leader.board, rank: event.leader.token },
+      sighting: (event) => (event.leader === null ? null : { board: event.leader.board, rank: event.leader.token }),
     },
   },
   createClient: (workload, place) => new CountingClient(workload, place),
   watch: watchLeaders,
-  eventKinds: ["cacheLeader", "cacheBatch", "cacheReached"],
+  eventKinds: ["cacheLeader", "cacheReached"],
   checkerOf,
   analyse,
   withoutPast,

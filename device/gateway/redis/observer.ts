@@ -17,8 +17,6 @@ export type CacheObserver = {
   sealed?(token: number, batch: number, copy: Contents): void;
   /** An entry is sent for the first time. The batch takes effect with the entry that lacks `more`. */
   sent?(entry: CacheEntry, batch: number): void;
-  /** The leader has found that a key is expired, or has evicted it. */
-  removed?(token: number, database: number, key: string, reason: "expired" | "evicted"): void;
   /** The work of `FETCH` has begun or ended. The token is 0 between two leaders. */
   worked?(token: number, database: number, key: string, phase: "started" | "ended"): void;
 };

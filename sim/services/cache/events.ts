@@ -14,20 +14,6 @@ export type CacheLeaderEvent = {
   readonly leader: { readonly board: NodeName; readonly token: number } | null;
 };
 
-/** The boards have applied a batch of the leader's changes. Refused and repeated entries have no event. */
-export type CacheBatchEvent = {
-  readonly atUs: number;
-  readonly kind: "cacheBatch";
-  readonly index: number;
-  readonly token: number;
-  /** The batch's position under its token. */
-  readonly number: number;
-  /** The number of keys that it writes or deletes. */
-  readonly changed: number;
-  /** How many of them the leader deleted to make room. Evictions are not losses. */
-  readonly evicted: number;
-};
-
 /** A client of the workload has reached a leader that is new to it. The only one of these events that needs no log. */
 export type CacheReachedEvent = {
   readonly atUs: number;
@@ -37,4 +23,4 @@ export type CacheReachedEvent = {
 };
 
 /** Any event of the cache. */
-export type CacheEvent = CacheLeaderEvent | CacheBatchEvent | CacheReachedEvent;
+export type CacheEvent = CacheLeaderEvent | CacheReachedEvent;

@@ -9,15 +9,13 @@ import {
   type Item,
 } from "../../../device/machine/cache/index.ts";
 import type { ServiceWorld } from "../service.ts";
-import type { CacheBatchEvent, CacheLeaderEvent } from "./events.ts";
+import type { CacheLeaderEvent } from "./events.ts";
 
 /** The key that only `ONCE` increments. */
 export const onceCounter = "once";
 
 /** The items of a copy or a machine, by database and key. */
 type Items = ReadonlyMap<string, Item>;
-
-type AppliedBatch = Omit<CacheBatchEvent, "atUs" | "kind" | "index">;
 
 /** The log of one token. */
 type Logged = {
@@ -26,10 +24,8 @@ type Logged = {
   batch: number;
   /** The batch of each entry that is sent and not applied yet, by its number. */
   readonly batches: Map<number, number>;
-  /** The leader's copy after each batch that is sealed and not applied yet, and the batch's evictions. */
-  readonly copies: Map<number, { readonly items: Items; readonly evicted: number }>;
-  /** The evictions since the last seal. */
-  evicted: number;
+  /** The leader's copy after each batch that is sealed and not applied yet. */
+  readonly copies: Map<number, Items>;
 };
 
 /** The cache as the log has it. */
@@ -94,22 +90,16 @@ export class LogChecks {
     return this.#answers.get(id)?.map(({ reply }) => reply) ?? [];
   }
 
-  evicted(token: number): void {
-    this.#of(token).evicted += 1;
-  }
-
   sealed(token: number, batch: number, copy: Contents): void {
-    const logged = this.#of(token);
-    logged.copies.set(batch, { items: itemsOf(copy), evicted: logged.evicted });
-    logged.evicted = 0;
+    this.#of(token).copies.set(batch, itemsOf(copy));
   }
 
   sent({ token, number }: CacheEntry, batch: number): void {
     this.#of(token).batches.set(number, batch);
   }
 
-  /** Checks an entry that a machine has accepted. Returns the batch that it completes, or `null`. */
-  applied(board: string, index: number, entry: CacheEntry, machine: Contents): AppliedBatch | null {
+  /** Checks an entry that a machine has accepted. */
+  applied(board: string, index: number, entry: CacheEntry, machine: Contents): void {
     const { token, number } = entry;
     const logged = this.#of(token);
     if (token !== this.leader?.token) {
@@ -125,19 +115,16 @@ export class LogChecks {
     logged.batches.delete(number);
     const changes = [...this.#draft, ...entry.changes];
     this.#draft = entry.more === true ? changes : [];
-    if (entry.more === true) return null;
+    if (entry.more === true) return;
     logged.batch = batch;
     this.#items = itemsOf(machine);
-    const { items = new Map(), evicted = 0 } = logged.copies.get(batch) ?? {};
-    const key = firstDifference(this.#items, items);
+    const key = firstDifference(this.#items, logged.copies.get(batch) ?? new Map());
     logged.copies.delete(batch);
     if (key !== undefined) {
       const detail = `${JSON.stringify(key)} differs after batch ${batch} under the token ${token}`;
       this.#report("a batch gives the state that its leader had", board, detail);
     }
     this.#checkAnswers(board, index, changes);
-    const changed = changes.filter(([kind]) => ["set", "hash", "touch", "delete"].includes(kind)).length;
-    return { token, number: batch, changed, evicted };
   }
 
   #checkAnswers(board: string, index: number, changes: CacheEntry["changes"]): void {
@@ -161,7 +148,6 @@ export class LogChecks {
       batch: 0,
       batches: new Map(),
       copies: new Map(),
-      evicted: 0,
     };
     this.#tokens.set(token, logged);
     return logged;

@@ -64,8 +64,7 @@ export class SimCache implements ServicePart {
     this.#index = index;
     const { emit, queue } = this.#world;
     const entry = machine.accepted?.index === index ? machine.accepted.entry : null;
-    const batch = entry && this.log.applied(board.name, index, entry, machine);
-    if (batch !== null) emit?.({ atUs: queue.nowUs, kind: "cacheBatch", index, ...batch });
+    if (entry !== null) this.log.applied(board.name, index, entry, machine);
     if (tree.latest.index !== index) return;
     const [first] = candidatesIn(tree);
     if (first?.token === this.log.leader?.token) return;
@@ -102,9 +101,6 @@ export class SimCache implements ServicePart {
         this.#leaders.get(board)?.executed(execution);
       },
       released: (execution) => this.#leaders.get(board)?.released(execution),
-      removed: (token, _database, _key, reason) => {
-        if (reason === "evicted") this.log.evicted(token);
-      },
       sealed: (token, batch, copy) => this.log.sealed(token, batch, copy),
       sent: (entry, batch) => this.log.sent(entry, batch),
       worked: (token, database, key, phase) => {

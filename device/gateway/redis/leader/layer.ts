@@ -13,7 +13,6 @@ export type CopySettings = {
   readonly deletesExpired: boolean;
   /** Called before a key changes, or with `null` all keys of a database. */
   readonly onChange?: (database: number, key: string | null) => void;
-  readonly onRemoved?: (database: number, key: string, reason: "expired" | "evicted") => void;
   readonly onSealed?: (batch: number) => void;
 };
 
@@ -180,7 +179,6 @@ export class Layer implements Keyspace {
   removeIfExpired(key: string, { expiresAtMs }: Item): boolean {
     if (expiresAtMs === null || expiresAtMs >= this.#copy.nowMs) return false;
     if (this.#copy.settings.deletesExpired) this.remove(key, "expired");
-    else this.#copy.settings.onRemoved?.(this.index, key, "expired");
     return true;
   }
 
@@ -189,7 +187,6 @@ export class Layer implements Keyspace {
     const copy = this.#copy;
     this.put(key, undefined);
     copy.counts[reason] += 1;
-    copy.settings.onRemoved?.(this.index, key, reason);
     if (copy.ownChanges === 0) copy.sealIfLarge();
   }
 

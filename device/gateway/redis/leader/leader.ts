@@ -59,7 +59,6 @@ export class Leader {
       random: host.random,
       deletesExpired: rules.logsExpiry(),
       onChange: (database, key) => watches.changing(copy, database, key),
-      onRemoved: (database, key, reason) => observer?.removed?.(token, database, key, reason),
       onSealed: (batch) => observer?.sealed?.(token, batch, copy),
     });
     this.node = node;
