@@ -20,7 +20,7 @@ export class Stream {
   credit = windowBytes;
   /** The bytes that were passed on since this end last gave credit. */
   owedBytes = 0;
-  /** The client has shut down its sending side, which the leader must still be told behind the outgoing bytes. */
+  /** The client has shut down its sending side, and the link must still send that behind the outgoing bytes. */
   isEnding = false;
   /** Nothing more is added to the outgoing bytes. The other end is closed behind them. */
   isClosedHere = false;
