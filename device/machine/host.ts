@@ -219,7 +219,10 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
         if (items !== null) views.set(name, items);
       }
       const head = toAsciiJson({ index: lastIndex, timeMs: nowMs, machines: [...views.keys()] });
-      return inParts(linesOf(head, [[sessionsName, sessions.snapshot()], ...views]), partBytes);
+      const ofMachines = [...views].map(([name, items]) => {
+        return { name, items, itemsPerPartMax: machines.get(name)?.itemsPerPartMax };
+      });
+      return inParts(head, [{ name: sessionsName, items: sessions.snapshot() }, ...ofMachines], partBytes);
     },
 
     restore() {
@@ -292,22 +295,23 @@ function outcomeOf(result: MachineResult): AppliedOutcome {
   return result.ok ? { kind: "ok", value: result.value } : { kind: "refused", error: result.error };
 }
 
-function* linesOf(head: string, views: Iterable<readonly [name: string, items: Iterable<Json>]>): Generator<string> {
-  yield head;
-  for (const [name, items] of views) for (const item of items) yield toAsciiJson([name, item]);
-}
+/** The items of a machine, or the clients' sessions. */
+type View = { readonly name: string; readonly items: Iterable<Json>; readonly itemsPerPartMax?: number | undefined };
 
-function* inParts(lines: Iterable<string>, partBytes: number): Generator<StatePart, void> {
-  let part: string[] = [];
-  let bytes = 0;
-  for (const line of lines) {
-    if (bytes >= partBytes) {
-      yield { data: part.join("\n"), isLast: false };
-      part = [];
-      bytes = 0;
+function* inParts(head: string, views: readonly View[], partBytes: number): Generator<StatePart, void> {
+  let part = [head];
+  let bytes = head.length + 1;
+  for (const { name, items, itemsPerPartMax = Number.POSITIVE_INFINITY } of views) {
+    for (const item of items) {
+      if (bytes >= partBytes || part.length >= itemsPerPartMax) {
+        yield { data: part.join("\n"), isLast: false };
+        part = [];
+        bytes = 0;
+      }
+      const line = toAsciiJson([name, item]);
+      part.push(line);
+      bytes += line.length + 1;
     }
-    part.push(line);
-    bytes += line.length + 1;
   }
   yield { data: part.join("\n"), isLast: true };
 }

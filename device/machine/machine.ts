@@ -38,6 +38,9 @@ export interface Machine {
    */
   snapshot(): Iterable<Json>;
 
+  /** Ends a part of a snapshot after this many items, if they take long for their size: a board creates a part in one step. */
+  readonly itemsPerPartMax?: number;
+
   /** Adds the next item of a snapshot to a new machine. Throws if the item is invalid. */
   restore(item: Json): void;
 

@@ -74,7 +74,7 @@ try {
     leader = await findLeader();
   });
   await measure("FLUSHALL", () => send([["FLUSHALL"]]));
-  const expiresAtMs = Date.now() + 2_000 + keyCount / 20;
+  const expiresAtMs = Date.now() + 2_000 + keyCount / 8;
   await measure("fill again", () => fill(0, keyCount, "PXAT", String(expiresAtMs)));
   await pause(expiresAtMs - Date.now());
   await measure("all keys expire", () =>

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Json, toAsciiJson } from "../../json.ts";
+import { createMachineHost } from "../host.ts";
 import { decodeBytes, encodeBytes, isBytes } from "./bytes.ts";
 import { answerLifeMs, CacheMachine, Hash, Item, itemOperations, type Operation, pack } from "./index.ts";
 
@@ -105,6 +106,18 @@ describe("entries", () => {
 });
 
 describe("snapshots", () => {
+  test("an entry, and a part of a snapshot, has few of many small keys, so that a board's steps are short", () => {
+    const host = createMachineHost({ machines: () => [new CacheMachine()] });
+    const keys = Array.from({ length: 10_000 }, (_, at) => set(`k${at}`, "v"));
+    for (const [at, part] of [...pack(keys, 200_000)].entries()) {
+      expect(part.changes.length).toBeLessThanOrEqual(1_024);
+      host.machines.get("cache")?.apply({ ...entry(at + 1, []), ...part }, { index: at + 1, timeMs: 0, client: "" });
+    }
+    const counts = [...host.snapshot(262_144)].map(({ data }) => data.split('"set"').length - 1);
+    expect(counts.reduce((sum, count) => sum + count)).toBe(keys.length);
+    expect(Math.max(...counts)).toBeLessThan(2_000);
+  });
+
   test("a snapshot has small items, and does not change with later entries", () => {
     const machine = new CacheMachine();
     const value = '\u00ff"\n'.repeat(100_000);

@@ -51,6 +51,7 @@ const keysPerItemMax = 64;
 /** The cache's state on one board. */
 export class CacheMachine implements Machine, Contents {
   readonly name = "cache";
+  readonly itemsPerPartMax = 24;
   readonly footprint: Footprint = {
     sizeBytes: () => this.heapBytes,
     fit: (command, roomBytes) => this.#fit(command as CacheEntry, roomBytes),

@@ -7,12 +7,15 @@ import type { Answer, Item } from "./item.ts";
 /** The operations of one entry, or of one item of a snapshot. */
 export type Part = { readonly changes: readonly Operation[]; readonly more?: true };
 
+/** A board applies an entry in one step, whose time depends on the number of operations more than on their length. */
+const operationsMax = 1_024;
+
 /** Divides operations that take effect together into parts of about `lengthMax`. There is at least one part. */
 export function* pack(operations: Iterable<Operation>, lengthMax: number): Generator<Part, void> {
   let changes: Operation[] = [];
   let length = 0;
   for (const operation of operations) {
-    if (length >= lengthMax) {
+    if (length >= lengthMax || changes.length >= operationsMax) {
       yield { changes, more: true };
       changes = [];
       length = 0;
