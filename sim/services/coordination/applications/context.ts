@@ -1,6 +1,6 @@
 import type { Random } from "../../../../device/random.ts";
-import type { LockBelief, LockChange } from "./lock-belief.ts";
 import type { OperationRecorder } from "../../operation-recorder.ts";
+import type { LockBelief, LockChange } from "./lock-belief.ts";
 import type { ApplicationSettings } from "./settings.ts";
 
 /** The client for which the recipes of an application run. */
