@@ -11,7 +11,7 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
 /** Above this heap size, the space for new objects may grow from 1 to 16 MB. */
-const largeHeapBytes = 200_000_000;
+const largeHeapBytes = 100_000_000;
 
 /** Collects garbage early while the heap is small, and seldom once it is large. */
 export function adaptGarbageCollection(): void {
