@@ -113,7 +113,8 @@ describe("snapshots", () => {
       expect(part.changes.length).toBeLessThanOrEqual(1_024);
       host.machines.get("cache")?.apply({ ...entry(at + 1, []), ...part }, { index: at + 1, timeMs: 0, client: "" });
     }
-    const counts = [...host.snapshot(262_144)].map(({ data }) => data.split('"set"').length - 1);
+    const parts = Array.from({ [Symbol.iterator]: () => host.snapshot(262_144) });
+    const counts = parts.map(({ data }) => data.split('"set"').length - 1);
     expect(counts.reduce((sum, count) => sum + count)).toBe(keys.length);
     expect(Math.max(...counts)).toBeLessThan(2_000);
   });
