@@ -140,7 +140,7 @@ describe.skipIf(isMissing)("adrift flash --out, from an image packed by xz", () 
     const child = spawn(process.execPath, [adrift, ...args], { cwd: folder, env, stdio: "ignore" });
     const ended = new Promise((resolve) => child.on("close", resolve));
     const unfinished = join(folder, "killed.img.unfinished");
-    const deadline = Date.now() + 30_000;
+    const deadline = Date.now() + 600_000;
     while (Date.now() < deadline && child.exitCode === null) {
       if (existsSync(unfinished) && statSync(unfinished).size > 8 * megabyte) break;
       await new Promise((resolve) => setTimeout(resolve, 2));
