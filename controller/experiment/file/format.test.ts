@@ -21,7 +21,7 @@ describe("formatting an experiment", () => {
   );
 
   it("given random experiments, made writable, then parsing them again gives the same experiments", () => {
-    const seeds = inject("isThorough") ? 200 : 20;
+    const seeds = inject("isThorough") ? 200 : 40;
     for (let seed = 1; seed <= seeds; seed += 1) {
       const experiment = asWritable(drawScenario(seed).experiment);
       const again = parseExperiment(formatExperiment(experiment), "again.yaml");

@@ -2,6 +2,7 @@
 
 import { stringify } from "yaml";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
+import { isRoleName } from "../../services/services.ts";
 import type { Experiment, Fault, ScheduledFault, Target } from "../model.ts";
 import { formatPromise } from "./expectations.ts";
 import { formatTarget } from "./target.ts";
@@ -37,9 +38,17 @@ export function formatExperiment(experiment: Experiment): string {
 /**
  * Replaces what a file cannot express: a wipe with a duration becomes `replace`, a leadership transfer needs a single
  * target, a split needs two groups, a short flap becomes a cut, and a triggered fault occurs once, at its first time.
+ * A service's target needs that service's workload, and becomes `leader` without it.
  */
 export function asWritable(experiment: Experiment): Experiment {
-  return { ...experiment, faults: experiment.faults.flatMap(writable) };
+  const faults = experiment.faults.flatMap(writable);
+  return { ...experiment, faults: experiment.workload.kind === undefined ? faults.map(withoutRole) : faults };
+}
+
+function withoutRole(scheduled: ScheduledFault): ScheduledFault {
+  const { fault } = scheduled;
+  if (!("target" in fault) || !isRoleName(fault.target.kind)) return scheduled;
+  return { ...scheduled, fault: { ...fault, target: { kind: "leader" } } };
 }
 
 function writable(scheduled: ScheduledFault): readonly ScheduledFault[] {

@@ -42,6 +42,9 @@ test("each mutant has a start, with a wrong answer if a ready experiment shows o
   expect(damaging.filter(({ shows }) => shows !== "wrong answer")).toEqual([]);
 });
 
+const isRaftElection = ({ kind, text }: { kind: string; text: string }) =>
+  kind === "elected" && !text.includes("the cache");
+
 const few = ["takes-half-for-a-majority", "refuses-overtaken-requests"];
 
 describe.each(inject("isThorough") ? failingStarts : few.map(startOf))("given $mutant", ({ mutant, shows }) => {
@@ -64,7 +67,7 @@ describe.each(inject("isThorough") ? failingStarts : few.map(startOf))("given $m
     const votes = messagesOf(film).filter(
       ({ kind, isGranted, fate }) => kind === "vote" && isGranted && fate !== "lost",
     );
-    for (const { atUs, text } of film.summary.story.filter(({ kind }) => kind === "elected")) {
+    for (const { atUs, text } of film.summary.story.filter(isRaftElection)) {
       const [, name, granted, term] = /^(\S+) .*?gets (\d+) of \d+ votes.*, in term (\d+)\.$/.exec(text) ?? [];
       const own = votes.filter((vote) => film.bench.boards[vote.to]?.name === name && vote.term === Number(term));
       const voters = new Set(own.filter(({ endUs }) => endUs <= atUs).map(({ from }) => from));
