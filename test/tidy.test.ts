@@ -13,6 +13,7 @@ const documentedRooms = [
   "device/storage/",
   "device/replica/",
   "device/client/",
+  "device/partitions/",
   "device/gateway/",
   "device/node/",
   "device/algorithms/",

@@ -57,3 +57,19 @@ export interface Disk {
   /** Removes a file durably. Succeeds if there is none. */
   remove(file: string, done: Done<null>): void;
 }
+
+/** A disk for files that are too large to read or replace as a whole. */
+export interface SegmentDisk extends Disk {
+  /**
+   * Reads `lengthBytes` from `position` on; fewer if the file ends before. Fails with `missing` if there is no file.
+   * Durable bytes can be read even after a failed flush. The file may end in zeros, as with `read`.
+   */
+  readPart(file: string, position: number, lengthBytes: number, done: Done<Uint8Array>): void;
+
+  /**
+   * Shortens a file to at most `lengthBytes`, and makes the remaining bytes and the new length durable. Works on a full
+   * disk. After a failed flush, truncating to the durable length makes the file usable again. Fails with `missing` if
+   * there is no file. The caller must not append to the file until `done` is called.
+   */
+  truncate(file: string, lengthBytes: number, done: Done<null>): void;
+}

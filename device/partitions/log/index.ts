@@ -1,0 +1,3 @@
+/** One replica's log on a disk. */
+
+export * from "./log.ts";
