@@ -1,0 +1,154 @@
+/** The commands of the machine `topics`, its answers, and the checks that need no state. */
+
+import { isCount, isList, isObject, isText, type Json } from "../../json.ts";
+import { checkSettings, type TopicSettings } from "./settings.ts";
+import { type BoardNumber, type TopicId, topicsLimits } from "./state.ts";
+
+/** A command. Gateways send an `AdminCommand` for their clients; the others come from `device/partitions`. */
+export type TopicsCommand =
+  | AdminCommand
+  | Register
+  | { readonly op: "changeIsr"; readonly changes: readonly IsrChange[] };
+
+/** A command on behalf of a client. */
+export type AdminCommand =
+  | {
+      readonly op: "create";
+      readonly name: string;
+      readonly partitions: number;
+      readonly replicas: number;
+      readonly settings: Partial<TopicSettings>;
+      readonly assignment?: Assignment;
+    }
+  | { readonly op: "delete"; readonly topic: TopicId }
+  /** `partitions` is the new total. */
+  | {
+      readonly op: "addPartitions";
+      readonly topic: TopicId;
+      readonly partitions: number;
+      readonly assignment?: Assignment;
+    }
+  /** Replaces all settings: those that are left out return to their defaults. */
+  | { readonly op: "configure"; readonly topic: TopicId; readonly settings: Partial<TopicSettings> }
+  | { readonly op: "producerId" };
+
+/** The replicas of each new partition, if the client chooses them. */
+export type Assignment = readonly (readonly BoardNumber[])[];
+
+/** Gives a board a new epoch, after a start or after it was fenced. */
+export type Register = {
+  readonly op: "register";
+  readonly board: string;
+  /** The epoch to replace, 0 at first. So a late copy of this command has no effect. */
+  readonly epoch: number;
+  readonly boot: string;
+  readonly disk: string;
+  readonly timeoutMs: number;
+  /** The replicas that have lost durable records. */
+  readonly damaged: readonly (readonly [topic: TopicId, partition: number])[];
+  /** The cluster's boards. Unknown ones are added as fenced, so that a topic can be created while one is down. */
+  readonly members: readonly string[];
+};
+
+/** A leader's request for a new ISR. It names the epoch with which each member has fetched (KIP-903). */
+export type IsrChange = {
+  readonly topic: TopicId;
+  readonly partition: number;
+  readonly partitionEpoch: number;
+  readonly isr: readonly (readonly [board: BoardNumber, epoch: number])[];
+};
+
+/** The only query: a board reports that it is alive. The answer is whether that epoch is current and not fenced. */
+export type Heartbeat = { readonly op: "heartbeat"; readonly epoch: number };
+
+/** The value of a command's result. `id` is that of the new topic or producer, or the board's new epoch. */
+export type TopicsAnswer = { readonly id: number } | TopicsRefusal;
+
+/** Why a command had no effect. */
+export type TopicsRefusal = {
+  readonly refused:
+    | "invalidName"
+    | "topicExists"
+    | "unknownTopic"
+    | "invalidPartitions"
+    | "invalidReplicas"
+    | "invalidAssignment"
+    | "limit"
+    | "staleEpoch";
+  readonly message: string;
+};
+
+/** Whether Kafka allows this name for a topic. */
+export function isTopicName(name: string): boolean {
+  return name.length <= topicsLimits.nameLength && /^[\w.-]+$/.test(name) && name !== "." && name !== "..";
+}
+
+/** Tests one value. A missing field is `undefined`. */
+export type Test = (value: Json | undefined) => boolean;
+
+/** A test for a list of at most `lengthMax` items. */
+export function listOf(test: Test, lengthMax: number): Test {
+  return (value) => isList(value) && value.length <= lengthMax && value.every(test);
+}
+
+/** A test for an object with these fields and no others. */
+export function objectOf(fields: Readonly<Record<string, Test>>): Test {
+  const tests = Object.entries(fields);
+  return (value) =>
+    isObject(value) &&
+    Object.keys(value).every((key) => Object.hasOwn(fields, key)) &&
+    tests.every(([key, test]) => test(value[key]));
+}
+
+/** Tests a name or an id. */
+export const isShortText: Test = (value) => isText(value) && value.length <= 255;
+
+/** Tests a list of a partition's replicas. */
+export const isReplicaList = listOf(isCount, topicsLimits.replicas);
+
+const isPair: Test = (value) => isList(value) && value.length === 2 && value.every(isCount);
+const isAssignment: Test = (value) => value === undefined || listOf(isReplicaList, topicsLimits.partitions)(value);
+const isIsrChange = objectOf({
+  topic: isCount,
+  partition: isCount,
+  partitionEpoch: isCount,
+  isr: listOf(isPair, topicsLimits.replicas),
+});
+
+const fieldsByOp: ReadonlyMap<Json | undefined, Readonly<Record<string, Test>>> = new Map(
+  Object.entries({
+    create: {
+      name: isShortText,
+      partitions: Number.isSafeInteger,
+      replicas: Number.isSafeInteger,
+      settings: isObject,
+      assignment: isAssignment,
+    },
+    delete: { topic: isCount },
+    addPartitions: { topic: isCount, partitions: Number.isSafeInteger, assignment: isAssignment },
+    configure: { topic: isCount, settings: isObject },
+    producerId: {},
+    register: {
+      board: isShortText,
+      epoch: isCount,
+      boot: isShortText,
+      disk: isShortText,
+      timeoutMs: (value) => isCount(value) && value >= 100 && value <= 600_000,
+      damaged: listOf(isPair, topicsLimits.partitions),
+      members: listOf(isShortText, topicsLimits.boards),
+    },
+    changeIsr: { changes: listOf(isIsrChange, topicsLimits.partitions) },
+  } satisfies Record<TopicsCommand["op"], Record<string, Test>>),
+);
+
+/** Returns why a value is not a `TopicsCommand`, or `null`. */
+export function checkCommand(command: Json): string | null {
+  const { op, ...given } = isObject(command) ? command : {};
+  const fields = fieldsByOp.get(op);
+  if (fields === undefined) return `The "op" of a command must be one of: ${[...fieldsByOp.keys()].join(", ")}.`;
+  const wrong = Object.entries(fields).find(([key, test]) => !test(given[key]));
+  if (wrong !== undefined) return `The "${wrong[0]}" of "${op}" is missing, too large or of the wrong type.`;
+  if (!objectOf(fields)(given)) return `"${op}" has only these fields: ${["op", ...Object.keys(fields)].join(", ")}.`;
+  const { settings = {} } = given;
+  return checkSettings(settings);
+}

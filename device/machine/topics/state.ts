@@ -1,0 +1,73 @@
+/** The event log's metadata. All values are immutable, so a changed one is a new object. */
+
+import type { TopicSettings } from "./settings.ts";
+
+/** The number by which Kafka's clients know a board, from 1. It never changes. */
+export type BoardNumber = number;
+
+/** The index of the entry that created a topic. A new topic of the same name has another id. */
+export type TopicId = number;
+
+/** A board that may hold replicas: Kafka's broker. */
+export type Board = {
+  readonly name: string;
+  readonly number: BoardNumber;
+  /** Kafka's broker epoch: the index of the entry that last registered the board, or 0 if none has. */
+  readonly epoch: number;
+  /** A fenced board leads nothing and is in no ISR. It must register again. */
+  readonly isFenced: boolean;
+  /** Identifies the process that registered last. */
+  readonly boot: string;
+  /** Identifies the disk of that process. */
+  readonly disk: string;
+  /** The silence after which the board is fenced. */
+  readonly timeoutMs: number;
+};
+
+/** A topic. A partition's number is its place in `partitions`. */
+export type Topic = {
+  readonly id: TopicId;
+  readonly name: string;
+  readonly settings: TopicSettings;
+  readonly partitions: readonly Partition[];
+};
+
+/** The replicas of a partition, and their roles. */
+export type Partition = {
+  /** In the order of preference for elections. Never changes. */
+  readonly replicas: readonly BoardNumber[];
+  /** A member of the ISR; `null` if that is empty. */
+  readonly leader: BoardNumber | null;
+  /** Rises with each change of `leader`. */
+  readonly leaderEpoch: number;
+  /** Rises with each change of the partition, and with each request of its leader. */
+  readonly partitionEpoch: number;
+  /** The in-sync replicas. Each has all records below the high watermark. */
+  readonly isr: readonly BoardNumber[];
+  /** The eligible leaders (KIP-966): not in sync, but they have those records too. Empty while the ISR is large enough. */
+  readonly elr: readonly BoardNumber[];
+  /** The latest leader, which may lead again if ISR and ELR are empty; `null` once it has lost its disk. */
+  readonly lastLeader: BoardNumber | null;
+};
+
+/** The metadata on one board, for reading. */
+export interface TopicsView {
+  /** Rises with each change of this object. 0 while the event log is unused. */
+  readonly revision: number;
+  /** In the order of their numbers. */
+  readonly boards: readonly Board[];
+  board(number: BoardNumber): Board | undefined;
+  boardNamed(name: string): Board | undefined;
+  /** In the order of their ids. */
+  topics(): Iterable<Topic>;
+  topic(id: TopicId): Topic | undefined;
+  topicNamed(name: string): Topic | undefined;
+}
+
+/** The limits of one cluster. `partitions` counts those of all topics together. */
+export const topicsLimits = { boards: 64, topics: 256, partitions: 1_024, replicas: 7, nameLength: 249 } as const;
+
+/** The smallest ISR with which the high watermark advances. As in Kafka, it is at most the number of replicas. */
+export function minIsrOf({ minIsr }: TopicSettings, { replicas }: Partition): number {
+  return Math.min(minIsr, replicas.length);
+}

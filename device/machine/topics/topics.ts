@@ -1,0 +1,291 @@
+/** The machine `topics`: boards, topics and the roles in each partition. With Raft's leader, it is Kafka's controller. */
+
+import { isCount, isList, isObject, type Json } from "../../json.ts";
+import type { ApplyContext, Footprint, Machine, MachineResult, Upkeep } from "../machine.ts";
+import {
+  type AdminCommand,
+  checkCommand,
+  type IsrChange,
+  isTopicName,
+  type Register,
+  type TopicsCommand,
+  type TopicsRefusal,
+} from "./command.ts";
+import { elect, type Loss, newPartition, withIsr, without } from "./elections.ts";
+import { place, type Wanted, whyNotPlaced } from "./placement.ts";
+import { type TopicsRules, topicsRules } from "./rules.ts";
+import { defaultTopicSettings } from "./settings.ts";
+import { itemsOf, parseItem } from "./snapshot.ts";
+import {
+  type Board,
+  type BoardNumber,
+  type Partition,
+  type Topic,
+  type TopicId,
+  type TopicsView,
+  topicsLimits,
+} from "./state.ts";
+
+const heapBytesPer = { board: 400, topic: 700, partition: 500 };
+
+/** The metadata on one board. */
+export class TopicsMachine implements Machine, TopicsView {
+  readonly name = "topics";
+  readonly itemsPerPartMax = 64;
+
+  readonly footprint: Footprint = {
+    sizeBytes: () =>
+      this.#boards.length * heapBytesPer.board +
+      this.#topics.size * heapBytesPer.topic +
+      this.#partitionCount * heapBytesPer.partition,
+    fit: (command, roomBytes) => {
+      const growthBytes = this.#growthOf(command as TopicsCommand);
+      return growthBytes === 0 || growthBytes <= roomBytes ? { command, growthBytes } : null;
+    },
+  };
+
+  /** A session is a board's epoch. Its command is the list of the epochs to fence. */
+  readonly upkeep: Upkeep = {
+    isNeeded: () => this.#boards.some((board) => !board.isFenced),
+    timeouts: () =>
+      this.#boards.filter((board) => !board.isFenced).map((board) => [board.epoch, board.timeoutMs] as const),
+    activeIn: (question) => {
+      const epoch = epochOfHeartbeat(question);
+      return epoch === null ? null : this.#isLiveEpoch(epoch) ? [epoch] : [];
+    },
+    commandFor: (expired) => (expired.length === 0 ? null : expired),
+    apply: (epochs) =>
+      this.#fence(this.#boards.filter((board) => isList(epochs) && epochs.includes(board.epoch) && !board.isFenced)),
+  };
+
+  readonly #rules: TopicsRules;
+  #revision = 0;
+  /** A board's place is its number minus one. Boards are never removed. */
+  #boards: readonly Board[] = [];
+  readonly #topics = new Map<TopicId, Topic>();
+  readonly #ids = new Map<string, TopicId>();
+  #partitionCount = 0;
+
+  constructor(rules: TopicsRules = topicsRules) {
+    this.#rules = rules;
+  }
+
+  get revision(): number {
+    return this.#revision;
+  }
+
+  get boards(): readonly Board[] {
+    return this.#boards;
+  }
+
+  board(number: BoardNumber): Board | undefined {
+    return this.#boards[number - 1];
+  }
+
+  boardNamed(name: string): Board | undefined {
+    return this.#boards.find((board) => board.name === name);
+  }
+
+  topics(): Iterable<Topic> {
+    return this.#topics.values();
+  }
+
+  topic(id: TopicId): Topic | undefined {
+    return this.#topics.get(id);
+  }
+
+  topicNamed(name: string): Topic | undefined {
+    return this.#topics.get(this.#ids.get(name) ?? -1);
+  }
+
+  check(command: Json): string | null {
+    return checkCommand(command);
+  }
+
+  /** Why a command that has passed `check` would be refused now; otherwise `null`. Serves Kafka's `validate_only`. */
+  whyRefused(command: TopicsCommand): TopicsRefusal | null {
+    if (command.op === "register") return this.#whyNotRegistered(command);
+    if ("topic" in command && !this.#topics.has(command.topic))
+      return { refused: "unknownTopic", message: "The topic does not exist." };
+    if (command.op !== "create" && command.op !== "addPartitions") return null;
+    const refusal = command.op === "create" ? this.#whyNotNamed(command.name) : null;
+    if (refusal !== null) return refusal;
+    const wanted = this.#wantedBy(command);
+    if (wanted.count >= 1) return whyNotPlaced(wanted, this.#boards);
+    return {
+      refused: "invalidPartitions",
+      message: `The number of partitions must be more than ${command.partitions - wanted.count}.`,
+    };
+  }
+
+  /** The value of the result is a `TopicsAnswer`. The entry's index serves as every new id and epoch. */
+  apply(json: Json, { index }: ApplyContext): MachineResult {
+    const error = checkCommand(json);
+    if (error !== null) return { ok: false, error };
+    const command = json as TopicsCommand;
+    const refusal = this.whyRefused(command);
+    if (refusal !== null) return { ok: true, value: refusal };
+    if (command.op === "register") this.#register(command, index);
+    else if (command.op === "changeIsr") for (const change of command.changes) this.#changeIsr(change);
+    else if (command.op !== "producerId") this.#administer(command, index);
+    return { ok: true, value: { id: index } };
+  }
+
+  query(question: Json): MachineResult {
+    const epoch = epochOfHeartbeat(question);
+    if (epoch === null) return { ok: false, error: 'The only query of "topics" is {"op": "heartbeat", "epoch": N}.' };
+    return { ok: true, value: this.#isLiveEpoch(epoch) };
+  }
+
+  snapshot(): Iterable<Json> {
+    return itemsOf(this.#boards, [...this.#topics.values()]);
+  }
+
+  restore(json: Json): void {
+    const item = parseItem(json);
+    if ("boards" in item) this.#setBoards(item.boards);
+    else this.#put({ ...item, partitions: [...(this.topic(item.id)?.partitions ?? []), ...item.partitions] });
+  }
+
+  #administer(command: Exclude<AdminCommand, { op: "producerId" }>, index: number): void {
+    const topic =
+      command.op === "create"
+        ? { id: index, name: command.name, settings: { ...defaultTopicSettings, ...command.settings }, partitions: [] }
+        : this.topic(command.topic);
+    if (topic === undefined) return;
+    if (command.op === "delete") {
+      this.#topics.delete(topic.id);
+      this.#ids.delete(topic.name);
+      this.#partitionCount -= topic.partitions.length;
+      this.#revision += 1;
+    } else if (command.op === "configure") {
+      const settings = { ...defaultTopicSettings, ...command.settings };
+      this.#change({ ...topic, settings }, (partition) => withIsr(partition, partition.isr, settings));
+    } else {
+      const added = place(this.#wantedBy(command), this.#boards).map((replicas) =>
+        newPartition(replicas, topic.settings, this.#isLive),
+      );
+      this.#put({ ...topic, partitions: [...topic.partitions, ...added] });
+    }
+  }
+
+  #register({ board: name, boot, disk, timeoutMs, damaged, members }: Register, epoch: number): void {
+    const boards = [...this.#boards];
+    for (const member of [...members, name]) {
+      if (boards.some((board) => board.name === member)) continue;
+      boards.push({ name: member, number: boards.length + 1, epoch: 0, isFenced: true, boot: "", disk: "", timeoutMs });
+    }
+    const before = boards.find((board) => board.name === name);
+    if (before === undefined) return;
+    boards[before.number - 1] = { ...before, epoch, isFenced: false, boot, disk, timeoutMs };
+    this.#setBoards(boards);
+    const damagedKeys = new Set(damaged.map((pair) => pair.join()));
+    const lossOf = ({ id, settings }: Topic, partition: number): Loss => {
+      if (before.epoch === 0) return "nothing";
+      if (before.disk !== disk) return "disk";
+      const isIntact = before.boot === boot || this.#rules.survivesRestart(settings);
+      return isIntact && !damagedKeys.has(`${id},${partition}`) ? "nothing" : "tail";
+    };
+    for (const topic of this.#topics.values())
+      this.#change(topic, (partition, number) =>
+        without(partition, before.number, lossOf(topic, number), topic.settings),
+      );
+  }
+
+  #fence(silent: readonly Board[]): void {
+    if (silent.length === 0) return;
+    this.#setBoards(this.#boards.map((board) => (silent.includes(board) ? { ...board, isFenced: true } : board)));
+    for (const topic of this.#topics.values())
+      this.#change(topic, (partition) =>
+        silent.reduce((next, board) => without(next, board.number, "nothing", topic.settings), partition),
+      );
+  }
+
+  /** Omits members that may not enter. The partition's epoch rises all the same, which is the answer to the leader. */
+  #changeIsr(change: IsrChange): void {
+    const topic = this.topic(change.topic);
+    const partition = topic?.partitions[change.partition];
+    if (topic === undefined || partition?.partitionEpoch !== change.partitionEpoch) return;
+    const admitted = change.isr.filter(([number, epoch]) => {
+      const board = this.board(number);
+      return partition.isr.includes(number) || (board !== undefined && this.#rules.mayEnterIsr(board, epoch));
+    });
+    if (!admitted.some(([number]) => number === partition.leader)) return;
+    const partitions = [...topic.partitions];
+    partitions[change.partition] = withIsr(
+      partition,
+      admitted.map(([number]) => number),
+      topic.settings,
+    );
+    this.#put({ ...topic, partitions });
+  }
+
+  /** Changes each partition of a topic, and elects leaders where they are missing. */
+  #change(topic: Topic, change: (partition: Partition, number: number) => Partition): void {
+    const partitions = topic.partitions.map((partition, number) =>
+      elect(change(partition, number), topic.settings, this.#isLive, this.#rules),
+    );
+    this.#put({ ...topic, partitions });
+  }
+
+  #put(topic: Topic): void {
+    this.#partitionCount += topic.partitions.length - (this.topic(topic.id)?.partitions.length ?? 0);
+    this.#topics.set(topic.id, topic);
+    this.#ids.set(topic.name, topic.id);
+    this.#revision += 1;
+  }
+
+  #setBoards(boards: readonly Board[]): void {
+    this.#boards = boards;
+    this.#revision += 1;
+  }
+
+  readonly #isLive = (number: BoardNumber): boolean => this.board(number)?.isFenced === false;
+
+  #isLiveEpoch(epoch: number): boolean {
+    return this.#boards.some((board) => board.epoch === epoch && !board.isFenced);
+  }
+
+  #wantedBy(command: Extract<AdminCommand, { op: "create" | "addPartitions" }>): Wanted {
+    const existing = command.op === "create" ? [] : (this.topic(command.topic)?.partitions ?? []);
+    const replicas = command.op === "create" ? command.replicas : (existing[0]?.replicas.length ?? 0);
+    return {
+      first: this.#partitionCount,
+      count: command.partitions - existing.length,
+      replicas,
+      assignment: command.assignment,
+    };
+  }
+
+  #whyNotNamed(name: string): TopicsRefusal | null {
+    if (!isTopicName(name)) {
+      const message = `A topic's name must have 1 to ${topicsLimits.nameLength} letters, digits, ".", "_" or "-", and must not be "." or "..".`;
+      return { refused: "invalidName", message };
+    }
+    if (this.#ids.has(name)) return { refused: "topicExists", message: `Topic '${name}' already exists.` };
+    if (this.#topics.size < topicsLimits.topics) return null;
+    return { refused: "limit", message: `A cluster may have ${topicsLimits.topics} topics. Delete one first.` };
+  }
+
+  #whyNotRegistered({ board, epoch, members }: Register): TopicsRefusal | null {
+    const current = this.boardNamed(board)?.epoch ?? 0;
+    if (epoch !== current) return { refused: "staleEpoch", message: `The board's epoch is ${current}, not ${epoch}.` };
+    if (new Set([board, ...members, ...this.#boards.map(({ name }) => name)]).size <= topicsLimits.boards) return null;
+    return {
+      refused: "limit",
+      message: `The event log allows ${topicsLimits.boards} names of boards. Reuse the name of a removed board.`,
+    };
+  }
+
+  /** Boards count as no growth: they are few, and failover must work in a full cluster. */
+  #growthOf(command: TopicsCommand): number {
+    if (command.op !== "create" && command.op !== "addPartitions") return 0;
+    const count = Math.min(Math.max(0, this.#wantedBy(command).count), topicsLimits.partitions);
+    return count * heapBytesPer.partition + (command.op === "create" ? heapBytesPer.topic : 0);
+  }
+}
+
+function epochOfHeartbeat(question: Json): number | null {
+  const { op, epoch } = isObject(question) ? question : {};
+  return op === "heartbeat" && isCount(epoch) ? epoch : null;
+}
