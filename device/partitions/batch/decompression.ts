@@ -1,0 +1,59 @@
+/** Expands the records of a batch. The algorithms are passed in, since pure code has no packages. */
+
+import { ByteReader } from "../../byte-reader.ts";
+import { joinBytes } from "../../bytes.ts";
+import type { Compression } from "./header.ts";
+
+/** Expands compressed bytes. It must stop, and throw or return `null`, if the result would exceed `bytesMax`. */
+export type Decompressor = (compressed: Uint8Array, bytesMax: number) => Uint8Array | null;
+
+/** The decompressors that a board has. That of Snappy only needs to expand one raw block. */
+export type Decompressors = { readonly [Kind in Exclude<Compression, "none">]?: Decompressor };
+
+/** The default limit for the records of one batch after decompression. */
+export const expandedBytesMax = 16 * 1_024 * 1_024;
+
+/** Returns the records of a batch without compression, or why that is impossible. */
+export function expand(
+  compression: Compression | null,
+  records: Uint8Array,
+  decompressors: Decompressors,
+  bytesMax: number,
+): Uint8Array | "noDecompressor" | "undecompressable" {
+  if (compression === "none") return records;
+  const decompress = compression === null ? undefined : decompressors[compression];
+  if (decompress === undefined) return "noDecompressor";
+  const isXerial = compression === "snappy" && xerialMagic.every((byte, at) => records[at] === byte);
+  return (isXerial ? expandXerial : expandBlock)(decompress, records, bytesMax) ?? "undecompressable";
+}
+
+/** Java and kafka-python write Snappy as blocks with lengths, after these bytes and two versions. */
+const xerialMagic = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00];
+const xerialHeaderBytes = 16;
+
+/** Real blocks expand to 32 KiB, so this allows far more than `expandedBytesMax`. */
+const xerialBlocksMax = 4_096;
+
+function expandXerial(decompress: Decompressor, compressed: Uint8Array, bytesMax: number): Uint8Array | null {
+  const reader = new ByteReader(compressed);
+  reader.skip(xerialHeaderBytes);
+  const blocks: Uint8Array[] = [];
+  let bytesLeft = bytesMax;
+  while (reader.left > 0 && blocks.length < xerialBlocksMax) {
+    const block = expandBlock(decompress, reader.bytes(reader.int32()), bytesLeft);
+    if (block === null) return null;
+    blocks.push(block);
+    bytesLeft -= block.length;
+  }
+  return reader.isMalformed || reader.left > 0 ? null : joinBytes(blocks);
+}
+
+function expandBlock(decompress: Decompressor, compressed: Uint8Array, bytesMax: number): Uint8Array | null {
+  try {
+    const expanded = decompress(compressed, bytesMax);
+    return expanded !== null && expanded.length <= bytesMax ? expanded : null;
+  } catch {
+    // Libraries report damaged input by throwing, and the input comes from a client.
+    return null;
+  }
+}

@@ -1,0 +1,17 @@
+/** Record batches in Kafka's format 2: headers, checks, records, and writing. */
+
+export { type BatchRejection, batchBytesMax, type CheckedBatch, checkBatch } from "./check.ts";
+export { type Decompressor, type Decompressors, expandedBytesMax } from "./decompression.ts";
+export {
+  type Batch,
+  type BatchHeader,
+  batchesIn,
+  batchHeaderBytes,
+  type Compression,
+  hasValidChecksum,
+  readBatchHeader,
+  sequenceAfter,
+  stampBatch,
+} from "./header.ts";
+export { type BatchRecord, type RecordsProblem, readRecords, recordsIn } from "./records.ts";
+export { type NewRecord, type ProducerStamp, rewriteBatch, writeBatch } from "./write.ts";
