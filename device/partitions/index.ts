@@ -1,0 +1,3 @@
+/** The partitions of the event log: all replicas of one board. */
+
+export * from "./partitions.ts";
