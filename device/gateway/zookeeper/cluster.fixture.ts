@@ -6,6 +6,7 @@ import { createMachines } from "../../machine/machines.ts";
 import { Tree } from "../../machine/tree/index.ts";
 import { createRandom } from "../../random.ts";
 import type { Outcome, Request } from "../../transport/protocol.ts";
+import { decodeUtf8, encodeUtf8 } from "../../utf8.ts";
 import type { PortEffects } from "../gateway.ts";
 import {
   type Asked,
@@ -20,7 +21,6 @@ import { FrameBuffer } from "./frames.ts";
 import { ZooKeeperGateway } from "./gateway.ts";
 import type { GatewayRules } from "./rules.ts";
 import type { GatewaySettings } from "./settings.ts";
-import { decodeUtf8, encodeUtf8 } from "./text.ts";
 
 type FixtureBoard = {
   readonly host: MachineHost;

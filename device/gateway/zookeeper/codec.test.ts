@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { anyText } from "../../any-text.suite.ts";
 import { dataLengthOf } from "../../machine/tree/index.ts";
+import { decodeUtf8, encodeUtf8 } from "../../utf8.ts";
 import { type Asked, decodeConnected, encodeConnect, encodeRequest } from "./client-codec.ts";
 import { TestCluster } from "./cluster.fixture.ts";
 import { FrameBuffer } from "./frames.ts";
@@ -10,7 +11,7 @@ import { RecordReader, RecordWriter } from "./records.ts";
 import { decodeConnect, decodeRequest } from "./request.ts";
 import { writeConnected } from "./response.ts";
 import { sha1 } from "./sha1.ts";
-import { dataOf, decodeUtf8, encodeBase64, encodeUtf8, writeData } from "./text.ts";
+import { dataOf, encodeBase64, writeData } from "./text.ts";
 
 const bytes = (maxLength = 300) => fc.uint8Array({ maxLength });
 

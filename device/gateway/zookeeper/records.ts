@@ -2,7 +2,8 @@
 
 import { viewOf } from "../../bytes.ts";
 import { dataLengthOf, type NodeData } from "../../machine/tree/index.ts";
-import { dataOf, decodeUtf8, encodeUtf8, writeData } from "./text.ts";
+import { decodeUtf8, encodeUtf8 } from "../../utf8.ts";
+import { dataOf, writeData } from "./text.ts";
 
 const two32 = 4_294_967_296;
 

@@ -2,11 +2,12 @@
 
 import { toAsciiJson } from "../../json.ts";
 import { type AppliedStep, dataLengthOf, type Operation, type Step } from "../../machine/tree/index.ts";
+import { decodeUtf8 } from "../../utf8.ts";
 import type { RecordWriter } from "./records.ts";
 import type { ClientRequest, RequestBody, WriteBody } from "./request.ts";
 import { writeMulti, writeOperation, writeResponse } from "./response.ts";
 import { sha1 } from "./sha1.ts";
-import { decodeUtf8, encodeBase64 } from "./text.ts";
+import { encodeBase64 } from "./text.ts";
 
 /** Whether a request needs an entry in the log. */
 export function isWrite(body: RequestBody): body is WriteBody {

@@ -1,6 +1,6 @@
 /** The types of fields in Kafka's messages. Each reads and writes its values, and gives them their TypeScript type. */
 
-import { decodeUtf8, encodeUtf8 } from "../../zookeeper/text.ts";
+import { decodeUtf8, encodeUtf8 } from "../../../utf8.ts";
 import type { MessageReader, MessageWriter } from "./encoding.ts";
 
 /** The longest string in any version, in bytes. A longer one is malformed when read, and is cut when written. */
@@ -159,9 +159,9 @@ export function structs<Of extends Fields>(fields: Of): Field<readonly ValueOf<O
 /** A structure. In flexible versions it ends with tagged fields, which are skipped when read and never written. */
 export function struct<Of extends Fields>(fields: Of): Field<ValueOf<Of>, InputOf<Of>> {
   const entries = Object.entries(fields);
-  const build = (valueOf: (each: Fields[string]) => unknown): ValueOf<Of> => {
+  const build = (valueFor: (each: Fields[string]) => unknown): ValueOf<Of> => {
     const value: Record<string, unknown> = {};
-    for (const [name, each] of entries) value[name] = valueOf(each);
+    for (const [name, each] of entries) value[name] = valueFor(each);
     return value as ValueOf<Of>;
   };
   return field<ValueOf<Of>, InputOf<Of>>({
