@@ -22,6 +22,11 @@ export class ByteReader {
     return this.#isMalformed;
   }
 
+  /** The number of bytes read. */
+  get position(): number {
+    return this.#at;
+  }
+
   /** The number of bytes not read yet. */
   get left(): number {
     return this.#bytes.length - this.#at;

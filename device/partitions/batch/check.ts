@@ -1,6 +1,7 @@
 /** The checks of a batch that a producer has sent. */
 
 import { type BatchHeader, batchFormat, fieldAt, hasValidChecksum, readBatchHeader } from "./header.ts";
+import { hasValidRecords } from "./records.ts";
 
 /** The default limit for the size of a batch: Kafka's `max.message.bytes`. */
 export const batchBytesMax = 1_048_588;
@@ -15,7 +16,10 @@ export type BatchRejection = {
 /** The result of `checkBatch`. */
 export type CheckedBatch = { readonly kind: "accepted"; readonly header: BatchHeader } | BatchRejection;
 
-/** Checks what a Produce request has for one partition, which must be exactly one batch. Never throws. */
+/**
+ * Checks what a Produce request has for one partition, which must be exactly one batch. Compressed records are not
+ * checked, since expanding them would take too long. Never throws.
+ */
 export function checkBatch(bytes: Uint8Array, bytesMax: number): CheckedBatch {
   if (bytes.length === 0) return rejected("invalidRecord", "The request has no batch for this partition");
   // The older formats have their number at the same position.
@@ -32,12 +36,18 @@ export function checkBatch(bytes: Uint8Array, bytesMax: number): CheckedBatch {
   if (!hasValidChecksum(bytes)) return rejected("corruptMessage", "The checksum of the batch is wrong");
   if (header.compression === null) return rejected("unsupportedCompressionType", "The compression is unknown");
   const problem = headerProblem(header);
-  return problem === null ? { kind: "accepted", header } : rejected("invalidRecord", problem);
+  if (problem !== null) return rejected("invalidRecord", problem);
+  // A stored batch that cannot be parsed would stop every consumer of the partition.
+  if (header.compression === "none" && !hasValidRecords({ header, bytes })) {
+    return rejected("invalidRecord", "The records of the batch are malformed");
+  }
+  return { kind: "accepted", header };
 }
 
 function headerProblem(header: BatchHeader): string | null {
   if (header.isControl) return "Producers may not send control batches";
   if (header.isTransactional) return "Transactions are not supported; remove the transactional id";
+  if (header.baseOffset < 0 || !Number.isSafeInteger(header.lastOffset)) return "The base offset is out of range";
   if (header.recordCount !== header.lastOffset - header.baseOffset + 1) {
     return "The number of records does not match the offsets of the batch";
   }

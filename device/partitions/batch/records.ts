@@ -29,15 +29,9 @@ export function* recordsIn(
 ): Generator<BatchRecord, RecordsProblem | null> {
   const expanded = expand(header.compression, bytes.subarray(batchHeaderBytes), decompressors, bytesMax);
   if (typeof expanded === "string") return expanded;
-  const reader = new ByteReader(expanded);
-  let previousOffset = header.baseOffset - 1;
-  for (let count = 0; count < header.recordCount; count += 1) {
-    const record = readRecord(reader, expanded, header);
-    if (record === null || record.offset <= previousOffset || record.offset > header.lastOffset) return "malformed";
-    previousOffset = record.offset;
-    yield record;
-  }
-  return reader.left === 0 ? null : "malformed";
+  const cursor = new RecordCursor(expanded, header);
+  while (cursor.advance()) yield cursor.record();
+  return cursor.isMalformed ? "malformed" : null;
 }
 
 /** All records of a batch, or why they cannot be read. Never throws. */
@@ -54,26 +48,87 @@ export function readRecords(
   }
 }
 
-function readRecord(reader: ByteReader, all: Uint8Array, header: BatchHeader): BatchRecord | null {
-  const start = all.length - reader.left;
-  const length = reader.varint();
-  const end = all.length - reader.left + length;
-  reader.skip(1);
-  const timestampDelta = reader.varint();
-  const offset = header.baseOffset + reader.varint();
-  const key = nullableBytes(reader);
-  const value = nullableBytes(reader);
-  const headerCount = reader.varint();
-  for (let count = 0; count < headerCount && !reader.isMalformed; count += 1) {
-    reader.skip(reader.varint());
-    nullableBytes(reader);
-  }
-  if (reader.isMalformed || headerCount < 0 || all.length - reader.left !== end) return null;
-  const timestamp = header.hasLogAppendTime ? header.maxTimestamp : header.firstTimestamp + timestampDelta;
-  return { offset, timestamp, key, value, encoded: all.subarray(start, end) };
+/** Whether a batch without compression has the records that its header declares. Allocates nothing for them. */
+export function hasValidRecords({ header, bytes }: Batch): boolean {
+  const cursor = new RecordCursor(bytes.subarray(batchHeaderBytes), header);
+  while (cursor.advance());
+  return !cursor.isMalformed;
 }
 
-function nullableBytes(reader: ByteReader): Uint8Array | null {
-  const length = reader.varint();
-  return length === -1 ? null : reader.bytes(length);
+/** Steps through records without compression. Its fields describe the record at which it stands. */
+class RecordCursor extends ByteReader {
+  readonly #all: Uint8Array;
+  readonly #header: BatchHeader;
+  #count = 0;
+  #start = 0;
+  #offsetDelta = -1;
+  #timestampDelta = 0;
+  /** A length of -1 stands for `null`. */
+  #keyLength = -1;
+  #keyEnd = 0;
+  #valueLength = -1;
+  #valueEnd = 0;
+
+  constructor(all: Uint8Array, header: BatchHeader) {
+    super(all);
+    this.#all = all;
+    this.#header = header;
+  }
+
+  /** Moves to the next record. Returns `false` after the last, or at a malformed one. */
+  advance(): boolean {
+    const { recordCount, baseOffset, lastOffset } = this.#header;
+    if (this.#count === recordCount) {
+      if (this.left > 0) this.fail();
+      return false;
+    }
+    this.#count += 1;
+    this.#start = this.position;
+    const previousDelta = this.#offsetDelta;
+    const length = this.varint();
+    const end = this.position + length;
+    this.#readFields();
+    const isInOrder = this.#offsetDelta > previousDelta && baseOffset + this.#offsetDelta <= lastOffset;
+    if (this.position !== end || !isInOrder) this.fail();
+    return !this.isMalformed;
+  }
+
+  record(): BatchRecord {
+    const { baseOffset, hasLogAppendTime, firstTimestamp, maxTimestamp } = this.#header;
+    return {
+      offset: baseOffset + this.#offsetDelta,
+      timestamp: hasLogAppendTime ? maxTimestamp : firstTimestamp + this.#timestampDelta,
+      key: this.#endingAt(this.#keyEnd, this.#keyLength),
+      value: this.#endingAt(this.#valueEnd, this.#valueLength),
+      encoded: this.#all.subarray(this.#start, this.position),
+    };
+  }
+
+  #readFields(): void {
+    const attributesBytes = 1;
+    this.skip(attributesBytes);
+    this.#timestampDelta = this.varint();
+    this.#offsetDelta = this.varint();
+    this.#keyLength = this.#skipNullable();
+    this.#keyEnd = this.position;
+    this.#valueLength = this.#skipNullable();
+    this.#valueEnd = this.position;
+    const headerCount = this.varint();
+    if (headerCount < 0) this.fail();
+    for (let count = 0; count < headerCount && !this.isMalformed; count += 1) {
+      this.skip(this.varint());
+      this.#skipNullable();
+    }
+  }
+
+  /** Skips a length and its bytes, and returns the length. */
+  #skipNullable(): number {
+    const length = this.varint();
+    if (length !== -1) this.skip(length);
+    return length;
+  }
+
+  #endingAt(end: number, length: number): Uint8Array | null {
+    return length === -1 ? null : this.#all.subarray(end - length, end);
+  }
 }
