@@ -39,23 +39,23 @@ export class ByteReader {
   }
 
   int8(): number {
-    return this.skip(1) ? this.#view.getInt8(this.#at - 1) : 0;
+    return this.discard(1) ? this.#view.getInt8(this.#at - 1) : 0;
   }
 
   int16(): number {
-    return this.skip(2) ? this.#view.getInt16(this.#at - 2) : 0;
+    return this.discard(2) ? this.#view.getInt16(this.#at - 2) : 0;
   }
 
   int32(): number {
-    return this.skip(4) ? this.#view.getInt32(this.#at - 4) : 0;
+    return this.discard(4) ? this.#view.getInt32(this.#at - 4) : 0;
   }
 
   /** Values beyond 2^53 lose their lowest bits. */
   int64(): number {
-    return this.skip(8) ? int64At(this.#view, this.#at - 8) : 0;
+    return this.discard(8) ? int64At(this.#view, this.#at - 8) : 0;
   }
 
-  /** An unsigned varint of up to 64 bits: seven bits in each byte, lowest first. Beyond 2^53 it loses its lowest bits. */
+  /** An unsigned varint of up to 64 bits: seven bits in each byte, lowest first. Exact up to 2^53. */
   unsignedVarint(): number {
     let value = 0;
     for (let count = 0, factor = 1; count < varintBytesMax; count += 1, factor *= 128) {
@@ -75,11 +75,11 @@ export class ByteReader {
 
   /** The next `length` bytes, as a view. */
   bytes(length: number): Uint8Array {
-    return this.skip(length) ? this.#bytes.subarray(this.#at - length, this.#at) : new Uint8Array(0);
+    return this.discard(length) ? this.#bytes.subarray(this.#at - length, this.#at) : new Uint8Array(0);
   }
 
   /** Advances by `length` bytes. Returns whether that many were left. */
-  skip(length: number): boolean {
+  discard(length: number): boolean {
     const isPossible = length >= 0 && length <= this.left;
     if (isPossible) this.#at += length;
     else this.fail();

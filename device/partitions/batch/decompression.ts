@@ -36,7 +36,7 @@ const xerialBlocksMax = 4_096;
 
 function expandXerial(decompress: Decompressor, compressed: Uint8Array, bytesMax: number): Uint8Array | null {
   const reader = new ByteReader(compressed);
-  reader.skip(xerialHeaderBytes);
+  reader.discard(xerialHeaderBytes);
   const blocks: Uint8Array[] = [];
   let bytesLeft = bytesMax;
   while (reader.left > 0 && blocks.length < xerialBlocksMax) {

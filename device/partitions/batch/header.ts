@@ -1,4 +1,4 @@
-/** The header of a record batch in Kafka's format 2. A batch has the same bytes in a request, on disk and in a response. */
+/** The header of a record batch in Kafka's format 2. A batch is the same in requests, on disk and in responses. */
 
 import { int64At, setInt64, viewOf } from "../../bytes.ts";
 import { crc32c } from "../../crc32c.ts";

@@ -106,7 +106,7 @@ class RecordCursor extends ByteReader {
 
   #readFields(): void {
     const attributesBytes = 1;
-    this.skip(attributesBytes);
+    this.discard(attributesBytes);
     this.#timestampDelta = this.varint();
     this.#offsetDelta = this.varint();
     this.#keyLength = this.#skipNullable();
@@ -116,7 +116,7 @@ class RecordCursor extends ByteReader {
     const headerCount = this.varint();
     if (headerCount < 0) this.fail();
     for (let count = 0; count < headerCount && !this.isMalformed; count += 1) {
-      this.skip(this.varint());
+      this.discard(this.varint());
       this.#skipNullable();
     }
   }
@@ -124,7 +124,7 @@ class RecordCursor extends ByteReader {
   /** Skips a length and its bytes, and returns the length. */
   #skipNullable(): number {
     const length = this.varint();
-    if (length !== -1) this.skip(length);
+    if (length !== -1) this.discard(length);
     return length;
   }
 

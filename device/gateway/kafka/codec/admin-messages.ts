@@ -96,10 +96,14 @@ export const deleteRecords = api(
   },
 );
 
-/** Returns settings; `keys: null` asks for all. */
+/** Returns settings; `keys: null` asks for all. `@platformatic/kafka` 1.35 misreads version 2, and needs 4. */
 export const describeConfigs = api(
-  { key: 32, first: 1, last: 2, flexibleFrom: 4 },
-  { resources: structs({ ...resource, keys: nullableArray(string).or(null) }), includeSynonyms: boolean.or(false) },
+  { key: 32, first: 1, last: 4, flexibleFrom: 4 },
+  {
+    resources: structs({ ...resource, keys: nullableArray(string).or(null) }),
+    includeSynonyms: boolean.or(false),
+    includeDocumentation: boolean.from(3).or(false),
+  },
   {
     throttleMs,
     resources: structs({
@@ -112,6 +116,8 @@ export const describeConfigs = api(
         source,
         isSensitive: boolean.or(false),
         synonyms: structs({ ...setting, source }).or([]),
+        valueType: int8.from(3).or(0),
+        documentation: nullableString.from(3).or(null),
       }),
     }),
   },

@@ -14,6 +14,8 @@ import {
   type ValueOf,
 } from "./fields.ts";
 
+const newestVersion = 3;
+
 const partitionsByTopic = structs({ name: string, partitions: array(int32) });
 
 const subscription = {
@@ -46,6 +48,12 @@ export const subscriptionPayload: Payload<Subscription, InputOf<typeof subscript
 export const assignmentPayload: Payload<Assignment, InputOf<typeof assignment>> = payload(struct(assignment));
 
 function payload<Value, Input>({ coding }: Field<Value, Input>): Payload<Value, Input> {
+  const read = (bytes: Uint8Array, versionMax: number): Value | null => {
+    const reader = new MessageReader(bytes);
+    reader.version = Math.min(reader.int16(), versionMax);
+    const value = coding.read(reader);
+    return reader.isMalformed || reader.version < 0 ? null : value;
+  };
   return {
     encode(version, value) {
       const writer = new MessageWriter();
@@ -55,10 +63,8 @@ function payload<Value, Input>({ coding }: Field<Value, Input>): Payload<Value, 
       return writer.finish();
     },
     decode(bytes) {
-      const reader = new MessageReader(bytes);
-      reader.version = reader.int16();
-      const value = coding.read(reader);
-      return reader.isMalformed || reader.version < 0 ? null : value;
+      // `@platformatic/kafka` declares version 1, but writes only the fields of version 0.
+      return read(bytes, newestVersion) ?? read(bytes, 0);
     },
   };
 }

@@ -3,8 +3,11 @@
 import { ByteReader } from "../../../byte-reader.ts";
 import { ByteWriter } from "../../../byte-writer.ts";
 
-/** The most items in all lists of one message. It bounds the time and heap of decoding, since an item can be one byte. */
-export const itemsMax = 50_000;
+/** The most items in all lists of one request. An item can be one byte, so this bounds time and heap. */
+export const itemsMax = 20_000;
+
+/** The most bytes in all strings of one request, for the same reason. */
+export const textBytesMax = 256 * 1_024;
 
 /** The size of a length in the classic encoding. The flexible one has a varint of the length + 1. */
 type LengthSize = "int16" | "int32";
@@ -15,6 +18,13 @@ export class MessageReader extends ByteReader {
   version = 0;
   isFlexible = false;
   #itemsLeft = itemsMax;
+  #textBytesLeft = textBytesMax;
+
+  /** Limits the message only by its frame. A response may list far more than its request did. */
+  liftLimits(): void {
+    this.#itemsLeft = Number.POSITIVE_INFINITY;
+    this.#textBytesLeft = Number.POSITIVE_INFINITY;
+  }
 
   /** The length of a string, of bytes or of a list; -1 for `null`. */
   length(size: LengthSize): number {
@@ -27,13 +37,19 @@ export class MessageReader extends ByteReader {
     if (count < 0 || count > this.left || this.#itemsLeft < 0) this.fail();
   }
 
+  /** Fails if the message has too much text. */
+  expectText(length: number): void {
+    this.#textBytesLeft -= length;
+    if (this.#textBytesLeft < 0) this.fail();
+  }
+
   skipTags(): void {
     if (!this.isFlexible) return;
     const count = this.unsignedVarint();
     this.expectItems(count);
     for (let skipped = 0; skipped < count && !this.isMalformed; skipped += 1) {
       this.unsignedVarint();
-      this.skip(this.unsignedVarint());
+      this.discard(this.unsignedVarint());
     }
   }
 }

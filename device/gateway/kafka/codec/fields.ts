@@ -75,10 +75,16 @@ export const boolean = field<boolean>({
   write: (writer, value) => writer.int8(value ? 1 : 0),
 });
 
+const hexOfByte = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+
 /** Sixteen bytes, as 32 lower-case hexadecimal digits. */
 export const uuid = field<string>({
   absent: noTopicId,
-  read: (reader) => Array.from(reader.bytes(16), (byte) => byte.toString(16).padStart(2, "0")).join(""),
+  read(reader) {
+    let digits = "";
+    for (let count = 0; count < 16; count += 1) digits += hexOfByte[reader.int8() & 0xff];
+    return digits;
+  },
   write(writer, value) {
     for (let at = 0; at < 32; at += 8) writer.int32(Number.parseInt(value.slice(at, at + 8), 16));
   },
@@ -89,8 +95,10 @@ export const nullableString = field<string | null>({
   absent: null,
   read(reader) {
     const length = reader.length("int16");
+    if (length === -1) return null;
     if (length > stringBytesMax) reader.fail();
-    return length === -1 ? null : decodeUtf8(reader.bytes(length));
+    reader.expectText(length);
+    return decodeUtf8(reader.bytes(length));
   },
   write(writer, value) {
     writer.sized("int16", value === null ? null : shortened(encodeUtf8(value)));

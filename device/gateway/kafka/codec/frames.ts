@@ -21,7 +21,7 @@ export class FrameSplitter {
     this.#bytesMax = bytesMax;
   }
 
-  /** A declared length that is negative or above the limit; otherwise `null`. Once set, the connection must be closed. */
+  /** A declared length that is negative or above the limit; otherwise `null`. Then the connection must close. */
   get refusedLength(): number | null {
     return this.#refusedLength;
   }

@@ -1,7 +1,7 @@
 /** Kafka's wire format, for boards and for simulated clients. The files `*-messages.ts` list all fields. */
 
 export { type Assignment, assignmentPayload, type Subscription, subscriptionPayload } from "./consumer-protocol.ts";
-export { itemsMax } from "./encoding.ts";
+export { itemsMax, textBytesMax } from "./encoding.ts";
 export { type ErrorCode, type ErrorName, errors } from "./errors.ts";
 export { noTopicId, stringBytesMax } from "./fields.ts";
 export { FrameSplitter } from "./frames.ts";

@@ -15,6 +15,7 @@ import {
   offeredVersions,
   stringBytesMax,
   subscriptionPayload,
+  textBytesMax,
 } from "./index.ts";
 
 const seeded = { seed: 29, numRuns: 10 };
@@ -114,13 +115,28 @@ describe("headers", () => {
 });
 
 describe("limits and memory", () => {
-  test("the lists of one message together have a limited number of items", () => {
+  test("the lists of one request together have a limited number of items", () => {
     const kindWith = (count: number): string => {
       const topics = [itemsMax / 2, count].map((length) => ({ name: "t", partitions: Array<number>(length).fill(0) }));
       const header = { name: "offsetFetch", version: 6, correlationId: 1, clientId: null } as const;
       return decodeRequest(payloadOf(encodeRequest(header, { topics }))).kind;
     };
     expect([kindWith(itemsMax / 2 - 2), kindWith(itemsMax / 2 - 1)]).toEqual(["request", "refused"]);
+  });
+
+  test("the strings of one request together have a limited size", () => {
+    const groupIds = Array<string>(16).fill("g".repeat(textBytesMax / 16));
+    const kindWith = (clientId: string): string => {
+      const header = { name: "deleteGroups", version: 2, correlationId: 1, clientId } as const;
+      return decodeRequest(payloadOf(encodeRequest(header, { groupIds }))).kind;
+    };
+    expect([kindWith(""), kindWith("c")]).toEqual(["request", "refused"]);
+  });
+
+  test("a response may exceed the limits of a request", () => {
+    const to = { name: "deleteGroups", version: 0, correlationId: 1 } as const;
+    const groups = Array.from({ length: itemsMax + 1 }, () => ({ groupId: "a-group-of-consumers", error: 0 }));
+    expect(decodeResponse(to, payloadOf(encodeResponse(to, { groups })))?.groups.length).toBe(itemsMax + 1);
   });
 
   test("a message that is too long for a string is cut between two characters", () => {
@@ -156,6 +172,13 @@ describe("the consumer protocol", () => {
   test("a newer subscription is read as far as it is known", () => {
     const newer = Uint8Array.of(...subscriptionPayload.encode(9, subscription), 1, 2, 3);
     expect(subscriptionPayload.decode(newer)).toEqual(subscription);
+  });
+
+  test("a subscription that lacks the fields of its version still has its topics", () => {
+    expect(subscriptionPayload.decode(hex("0001 00000001 000174 00000000"))).toMatchObject({
+      topics: ["t"],
+      owned: [],
+    });
   });
 
   test("an assignment is read whole or not at all", () => {

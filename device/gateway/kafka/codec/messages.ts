@@ -53,7 +53,7 @@ export function decodeRequest(frame: Uint8Array): DecodedRequest {
   if (version >= first && version <= last) {
     const request = readRequest(reader, { name, version, correlationId });
     if (!reader.isMalformed) return { kind: "request", request };
-    return { kind: "refused", reason: `The request ${name} of version ${version} is malformed or has too many items` };
+    return { kind: "refused", reason: `The request ${name} of version ${version} is malformed or too large` };
   }
   if (name === "apiVersions") {
     const body = { error: errors.unsupportedVersion, apis: offeredVersions };
@@ -95,6 +95,7 @@ export function encodeRequest<Name extends ApiName>(
 export function decodeResponse<Name extends ApiName>(to: Exchange<Name>, frame: Uint8Array): ResponseBody<Name> | null {
   const reader = new MessageReader(frame);
   if (reader.int32() !== to.correlationId) return null;
+  reader.liftLimits();
   selectVersion(reader, to);
   if (hasTagsInResponseHeader(to)) reader.skipTags();
   const body = apis[to.name].response.coding.read(reader);
