@@ -1,0 +1,245 @@
+/** A replica as the leader of one epoch: it appends, tracks its followers, and moves the high watermark. */
+
+import { hasSameItems } from "../../lists.ts";
+import { type Board, type BoardNumber, type IsrChange, minIsrOf } from "../../machine/topics/index.ts";
+import type { DeleteRecords, Outcome, PartitionError, Produce, Produced } from "../partitions.ts";
+import type { FetchPart } from "./messages.ts";
+import type { Replica } from "./replica.ts";
+import { commandRepeatUs, type ReplicationSettings, waitersMax } from "./settings.ts";
+
+/** What a leader knows of a follower, from fetches in this leader epoch. */
+type Progress = {
+  /** The follower's board epoch in its last fetch; 0 before the first. */
+  boardEpoch: number;
+  /** The follower has the leader's records below this offset. */
+  safeOffset: number;
+  startOffset: number;
+  /** The latest time whose whole log the follower has. At first, the start of the leadership. */
+  caughtUpUs: number;
+  /** The end of the leader's log at a later time. Under steady writes, a follower reaches only such past ends. */
+  goal: { readonly offset: number; readonly atUs: number };
+};
+
+/** A client's request that waits for replicas or the disk. */
+type Waiter = {
+  readonly deadlineUs: number;
+  /** Whether it fails when the ISR is below its minimum. */
+  readonly needsMinIsr: boolean;
+  isDone(): boolean;
+  finish(error: PartitionError | null): void;
+};
+
+/** What a leader needs from its board. */
+export type LeaderHost = {
+  readonly settings: ReplicationSettings;
+  board(number: BoardNumber): Board | undefined;
+  requestIsr(change: IsrChange): void;
+  /** The high watermark has moved, or the leadership has ended. */
+  onChanged(replica: Replica): void;
+};
+
+/** One leadership. */
+export class Leader {
+  readonly replica: Replica;
+  readonly epoch: number;
+  readonly #host: LeaderHost;
+  readonly #epochStartOffset: number;
+  readonly #followers = new Map<BoardNumber, Progress>();
+  /** The request for a new ISR. The controller may still grant it until the partition's epoch changes. */
+  #requested: { readonly change: IsrChange; readonly sentUs: number } | null = null;
+  #waiters: Waiter[] = [];
+
+  constructor(replica: Replica, host: LeaderHost, nowUs: number) {
+    const { partition, log } = replica;
+    this.replica = replica;
+    this.epoch = partition.leaderEpoch;
+    this.#host = host;
+    this.#epochStartOffset = log.endOffset;
+    // A leader must keep its whole log. Its next read of a damaged batch reports that again.
+    replica.damagedOffset = null;
+    const goal = { offset: log.endOffset, atUs: nowUs };
+    for (const board of partition.replicas) {
+      if (board !== partition.leader) this.#followers.set(board, { boardEpoch: 0, safeOffset: 0, startOffset: 0, caughtUpUs: nowUs, goal });
+    }
+    this.advance();
+  }
+
+  /** Until then, an earlier leader may have shown clients a higher watermark (KIP-207). */
+  get knowsHighWatermark(): boolean {
+    return this.replica.highWatermark >= this.#epochStartOffset;
+  }
+
+  get isBusy(): boolean {
+    return this.#waiters.length >= waitersMax || this.replica.log.refusal === "busy";
+  }
+
+  /** Appends a batch, unless it repeats one, and calls `done` when `acks` is satisfied. */
+  produce({ batch, acks, timeoutMs }: Produce, nowUs: number, done: (result: Outcome<Produced>) => void): void {
+    const { replica } = this;
+    const placed = this.#place(batch, acks);
+    if (placed.error !== null) {
+      done(placed);
+      return;
+    }
+    const { baseOffset, awaitedOffset } = placed;
+    const { rules } = this.#host.settings;
+    this.#wait({
+      deadlineUs: nowUs + timeoutMs * 1_000,
+      needsMinIsr: acks === -1,
+      isDone: () => acks === 0 || rules.acknowledgedOffset(acks, replica.safeOffset, replica.highWatermark) >= awaitedOffset,
+      finish: (error) => done(error === null ? { error, baseOffset, startOffset: replica.log.startOffset } : { error }),
+    });
+  }
+
+  /** Raises the start of the log, and calls `done` when the ISR has followed. */
+  deleteRecords(request: DeleteRecords, nowUs: number, done: (result: Outcome<{ readonly startOffset: number }>) => void): void {
+    const { log, highWatermark } = this.replica;
+    const offset = request.offset === -1 ? highWatermark : request.offset;
+    if (this.#waiters.length >= waitersMax) done({ error: "busy" });
+    else if (offset < 0 || offset > highWatermark) done({ error: "offsetOutOfRange" });
+    else {
+      const startOf = (board: BoardNumber): number => this.#followers.get(board)?.startOffset ?? log.startOffset;
+      let isDurable = false;
+      this.#wait({
+        deadlineUs: nowUs + request.timeoutMs * 1_000,
+        needsMinIsr: false,
+        isDone: () => isDurable && this.replica.partition.isr.every((board) => startOf(board) >= offset),
+        finish: (error) => done(error === null ? { error, startOffset: log.startOffset } : { error }),
+      });
+      log.deleteBefore(offset, ({ ok }) => {
+        isDurable = ok;
+        this.#release();
+      });
+    }
+  }
+
+  /** Where a follower must truncate; `null` if its log is a prefix of this one, or ends before this one starts. */
+  divergenceOf([, , , endOffset, lastEpoch]: FetchPart): { readonly epoch: number; readonly endOffset: number } | null {
+    const { log } = this.replica;
+    if (endOffset < log.startOffset) return null;
+    if (lastEpoch === -1) return endOffset > log.endOffset ? { epoch: -1, endOffset: log.startOffset } : null;
+    const own = log.endOfEpoch(lastEpoch);
+    return own.epoch === lastEpoch && endOffset <= own.endOffset ? null : own;
+  }
+
+  /** Records a follower's fetch. One from a diverging log acknowledges nothing. */
+  fetched(board: BoardNumber, boardEpoch: number, part: FetchPart, nowUs: number): void {
+    const progress = this.#followers.get(board);
+    if (progress === undefined || this.divergenceOf(part) !== null) return;
+    const [, , , , , safeOffset, , startOffset] = part;
+    const { endOffset } = this.replica.log;
+    const hasMoved = safeOffset !== progress.safeOffset || startOffset !== progress.startOffset;
+    progress.boardEpoch = boardEpoch;
+    progress.safeOffset = safeOffset;
+    progress.startOffset = startOffset;
+    if (safeOffset >= progress.goal.offset) {
+      progress.caughtUpUs = safeOffset >= endOffset ? nowUs : progress.goal.atUs;
+      progress.goal = { offset: endOffset, atUs: nowUs };
+    }
+    if (hasMoved) this.advance();
+    if (!this.replica.partition.isr.includes(board)) this.#reviewIsr(nowUs);
+  }
+
+  /** Called after the metadata has changed within this leader epoch. */
+  updated(): void {
+    if (this.#requested?.change.partitionEpoch !== this.replica.partition.partitionEpoch) this.#requested = null;
+    if (this.#host.settings.rules.advancesAfterIsrChange()) this.advance();
+  }
+
+  /** Handles deadlines. */
+  tick(nowUs: number): void {
+    this.#reviewIsr(nowUs);
+    this.#finish((waiter) => (waiter.deadlineUs <= nowUs ? "timedOut" : undefined));
+  }
+
+  /** Moves the high watermark to the lowest offset in the ISR, and answers the requests that have waited for it. */
+  advance(): void {
+    const { replica } = this;
+    if (this.#hasMinIsr) {
+      const requested = this.#requested?.change.isr.map(([board]) => board) ?? null;
+      let offset = replica.safeOffset;
+      for (const board of this.#host.settings.rules.countedReplicas(replica.partition.isr, requested))
+        offset = Math.min(offset, this.#followers.get(board)?.safeOffset ?? offset);
+      if (offset > replica.highWatermark) {
+        replica.highWatermark = offset;
+        this.#host.onChanged(replica);
+      }
+    }
+    this.#release();
+  }
+
+  /** Ends the leadership. The records of waiting requests may survive. */
+  resign(): void {
+    this.#finish(() => "notLeader");
+    this.#host.onChanged(this.replica);
+  }
+
+  get #hasMinIsr(): boolean {
+    const { settings, partition } = this.replica;
+    return partition.isr.length >= minIsrOf(settings, partition);
+  }
+
+  #place(batch: Uint8Array, acks: Produce["acks"]): Outcome<{ readonly baseOffset: number; readonly awaitedOffset: number }> {
+    const { log, settings } = this.replica;
+    const { rules } = this.#host.settings;
+    if (batch.length > settings.batchBytesMax) return { error: "tooLarge" };
+    if (this.isBusy) return { error: "busy" };
+    if (acks === -1 && !this.#hasMinIsr) return { error: "notEnoughReplicas" };
+    const check = log.checkSequence(batch);
+    if (check.kind === "out-of-order") return { error: "outOfOrderSequence" };
+    if (check.kind === "old-epoch") return { error: "invalidProducerEpoch" };
+    if (check.kind === "duplicate" && rules.recognisesRepetition(check.endOffset, this.#epochStartOffset))
+      return { error: null, baseOffset: check.baseOffset, awaitedOffset: rules.offsetAwaitedByRepetition(check.endOffset) };
+    const baseOffset = log.endOffset;
+    const refusal = log.append(batch, this.epoch);
+    if (refusal !== null) return { error: refusal === "busy" ? "busy" : "storage" };
+    if (!settings.flushFirst) this.advance();
+    return { error: null, baseOffset, awaitedOffset: log.endOffset };
+  }
+
+  /** Asks the controller for the ISR that the followers' progress calls for. One request is open at a time. */
+  #reviewIsr(nowUs: number): void {
+    if (this.#requested !== null && nowUs - this.#requested.sentUs < commandRepeatUs) return;
+    const change = this.#requested?.change ?? this.#wantedChange(nowUs);
+    if (change === null) return;
+    this.#requested = { change, sentUs: nowUs };
+    this.#host.requestIsr(change);
+  }
+
+  #wantedChange(nowUs: number): IsrChange | null {
+    const { id, partition, highWatermark } = this.replica;
+    const { rules, lagMaxMs } = this.#host.settings;
+    const wanted = partition.replicas.filter((number) => {
+      const progress = this.#followers.get(number);
+      if (progress === undefined) return true;
+      if (nowUs - progress.caughtUpUs > lagMaxMs * 1_000) return false;
+      if (partition.isr.includes(number)) return true;
+      const board = this.#host.board(number);
+      const isComplete = progress.boardEpoch > 0 && progress.safeOffset >= Math.max(highWatermark, this.#epochStartOffset);
+      return isComplete && board !== undefined && rules.mayEnterIsr(board, progress.boardEpoch);
+    });
+    if (hasSameItems(wanted, partition.isr)) return null;
+    const isr = wanted.map((board) => [board, this.#followers.get(board)?.boardEpoch ?? 0] as const);
+    return { topic: id.topic, partition: id.partition, partitionEpoch: partition.partitionEpoch, isr };
+  }
+
+  #wait(waiter: Waiter): void {
+    if (waiter.isDone()) waiter.finish(null);
+    else this.#waiters.push(waiter);
+  }
+
+  #release(): void {
+    const failure = this.#hasMinIsr ? undefined : "notEnoughReplicasAfterAppend";
+    this.#finish((waiter) => (waiter.isDone() ? null : waiter.needsMinIsr ? failure : undefined));
+  }
+
+  /** Finishes each waiter with its outcome. One whose outcome is `undefined` keeps waiting. */
+  #finish(outcomeOf: (waiter: Waiter) => PartitionError | null | undefined): void {
+    if (this.#waiters.length === 0) return;
+    this.#waiters = this.#waiters.filter((waiter) => {
+      const outcome = outcomeOf(waiter);
+      if (outcome !== undefined) waiter.finish(outcome);
+      return outcome === undefined;
+    });
+  }
+}

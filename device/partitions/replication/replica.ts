@@ -1,0 +1,102 @@
+/** One partition on one board: the state that outlasts its roles. */
+
+import type { Partition, Topic, TopicId, TopicSettings } from "../../machine/topics/index.ts";
+import type { Done } from "../../storage/index.ts";
+import { defaultLogSettings, type Log } from "../log/index.ts";
+import type { PartitionId } from "../partitions.ts";
+
+/** The name of a replica and of its log. */
+export function nameOf(topic: TopicId, partition: number): string {
+  return `${topic}-${partition}`;
+}
+
+/** A log with its metadata. */
+export class Replica {
+  readonly id: PartitionId;
+  readonly log: Log;
+  settings: TopicSettings;
+  partition: Partition;
+  /** Never above the end of the log. It is not stored, and only an unclean election lowers it. */
+  highWatermark: number;
+  /** The offset of a batch that could not be read, until a truncation has removed it. */
+  damagedOffset: number | null = null;
+  /** `failed`: the log completes the change by itself, when the disk works again. */
+  #change: "none" | "running" | "failed" = "none";
+  readonly #onChanged: () => void;
+
+  constructor(topic: Topic, number: number, partition: Partition, log: Log, onChanged: () => void) {
+    this.id = { topic: topic.id, partition: number };
+    this.log = log;
+    this.settings = topic.settings;
+    this.partition = partition;
+    this.highWatermark = log.startOffset;
+    this.#onChanged = onChanged;
+  }
+
+  /** Whether the log is losing records at either end. Its offsets mean nothing then, so it can neither lead nor fetch. */
+  get isChanging(): boolean {
+    return this.#change !== "none";
+  }
+
+  /** The end of the records that this replica may acknowledge. */
+  get safeOffset(): number {
+    return this.settings.flushFirst ? this.log.durableOffset : this.log.endOffset;
+  }
+
+  /** Adopts the current metadata. */
+  update(settings: TopicSettings, partition: Partition): void {
+    this.settings = settings;
+    this.partition = partition;
+    const limit = (value: number): number => (value === -1 || settings.cleanup === "compact" ? Infinity : value);
+    this.log.settings = {
+      ...defaultLogSettings,
+      flushes: settings.flushFirst,
+      segmentBytes: settings.segmentBytes,
+      segmentMs: settings.segmentMs,
+      retentionMs: limit(settings.retentionMs),
+      retentionBytes: limit(settings.retentionBytes),
+      compacts: settings.cleanup !== "delete",
+      tombstoneMs: settings.tombstoneMs,
+    };
+  }
+
+  /** Removes the records from `offset` on. */
+  truncate(offset: number): void {
+    if (offset <= this.log.startOffset) this.reset(offset);
+    else this.#changeLog(offset, (done) => this.log.truncate(offset, done));
+  }
+
+  /** Removes all records, so that the log starts at `offset`. Calls `then` if that succeeds. */
+  reset(offset: number, then?: () => void): void {
+    this.#changeLog(0, (done) => this.log.reset(offset, done), then);
+  }
+
+  /** Removes the records below `offset`. */
+  deleteBefore(offset: number): void {
+    this.#changeLog(Infinity, (done) => this.log.deleteBefore(offset, done));
+  }
+
+  /** Does the log's periodic work. */
+  maintain(wallMs: number): void {
+    if (this.#change === "failed" && this.log.refusal === null) this.#endChange();
+    this.log.maintain(wallMs, this.highWatermark);
+  }
+
+  #changeLog(removedFrom: number, start: (done: Done<null>) => void, then?: () => void): void {
+    this.#change = "running";
+    this.highWatermark = Math.min(this.highWatermark, removedFrom);
+    if (this.damagedOffset !== null && this.damagedOffset >= removedFrom) this.damagedOffset = null;
+    start((result) => {
+      this.#change = "failed";
+      if (!result.ok) return;
+      this.#endChange();
+      then?.();
+    });
+  }
+
+  #endChange(): void {
+    this.#change = "none";
+    this.highWatermark = Math.max(this.log.startOffset, Math.min(this.highWatermark, this.log.endOffset));
+    this.#onChanged();
+  }
+}

@@ -1,0 +1,132 @@
+/** The replicas of one board, and the roles that the metadata gives them. */
+
+import type { Board, BoardNumber, TopicsView } from "../../machine/topics/index.ts";
+import type { LogDamage, Read } from "../log/index.ts";
+import type { PartitionsHost } from "../partitions.ts";
+import { Fetcher } from "./fetcher.ts";
+import { Leader, type LeaderHost } from "./leader.ts";
+import { Registration } from "./registration.ts";
+import { nameOf, Replica } from "./replica.ts";
+
+/** Keeps replicas, leaders and fetchers in line with the metadata. */
+export class Roles {
+  /** By name. A replica exists from the board's first registration until its topic is deleted. */
+  readonly replicas = new Map<string, Replica>();
+  /** By name. Empty while the board is not registered, and so are the fetchers' replicas. */
+  readonly leaders = new Map<string, Leader>();
+  /** By the board that they follow. */
+  readonly fetchers = new Map<BoardNumber, Fetcher>();
+  readonly registration: Registration;
+  /** The metadata as of the last `follow`; `undefined` before the board has any. */
+  view: TopicsView | undefined;
+  /** This board in that metadata; `null` while it is not registered. */
+  board: Board | null = null;
+  readonly #host: PartitionsHost;
+  readonly #leaderHost: LeaderHost;
+  /** The revision of `view` that the roles match; -1 if they must be assigned again. */
+  #revision = -1;
+  /** The last leader epoch in which each replica has followed. */
+  readonly #followed = new WeakMap<Replica, number>();
+  readonly #reported = new WeakSet<LogDamage>();
+  readonly #removing = new Set<string>();
+
+  constructor(host: PartitionsHost, leaderHost: LeaderHost) {
+    this.#host = host;
+    this.#leaderHost = leaderHost;
+    this.registration = new Registration(host, leaderHost.settings.boardTimeoutMs);
+    for (const { name, damage } of host.logs.all.values()) this.#report(name, damage);
+  }
+
+  /** Whether `follow` has work even if the metadata is unchanged. */
+  get isStale(): boolean {
+    return this.view !== undefined && this.#revision === -1;
+  }
+
+  /** Assigns the roles again if the metadata has changed. */
+  follow(nowUs: number): void {
+    const view = this.#host.topics();
+    if (view === undefined || (view === this.view && view.revision === this.#revision)) return;
+    this.view = view;
+    this.#revision = view.revision;
+    this.board = this.registration.boardIn(view);
+    if (this.board !== null) this.#updateReplicas(view, this.board.number);
+    for (const [name, leader] of this.leaders) {
+      if (this.board !== null && this.replicas.get(name)?.partition.leaderEpoch === leader.epoch) leader.updated();
+      else {
+        this.leaders.delete(name);
+        leader.resign();
+      }
+    }
+    for (const fetcher of this.fetchers.values()) fetcher.replicas.clear();
+    if (this.board === null) return;
+    for (const [name, replica] of this.replicas) {
+      const { leader } = replica.partition;
+      if (leader === null) continue;
+      if (leader !== this.board.number) this.#followBoard(leader, replica);
+      else if (!this.leaders.has(name) && !replica.isChanging) this.leaders.set(name, new Leader(replica, this.#leaderHost, nowUs));
+    }
+  }
+
+  /** Deletes the logs of deleted topics, and does the periodic work of the others. */
+  maintain(): void {
+    const { logs, wallMs } = this.#host;
+    if (this.board === null) return;
+    for (const replica of this.replicas.values()) replica.maintain(wallMs());
+    for (const name of [...logs.all.keys(), ...this.#removing]) {
+      if (this.replicas.has(name)) continue;
+      this.#removing.add(name);
+      logs.remove(name, ({ ok }) => ok && this.#removing.delete(name));
+    }
+  }
+
+  /** Reports a failed read. A leader with a damaged batch gives way to an in-sync replica, and fetches the batch from it. */
+  onRead(replica: Replica, offset: number, read: Read): void {
+    if (read.kind !== "damaged" && read.kind !== "failed") return;
+    const { name } = replica.log;
+    this.#host.warn("A partition's log cannot be read. Check the board's disk.", { log: name, reason: read.kind === "damaged" ? read.message : read.error.message });
+    if (read.kind === "failed" || replica.damagedOffset !== null || replica.partition.isr.length < 2) return;
+    replica.damagedOffset = offset;
+    this.registration.reportLoss(name);
+    this.#revision = -1;
+  }
+
+  #updateReplicas(view: TopicsView, board: BoardNumber): void {
+    for (const [name, { id }] of this.replicas) if (view.topic(id.topic) === undefined) this.replicas.delete(name);
+    for (const topic of view.topics()) {
+      for (const [number, partition] of topic.partitions.entries()) {
+        if (!partition.replicas.includes(board)) continue;
+        const name = nameOf(topic.id, number);
+        const known = this.replicas.get(name);
+        if (known?.partition === partition) continue;
+        const replica = known ?? new Replica(topic, number, partition, this.#host.logs.log(name), () => this.#logChanged(name));
+        replica.update(topic.settings, partition);
+        this.replicas.set(name, replica);
+      }
+    }
+  }
+
+  #followBoard(leader: BoardNumber, replica: Replica): void {
+    const { rules } = this.#leaderHost.settings;
+    const { log, partition, highWatermark, damagedOffset } = replica;
+    const fetcher = this.fetchers.get(leader) ?? new Fetcher(rules);
+    this.fetchers.set(leader, fetcher);
+    fetcher.replicas.set(log.name, replica);
+    if (replica.isChanging || this.#followed.get(replica) === partition.leaderEpoch) return;
+    this.#followed.set(replica, partition.leaderEpoch);
+    const kept = damagedOffset ?? rules.offsetKeptByFollower(log.endOffset, highWatermark);
+    if (kept < log.endOffset) replica.truncate(kept);
+  }
+
+  /** A truncation may uncover damage, and a leadership may have waited for it. */
+  #logChanged(name: string): void {
+    this.#report(name, this.replicas.get(name)?.log.damage ?? null);
+    this.#revision = -1;
+  }
+
+  #report(name: string, damage: LogDamage | null): void {
+    if (damage?.kind !== "lost" || this.#reported.has(damage)) return;
+    this.#reported.add(damage);
+    this.#host.warn("A partition's log has lost records. The board fetches them again if another replica has them.", { log: name, reason: damage.message });
+    this.registration.reportLoss(name);
+  }
+}

@@ -1,0 +1,52 @@
+/** The rules of replication, each a pure function, so that a mutant can replace one. */
+
+import { type BoardNumber, topicsRules } from "../../machine/topics/index.ts";
+
+/** The correct rules. */
+export const replicationRules = {
+  /** `acks=all` waits for the high watermark; `acks=1` only for the leader's own log. */
+  acknowledgedOffset(acks: 1 | -1, ownOffset: number, highWatermark: number): number {
+    return acks === 1 ? ownOffset : highWatermark;
+  },
+
+  /** Until the controller has decided on a new ISR, the high watermark waits for the members of both. */
+  countedReplicas(isr: readonly BoardNumber[], requested: readonly BoardNumber[] | null): readonly BoardNumber[] {
+    return requested === null ? isr : [...isr, ...requested];
+  },
+
+  /** The high watermark may have waited only for a replica that has just left the ISR (KAFKA-13091). */
+  advancesAfterIsrChange(): boolean {
+    return true;
+  },
+
+  /** The leader applies the controller's rule too (KIP-903). A mutant must replace it in both places. */
+  mayEnterIsr: topicsRules.mayEnterIsr,
+
+  /** A new follower keeps its whole log until the leader finds a divergence: its high watermark lags (KIP-101). */
+  offsetKeptByFollower(endOffset: number, _highWatermark: number): number {
+    return endOffset;
+  },
+
+  /** Both logs may continue the leader's epoch differently, so the follower keeps only the shorter part (KIP-279). */
+  commonOffset(leadersEndOfEpoch: number, ownEndOfEpoch: number): number {
+    return Math.min(leadersEndOfEpoch, ownEndOfEpoch);
+  },
+
+  /** A leader recognises a repeated batch even if an earlier leader appended the original. */
+  recognisesRepetition(_originalEndOffset: number, _epochStartOffset: number): boolean {
+    return true;
+  },
+
+  /** A repetition waits as its original does, which may not be replicated yet. */
+  offsetAwaitedByRepetition(originalEndOffset: number): number {
+    return originalEndOffset;
+  },
+
+  /** Consumers read only committed records: a new leader may replace the others. */
+  consumersBound(highWatermark: number, _endOffset: number): number {
+    return highWatermark;
+  },
+};
+
+/** The set of rules that a board's replicas use. */
+export type ReplicationRules = typeof replicationRules;
