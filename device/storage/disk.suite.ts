@@ -1,12 +1,14 @@
 /** The test suite that every implementation of `Disk` must pass. */
 
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Disk, DiskResult } from "./disk.ts";
+import type { Disk, DiskResult, SegmentDisk } from "./disk.ts";
 
 /** A disk under test, initially empty. */
 export type TestDisk = {
   /** The disk as the current process sees it. */
   disk(): Disk;
+  /** The same disk, if it is a `SegmentDisk`. */
+  readonly segmentDisk?: () => SegmentDisk;
   /** Waits until all operations have completed. */
   settle(): void | Promise<void>;
   /** Restarts the process. The operating system's cache survives. */
@@ -147,6 +149,53 @@ export function diskSuite(name: string, make: () => TestDisk | Promise<TestDisk>
       await bench.cutPower();
       expect(await list()).toEqual({ ok: true, value: ["boot"] });
       expect(await read("boot")).toBe("new");
+    });
+
+    const truncate = (file: string, lengthBytes: number) =>
+      ended<null>((done) => bench.segmentDisk?.().truncate(file, lengthBytes, done));
+    async function readPart(file: string, position: number, lengthBytes: number): Promise<string> {
+      const result = await ended<Uint8Array>((done) =>
+        bench.segmentDisk?.().readPart(file, position, lengthBytes, done),
+      );
+      return result.ok ? String.fromCharCode(...result.value) : result.error.kind;
+    }
+
+    test("given flushed and unflushed bytes, when a part is read, then it ends at its length or with the file", async () => {
+      if (bench.segmentDisk === undefined) return;
+      expect(await readPart("log-1", 0, 3)).toBe("missing");
+      append("log-1", "one two");
+      await flush("log-1");
+      expect(await readPart("log-1", 4, 100)).toBe("two");
+      append("log-1", " three");
+      expect(await readPart("log-1", 4, 6)).toBe("two th");
+      expect(await readPart("log-1", 4, 0)).toBe("");
+      expect(await readPart("log-1", 100, 3)).toBe("");
+    });
+
+    test("given a truncated file, when bytes are appended, then they follow its new end", async () => {
+      if (bench.segmentDisk === undefined) return;
+      expect(await truncate("log-1", 0)).toMatchObject({ ok: false, error: { kind: "missing" } });
+      append("log-1", "one two");
+      await flush("log-1");
+      expect(await truncate("log-1", 100)).toEqual(success);
+      expect(await read("log-1")).toBe("one two");
+      expect(await truncate("log-1", 4)).toEqual(success);
+      append("log-1", "2");
+      await flush("log-1");
+      await bench.restart();
+      expect(await read("log-1")).toBe("one 2");
+    });
+
+    test("given a truncation, when the power is cut, then the remaining bytes survive, also unflushed ones", async () => {
+      for (let round = 0; round < 20; round += 1) {
+        if (bench.cutPower === null || bench.segmentDisk === undefined) return;
+        const file = `log-${round}`;
+        append(file, "one two three");
+        await truncate(file, 7);
+        bench.segmentDisk().truncate(file, 3, () => {});
+        await bench.cutPower();
+        expect(["one two", "one"]).toContain(await read(file));
+      }
     });
   });
 }

@@ -62,8 +62,17 @@ export class SimFile {
     this.#durableLength = length;
   }
 
-  content(): Uint8Array {
-    return this.#bytes.slice(0, this.#length);
+  /** Shortens the file and makes it durable. Its new end counts as the last flush, so no bit flips before another. */
+  truncate(length: number): void {
+    this.#length = Math.min(length, this.#length);
+    this.#durableLength = 0;
+    this.#settledLength = 0;
+    this.overflowed = false;
+    this.flushed(this.#length);
+  }
+
+  content(start = 0, end = Infinity): Uint8Array {
+    return this.#bytes.slice(start, Math.min(end, this.#length));
   }
 
   durableContent(): Uint8Array | null {

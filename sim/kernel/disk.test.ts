@@ -10,6 +10,7 @@ diskSuite("the simulated disk", () => {
   let disk = bench.disk.mount();
   return {
     disk: () => disk,
+    segmentDisk: () => disk,
     settle: bench.settle,
     restart: () => {
       bench.disk.crashProcess();

@@ -6,7 +6,7 @@
  */
 
 import type { Random } from "../../device/random.ts";
-import type { Disk, DiskResult, Done } from "../../device/storage/index.ts";
+import type { DiskResult, Done, SegmentDisk } from "../../device/storage/index.ts";
 import type { RangeUs } from "../network/mqtt-timing.ts";
 import { damageFile } from "./disk-damage.ts";
 import { flipBit, SimFile } from "./disk-file.ts";
@@ -67,7 +67,7 @@ export class SimDisk {
   }
 
   /** Returns the disk for a process that starts now. It works until the process ends or the power is cut. */
-  mount(): Disk {
+  mount(): SegmentDisk {
     const epoch = this.#epoch;
     const timing = this.#timing;
     this.#flushesAtMount = this.#flushes;
@@ -76,6 +76,10 @@ export class SimDisk {
     return {
       list: (done) => this.#later(epoch, timing.readUs, () => done(this.#list())),
       read: (file, done) => this.#later(epoch, timing.readUs, () => done(this.#read(file))),
+      readPart: (file, position, lengthBytes, done) =>
+        this.#later(epoch, timing.readUs, () => done(this.#read(file, position, position + lengthBytes))),
+      truncate: (file, lengthBytes, done) =>
+        this.#writeLater(epoch, timing.flushUs, () => done(this.#truncate(file, lengthBytes))),
       append: (file, bytes) => this.#append(epoch, file, bytes),
       flush: (file, done) => this.#flush(epoch, file, done),
       replace: (file, bytes, done) => this.#change(epoch, { file, bytes: bytes.slice() }, done),
@@ -251,6 +255,15 @@ export class SimDisk {
     });
   }
 
+  #truncate(name: string, lengthBytes: number): DiskResult<null> {
+    const file = this.#files.get(name);
+    if (file === undefined) return missing(name);
+    // As with a replacement, the error may be that of the last step.
+    const fails = this.#fails();
+    if (!fails || this.#random.chance(1, 2)) file.truncate(lengthBytes);
+    return fails ? failed(name) : success(null);
+  }
+
   #carryOut({ file, bytes }: Change): void {
     if (bytes === null) this.#files.delete(file);
     else this.#files.set(file, SimFile.replaced(bytes));
@@ -269,14 +282,15 @@ export class SimDisk {
     return this.#fails() ? failed("the folder") : success([...this.#files.keys()].sort());
   }
 
-  #read(name: string): DiskResult<Uint8Array> {
+  #read(name: string, start = 0, end = Infinity): DiskResult<Uint8Array> {
     if (this.#fails()) return failed(name);
     const file = this.#files.get(name);
     if (file === undefined) return missing(name);
-    const content = file.content();
-    if (this.#corruptsNextRead && file.corruptibleLength > 0) {
+    const content = file.content(start, end);
+    const corruptibleLength = Math.min(file.corruptibleLength - start, content.length);
+    if (this.#corruptsNextRead && corruptibleLength > 0) {
       this.#corruptsNextRead = false;
-      flipBit(content, this.#random.between(0, file.corruptibleLength), this.#random.between(0, 8));
+      flipBit(content, this.#random.between(0, corruptibleLength), this.#random.between(0, 8));
     }
     return success(content);
   }

@@ -25,6 +25,7 @@ diskSuite("a disk of files", async () => {
   let disk = await openFileDisk(folder);
   return {
     disk: () => disk,
+    segmentDisk: () => disk,
     settle: () => resultOf((done) => disk.list(() => setImmediate(done, undefined))),
     restart: async () => {
       await disk.close();
@@ -280,6 +281,17 @@ describe("a disk that fails", () => {
       ok: false,
       error: { kind: "full", message: expect.stringContaining("Make room") },
     });
+  });
+
+  test("given a failed flush, then durable bytes can be read, and appends work again after a truncation", async () => {
+    const disk = await openDisk();
+    await appendAndFlush(disk, "log-1", "one");
+    failOnce("write", "ENOSPC");
+    expect(await appendAndFlush(disk, "log-1", " two")).toMatchObject({ ok: false, error: { kind: "full" } });
+    expect(await resultOf((done) => disk.readPart("log-1", 1, 2, done))).toEqual({ ok: true, value: bytes("ne") });
+    expect(await resultOf((done) => disk.truncate("log-1", 3, done))).toEqual(success);
+    expect(await appendAndFlush(disk, "log-1", " 2")).toEqual(success);
+    expect(await resultOf((done) => disk.read("log-1", done))).toEqual({ ok: true, value: bytes("one 2") });
   });
 
   test("given a replacement on a full disk, then the old file remains, and no unfinished one", async () => {

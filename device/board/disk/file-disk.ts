@@ -4,14 +4,14 @@
  */
 
 import fs from "node:fs";
-import type { Disk, DiskError, DiskResult, Done } from "../../storage/disk.ts";
+import type { DiskError, DiskResult, Done, SegmentDisk } from "../../storage/disk.ts";
 import { folderError } from "./data-folder-error.ts";
 import { diskFailure } from "./disk-failure.ts";
 import { FileQueue } from "./file-queue.ts";
 import { Folder, makeFolder } from "./folder.ts";
 
 /** A disk on the files of a folder. */
-export type FileDisk = Disk & {
+export type FileDisk = SegmentDisk & {
   /** Waits for all operations, then closes all files. Later operations fail. */
   close(): Promise<void>;
 };
@@ -20,6 +20,8 @@ export type FileDisk = Disk & {
 export type FileDiskOptions = {
   /** Called after each flush with its duration in microseconds. */
   readonly observeFlush?: (us: number) => void;
+  /** The maximum number of files that stay open for appends. Opening one again costs two flushes. */
+  readonly openFilesMax?: number;
 };
 
 /**
@@ -32,14 +34,14 @@ export async function openFileDisk(folder: string, options: FileDiskOptions = {}
     await fs.promises.access(folder, fs.constants.R_OK | fs.constants.W_OK | fs.constants.X_OK);
     const opened = await Folder.open(folder);
     await opened.clean();
-    return new FolderDisk(opened, options.observeFlush ?? (() => {}));
+    return new FolderDisk(opened, options.observeFlush ?? (() => {}), options.openFilesMax ?? defaultOpenFilesMax);
   } catch (error) {
     throw folderError(folder, error);
   }
 }
 
-/** The maximum number of open files. The log needs its current segment and, at its start, the previous one. */
-const openFilesMax = 4;
+/** Raft's log needs its current segment and, at its start, the previous one. */
+const defaultOpenFilesMax = 4;
 
 /** How long appended bytes wait for a flush before they are written without one. */
 const idleMsMax = 20;
@@ -49,13 +51,15 @@ const namePattern = /^[a-z0-9.-]+$/;
 class FolderDisk implements FileDisk {
   readonly #folder: Folder;
   readonly #observeFlush: (us: number) => void;
+  readonly #openFilesMax: number;
   readonly #queues = new Map<string, FileQueue>();
   /** The queues with open files, the most recently opened last. */
   readonly #open = new Set<FileQueue>();
   #idleTimer: NodeJS.Timeout | null = null;
   #isClosed = false;
 
-  constructor(folder: Folder, observeFlush: (us: number) => void) {
+  constructor(folder: Folder, observeFlush: (us: number) => void, openFilesMax: number) {
+    this.#openFilesMax = openFilesMax;
     this.#folder = folder;
     this.#observeFlush = observeFlush;
   }
@@ -67,6 +71,14 @@ class FolderDisk implements FileDisk {
 
   read(file: string, done: Done<Uint8Array>): void {
     if (!this.#failIfClosed(done)) this.#queue(file).read(done);
+  }
+
+  readPart(file: string, position: number, lengthBytes: number, done: Done<Uint8Array>): void {
+    if (!this.#failIfClosed(done)) this.#queue(file).readPart(position, lengthBytes, done);
+  }
+
+  truncate(file: string, lengthBytes: number, done: Done<null>): void {
+    if (!this.#failIfClosed(done)) this.#queue(file).truncate(lengthBytes, done);
   }
 
   append(file: string, bytes: Uint8Array): void {
@@ -127,7 +139,7 @@ class FolderDisk implements FileDisk {
     this.#open.delete(opened);
     this.#open.add(opened);
     for (const queue of this.#open) {
-      if (this.#open.size <= openFilesMax) return;
+      if (this.#open.size <= this.#openFilesMax) return;
       this.#open.delete(queue);
       queue.close(() => {});
     }

@@ -2,8 +2,9 @@
  * Runs the operations on one file in order. Bytes that are appended during a flush are written with the next one, which
  * all waiting flushes share.
  *
- * After a failed write or flush, all operations on the file fail until it is replaced or removed. The operating system
- * may have dropped the bytes and marked its pages as clean, so another flush would succeed without them.
+ * After a failed write or flush, all operations except `readPart` fail until the file is truncated, replaced or removed.
+ * The operating system may have dropped the bytes and marked its pages as clean, so another flush would succeed without
+ * them.
  */
 
 import { readFile } from "node:fs/promises";
@@ -64,6 +65,28 @@ export class FileQueue {
     this.#enqueue(async () => {
       const result = await this.#read();
       return () => done(result);
+    });
+  }
+
+  /** See `SegmentDisk.readPart`. */
+  readPart(position: number, lengthBytes: number, done: Done<Uint8Array>): void {
+    const { folder, name } = this.#options;
+    this.#enqueue(() => {
+      const leftBytes = Math.max(0, (this.#file?.writtenBytes ?? Infinity) - position);
+      return folder.readPart(name, position, Math.min(lengthBytes, leftBytes)).then(
+        (value) => () => done({ ok: true, value }),
+        (error) => () => done(failed(diskFailure(this.#path, "read", error))),
+      );
+    });
+  }
+
+  /** See `SegmentDisk.truncate`. */
+  truncate(lengthBytes: number, done: Done<null>): void {
+    const { folder, name } = this.#options;
+    this.#enqueue(async () => {
+      // Closing removes the reserved zeros, and the next append must find the new size.
+      await this.#closeFile();
+      return this.#change("truncated", () => folder.truncate(name, lengthBytes), done);
     });
   }
 
@@ -179,7 +202,7 @@ export class FileQueue {
     }
   }
 
-  /** Replaces or removes the file. */
+  /** Replaces, truncates or removes the file. */
   async #change(action: string, change: () => Promise<void>, done: Done<null>): Promise<() => void> {
     if (!platform.canReplaceOpenFiles) await this.#closeFile();
     try {

@@ -1,4 +1,4 @@
-/** Durable operations on folders: creating them, and replacing and removing files in them. */
+/** Durable operations on folders: creating them, and replacing, truncating and removing files in them. */
 
 import fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -75,6 +75,35 @@ export class Folder {
     } catch (error) {
       await fs.promises.rm(unfinished, { force: true }).catch(() => {});
       throw error;
+    }
+    await this.flush();
+  }
+
+  /** Reads a part of a file; less if the file ends before. */
+  async readPart(name: string, position: number, lengthBytes: number): Promise<Uint8Array> {
+    const file = await fs.promises.open(join(this.path, name), "r");
+    try {
+      const bytes = new Uint8Array(lengthBytes);
+      let filled = 0;
+      while (filled < lengthBytes) {
+        const { bytesRead } = await file.read(bytes, filled, lengthBytes - filled, position + filled);
+        if (bytesRead === 0) break;
+        filled += bytesRead;
+      }
+      return bytes.subarray(0, filled);
+    } finally {
+      await file.close();
+    }
+  }
+
+  /** Shortens a file to at most `lengthBytes`, and makes its name, size and content durable. */
+  async truncate(name: string, lengthBytes: number): Promise<void> {
+    const file = await fs.promises.open(join(this.path, name), "r+");
+    try {
+      if ((await file.stat()).size > lengthBytes) await file.truncate(lengthBytes);
+      await file.sync();
+    } finally {
+      await file.close();
     }
     await this.flush();
   }
