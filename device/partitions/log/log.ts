@@ -16,7 +16,10 @@ export interface Logs {
   flush(): void;
 }
 
-/** One replica's log. Its batches are in the order of their offsets; only compaction leaves gaps. */
+/**
+ * One replica's log. Its batches are in the order of their offsets; only compaction leaves gaps. A method that does not
+ * need the disk calls `done` within the call.
+ */
 export interface Log {
   readonly name: string;
   /** The first offset that may be read. It may lie inside a batch. */
@@ -29,7 +32,7 @@ export interface Log {
   readonly lastEpoch: number;
   /** The size of the durable batches on the disk. */
   readonly sizeBytes: number;
-  /** What the last recovery cut off, at the start or in `truncate`; `null` if nothing. */
+  /** What the last recovery cut off, at the start or in `truncate`. Each start repeats a loss until the next flush. */
   readonly damage: LogDamage | null;
   /** Why `append` would fail now; `null` if it would succeed. */
   readonly refusal: Refusal | null;
@@ -41,11 +44,11 @@ export interface Log {
    * Without, it keeps both, which must not be lower than `lastEpoch` and `endOffset`.
    */
   append(batch: Uint8Array, leaderEpoch?: number): Refusal | null;
-  /** Decides whether a leader may append a producer's batch. A batch without a producer id is always `next`. */
+  /** Decides whether a leader may append a batch. It is `next` unless its producer is among the last 1,000. */
   checkSequence(batch: Uint8Array): SequenceCheck;
   /**
    * Reads whole batches, from the first that ends after `offset`, and none that ends after `boundOffset`. Returns at
-   * most `bytesMax`, or one larger batch. Calls `done` within this call unless it needs the disk.
+   * most `bytesMax` and 1 MiB, or one larger batch. It may return fewer than there are.
    */
   read(offset: number, boundOffset: number, bytesMax: number, done: (result: Read) => void): void;
   /** Finds the first record below `boundOffset` whose timestamp is at least `timestampMs`; `null` if there is none. */

@@ -1,0 +1,115 @@
+/** A batch in a file: the eight bytes before it, and a reader that verifies both. */
+
+import { joinBytes, viewOf } from "../../bytes.ts";
+import { crc32c } from "../../crc32c.ts";
+import type { SegmentDisk } from "../../storage/index.ts";
+import { batchFormat, fieldAt } from "../batch/header.ts";
+import { type Batch, batchHeaderBytes, hasValidChecksum, readBatchHeader } from "../batch/index.ts";
+import { type Task, unlessMissing } from "./task.ts";
+
+/** The bytes that a frame has before its batch. */
+export const prefixBytes = 8;
+
+/** How much of a file one step reads, unless a batch is larger. */
+export const stepBytes = 256 * 1_024;
+
+const headBytes = prefixBytes + batchHeaderBytes;
+
+/** Copies a batch into a frame, which must be sealed before it is written. */
+export function frameOf(batch: Uint8Array): Uint8Array {
+  const frame = new Uint8Array(prefixBytes + batch.length);
+  frame.set(batch, prefixBytes);
+  return frame;
+}
+
+/** Writes the prefix of a frame for its position in a file that is durable up to `durableBytes`. */
+export function sealFrame(frame: Uint8Array, position: number, durableBytes: number): void {
+  const view = viewOf(frame);
+  view.setUint32(4, durableBytes);
+  view.setUint32(0, checksumOf(frame, position));
+}
+
+/** Reads the batches of a file in order. A missing file counts as empty. */
+export class FrameReader {
+  /** Where the next frame starts. */
+  position: number;
+  readonly #disk: SegmentDisk;
+  readonly #file: string;
+  readonly #chunkBytes: number;
+  /** The bytes from `position` on that have been read. */
+  #ahead: Uint8Array = new Uint8Array(0);
+
+  constructor(disk: SegmentDisk, file: string, position = 0, chunkBytes = stepBytes) {
+    this.#disk = disk;
+    this.#file = file;
+    this.position = position;
+    this.#chunkBytes = chunkBytes;
+  }
+
+  /** The next batch; `null` at the end of the file, or at a frame that is not valid. */
+  *next(): Task<Batch | null> {
+    // A bit may flip on its way from the disk, so only a second failure counts.
+    for (let attempt = 0; attempt < 2; attempt += 1) {
+      if (this.#ahead.length < headBytes) yield* this.#readMore(headBytes);
+      const frameBytes = sizeOf(this.#ahead, this.position);
+      if (frameBytes !== null && this.#ahead.length < frameBytes) yield* this.#readMore(frameBytes);
+      const batch = this.nextInMemory();
+      if (batch !== null) return batch;
+      this.#ahead = new Uint8Array(0);
+    }
+    return null;
+  }
+
+  /** The next batch, if it is valid and needs no further read. */
+  nextInMemory(): Batch | null {
+    const frameBytes = sizeOf(this.#ahead, this.position);
+    if (frameBytes === null || frameBytes > this.#ahead.length) return null;
+    const bytes = this.#ahead.subarray(prefixBytes, frameBytes);
+    const header = readBatchHeader(bytes);
+    if (header === null || !hasValidChecksum(bytes)) return null;
+    this.#ahead = this.#ahead.subarray(frameBytes);
+    this.position += frameBytes;
+    return { header, bytes };
+  }
+
+  /** Classifies the bytes from `position` on. They are `lost` if a later frame shows that they had been durable. */
+  *rest(): Task<"zeros" | "torn" | "lost"> {
+    let isZeros = true;
+    for (let start = this.position; ; start += stepBytes) {
+      const chunk = yield* this.#read(start, stepBytes + headBytes);
+      isZeros &&= chunk.every((byte) => byte === 0);
+      for (let at = 0; !isZeros && at < Math.min(stepBytes, chunk.length); at += 1) {
+        if (chunk[at + prefixBytes + fieldAt.format] !== batchFormat) continue;
+        const frame = chunk.subarray(at);
+        if (sizeOf(frame, start + at) !== null && viewOf(frame).getUint32(4) > this.position) return "lost";
+      }
+      if (chunk.length <= stepBytes) return isZeros ? "zeros" : "torn";
+    }
+  }
+
+  *#readMore(neededBytes: number): Task<void> {
+    const { length } = this.#ahead;
+    const more = yield* this.#read(this.position + length, Math.max(neededBytes - length, this.#chunkBytes));
+    this.#ahead = length === 0 ? more : joinBytes([this.#ahead, more]);
+  }
+
+  *#read(position: number, lengthBytes: number): Task<Uint8Array> {
+    const bytes = yield* unlessMissing<Uint8Array>((done) =>
+      this.#disk.readPart(this.#file, position, lengthBytes, done),
+    );
+    return bytes ?? new Uint8Array(0);
+  }
+}
+
+/** The size of the frame at the start of `bytes`; `null` unless its head is complete and valid. */
+function sizeOf(bytes: Uint8Array, position: number): number | null {
+  if (bytes.length < headBytes || bytes[prefixBytes + fieldAt.format] !== batchFormat) return null;
+  const view = viewOf(bytes);
+  if (view.getUint32(0) !== checksumOf(bytes, position)) return null;
+  return prefixBytes + fieldAt.leaderEpoch + view.getUint32(prefixBytes + fieldAt.length);
+}
+
+/** Includes the position, so that a frame is not valid as a misdirected write, or as the value of a record. */
+function checksumOf(frame: Uint8Array, position: number): number {
+  return (crc32c(frame, 4, prefixBytes + fieldAt.attributes) ^ position) >>> 0;
+}

@@ -1,0 +1,79 @@
+/** The last batches of each idempotent producer, as they follow from a log. */
+
+import { type BatchHeader, sequenceAfter } from "../batch/index.ts";
+import type { SequenceCheck } from "./log.ts";
+
+/** A log remembers this many producers: those that wrote last. */
+const producersMax = 1_000;
+
+/** Clients have at most this many requests in flight. */
+const batchesMax = 5;
+const idleMsMax = 86_400_000;
+
+/** What a log remembers of a producer's batch. */
+export type ProducerBatch = Pick<
+  BatchHeader,
+  "producerId" | "producerEpoch" | "firstSequence" | "lastSequence" | "baseOffset" | "lastOffset"
+>;
+
+/** `batches` are of one epoch, oldest first. `idleSinceMs` is set by the first `expire` after the last of them. */
+type Producer = { readonly batches: readonly ProducerBatch[]; idleSinceMs: number | null };
+
+/** The producers at one offset of a log. */
+export class Producers {
+  /** By id, in the order of their last batches. */
+  readonly #producers = new Map<number, Producer>();
+
+  constructor(batches: readonly ProducerBatch[] = []) {
+    for (const batch of batches) this.add(batch);
+  }
+
+  /** The batches from which the constructor builds the same state. */
+  batches(): readonly ProducerBatch[] {
+    return [...this.#producers.values()].flatMap(({ batches }) => batches);
+  }
+
+  /** Records an appended batch. It checks no sequence, since compaction leaves gaps. */
+  add(batch: ProducerBatch): void {
+    if (batch.producerId < 0) return;
+    const before = this.#batchesOf(batch);
+    const kept = before[0]?.producerEpoch === batch.producerEpoch ? before.slice(1 - batchesMax) : [];
+    this.#producers.delete(batch.producerId);
+    this.#producers.set(batch.producerId, { batches: [...kept, batch], idleSinceMs: null });
+    if (this.#producers.size <= producersMax) return;
+    const [oldest = -1] = this.#producers.keys();
+    this.#producers.delete(oldest);
+  }
+
+  /** See `Log.checkSequence`. */
+  check(batch: ProducerBatch): SequenceCheck {
+    const batches = this.#batchesOf(batch);
+    const last = batches.at(-1);
+    // An unknown producer may begin at any number, since its records may have been deleted.
+    if (last === undefined) return { kind: "next" };
+    if (batch.producerEpoch < last.producerEpoch) return { kind: "old-epoch" };
+    if (batch.producerEpoch > last.producerEpoch) return { kind: batch.firstSequence === 0 ? "next" : "out-of-order" };
+    const same = batches.find(
+      ({ firstSequence, lastSequence }) => firstSequence === batch.firstSequence && lastSequence === batch.lastSequence,
+    );
+    if (same !== undefined) return { kind: "duplicate", baseOffset: same.baseOffset, endOffset: same.lastOffset + 1 };
+    return { kind: batch.firstSequence === sequenceAfter(last.lastSequence, 1) ? "next" : "out-of-order" };
+  }
+
+  /** Whether a stored batch is part of this state. */
+  has(batch: ProducerBatch): boolean {
+    return this.#batchesOf(batch).some(({ baseOffset }) => baseOffset === batch.baseOffset);
+  }
+
+  /** Drops producers after a day without writes. It ignores the times of records, which producers choose freely. */
+  expire(nowMs: number): void {
+    for (const [id, producer] of this.#producers) {
+      producer.idleSinceMs ??= nowMs;
+      if (nowMs - producer.idleSinceMs >= idleMsMax) this.#producers.delete(id);
+    }
+  }
+
+  #batchesOf({ producerId }: ProducerBatch): readonly ProducerBatch[] {
+    return this.#producers.get(producerId)?.batches ?? [];
+  }
+}

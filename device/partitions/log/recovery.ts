@@ -1,0 +1,197 @@
+/**
+ * Finds the longest intact prefix of a log on the disk, and removes the rest. A truncation is a recovery that stops at
+ * an offset. A power cut at any point leaves a prefix of the log, which the next recovery accepts without a report.
+ */
+
+import type { SegmentDisk } from "../../storage/index.ts";
+import { FrameReader } from "./frames.ts";
+import type { LogDamage } from "./log.ts";
+import { batchesFile, type FoundSegment, findSegments, indexFile, logOf, lostFile, startFile } from "./names.ts";
+import { type ProducerBatch, Producers } from "./producers.ts";
+import { decodeIndex, decodeStart, encodeIndex, type Index, Segment } from "./segment.ts";
+import { attempt, type Task, unlessMissing, wait } from "./task.ts";
+
+/** A log as it is on the disk. */
+export type Recovered = {
+  readonly closed: readonly Segment[];
+  readonly open: Segment;
+  readonly producers: readonly ProducerBatch[];
+  readonly startOffset: number;
+  readonly damage: LogDamage | null;
+};
+
+/** A log without batches. */
+export function emptyLog(log: string, offset: number, damage: LogDamage | null = null): Recovered {
+  return { closed: [], open: new Segment(log, offset), producers: [], startOffset: offset, damage };
+}
+
+/** The names of a log's files. */
+export function* filesOf(disk: SegmentDisk, log: string): Task<readonly string[]> {
+  return (yield* wait<readonly string[]>((done) => disk.list(done))).filter((file) => logOf(file) === log);
+}
+
+/** Recovers a log from its files, without the batches that end after `limitOffset`. */
+export function* recover(
+  disk: SegmentDisk,
+  log: string,
+  files: readonly string[],
+  limitOffset = Infinity,
+): Task<Recovered> {
+  const found = findSegments(files);
+  const { closed, open, producers, kind } = yield* readPrefix(disk, log, found, limitOffset);
+  const isLost = kind === "lost" || files.includes(lostFile(log));
+  const damage = describeDamage(log, isLost ? "lost" : kind, open.endOffset);
+  // The repair removes the evidence, so the report must survive another power cut. A full disk cannot store it.
+  if (kind === "lost") yield* attempt(wait((done) => disk.replace(lostFile(log), new Uint8Array(0), done)));
+
+  // Leftovers of compaction go first: without its index, a segment would be mistaken for an older generation.
+  const kept = new Set([...closed, open].flatMap(({ file, baseOffset }) => [file, indexFile(log, baseOffset)]));
+  const isLater = ({ baseOffset }: FoundSegment): boolean =>
+    baseOffset >= open.endOffset && baseOffset > open.baseOffset;
+  const leftovers = found.filter((segment) => !isLater(segment)).flatMap((segment) => namesOf(log, segment));
+  yield* removeAll(
+    disk,
+    leftovers.filter((file) => !kept.has(file)),
+  );
+  const openIndex = files.filter((file) => file === indexFile(log, open.baseOffset));
+  yield* removeFromEnd(disk, log, found.filter(isLater), openIndex);
+  // This also flushes what a crashed process left in the operating system's cache.
+  if (files.includes(open.file)) yield* wait((done) => disk.truncate(open.file, open.sizeBytes, done));
+
+  const stored = files.includes(startFile(log))
+    ? yield* readSealed(disk, startFile(log), (bytes) => decodeStart(log, bytes))
+    : null;
+  const startOffset = Math.max(stored ?? 0, (closed[0] ?? open).baseOffset);
+  const endOffset = Math.min(open.endOffset, limitOffset);
+  if (startOffset <= endOffset) return { closed, open, producers, startOffset, damage };
+  yield* erase(disk, log, endOffset);
+  return emptyLog(log, endOffset, damage);
+}
+
+/** Removes all batches of a log, which then starts and ends at `offset`. */
+export function* erase(disk: SegmentDisk, log: string, offset: number): Task<void> {
+  yield* removeFromEnd(disk, log, findSegments(yield* filesOf(disk, log)), []);
+  yield* removeAll(disk, [startFile(log)]);
+  if (offset > 0) yield* wait((done) => disk.replace(batchesFile(log, offset, 0), new Uint8Array(0), done));
+}
+
+/** Reads the index of a segment; `null` if it is missing or damaged. */
+export function readIndex(disk: SegmentDisk, log: string, baseOffset: number): Task<Index | null> {
+  return readSealed(disk, indexFile(log, baseOffset), (bytes) => decodeIndex(log, baseOffset, bytes));
+}
+
+/** Removes files in their order. */
+export function* removeAll(disk: SegmentDisk, files: readonly string[]): Task<void> {
+  for (const file of files) yield* wait((done) => disk.remove(file, done));
+}
+
+type Prefix = Pick<Recovered, "closed" | "open" | "producers"> & { readonly kind: LogDamage["kind"] | null };
+
+function* readPrefix(disk: SegmentDisk, log: string, found: readonly FoundSegment[], limit: number): Task<Prefix> {
+  const byOffset = new Map(found.map((segment) => [segment.baseOffset, segment]));
+  const closed: Segment[] = [];
+  let producers: readonly ProducerBatch[] = [];
+  let files = found[0];
+  if (files === undefined) return { ...emptyLog(log, 0), kind: null };
+  for (;;) {
+    const { baseOffset, generations, hasIndex }: FoundSegment = files;
+    let index: Index | null = hasIndex ? yield* readIndex(disk, log, baseOffset) : null;
+    const generation: number = index?.segment.generation ?? generations[0] ?? 0;
+    if (index === null || index.segment.endOffset > limit || !(yield* isComplete(disk, index.segment))) {
+      index = yield* scan(disk, new Segment(log, baseOffset, generation), producers, limit);
+      yield* restoreIndex(disk, log, index, byOffset);
+    }
+    const { segment }: Index = index;
+    producers = index.producers;
+    files = segment.sizeBytes > 0 ? byOffset.get(segment.endOffset) : undefined;
+    if (files === undefined) {
+      const wasClosed = hasIndex || found.some((each) => each.baseOffset > segment.endOffset);
+      return { closed, open: segment, producers, kind: yield* damageAfter(disk, segment, wasClosed, limit) };
+    }
+    closed.push(segment);
+  }
+}
+
+/** Reads the batches of a file into an empty `segment`, as far as they are valid and end at `limit` or before. */
+function* scan(disk: SegmentDisk, segment: Segment, before: readonly ProducerBatch[], limit: number): Task<Index> {
+  const producers = new Producers(before);
+  const reader = new FrameReader(disk, segment.file);
+  for (;;) {
+    const header = (yield* reader.next())?.header;
+    if (header === undefined || header.baseOffset < segment.endOffset || header.lastOffset >= limit) break;
+    segment.add(header);
+    producers.add(header);
+  }
+  return { segment, producers: producers.batches() };
+}
+
+/** Writes the index of a segment that has a successor, if the disk has room. */
+function* restoreIndex(disk: SegmentDisk, log: string, index: Index, all: Map<number, FoundSegment>): Task<void> {
+  const { baseOffset, endOffset, sizeBytes } = index.segment;
+  if (sizeBytes === 0 || !all.has(endOffset)) return;
+  yield* attempt(wait((done) => disk.replace(indexFile(log, baseOffset), encodeIndex(log, index), done)));
+}
+
+/** Why a log ends with this segment; `null` if nothing follows, or only batches above the limit. */
+function* damageAfter(disk: SegmentDisk, last: Segment, wasClosed: boolean, limit: number): Task<Prefix["kind"]> {
+  if (last.endOffset >= limit) return null;
+  const next = yield* new FrameReader(disk, last.file, last.sizeBytes).next();
+  if (next !== null && next.header.lastOffset >= limit) return null;
+  if (wasClosed) return "lost";
+  const rest = yield* new FrameReader(disk, last.file, last.sizeBytes).rest();
+  return rest === "zeros" ? null : rest;
+}
+
+function describeDamage(log: string, kind: Prefix["kind"], offset: number): LogDamage | null {
+  if (kind === null) return null;
+  const problem = kind === "torn" ? "ended with an incomplete write" : "had a damaged or missing segment";
+  const advice = kind === "torn" ? "" : " Check the card or disk.";
+  return {
+    kind,
+    offset,
+    message: `The log of partition ${log} ${problem}, and now ends at offset ${offset}.${advice}`,
+  };
+}
+
+/** Whether the file of a closed segment has its full length. Its content is verified when it is read. */
+function* isComplete(disk: SegmentDisk, { file, sizeBytes }: Segment): Task<boolean> {
+  return (yield* unlessMissing<Uint8Array>((done) => disk.readPart(file, sizeBytes - 1, 1, done)))?.length === 1;
+}
+
+function* readSealed<Value>(
+  disk: SegmentDisk,
+  file: string,
+  decode: (bytes: Uint8Array) => Value | null,
+): Task<Value | null> {
+  // As with frames, only a second failure counts.
+  for (let tries = 0; tries < 2; tries += 1) {
+    const bytes = yield* unlessMissing<Uint8Array>((done) => disk.read(file, done));
+    const value = bytes === null ? null : decode(bytes);
+    if (value !== null) return value;
+  }
+  return null;
+}
+
+/**
+ * Removes segments, newest first. Each index goes before the next segment does, since an index without one means a
+ * loss. `indexBefore` has that of the segment before the first.
+ */
+function* removeFromEnd(
+  disk: SegmentDisk,
+  log: string,
+  segments: readonly FoundSegment[],
+  indexBefore: readonly string[],
+): Task<void> {
+  const order: string[] = [];
+  let previous = indexBefore;
+  for (const { baseOffset, generations, hasIndex } of segments) {
+    order.push(...generations.map((generation) => batchesFile(log, baseOffset, generation)), ...previous);
+    previous = hasIndex ? [indexFile(log, baseOffset)] : [];
+  }
+  yield* removeAll(disk, [...order, ...previous].reverse());
+}
+
+function namesOf(log: string, { baseOffset, generations, hasIndex }: FoundSegment): readonly string[] {
+  const batches = generations.map((generation) => batchesFile(log, baseOffset, generation));
+  return hasIndex ? [indexFile(log, baseOffset), ...batches] : batches;
+}

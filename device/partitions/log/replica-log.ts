@@ -1,0 +1,376 @@
+/** One replica's log: its end in memory, and the order in which its tasks use the disk. */
+
+import { countLeading } from "../../lists.ts";
+import { success } from "../../storage/disk.ts";
+import type { DiskError, DiskResult, Done, SegmentDisk } from "../../storage/index.ts";
+import { type BatchHeader, type Decompressors, readBatchHeader, stampBatch } from "../batch/index.ts";
+import { Compactor } from "./compaction.ts";
+import { frameOf, prefixBytes, stepBytes } from "./frames.ts";
+import type { Log, LogDamage, Read, Refusal, SequenceCheck, TimedOffset } from "./log.ts";
+import { defaultLogSettings } from "./log.ts";
+import { lostFile } from "./names.ts";
+import { Producers } from "./producers.ts";
+import { RecordWalker } from "./record-walker.ts";
+import { type Recovered, removeAll } from "./recovery.ts";
+import { deleteBefore, type Round, retain } from "./retention.ts";
+import type { LogRules } from "./rules.ts";
+import { addEpoch, type EpochStart, segmentBytesMax } from "./segment.ts";
+import { StoredLog } from "./stored-log.ts";
+import { type Memory, Tail } from "./tail.ts";
+import { attempt, DiskFailure, type Lock, run, type Task } from "./task.ts";
+
+/** What all logs of a disk share. */
+export type Shared = {
+  readonly disk: SegmentDisk;
+  readonly decompressors: Decompressors;
+  readonly rules: LogRules;
+  readonly memory: Memory;
+  readonly memoryBytesMax: number;
+  /** They limit the memory for reads from the disk, and for the keys of compaction. */
+  readonly locks: { readonly reads: Lock; readonly compaction: Lock };
+  readonly onAppend: (log: ReplicaLog) => void;
+  readonly onChange: (log: Log) => void;
+  readonly onError: (log: Log, error: DiskError) => void;
+};
+
+/** A read returns at most this much, or one larger batch. */
+const readBytesMax = 1_024 * 1_024;
+
+const waitingReadsMax = 512;
+/** Without `flushes`, a log is flushed at this size, and after the time that Linux takes. */
+const lazyBytesMax = 1_024 * 1_024;
+const lazyMsMax = 30_000;
+const compactAgainAfterMs = 60_000;
+
+/** See `Log`. */
+export class ReplicaLog implements Log {
+  readonly name: string;
+  readonly tail: Tail;
+  settings = defaultLogSettings;
+  endOffset = 0;
+  readonly #shared: Shared;
+  readonly #stored: StoredLog;
+  /** Both include the batches that are not durable. Epochs may start below `startOffset`. */
+  #epochs: EpochStart[] = [];
+  #producers = new Producers();
+  #compactor: Compactor;
+  /** The truncations, resets and removals that have not succeeded yet. Nothing else changes the files meanwhile. */
+  readonly #cuts: (() => Task<void>)[] = [];
+  /** The failure of the last write or cut; `null` after the next that succeeds. */
+  #fault: DiskError | null = null;
+  #isRemoved = false;
+  /** The tasks of which one at most is queued. A write leaves this set when it starts, the others when they end. */
+  readonly #queued = new Set<"write" | "retry" | "retention" | "compaction">();
+  /** Whether the next write flushes, whatever the settings are. */
+  #mustFlush = false;
+  /** When `maintain` first saw batches that are not durable; `null` after a flush. */
+  #pendingSinceMs: number | null = null;
+  #compactionFailedMs = -Infinity;
+
+  constructor(shared: Shared, name: string, recovered: Recovered) {
+    this.name = name;
+    this.tail = new Tail(shared.memory);
+    this.#shared = shared;
+    this.#stored = new StoredLog(shared.disk, name, recovered);
+    this.#compactor = this.#createCompactor();
+    this.#derive();
+  }
+
+  get startOffset(): number {
+    return this.#stored.startOffset;
+  }
+
+  get durableOffset(): number {
+    return this.#stored.open.endOffset;
+  }
+
+  get lastEpoch(): number {
+    return this.#epochs.at(-1)?.epoch ?? -1;
+  }
+
+  get sizeBytes(): number {
+    return this.#stored.sizeBytes;
+  }
+
+  get damage(): LogDamage | null {
+    return this.#stored.damage;
+  }
+
+  get refusal(): Refusal | null {
+    if (this.#fault !== null) return this.#fault.kind === "full" ? "full" : "failed";
+    const isBehind = this.#shared.memory.pendingBytes >= this.#shared.memoryBytesMax / 2;
+    return isBehind || this.#isCut ? "busy" : null;
+  }
+
+  get #isCut(): boolean {
+    return this.#cuts.length > 0 || this.#isRemoved;
+  }
+
+  append(batch: Uint8Array, leaderEpoch?: number): Refusal | null {
+    const { refusal } = this;
+    if (refusal !== null) return refusal;
+    const frame = frameOf(batch);
+    const bytes = frame.subarray(prefixBytes);
+    if (leaderEpoch !== undefined) stampBatch(bytes, this.endOffset, leaderEpoch);
+    const header = headerOf(bytes);
+    const isInOrder = header.baseOffset >= this.endOffset && header.leaderEpoch >= this.lastEpoch;
+    if (!isInOrder || !Number.isSafeInteger(header.lastOffset + 1)) return "misplaced";
+    this.tail.push({ header, bytes, frame, fromOffset: this.endOffset });
+    this.#add(header);
+    this.#shared.onAppend(this);
+    return null;
+  }
+
+  checkSequence(batch: Uint8Array): SequenceCheck {
+    return this.#producers.check(headerOf(batch));
+  }
+
+  endOfEpoch(epoch: number): { readonly epoch: number; readonly endOffset: number } {
+    const count = countLeading(this.#epochs, (start) => start.epoch <= epoch);
+    return { epoch: this.#epochs[count - 1]?.epoch ?? epoch, endOffset: this.#epochs[count]?.offset ?? this.endOffset };
+  }
+
+  read(offset: number, boundOffset: number, bytesMax: number, done: (result: Read) => void): void {
+    run(this.#read(offset, boundOffset, Math.max(0, Math.min(bytesMax, readBytesMax))), (result) =>
+      done(result.ok ? result.value : { kind: "failed", error: result.error }),
+    );
+  }
+
+  findTime(timestampMs: number, boundOffset: number, done: Done<TimedOffset | null>): void {
+    run(this.#findTime(timestampMs, boundOffset), done);
+  }
+
+  truncate(offset: number, done: Done<null>): void {
+    if (offset >= this.endOffset && !this.#isCut) done(success);
+    else this.#cut(() => this.#truncate(offset), done);
+  }
+
+  reset(offset: number, done: Done<null>): void {
+    this.#cut(() => this.#reset(offset), done);
+  }
+
+  /** See `Logs.remove`. */
+  remove(done: Done<null>): void {
+    this.#cut(() => this.#remove(), done);
+  }
+
+  deleteBefore(offset: number, done: Done<null>): void {
+    this.#start(this.#exclusively(this.#deleteBefore(offset)), done);
+  }
+
+  maintain(nowMs: number, highWatermark: number): void {
+    if (this.#isCut) {
+      if (this.#fault !== null) this.#once("retry", this.#exclusively(this.#runCuts()));
+      return;
+    }
+    this.#producers.expire(nowMs);
+    this.#stored.producers.expire(nowMs);
+    if (this.tail.pendingBytes > 0) this.#pendingSinceMs ??= nowMs;
+    if (this.#fault !== null || nowMs - (this.#pendingSinceMs ?? nowMs) >= lazyMsMax) {
+      this.#mustFlush = true;
+      this.write();
+    }
+    const round = { nowMs, highWatermark, settings: { ...this.settings, segmentBytes: this.#segmentBytes } };
+    this.#once("retention", this.#stored.locks.closed.hold(this.#retain(round)));
+    const mayCompact = this.settings.compacts && nowMs - this.#compactionFailedMs >= compactAgainAfterMs;
+    if (!mayCompact || !this.#compactor.isDue(round)) return;
+    this.#once("compaction", this.#shared.locks.compaction.hold(this.#compact(this.#compactor, round)));
+  }
+
+  /** Writes the appended batches. Those that arrive during a flush share the next one. */
+  write(): void {
+    if (this.#queued.has("write")) return;
+    this.#queued.add("write");
+    this.#start(this.#stored.locks.access.hold(this.#writeQueued()));
+  }
+
+  get #segmentBytes(): number {
+    return Math.min(this.settings.segmentBytes, segmentBytesMax);
+  }
+
+  *#writeQueued(): Task<void> {
+    this.#queued.delete("write");
+    if (this.#isCut) return;
+    const { memory, memoryBytesMax } = this.#shared;
+    const isLarge = this.tail.pendingBytes >= lazyBytesMax || memory.pendingBytes >= memoryBytesMax / 4;
+    yield* this.#write(this.settings.flushes || this.#mustFlush || isLarge);
+  }
+
+  *#write(flushes: boolean): Task<void> {
+    const stored = this.#stored;
+    yield* this.#watched(stored.write(this.tail.after(stored.writtenOffset), this.#segmentBytes));
+    if (!flushes) return;
+    yield* this.#watched(stored.flush());
+    this.#fault = null;
+    this.#mustFlush = false;
+    this.#pendingSinceMs = null;
+  }
+
+  /** Refuses appends after a failure of `task`. */
+  *#watched(task: Task<void>): Task<void> {
+    const result = yield* attempt(task);
+    if (result.ok) return;
+    this.#fault = result.error;
+    throw new DiskFailure(result.error);
+  }
+
+  *#read(offset: number, boundOffset: number, bytesMax: number): Task<Read> {
+    const read = this.#readFromMemory(offset, boundOffset, bytesMax);
+    if (read !== null) return read;
+    const { reads } = this.#shared.locks;
+    if (reads.waiting >= waitingReadsMax) throw this.#failure("too many reads are waiting for the disk");
+    return yield* reads.hold(this.#stored.locks.access.hold(this.#readLocked(offset, boundOffset, bytesMax)));
+  }
+
+  *#readLocked(offset: number, boundOffset: number, bytesMax: number): Task<Read> {
+    if (this.#isCut) throw this.#failure("it is being truncated");
+    // The log may have changed while this read waited.
+    const read = this.#readFromMemory(offset, boundOffset, bytesMax);
+    return read ?? (yield* this.#stored.read(offset, boundOffset, bytesMax));
+  }
+
+  #readFromMemory(offset: number, boundOffset: number, bytesMax: number): Read | null {
+    if (offset < this.startOffset || offset > this.endOffset) return { kind: "out-of-range" };
+    if (offset >= Math.min(boundOffset, this.endOffset)) return { kind: "batches", batches: [] };
+    if (offset < this.tail.fromOffset) return null;
+    return { kind: "batches", batches: this.tail.read(offset, boundOffset, bytesMax) };
+  }
+
+  *#findTime(timestampMs: number, boundOffset: number): Task<TimedOffset | null> {
+    const walker = new RecordWalker(this.#shared.disk, this.#shared.decompressors);
+    const found: TimedOffset[] = [];
+    for (let from = 0; ; ) {
+      from = Math.max(from, this.startOffset);
+      const segments = [...this.#stored.closed, this.#stored.open];
+      const segment = segments.find(({ endOffset, newestMs }) => endOffset > from && newestMs >= timestampMs);
+      from = Math.max(from, segment?.offsetOfTime(timestampMs) ?? this.durableOffset);
+      const read = yield* this.#read(from, boundOffset, stepBytes);
+      if (read.kind === "damaged") throw this.#failure(read.message);
+      if (read.kind === "out-of-range" && from < this.startOffset) continue;
+      if (read.kind !== "batches" || read.batches.length === 0) return null;
+      for (const bytes of read.batches) {
+        const header = headerOf(bytes);
+        const { leaderEpoch, baseOffset, maxTimestamp } = header;
+        if (maxTimestamp >= timestampMs) {
+          const isReadable = yield* walker.walk({ header, bytes }, ({ offset, timestamp }) => {
+            if (offset >= from && timestamp >= timestampMs) found.push({ offset, timestampMs: timestamp, leaderEpoch });
+            return found.length === 0;
+          });
+          // The start of the batch is a safe answer: a consumer misses no record.
+          if (!isReadable) return { offset: Math.max(from, baseOffset), timestampMs: maxTimestamp, leaderEpoch };
+          if (found[0] !== undefined) return found[0];
+        }
+        from = header.lastOffset + 1;
+      }
+    }
+  }
+
+  *#retain(round: Round): Task<void> {
+    if (this.#isCut) return;
+    const retained = yield* attempt(retain(this.#stored, round, this.#shared.rules));
+    if (retained.ok) return;
+    // Closing a segment flushes it, so batches may have to be written again.
+    this.#mustFlush = true;
+    this.write();
+    throw new DiskFailure(retained.error);
+  }
+
+  *#compact(compactor: Compactor, round: Round): Task<void> {
+    const compacted = yield* attempt(compactor.compact(round));
+    this.tail.evict(this.#stored.open.baseOffset);
+    if (compacted.ok) return;
+    this.#compactionFailedMs = round.nowMs;
+    throw new DiskFailure(compacted.error);
+  }
+
+  *#deleteBefore(offset: number): Task<void> {
+    if (this.#isCut) throw this.#failure("it is being truncated");
+    yield* deleteBefore(this.#stored, Math.min(offset, this.endOffset), this.#write(true));
+  }
+
+  #cut(cut: () => Task<void>, done: Done<null>): void {
+    if (!this.#isRemoved) this.#cuts.push(cut);
+    this.#compactor.isCancelled = true;
+    this.#compactor = this.#createCompactor();
+    this.#start(this.#exclusively(this.#runCuts()), done);
+  }
+
+  *#runCuts(): Task<void> {
+    for (let cut = this.#cuts[0]; cut !== undefined && !this.#isRemoved; cut = this.#cuts[0]) {
+      yield* this.#watched(cut());
+      this.#cuts.shift();
+      this.#fault = null;
+      this.#derive();
+    }
+    if (this.tail.pendingBytes > 0) this.write();
+  }
+
+  *#truncate(offset: number): Task<void> {
+    this.tail.truncate(yield* this.#stored.truncate(offset));
+  }
+
+  *#reset(offset: number): Task<void> {
+    yield* this.#stored.reset(offset);
+    this.tail.truncate(0);
+  }
+
+  *#remove(): Task<void> {
+    yield* this.#reset(0);
+    yield* removeAll(this.#shared.disk, [lostFile(this.name)]);
+    this.#isRemoved = true;
+  }
+
+  /** Derives the end, the epochs and the producers from the stored log and the batches after it. */
+  #derive(): void {
+    const { closed, open, producers } = this.#stored;
+    this.endOffset = open.endOffset;
+    this.#epochs = [];
+    for (const { epochs } of [...closed, open]) for (const start of epochs) addEpoch(this.#epochs, start);
+    this.#producers = new Producers(producers.batches());
+    for (const { header } of this.tail.after(open.endOffset)) this.#add(header);
+  }
+
+  #add(header: BatchHeader): void {
+    this.endOffset = header.lastOffset + 1;
+    addEpoch(this.#epochs, { epoch: header.leaderEpoch, offset: header.baseOffset });
+    this.#producers.add(header);
+  }
+
+  #createCompactor(): Compactor {
+    const { disk, decompressors, memoryBytesMax } = this.#shared;
+    return new Compactor(this.#stored, new RecordWalker(disk, decompressors), memoryBytesMax / 2);
+  }
+
+  #exclusively(task: Task<void>): Task<void> {
+    const { closed, access } = this.#stored.locks;
+    return closed.hold(access.hold(task));
+  }
+
+  #once(kind: "retry" | "retention" | "compaction", task: Task<void>): void {
+    if (this.#queued.has(kind)) return;
+    this.#queued.add(kind);
+    this.#start(task, () => this.#queued.delete(kind));
+  }
+
+  /** Runs a task, and reports what it changed. */
+  #start(task: Task<void>, done: Done<null> = () => {}): void {
+    const { startOffset, durableOffset, refusal } = this;
+    run(task, (result: DiskResult<void>) => {
+      this.tail.markDurable(this.durableOffset);
+      done(result.ok ? success : result);
+      if (!result.ok) this.#shared.onError(this, result.error);
+      const isSame = startOffset === this.startOffset && durableOffset === this.durableOffset;
+      if (!isSame || refusal !== this.refusal) this.#shared.onChange(this);
+    });
+  }
+
+  #failure(reason: string): DiskFailure {
+    return new DiskFailure({ kind: "failed", message: `The log of partition ${this.name} cannot be used: ${reason}` });
+  }
+}
+
+function headerOf(batch: Uint8Array): BatchHeader {
+  const header = readBatchHeader(batch);
+  if (header?.sizeBytes !== batch.length) throw new RangeError("A log takes exactly one batch, which must be checked");
+  return header;
+}

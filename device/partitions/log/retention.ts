@@ -1,0 +1,58 @@
+/** Deletes the oldest segments of a log: by age, by size, and on request. The caller holds `locks.closed`. */
+
+import type { LogSettings } from "./log.ts";
+import type { LogRules } from "./rules.ts";
+import type { Segment } from "./segment.ts";
+import type { StoredLog } from "./stored-log.ts";
+import type { Task } from "./task.ts";
+
+/** The arguments of `Log.maintain`, with the log's settings. */
+export type Round = { readonly nowMs: number; readonly highWatermark: number; readonly settings: LogSettings };
+
+/** Deletes the segments that are due, then closes the open one if it is full, old or expired. */
+export function* retain(stored: StoredLog, round: Round, rules: LogRules): Task<void> {
+  // Deleting comes first, since closing a segment needs room on the disk.
+  yield* stored.locks.access.hold(dropDue(stored, round, rules));
+  yield* stored.sweep();
+  const { open, startOffset } = stored;
+  if (open.sizeBytes === 0) return;
+  const { segmentBytes, segmentMs, retentionMs } = round.settings;
+  open.seenMs ??= round.nowMs;
+  const isOld = round.nowMs - open.seenMs >= segmentMs || ageOf(open, round.nowMs) > retentionMs;
+  if (isOld || open.sizeBytes >= segmentBytes || open.endOffset <= startOffset) {
+    yield* stored.locks.access.hold(stored.roll());
+  }
+}
+
+/** See `Log.deleteBefore`. `flush` makes the log durable up to its end. */
+export function* deleteBefore(stored: StoredLog, offset: number, flush: Task<void>): Task<void> {
+  // On a full disk, this makes room for the start file.
+  stored.dropOldest(stored.closed.filter(({ endOffset }) => endOffset <= offset).length);
+  yield* stored.sweep();
+  if (offset <= stored.startOffset) return;
+  if (offset > stored.open.endOffset) yield* flush;
+  yield* stored.saveStart(offset);
+}
+
+function* dropDue(stored: StoredLog, { nowMs, highWatermark, settings }: Round, rules: LogRules): Task<void> {
+  let laterBytes = stored.sizeBytes;
+  let count = 0;
+  for (const segment of [...stored.closed, stored.open]) {
+    if (segment.sizeBytes === 0) break;
+    laterBytes -= segment.sizeBytes;
+    const { endOffset } = segment;
+    const isOpen = segment === stored.open;
+    const ageMs = ageOf(segment, nowMs);
+    const oldest = { isOpen, endOffset, ageMs, laterBytes, logStartOffset: stored.startOffset, highWatermark };
+    if (!rules.mustDeleteSegment(oldest, settings)) break;
+    if (isOpen) yield* stored.roll();
+    count += 1;
+  }
+  stored.dropOldest(count);
+}
+
+/** Records without timestamps are as old as their segment, counted from the board's start. */
+function ageOf(segment: Segment, nowMs: number): number {
+  segment.seenMs ??= nowMs;
+  return nowMs - (segment.newestMs < 0 ? segment.seenMs : segment.newestMs);
+}

@@ -1,0 +1,29 @@
+/** The rule of retention, as a pure function that a mutant can override. */
+
+import type { LogSettings } from "./log.ts";
+
+/** What retention considers of the oldest segment of a log. */
+export type OldestSegment = {
+  readonly isOpen: boolean;
+  readonly endOffset: number;
+  /** The age of its newest record. */
+  readonly ageMs: number;
+  /** The size of the log without it. */
+  readonly laterBytes: number;
+  readonly logStartOffset: number;
+  readonly highWatermark: number;
+};
+
+/** The rules of a log. */
+export type LogRules = { readonly mustDeleteSegment: typeof mustDeleteSegment };
+
+/** The correct rules. */
+export const logRules: LogRules = { mustDeleteSegment };
+
+/** Retention deletes only closed segments whose records are committed. */
+function mustDeleteSegment(segment: OldestSegment, { retentionMs, retentionBytes }: LogSettings): boolean {
+  if (segment.isOpen) return false;
+  if (segment.endOffset <= segment.logStartOffset) return true;
+  if (segment.endOffset > segment.highWatermark) return false;
+  return segment.ageMs > retentionMs || segment.laterBytes >= retentionBytes;
+}

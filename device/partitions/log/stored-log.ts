@@ -1,0 +1,198 @@
+/** The durable part of a log, and the operations that change its files. The caller runs them under `locks`. */
+
+import { countLeading } from "../../lists.ts";
+import type { SegmentDisk } from "../../storage/index.ts";
+import type { BatchHeader } from "../batch/index.ts";
+import { FrameReader, sealFrame } from "./frames.ts";
+import type { LogDamage, Read } from "./log.ts";
+import { indexFile, lostFile, startFile } from "./names.ts";
+import { Producers } from "./producers.ts";
+import { emptyLog, erase, filesOf, type Recovered, recover, removeAll } from "./recovery.ts";
+import { encodeIndex, encodeStart, pointSpacingBytes, Segment } from "./segment.ts";
+import type { Entry } from "./tail.ts";
+import { attempt, DiskFailure, Lock, type Task, unlessMissing, wait } from "./task.ts";
+
+/** The segments of one log. */
+export class StoredLog {
+  readonly disk: SegmentDisk;
+  readonly name: string;
+  /** A task that needs both takes `closed` first. */
+  readonly locks = {
+    /** For removing or rewriting segments, and for the garbage. */
+    closed: new Lock(),
+    /** For writes, for reads, and for changing the list of segments. */
+    access: new Lock(),
+  };
+  /** Oldest first. Each ends where the next one starts, and none is empty. */
+  closed: Segment[] = [];
+  open: Segment;
+  /** The producers at the end of the durable batches. */
+  producers = new Producers();
+  startOffset = 0;
+  damage: LogDamage | null = null;
+  /** Files to remove, in this order, before any other segment is removed or rewritten. */
+  readonly garbage: string[] = [];
+  /** The batches in the open file after its durable part. Empty after a flush, also after one that failed. */
+  #unflushed: BatchHeader[] = [];
+  #unflushedBytes = 0;
+  /** Whether a flush failed, so that the open file has unknown bytes after its durable part. */
+  #isTorn = false;
+  /** Whether the next segment may exist on the disk. The open one must then get no further batch. */
+  #isRolling = false;
+  /** Whether the file that records a loss may exist. */
+  #hasLostFile = false;
+
+  constructor(disk: SegmentDisk, name: string, recovered: Recovered) {
+    this.disk = disk;
+    this.name = name;
+    this.open = recovered.open;
+    this.#adopt(recovered);
+  }
+
+  get sizeBytes(): number {
+    return this.closed.reduce((sum, { sizeBytes }) => sum + sizeBytes, this.open.sizeBytes);
+  }
+
+  /** The end of the batches that were passed to the disk, flushed or not. */
+  get writtenOffset(): number {
+    const last = this.#unflushed.at(-1);
+    return last === undefined ? this.open.endOffset : last.lastOffset + 1;
+  }
+
+  /** The first segment that ends after `offset`, or else the open one. */
+  segmentAt(offset: number): Segment {
+    return this.closed[countLeading(this.closed, ({ endOffset }) => endOffset <= offset)] ?? this.open;
+  }
+
+  /** Appends the batches that follow `writtenOffset`. Only the segments that this closes are flushed. */
+  *write(entries: readonly Entry[], segmentBytes: number): Task<void> {
+    yield* this.#repair();
+    if (this.#isRolling) yield* this.roll();
+    for (const { header, frame } of entries) {
+      if (this.open.sizeBytes + this.#unflushedBytes >= segmentBytes) yield* this.roll();
+      sealFrame(frame, this.open.sizeBytes + this.#unflushedBytes, this.open.sizeBytes);
+      this.disk.append(this.open.file, frame);
+      this.#unflushed.push(header);
+      this.#unflushedBytes += frame.length;
+    }
+  }
+
+  /** Makes the written batches durable. After a failure they must be written again. */
+  *flush(): Task<void> {
+    if (this.#unflushed.length === 0) return;
+    const flushed = yield* attempt(wait((done) => this.disk.flush(this.open.file, done)));
+    const headers = this.#unflushed;
+    this.#unflushed = [];
+    this.#unflushedBytes = 0;
+    this.#isTorn = !flushed.ok;
+    if (!flushed.ok) throw new DiskFailure(flushed.error);
+    for (const header of headers) {
+      this.open.add(header);
+      this.producers.add(header);
+    }
+    // A replica gets batches again only after it has reported its loss.
+    if (this.#hasLostFile) this.#hasLostFile = !(yield* attempt(removeAll(this.disk, [lostFile(this.name)]))).ok;
+  }
+
+  /** Closes the open segment, unless it is empty. */
+  *roll(): Task<void> {
+    yield* this.#repair();
+    yield* this.flush();
+    if (this.open.sizeBytes === 0) return;
+    this.#isRolling = true;
+    const next = new Segment(this.name, this.open.endOffset);
+    const index = encodeIndex(this.name, { segment: this.open, producers: this.producers.batches() });
+    yield* wait((done) => this.disk.replace(next.file, new Uint8Array(0), done));
+    yield* wait((done) => this.disk.replace(indexFile(this.name, this.open.baseOffset), index, done));
+    this.closed.push(this.open);
+    this.open = next;
+    this.#isRolling = false;
+  }
+
+  /** See `Log.read`. It reads from one segment; `offset` must be below the end of the durable batches. */
+  *read(offset: number, boundOffset: number, bytesMax: number): Task<Read> {
+    const segment = this.segmentAt(offset);
+    const position = segment.positionOf(offset);
+    const chunkBytes = Math.min(pointSpacingBytes + bytesMax, segment.sizeBytes - position);
+    const reader = new FrameReader(this.disk, segment.file, position, chunkBytes);
+    let batch = yield* reader.next();
+    while (batch !== null && batch.header.lastOffset < offset) batch = yield* reader.next();
+    if (batch === null) return { kind: "damaged", message: damageMessage(segment, reader.position) };
+    const batches: Uint8Array[] = [];
+    let leftBytes = bytesMax;
+    while (batch !== null && batch.header.lastOffset < Math.min(boundOffset, segment.endOffset)) {
+      leftBytes -= batch.bytes.length;
+      if (leftBytes < 0 && batches.length > 0) break;
+      batches.push(batch.bytes);
+      batch = reader.nextInMemory();
+    }
+    return { kind: "batches", batches };
+  }
+
+  /** Drops the oldest `count` closed segments. Their files become garbage. */
+  dropOldest(count: number): void {
+    for (const segment of this.closed.splice(0, count)) this.discard(segment);
+    this.startOffset = Math.max(this.startOffset, (this.closed[0] ?? this.open).baseOffset);
+  }
+
+  /** Adds the files of a segment to the garbage. The index goes first, since an index without batches means a loss. */
+  discard({ baseOffset, file }: Segment): void {
+    this.garbage.push(indexFile(this.name, baseOffset), file);
+  }
+
+  /** Removes the garbage. */
+  *sweep(): Task<void> {
+    while (this.garbage.length > 0) {
+      yield* removeAll(this.disk, this.garbage.slice(0, 1));
+      this.garbage.shift();
+    }
+  }
+
+  /** Raises the start to an offset up to which the log is durable. */
+  *saveStart(offset: number): Task<void> {
+    yield* wait((done) => this.disk.replace(startFile(this.name), encodeStart(this.name, offset), done));
+    this.startOffset = offset;
+  }
+
+  /** Removes the batches that end after `offset`. Returns the offset from which no batch in memory may remain. */
+  *truncate(offset: number): Task<number> {
+    yield* this.sweep();
+    // A full disk must not prevent a truncation.
+    yield* attempt(this.flush());
+    yield* this.#repair();
+    if (offset >= this.open.endOffset) return offset;
+    this.#adopt(yield* recover(this.disk, this.name, yield* filesOf(this.disk, this.name), offset));
+    return this.open.endOffset;
+  }
+
+  /** Removes all batches. At offset 0, only the record of a loss remains on the disk. */
+  *reset(offset: number): Task<void> {
+    yield* this.sweep();
+    yield* erase(this.disk, this.name, offset);
+    this.#adopt(emptyLog(this.name, offset, this.damage));
+  }
+
+  *#repair(): Task<void> {
+    if (!this.#isTorn) return;
+    yield* unlessMissing((done) => this.disk.truncate(this.open.file, this.open.sizeBytes, done));
+    this.#isTorn = false;
+  }
+
+  #adopt({ closed, open, producers, startOffset, damage }: Recovered): void {
+    this.closed = [...closed];
+    this.open = open;
+    this.producers = new Producers(producers);
+    this.startOffset = startOffset;
+    this.damage = damage;
+    this.#unflushed = [];
+    this.#unflushedBytes = 0;
+    this.#isTorn = false;
+    this.#isRolling = false;
+    this.#hasLostFile = damage?.kind === "lost";
+  }
+}
+
+/** Describes a frame that is not valid although it is durable. */
+export function damageMessage({ file }: Segment, position: number): string {
+  return `${file} is damaged at byte ${position}. Check the card or disk.`;
+}
