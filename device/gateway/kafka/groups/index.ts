@@ -1,10 +1,12 @@
 /**
  * The coordinator of consumer groups. Each gateway has one, and that of Raft's leader serves all groups.
  *
- * `new Coordinator(host)` has a method `(request, caller, nowUs)` for each request: `findCoordinator`, `joinGroup`,
- * `syncGroup`, `heartbeat`, `leaveGroup`, `offsetCommit`, `offsetFetch`, `describeGroups`, `listGroups` and `deleteGroups`.
- * Requests and responses are the codec's decoded bodies. The gateway also calls `disconnected(connection, nowUs)`,
- * `nextWakeUs()`, `wake(nowUs)`, and `flush(nowUs)` in each `drain`, before it drains its `Client` and its responses.
+ * The gateway passes each decoded request to the method of its name. It also calls `disconnected`, `nextWakeUs` and
+ * `wake`, and `flush` in each `drain`: after it has passed on its `Client`'s outcomes, and before it takes that client's
+ * requests and the responses.
  */
 
+export { Coordinator, type CoordinatorOptions } from "./coordinator.ts";
 export type { Caller, CoordinatorHost } from "./host.ts";
+export { type CoordinatorLimits, coordinatorLimits } from "./limits.ts";
+export { type CoordinatorRules, coordinatorRules } from "./rules.ts";

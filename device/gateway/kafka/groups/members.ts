@@ -1,0 +1,69 @@
+/** Members as the machine stores them: their bytes, their protocols and their sizes. */
+
+import { type Member, memberBytesOf } from "../../../machine/groups/index.ts";
+import { encodeBase64, writeData } from "../../zookeeper/text.ts";
+import { type RequestBody, subscriptionPayload } from "../codec/index.ts";
+import type { Caller } from "./host.ts";
+
+/** The member that a request describes, without an assignment. */
+export function memberOf(id: string, request: RequestBody<"joinGroup">, caller: Caller<never>): Member {
+  const { instanceId, sessionTimeoutMs, rebalanceTimeoutMs, protocols } = request;
+  return {
+    id,
+    instance: instanceId,
+    clientId: shortClientId(caller),
+    address: caller.address,
+    sessionTimeoutMs,
+    // A shorter rebalance would remove the members before their next heartbeat.
+    rebalanceTimeoutMs: rebalanceTimeoutMs >= 1_000 ? rebalanceTimeoutMs : sessionTimeoutMs,
+    protocols: protocols.map(({ name, metadata }) => [name, encodeBase64(metadata)]),
+    assignment: "",
+  };
+}
+
+/** As much of a client's id as leaves room for the rest of a member's id. */
+export function shortClientId({ clientId }: Caller<never>): string {
+  // Half of a surrogate pair would not survive the way to the client and back.
+  return clientId.slice(0, 200).replace(/[\ud800-\udbff]$/, "");
+}
+
+/** Decodes stored bytes. */
+export function bytesOf(base64: string): Uint8Array {
+  const padding = base64.endsWith("==") ? 2 : Number(base64.endsWith("="));
+  const bytes = new Uint8Array((base64.length / 4) * 3 - padding);
+  writeData({ base64 }, bytes, 0);
+  return bytes;
+}
+
+/** A member's metadata for a protocol. */
+export function metadataOf({ protocols }: Member, protocol: string): Uint8Array {
+  return bytesOf(protocols.find(([name]) => name === protocol)?.[1] ?? "");
+}
+
+/** The size of a member without its assignment. */
+export function subscriptionBytesOf(member: Member): number {
+  return memberBytesOf(member) - member.assignment.length;
+}
+
+/** The protocol that most members prefer among those that all support; `null` if there is none. */
+export function chooseProtocol(members: readonly Member[]): string | null {
+  const supports = (member: Member, name: string): boolean => member.protocols.some(([own]) => own === name);
+  const names = members[0]?.protocols.map(([name]) => name) ?? [];
+  const common = names.filter((name) => members.every((member) => supports(member, name)));
+  const votes = members.map(({ protocols }) => protocols.find(([name]) => common.includes(name))?.[0]);
+  const counts = common.map((name) => votes.filter((vote) => vote === name).length);
+  return common[counts.indexOf(Math.max(...counts))] ?? null;
+}
+
+/** Whether a member joins with exactly what it sent before. In a cooperative rebalance, that includes its partitions. */
+export function hasSameProtocols(one: Member, other: Member): boolean {
+  return JSON.stringify(one.protocols) === JSON.stringify(other.protocols);
+}
+
+/** Whether a restarted consumer wants the same topics. The rest of its metadata describes the previous process. */
+export function hasSameTopics(one: Member, other: Member, protocol: string): boolean {
+  const [topics, otherTopics] = [one, other].map((member) =>
+    JSON.stringify([...(subscriptionPayload.decode(metadataOf(member, protocol))?.topics ?? [])].sort()),
+  );
+  return topics === otherTopics;
+}
