@@ -23,7 +23,11 @@ export interface Partitions {
   /** Finds the first record below the high watermark with at least this timestamp. */
   findTime(at: PartitionId, timestampMs: number, done: (result: Outcome<Found>) => void): void;
   /** Raises the start of the log on all in-sync replicas. The offset -1 is the high watermark. */
-  deleteRecords(request: DeleteRecords, nowUs: number, done: (result: Outcome<{ readonly startOffset: number }>) => void): void;
+  deleteRecords(
+    request: DeleteRecords,
+    nowUs: number,
+    done: (result: Outcome<{ readonly startOffset: number }>) => void,
+  ): void;
   /** The state of this board's replica, for checks and displays; `null` if it has none. */
   describe(at: PartitionId): ReplicaState | null;
 
@@ -74,7 +78,11 @@ export type PartitionsMessage = { readonly header: Json; readonly body: Uint8Arr
 export type PartitionId = { readonly topic: TopicId; readonly partition: number; readonly leaderEpoch?: number };
 
 /** `acks` -1 is "all". */
-export type Produce = PartitionId & { readonly batch: Uint8Array; readonly acks: 0 | 1 | -1; readonly timeoutMs: number };
+export type Produce = PartitionId & {
+  readonly batch: Uint8Array;
+  readonly acks: 0 | 1 | -1;
+  readonly timeoutMs: number;
+};
 
 /** A request to delete the records below `offset`. */
 export type DeleteRecords = PartitionId & { readonly offset: number; readonly timeoutMs: number };
@@ -109,7 +117,13 @@ export type Offsets = { readonly startOffset: number; readonly highWatermark: nu
 export type Batches = Offsets & { readonly batches: readonly Uint8Array[] };
 
 /** `null`: all records are older. */
-export type Found = { readonly found: { readonly offset: number; readonly timestampMs: number; readonly leaderEpoch: number } | null };
+export type Found = {
+  readonly found: { readonly offset: number; readonly timestampMs: number; readonly leaderEpoch: number } | null;
+};
 
 /** What one board has of a partition. */
-export type ReplicaState = Offsets & { readonly role: "leader" | "follower" | "none"; readonly endOffset: number; readonly durableOffset: number };
+export type ReplicaState = Offsets & {
+  readonly role: "leader" | "follower" | "none";
+  readonly endOffset: number;
+  readonly durableOffset: number;
+};

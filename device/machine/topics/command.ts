@@ -133,7 +133,7 @@ const fieldsByOp: ReadonlyMap<Json | undefined, Readonly<Record<string, Test>>> 
       epoch: isCount,
       boot: isShortText,
       disk: isShortText,
-      timeoutMs: (value) => isCount(value) && value >= 100 && value <= 600_000,
+      timeoutMs: (value) => isCount(value) && value >= 300 && value <= 600_000,
       damaged: listOf(isPair, topicsLimits.partitions),
       members: listOf(isShortText, topicsLimits.boards),
     },

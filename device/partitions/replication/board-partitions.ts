@@ -1,7 +1,22 @@
 /** All replicas of one board: routes requests and messages to their roles, and collects the effects. */
 
 import type { BoardNumber, Heartbeat, IsrChange, TopicsCommand } from "../../machine/topics/index.ts";
-import type { Batches, DeleteRecords, Found, Offsets, Outcome, PartitionError, PartitionId, Partitions, PartitionsEffects, PartitionsHost, PartitionsMessage, Produce, Produced, ReplicaState } from "../partitions.ts";
+import type {
+  Batches,
+  DeleteRecords,
+  Found,
+  Offsets,
+  Outcome,
+  PartitionError,
+  PartitionId,
+  Partitions,
+  PartitionsEffects,
+  PartitionsHost,
+  PartitionsMessage,
+  Produce,
+  Produced,
+  ReplicaState,
+} from "../partitions.ts";
 import { Leader } from "./leader.ts";
 import { parseHeader } from "./messages.ts";
 import { nameOf } from "./replica.ts";
@@ -87,7 +102,11 @@ export class BoardPartitions implements Partitions {
     });
   }
 
-  deleteRecords(request: DeleteRecords, nowUs: number, done: (result: Outcome<{ readonly startOffset: number }>) => void): void {
+  deleteRecords(
+    request: DeleteRecords,
+    nowUs: number,
+    done: (result: Outcome<{ readonly startOffset: number }>) => void,
+  ): void {
     this.#input(nowUs);
     const leader = this.#readableLeaderOf(request);
     if (leader instanceof Leader) leader.deleteRecords(request, nowUs, done);
@@ -100,7 +119,11 @@ export class BoardPartitions implements Partitions {
     const replica = replicas.get(name);
     if (replica === undefined) return null;
     const { leader, leaderEpoch } = replica.partition;
-    const role = leaders.has(name) ? "leader" : fetchers.get(leader ?? 0)?.replicas.has(name) === true ? "follower" : "none";
+    const role = leaders.has(name)
+      ? "leader"
+      : fetchers.get(leader ?? 0)?.replicas.has(name) === true
+        ? "follower"
+        : "none";
     const { startOffset, endOffset, durableOffset } = replica.log;
     return { role, leaderEpoch, startOffset, highWatermark: replica.highWatermark, endOffset, durableOffset };
   }
@@ -188,7 +211,8 @@ export class BoardPartitions implements Partitions {
     this.#roles.follow(this.#nowUs);
     const current = this.#roles.view?.topic(topic)?.partitions[partition]?.leaderEpoch;
     if (current === undefined) return "unknownPartition";
-    if (leaderEpoch !== undefined && leaderEpoch !== current) return leaderEpoch < current ? "fencedLeaderEpoch" : "unknownLeaderEpoch";
+    if (leaderEpoch !== undefined && leaderEpoch !== current)
+      return leaderEpoch < current ? "fencedLeaderEpoch" : "unknownLeaderEpoch";
     return this.#roles.leaders.get(nameOf(topic, partition)) ?? "notLeader";
   }
 
@@ -198,6 +222,10 @@ export class BoardPartitions implements Partitions {
   }
 
   #offsetsOf({ replica: { log, highWatermark }, epoch }: Leader): Offsets {
-    return { startOffset: log.startOffset, highWatermark: this.#settings.rules.consumersBound(highWatermark, log.endOffset), leaderEpoch: epoch };
+    return {
+      startOffset: log.startOffset,
+      highWatermark: this.#settings.rules.consumersBound(highWatermark, log.endOffset),
+      leaderEpoch: epoch,
+    };
   }
 }

@@ -79,16 +79,30 @@ export class Fetcher {
   /** The replica of a part, unless its leader or its log has changed since the fetch. */
   #replicaOf([topic, partition, leaderEpoch, fetchOffset]: FetchedPart | DivergedPart): Replica | undefined {
     const replica = this.replicas.get(nameOf(topic, partition));
-    const isCurrent = replica?.partition.leaderEpoch === leaderEpoch && replica.log.endOffset === fetchOffset && !replica.isChanging;
+    const isCurrent =
+      replica?.partition.leaderEpoch === leaderEpoch && replica.log.endOffset === fetchOffset && !replica.isChanging;
     return isCurrent ? replica : undefined;
   }
 }
 
 function partOf({ id, partition, log, safeOffset, highWatermark }: Replica): FetchPart {
   const isReady = log.refusal === null ? 1 : 0;
-  return [id.topic, id.partition, partition.leaderEpoch, log.endOffset, log.lastEpoch, safeOffset, highWatermark, log.startOffset, isReady];
+  return [
+    id.topic,
+    id.partition,
+    partition.leaderEpoch,
+    log.endOffset,
+    log.lastEpoch,
+    safeOffset,
+    highWatermark,
+    log.startOffset,
+    isReady,
+  ];
 }
 
 function areSame(ones: readonly FetchPart[], others: readonly FetchPart[]): boolean {
-  return ones.length === others.length && ones.every((part, place) => part.every((field, at) => field === others[place]?.[at]));
+  return (
+    ones.length === others.length &&
+    ones.every((part, place) => part.every((field, at) => field === others[place]?.[at]))
+  );
 }

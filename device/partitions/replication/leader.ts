@@ -59,7 +59,8 @@ export class Leader {
     replica.damagedOffset = null;
     const goal = { offset: log.endOffset, atUs: nowUs };
     for (const board of partition.replicas) {
-      if (board !== partition.leader) this.#followers.set(board, { boardEpoch: 0, safeOffset: 0, startOffset: 0, caughtUpUs: nowUs, goal });
+      if (board !== partition.leader)
+        this.#followers.set(board, { boardEpoch: 0, safeOffset: 0, startOffset: 0, caughtUpUs: nowUs, goal });
     }
     this.advance();
   }
@@ -86,13 +87,18 @@ export class Leader {
     this.#wait({
       deadlineUs: nowUs + timeoutMs * 1_000,
       needsMinIsr: acks === -1,
-      isDone: () => acks === 0 || rules.acknowledgedOffset(acks, replica.safeOffset, replica.highWatermark) >= awaitedOffset,
+      isDone: () =>
+        acks === 0 || rules.acknowledgedOffset(acks, replica.safeOffset, replica.highWatermark) >= awaitedOffset,
       finish: (error) => done(error === null ? { error, baseOffset, startOffset: replica.log.startOffset } : { error }),
     });
   }
 
   /** Raises the start of the log, and calls `done` when the ISR has followed. */
-  deleteRecords(request: DeleteRecords, nowUs: number, done: (result: Outcome<{ readonly startOffset: number }>) => void): void {
+  deleteRecords(
+    request: DeleteRecords,
+    nowUs: number,
+    done: (result: Outcome<{ readonly startOffset: number }>) => void,
+  ): void {
     const { log, highWatermark } = this.replica;
     const offset = request.offset === -1 ? highWatermark : request.offset;
     if (this.#waiters.length >= waitersMax) done({ error: "busy" });
@@ -179,7 +185,10 @@ export class Leader {
     return partition.isr.length >= minIsrOf(settings, partition);
   }
 
-  #place(batch: Uint8Array, acks: Produce["acks"]): Outcome<{ readonly baseOffset: number; readonly awaitedOffset: number }> {
+  #place(
+    batch: Uint8Array,
+    acks: Produce["acks"],
+  ): Outcome<{ readonly baseOffset: number; readonly awaitedOffset: number }> {
     const { log, settings } = this.replica;
     const { rules } = this.#host.settings;
     if (batch.length > settings.batchBytesMax) return { error: "tooLarge" };
@@ -189,11 +198,15 @@ export class Leader {
     if (check.kind === "out-of-order") return { error: "outOfOrderSequence" };
     if (check.kind === "old-epoch") return { error: "invalidProducerEpoch" };
     if (check.kind === "duplicate" && rules.recognisesRepetition(check.endOffset, this.#epochStartOffset))
-      return { error: null, baseOffset: check.baseOffset, awaitedOffset: rules.offsetAwaitedByRepetition(check.endOffset) };
+      return {
+        error: null,
+        baseOffset: check.baseOffset,
+        awaitedOffset: rules.offsetAwaitedByRepetition(check.endOffset),
+      };
     const baseOffset = log.endOffset;
     const refusal = log.append(batch, this.epoch);
     if (refusal !== null) return { error: refusal === "busy" ? "busy" : "storage" };
-    if (!settings.flushFirst) this.advance();
+    if (this.replica.partition.isr.length === 1) this.advance();
     return { error: null, baseOffset, awaitedOffset: log.endOffset };
   }
 
@@ -215,7 +228,8 @@ export class Leader {
       if (nowUs - progress.caughtUpUs > lagMaxMs * 1_000) return false;
       if (partition.isr.includes(number)) return true;
       const board = this.#host.board(number);
-      const isComplete = progress.boardEpoch > 0 && progress.safeOffset >= Math.max(highWatermark, this.#epochStartOffset);
+      const isComplete =
+        progress.boardEpoch > 0 && progress.safeOffset >= Math.max(highWatermark, this.#epochStartOffset);
       return isComplete && board !== undefined && rules.mayEnterIsr(board, progress.boardEpoch);
     });
     if (hasSameItems(wanted, partition.isr)) return null;

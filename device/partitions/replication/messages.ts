@@ -41,22 +41,43 @@ export type Fetched = {
 };
 
 /** `fetchOffset` is the end of the follower's log that the batches continue. */
-export type FetchedPart = readonly [topic: TopicId, partition: number, leaderEpoch: number, fetchOffset: number, highWatermark: number, startOffset: number, sizeBytes: number];
+export type FetchedPart = readonly [
+  topic: TopicId,
+  partition: number,
+  leaderEpoch: number,
+  fetchOffset: number,
+  highWatermark: number,
+  startOffset: number,
+  sizeBytes: number,
+];
 
 /** The logs differ. `epoch` is the leader's latest one up to the follower's last, and ends at `endOffset`. */
-export type DivergedPart = readonly [topic: TopicId, partition: number, leaderEpoch: number, fetchOffset: number, epoch: number, endOffset: number];
+export type DivergedPart = readonly [
+  topic: TopicId,
+  partition: number,
+  leaderEpoch: number,
+  fetchOffset: number,
+  epoch: number,
+  endOffset: number,
+];
 
 /** Checks a received header; `null` if it is neither message. */
 export function parseHeader(header: Json): Fetch | Fetched | null {
   if (!isObject(header)) return null;
   const { fetch, fetched, epoch, isOverdue, parts, diverged } = header;
   if (!isCount(epoch)) return null;
-  if (isCount(fetch) && typeof isOverdue === "boolean" && areTuples<FetchPart>(parts, 9)) return { fetch, epoch, isOverdue, parts };
-  if (isCount(fetched) && areTuples<FetchedPart>(parts, 7) && areTuples<DivergedPart>(diverged, 6)) return { fetched, epoch, parts, diverged };
+  if (isCount(fetch) && typeof isOverdue === "boolean" && areTuples<FetchPart>(parts, 9))
+    return { fetch, epoch, isOverdue, parts };
+  if (isCount(fetched) && areTuples<FetchedPart>(parts, 7) && areTuples<DivergedPart>(diverged, 6))
+    return { fetched, epoch, parts, diverged };
   return null;
 }
 
-function areTuples<Tuple extends readonly number[]>(value: Json | undefined, length: Tuple["length"]): value is readonly Tuple[] {
-  const isTuple = (part: Json): boolean => isList(part) && part.length === length && part.every((field) => field === -1 || isCount(field));
+function areTuples<Tuple extends readonly number[]>(
+  value: Json | undefined,
+  length: Tuple["length"],
+): value is readonly Tuple[] {
+  const isTuple = (part: Json): boolean =>
+    isList(part) && part.length === length && part.every((field) => field === -1 || isCount(field));
   return isList(value) && value.length <= topicsLimits.partitions && value.every(isTuple);
 }

@@ -51,7 +51,8 @@ export class Responder {
     for (const part of fetch.parts) this.#leaderOf(part)?.fetched(this.#follower, fetch.epoch, part, nowUs);
     if (!isSameRound || this.#state !== "answered") this.#state = "parked";
     // Messages keep their order: if this one arrives in the same round, the response was lost.
-    else if (fetch.isOverdue) this.#host.send({ fetched: fetch.fetch, epoch: fetch.epoch, parts: [], diverged: [] }, new Uint8Array(0));
+    else if (fetch.isOverdue)
+      this.#host.send({ fetched: fetch.fetch, epoch: fetch.epoch, parts: [], diverged: [] }, new Uint8Array(0));
   }
 
   /** Starts a response if a fetch is parked and one of its partitions has news. */
@@ -77,14 +78,16 @@ export class Responder {
       if (part === undefined || leader === undefined) continue;
       const [topic, partition, leaderEpoch, fetchOffset] = part;
       const divergence = leader.divergenceOf(part);
-      if (divergence !== null) draft.diverged.push([topic, partition, leaderEpoch, fetchOffset, divergence.epoch, divergence.endOffset]);
+      if (divergence !== null)
+        draft.diverged.push([topic, partition, leaderEpoch, fetchOffset, divergence.epoch, divergence.endOffset]);
       else if (!this.#read(draft, place, part, leader)) return;
     }
     this.#draft = null;
     const { fetch, parts, diverged, batches } = draft;
     if (!isSameRoundAs(this.#fetch, fetch)) return;
     this.#state = parts.length + diverged.length === 0 ? "stalled" : "answered";
-    if (this.#state === "answered") this.#host.send({ fetched: fetch.fetch, epoch: fetch.epoch, parts, diverged }, joinBytes(batches));
+    if (this.#state === "answered")
+      this.#host.send({ fetched: fetch.fetch, epoch: fetch.epoch, parts, diverged }, joinBytes(batches));
   }
 
   /** Returns whether the read has completed. If not, its completion continues the response. */
@@ -111,7 +114,15 @@ export class Responder {
     const sizeBytes = batches.reduce((sum, batch) => sum + batch.length, 0);
     const fits = draft.sizeBytes === 0 || draft.sizeBytes + sizeBytes <= responseBytesMax;
     if (fits && (sizeBytes > 0 || hasNewOffsets(replica, part))) {
-      draft.parts.push([topic, partition, leaderEpoch, fetchOffset, replica.highWatermark, replica.log.startOffset, sizeBytes]);
+      draft.parts.push([
+        topic,
+        partition,
+        leaderEpoch,
+        fetchOffset,
+        replica.highWatermark,
+        replica.log.startOffset,
+        sizeBytes,
+      ]);
       for (const batch of batches) draft.batches.push(batch);
       draft.sizeBytes += sizeBytes;
     }
@@ -136,6 +147,9 @@ function hasNews(leader: Leader | undefined, part: FetchPart): boolean {
   return isReady === 1 && (endOffset < leader.replica.log.endOffset || hasNewOffsets(leader.replica, part));
 }
 
-function hasNewOffsets({ log, highWatermark }: Replica, [, , , endOffset, , , knownHighWatermark, startOffset]: FetchPart): boolean {
+function hasNewOffsets(
+  { log, highWatermark }: Replica,
+  [, , , endOffset, , , knownHighWatermark, startOffset]: FetchPart,
+): boolean {
   return startOffset < log.startOffset || knownHighWatermark < Math.min(highWatermark, endOffset);
 }

@@ -63,7 +63,8 @@ export class Roles {
       const { leader } = replica.partition;
       if (leader === null) continue;
       if (leader !== this.board.number) this.#followBoard(leader, replica);
-      else if (!this.leaders.has(name) && !replica.isChanging) this.leaders.set(name, new Leader(replica, this.#leaderHost, nowUs));
+      else if (!this.leaders.has(name) && !replica.isChanging)
+        this.leaders.set(name, new Leader(replica, this.#leaderHost, nowUs));
     }
   }
 
@@ -83,7 +84,10 @@ export class Roles {
   onRead(replica: Replica, offset: number, read: Read): void {
     if (read.kind !== "damaged" && read.kind !== "failed") return;
     const { name } = replica.log;
-    this.#host.warn("A partition's log cannot be read. Check the board's disk.", { log: name, reason: read.kind === "damaged" ? read.message : read.error.message });
+    this.#host.warn("A partition's log cannot be read. Check the board's disk.", {
+      log: name,
+      reason: read.kind === "damaged" ? read.message : read.error.message,
+    });
     if (read.kind === "failed" || replica.damagedOffset !== null || replica.partition.isr.length < 2) return;
     replica.damagedOffset = offset;
     this.registration.reportLoss(name);
@@ -98,7 +102,8 @@ export class Roles {
         const name = nameOf(topic.id, number);
         const known = this.replicas.get(name);
         if (known?.partition === partition) continue;
-        const replica = known ?? new Replica(topic, number, partition, this.#host.logs.log(name), () => this.#logChanged(name));
+        const replica =
+          known ?? new Replica(topic, number, partition, this.#host.logs.log(name), () => this.#logChanged(name));
         replica.update(topic.settings, partition);
         this.replicas.set(name, replica);
       }
@@ -126,7 +131,10 @@ export class Roles {
   #report(name: string, damage: LogDamage | null): void {
     if (damage?.kind !== "lost" || this.#reported.has(damage)) return;
     this.#reported.add(damage);
-    this.#host.warn("A partition's log has lost records. The board fetches them again if another replica has them.", { log: name, reason: damage.message });
+    this.#host.warn("A partition's log has lost records. The board fetches them again if another replica has them.", {
+      log: name,
+      reason: damage.message,
+    });
     this.registration.reportLoss(name);
   }
 }

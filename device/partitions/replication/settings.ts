@@ -12,7 +12,11 @@ export type ReplicationSettings = {
 };
 
 /** With these, a partition has a new leader within 2 s of a cut, even if Raft must elect one first. */
-export const defaultReplicationSettings: ReplicationSettings = { boardTimeoutMs: 700, lagMaxMs: 3_000, rules: replicationRules };
+export const defaultReplicationSettings: ReplicationSettings = {
+  boardTimeoutMs: 700,
+  lagMaxMs: 3_000,
+  rules: replicationRules,
+};
 
 /** How often a board sends a heartbeat, repeats unanswered fetches and checks deadlines. */
 export const tickUs = 150_000;
