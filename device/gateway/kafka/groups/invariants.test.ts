@@ -46,12 +46,14 @@ class Run {
 
   run(): void {
     const cluster = this.#cluster;
+    const tool = this.#watch();
     for (let tick = 0; tick < faultyTicks + calmTicks; tick += 1) {
       if (tick < faultyTicks) this.#injectFault();
       if (tick === faultyTicks) cluster.heal();
       for (const open of cluster.calls)
         if (!cluster.cutOff.has(open.board) && this.#random.chance(3, 4)) this.#execute(open);
       cluster.advance(100);
+      tool.next();
       for (const process of this.#processes) {
         process.pausedTicks -= 1;
         if (process.pausedTicks < 0 && process.awaited?.response !== null)
@@ -112,6 +114,20 @@ class Run {
     check(!hasFallen, "committed offsets never fall");
   }
 
+  /** A tool that keeps fetching the offsets from any board that acts as the leader. */
+  *#watch(): Script {
+    const cluster = this.#cluster;
+    for (;;) {
+      const known = [...this.#acknowledged];
+      const board = this.#random.pick([cluster.leader, ...cluster.cutOff.keys()]);
+      const fetching = fetchOffsets(cluster, partitions, { board });
+      do yield null;
+      while (fetching.response === null);
+      for (const { partition, offset, error } of fetching.response.topics[0]?.partitions ?? [])
+        check(error !== errors.none || offset >= (known[partition] ?? -1), "fetched offsets are never stale");
+    }
+  }
+
   *#live(client: Client): Script {
     for (;;) {
       client.positions.clear();
@@ -154,13 +170,9 @@ class Run {
 
   *#consume(client: Client, assigned: readonly number[]): Script {
     const { consumer, route, positions } = client;
-    const known = [...this.#acknowledged];
     const fetching = fetchOffsets(this.#cluster, assigned, route);
     if ((yield* this.#await(client, fetching, () => fetching.response?.error)) !== errors.none) return;
-    for (const { partition, offset } of answerOf(fetching).topics[0]?.partitions ?? []) {
-      check(offset >= (known[partition] ?? -1), "fetched offsets are never stale");
-      positions.set(partition, offset);
-    }
+    for (const { partition, offset } of answerOf(fetching).topics[0]?.partitions ?? []) positions.set(partition, offset);
     for (let error = 0; error === errors.none || error === errors.notCoordinator; ) {
       for (const [partition, position] of positions) {
         const offset = position + this.#random.between(1, 5);
@@ -208,7 +220,7 @@ test.each<[string, Options, RegExp]>([
     { rules: { ...coordinatorRules, waitsForLog: () => false } },
     /one owner|one set of members|generations increase/,
   ],
-  ["reads offsets without asking", { rules: { ...coordinatorRules, asksBeforeReading: () => false } }, /stale|never fall/],
+  ["reads offsets without asking", { rules: { ...coordinatorRules, asksBeforeReading: () => false } }, /never stale/],
 ])("the mutant that %s violates an invariant", (_title, options, invariant) => {
   expect(firstViolation(100, options)).toMatch(invariant);
 });
