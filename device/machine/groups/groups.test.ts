@@ -1,7 +1,15 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Json, parseJson, toAsciiJson } from "../../json.ts";
-import { GroupsMachine, groupLimits, type Member, type Offset, type Position, type Step, stepBytesOf } from "./index.ts";
+import {
+  GroupsMachine,
+  groupLimits,
+  type Member,
+  type Offset,
+  type Position,
+  type Step,
+  stepBytesOf,
+} from "./index.ts";
 
 const hourMs = 3_600_000;
 const at = (index: number) => ({ index, timeMs: 0, client: "" });
@@ -47,7 +55,9 @@ function keepUp(machine: GroupsMachine, timeMs: number): void {
 const anyName = fc.constantFrom("a", "b", 'é"\n');
 const anyOffset = fc.tuple(fc.nat(3), fc.maxSafeInteger(), fc.integer(), fc.string({ unit: "binary" }));
 const anyStep: fc.Arbitrary<Step> = fc.oneof(
-  fc.tuple(anyName, fc.nat(3), fc.uniqueArray(anyName)).map(([id, n, ids]) => store(id, n, ...ids.map((i) => member(i)))),
+  fc
+    .tuple(anyName, fc.nat(3), fc.uniqueArray(anyName))
+    .map(([id, n, ids]) => store(id, n, ...ids.map((i) => member(i)))),
   fc
     .tuple(anyName, fc.integer({ min: -1, max: 1 }), anyName, fc.array(anyOffset, { minLength: 1 }))
     .map((parts) => commit(...parts)),
@@ -90,7 +100,8 @@ describe("the machine groups", () => {
 
   test("limits its groups and a group's offsets, and still accepts new values", () => {
     const machine = claimed();
-    const large = (first: number) => Array.from({ length: 100 }, (_, n): Offset => [first + n, 1, -1, "m".repeat(4_000)]);
+    const large = (first: number) =>
+      Array.from({ length: 100 }, (_, n): Offset => [first + n, 1, -1, "m".repeat(4_000)]);
     expect([0, 100, 200, 0].flatMap((first) => write(machine, commit("g", -1, "", large(first)))).join()).toBe(
       "ok,ok,full,ok",
     );
@@ -148,7 +159,9 @@ describe("the machine groups", () => {
         const before = machine.footprint.sizeBytes();
         const fitted = machine.footprint.fit({ op: "write", epoch: 1, steps }, roomBytes);
         expect(machine.apply(fitted?.command ?? null, at(9)).ok).toBe(true);
-        expect(machine.footprint.sizeBytes() - before).toBeLessThanOrEqual(Math.min(roomBytes, fitted?.growthBytes ?? 0));
+        expect(machine.footprint.sizeBytes() - before).toBeLessThanOrEqual(
+          Math.min(roomBytes, fitted?.growthBytes ?? 0),
+        );
         for (const step of steps) expect(toAsciiJson(step).length).toBeLessThanOrEqual(stepBytesOf(step));
       }),
     );

@@ -19,7 +19,15 @@ import {
   type Step,
   type StepResult,
 } from "./command.ts";
-import { bytesOf, emptyGroup, type StoredGroup, withMember, withMembership, withOffsets, withoutTopic } from "./group.ts";
+import {
+  bytesOf,
+  emptyGroup,
+  type StoredGroup,
+  withMember,
+  withMembership,
+  withOffsets,
+  withoutTopic,
+} from "./group.ts";
 import { groupLimits } from "./limits.ts";
 import { type GroupsRules, groupsRules } from "./rules.ts";
 
