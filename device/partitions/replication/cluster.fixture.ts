@@ -28,14 +28,25 @@ import {
 import { type Logs, openLogs } from "../log/index.ts";
 import { PowerDisk } from "./power-disk.fixture.ts";
 
+/** The boards, in the order of their numbers. */
 export const names = ["a", "b", "c"] as const;
+
+/** A board's name. */
 export type Name = (typeof names)[number];
+
+/** The rules that a test replaces. */
 export type Rules = Partial<ReplicationRules & TopicsRules>;
+
+/** A message in flight. */
 export type Sent = PartitionsMessage & { readonly from: Name; readonly to: string };
+
+/** A record with the leader epoch of its batch. */
 export type StoredRecord = { readonly offset: number; readonly epoch: number; readonly value: string };
 
 /** A request to produce. `result` is `null` while it waits. */
 export type Write = { readonly value: string; readonly partition: number; result: Outcome<Produced> | null };
+
+/** By default: `acks=all`, the first partition, no producer id, and 30 s. */
 export type WriteOptions = {
   readonly acks?: 0 | 1 | -1;
   readonly partition?: number;
@@ -54,6 +65,7 @@ type Entry = { readonly isUpkeep: boolean; readonly command: Json };
 /** Each message, entry and disk operation takes one step. */
 const stepUs = 5_000;
 
+/** The boards, their disks and cables, and the controller's log. */
 export class Cluster {
   readonly controller: TopicsMachine;
   readonly entries: Entry[] = [];
@@ -323,6 +335,7 @@ function apply(machine: TopicsMachine, { isUpkeep, command }: Entry, index: numb
   (isUpkeep ? machine.upkeep : machine).apply(command, { index, timeMs: 0, client: "" });
 }
 
+/** The records of uncompressed batches. */
 export function recordsIn(batches: readonly Uint8Array[]): StoredRecord[] {
   return batches
     .flatMap((bytes) => [...batchesIn(bytes)])

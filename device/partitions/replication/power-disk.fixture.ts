@@ -9,6 +9,7 @@ type File = { bytes: Uint8Array; durableBytes: number };
 
 const full = { ok: false, error: { kind: "full", message: "The disk is full." } } as const;
 
+/** One board's disk. It outlasts the board's process. */
 export class PowerDisk implements SegmentDisk {
   readonly files = new Map<string, File>();
   isFull = false;
