@@ -1,0 +1,310 @@
+/** Three boards with the event log's gateway in virtual time: one log without consensus, and cables that a test can cut. */
+
+import { GroupsMachine } from "../../machine/groups/index.ts";
+import { createMachineHost, type MachineHost } from "../../machine/host.ts";
+import { encodeCommand, type LogCommand } from "../../machine/log-command.ts";
+import { TopicsMachine } from "../../machine/topics/index.ts";
+import { batchesIn, type ProducerStamp, readRecords, writeBatch } from "../../partitions/batch/index.ts";
+import { PowerDisk } from "../../partitions/replication/power-disk.fixture.ts";
+import { createRandom } from "../../random.ts";
+import type { Outcome, Request } from "../../transport/protocol.ts";
+import { decodeUtf8, encodeUtf8 } from "../../utf8.ts";
+import type { BoardAddress } from "../gateway.ts";
+import {
+  type ApiName,
+  apis,
+  decodeResponse,
+  encodeRequest,
+  FrameSplitter,
+  type RequestInput,
+  type ResponseBody,
+} from "./codec/index.ts";
+import { KafkaGateway } from "./gateway.ts";
+import type { KafkaHost } from "./host.ts";
+import { type KafkaSettings, kafkaDefaults } from "./settings.ts";
+
+/** A board. While it is cut off, it exchanges nothing with the others, but its clients reach it. */
+export type TestBoard = {
+  readonly name: string;
+  readonly machines: MachineHost;
+  readonly disk: PowerDisk;
+  gateway: KafkaGateway;
+  applied: number;
+  isCut: boolean;
+  /** Whether it applies nothing, although it is connected. */
+  isStuck: boolean;
+};
+
+/** A connection. */
+export class TestClient {
+  isClosed = false;
+  /** Whether the client has stopped reading. */
+  isCongested = false;
+  /** The responses so far, without their lengths. */
+  readonly frames: Uint8Array[] = [];
+  readonly id: number;
+  readonly board: TestBoard;
+  readonly #cluster: TestCluster;
+  readonly #splitter = new FrameSplitter(16_000_000);
+  #requests = 0;
+
+  constructor(cluster: TestCluster, board: TestBoard, id: number) {
+    this.#cluster = cluster;
+    this.board = board;
+    this.id = id;
+  }
+
+  /** Passes bytes to the board, without giving it a turn. */
+  write(bytes: Uint8Array): void {
+    this.board.gateway.receive(this.id, bytes, this.#cluster.nowUs);
+  }
+
+  /** Receives bytes from the board. */
+  read(bytes: Uint8Array): void {
+    this.frames.push(...this.#splitter.add(bytes));
+  }
+
+  /** Writes a request. The result returns its response, or `null` while there is none. */
+  send<Name extends ApiName>(
+    name: Name,
+    body: RequestInput<Name>,
+    version: number = apis[name].last,
+  ): () => ResponseBody<Name> | null {
+    this.#requests += 1;
+    const header = { name, version, correlationId: this.#requests, clientId: "test" };
+    this.write(encodeRequest(header, body));
+    return () => this.frames.map((frame) => decodeResponse(header, frame)).find((each) => each !== null) ?? null;
+  }
+
+  /** Sends a request, and lets time pass until it is answered. */
+  call<Name extends ApiName>(name: Name, body: RequestInput<Name>, version?: number): ResponseBody<Name> {
+    const response = this.send(name, body, version);
+    this.#cluster.settle();
+    for (let turn = 0; turn < 1_000; turn += 1) {
+      const received = response();
+      if (received !== null) return received;
+      this.#cluster.pass(10);
+    }
+    throw new Error(`The request ${name} has no response.`);
+  }
+}
+
+const machines = () => [new TopicsMachine(), new GroupsMachine()];
+
+/** The boards `a`, `b` and `c`. Raft's leader is the first that is not cut off. */
+export class TestCluster {
+  nowUs = 1_000_000;
+  /** How many steps a board may take in one turn. */
+  stepsPerTurn = Number.POSITIVE_INFINITY;
+  addresses: readonly BoardAddress[] = ["a", "b", "c"].map((board) => ({ board, host: board, port: 9_092 }));
+  readonly log: string[] = [];
+  readonly warnings: string[] = [];
+  readonly a: TestBoard;
+  readonly b: TestBoard;
+  readonly c: TestBoard;
+  readonly boards: readonly TestBoard[];
+  readonly #settings: KafkaSettings;
+  /** The machines of Raft's leader. */
+  readonly #machines = createMachineHost({ machines });
+  readonly #clients = new Map<number, TestClient>();
+  readonly #reportedUs = new Map<number, number>();
+  #boots = 0;
+  #steps = 0;
+
+  constructor(settings: Partial<KafkaSettings> = {}) {
+    this.#settings = { ...kafkaDefaults, ...settings };
+    this.a = this.#createBoard("a");
+    this.b = this.#createBoard("b");
+    this.c = this.#createBoard("c");
+    this.boards = [this.a, this.b, this.c];
+    this.settle();
+  }
+
+  /** The metadata in the log. */
+  get topics(): TopicsMachine {
+    const topics = this.#machines.machines.get("topics");
+    if (topics instanceof TopicsMachine) return topics;
+    throw new Error("There is no machine for topics.");
+  }
+
+  /** The board that leads a partition. */
+  leaderOf(topic: string, partition = 0): TestBoard {
+    const number = this.topics.topicNamed(topic)?.partitions[partition]?.leader ?? 0;
+    const board = this.boards.find(({ name }) => name === this.topics.board(number)?.name);
+    if (board === undefined) throw new Error(`Partition ${partition} of ${topic} has no leader.`);
+    return board;
+  }
+
+  connect(board: TestBoard = this.a): TestClient {
+    const client = new TestClient(this, board, this.#clients.size + 1);
+    this.#clients.set(client.id, client);
+    const peer = { address: "127.0.0.1", port: 40_000 + client.id, boards: this.addresses };
+    board.gateway.connected(client.id, peer, this.nowUs);
+    return client;
+  }
+
+  /** Creates a topic, and connects to the leader of its first partition. */
+  createTopic(name: string, partitionCount = 1): TestClient {
+    const topics = [{ name, partitionCount, replicationFactor: 3 }];
+    this.connect().call("createTopics", { topics, timeoutMs: 5_000 });
+    return this.connect(this.leaderOf(name));
+  }
+
+  /** Starts a board's gateway again, as after a power cut. */
+  restart(board: TestBoard): void {
+    board.disk.cutPower(() => 0);
+    board.gateway = new KafkaGateway(
+      this.#hostOf(board, () => board),
+      this.#settings,
+    );
+  }
+
+  /** Advances time, and fences silent boards as Raft's leader does. */
+  pass(ms: number): void {
+    for (const endUs = this.nowUs + 1_000 * ms; this.nowUs < endUs; ) {
+      this.nowUs = Math.min(endUs, this.nowUs + 10_000);
+      const silent: number[] = [];
+      for (const [epoch, timeoutMs] of this.topics.upkeep.timeouts()) {
+        this.#reportedUs.set(epoch, this.#reportedUs.get(epoch) ?? this.nowUs);
+        if (this.nowUs - (this.#reportedUs.get(epoch) ?? 0) > 1_000 * timeoutMs) silent.push(epoch);
+      }
+      const command = this.topics.upkeep.commandFor(silent, 0);
+      if (command !== null) this.#append({ kind: "upkeep", machine: "topics", command, timeMs: 0 });
+      // Only boards that ask for it get a turn, so that a missing deadline fails a test.
+      if (command !== null || this.boards.some((board) => this.#hasInput(board))) this.settle();
+    }
+  }
+
+  /** Gives the boards turns until they have nothing further to do at this time. */
+  settle(): void {
+    for (let turns = 0; turns < 100_000; turns += 1) {
+      const isBusy = this.boards.map((board) => this.#turn(board)).includes(true);
+      if (!isBusy && !this.boards.some((board) => this.#hasInput(board))) return;
+    }
+    throw new Error("A gateway asks for turns without end.");
+  }
+
+  #hasInput(board: TestBoard): boolean {
+    return this.#mayApply(board) || board.gateway.nextWakeUs() <= this.nowUs;
+  }
+
+  #mayApply(board: TestBoard): boolean {
+    return !board.isCut && !board.isStuck && board.applied < this.log.length;
+  }
+
+  #turn(board: TestBoard): boolean {
+    const { gateway } = board;
+    this.#steps = 0;
+    while (this.#mayApply(board)) {
+      board.applied += 1;
+      board.machines.apply(board.applied, this.log[board.applied - 1] ?? "");
+    }
+    if (this.nowUs >= gateway.nextWakeUs()) gateway.wake(this.nowUs);
+    const { send, close, requests, messages = [] } = gateway.drain(this.nowUs);
+    for (const { connection, bytes } of send) this.#clients.get(connection)?.read(bytes);
+    for (const id of close) {
+      Object.assign(this.#clients.get(id) ?? {}, { isClosed: true });
+      gateway.disconnected(id);
+    }
+    const hasUsedDisk = board.disk.step();
+    if (board.isCut) return hasUsedDisk;
+    for (const message of messages) {
+      const to = this.boards.find(({ name, isCut }) => name === message.to && !isCut);
+      to?.gateway.message(board.name, message, this.nowUs);
+    }
+    for (const request of requests) {
+      gateway.reply({ client: request.client, request: request.request, outcome: this.#handle(request) }, this.nowUs);
+    }
+    return hasUsedDisk || requests.length + messages.length > 0;
+  }
+
+  /** Does what Raft's leader does with a request. */
+  #handle(request: Request): Outcome {
+    const timeMs = Math.floor(this.nowUs / 1_000);
+    if (request.type === "register") return this.#append({ kind: "register", client: request.client, timeMs });
+    if (request.type === "query") {
+      const active = this.topics.upkeep.activeIn(request.query, request.client);
+      for (const epoch of active ?? []) this.#reportedUs.set(epoch, this.nowUs);
+      const result = this.#machines.query(request.machine, request.query, request.client);
+      return result.ok ? { kind: "ok", value: result.value } : { kind: "refused", error: result.error };
+    }
+    const error = this.#machines.check(request.machine, request.command);
+    return error === null ? this.#append({ ...request, kind: "command", timeMs }) : { kind: "refused", error };
+  }
+
+  #append(command: LogCommand): Outcome {
+    const data = encodeCommand(command);
+    return this.#machines.apply(this.log.push(data), data).outcome;
+  }
+
+  #createBoard(name: string): TestBoard {
+    const parts = { name, machines: createMachineHost({ machines }), disk: new PowerDisk() };
+    const host = this.#hostOf(parts, () => board);
+    const gateway = new KafkaGateway(host, this.#settings);
+    const board: TestBoard = { ...parts, gateway, applied: 0, isCut: false, isStuck: false };
+    return board;
+  }
+
+  #hostOf(parts: Pick<TestBoard, "name" | "machines" | "disk">, board: () => TestBoard): KafkaHost {
+    const { name, disk } = parts;
+    this.#boots += 1;
+    const random = createRandom(`${name} ${this.#boots}`);
+    const leader = () => (board().isCut ? null : (this.boards.find(({ isCut }) => !isCut)?.name ?? null));
+    return {
+      name: `${name}.kafka.${this.#boots}`,
+      board: name,
+      machine: (machine) => parts.machines.machines.get(machine),
+      standing: () => (leader() === null ? "none" : leader() === name ? "leader" : "follower"),
+      cluster: () => ({ voters: 3, stateBytes: 0, quotaBytes: 1e9, electionTimeoutMaxUs: 600_000 }),
+      wallMs: () => 1_700_000_000_000 + Math.floor(this.nowUs / 1_000),
+      random,
+      createSecret: () => String(random.between(0, 1e9)).padStart(32, "0"),
+      isCongested: (id, furtherBytes) => this.#clients.get(id)?.isCongested === true || furtherBytes > 65_536,
+      hasTime: () => {
+        this.#steps += 1;
+        return this.#steps <= this.stepsPerTurn;
+      },
+      figures: () => ({ uptimeMs: 0, openFiles: null, openFilesMax: null, diskBytes: 0, members: null }),
+      warn: (message, { reason }) => this.warnings.push(reason ?? message),
+      disk,
+      diskId: () => name,
+      decompressors: {},
+      leader,
+      members: () => ["a", "b", "c"],
+      progress: () => ({ applied: board().applied, committed: board().isCut ? board().applied : this.log.length }),
+    };
+  }
+}
+
+/** A batch with these values. Their timestamps rise by one from `timestamp` on. */
+export function batchOf(
+  values: readonly string[],
+  producer?: ProducerStamp,
+  timestamp = 1_700_000_000_000,
+): Uint8Array {
+  const records = values.map((value, at) => ({ timestamp: timestamp + at, key: null, value: encodeUtf8(value) }));
+  return writeBatch(records, producer);
+}
+
+/** The values in the batches of a response. */
+export function valuesIn(bytes: Uint8Array = new Uint8Array(0)): readonly string[] {
+  return [...batchesIn(bytes)].flatMap((batch) => {
+    const records = readRecords(batch, {});
+    if (typeof records === "string") throw new Error(`A batch cannot be read: ${records}.`);
+    return records.map(({ value }) => decodeUtf8(value ?? new Uint8Array(0)));
+  });
+}
+
+/** A Produce request for one partition. */
+export function produceOf(name: string, records: Uint8Array, acks = -1, partition = 0): RequestInput<"produce"> {
+  return { acks, timeoutMs: 3_000, topics: [{ name, partitions: [{ partition, records }] }] };
+}
+
+/** A Fetch request for one partition, in a version up to 12. */
+export function fetchOf(
+  name: string,
+  wanted: Partial<RequestInput<"fetch">["topics"][number]["partitions"][number]> = {},
+): RequestInput<"fetch"> {
+  const partitions = [{ partition: 0, fetchOffset: 0, maxBytes: 1_000_000, ...wanted }];
+  return { maxWaitMs: 500, minBytes: 1, maxBytes: 50_000_000, topics: [{ name, partitions }] };
+}

@@ -1,0 +1,213 @@
+/**
+ * A board's endpoint for Kafka's clients, as a state machine. It joins the connections, the handlers of requests, this
+ * board's partitions and the coordinator of groups, and takes their commands to Raft's leader.
+ */
+
+import { BoardPartitions, type Partitions, type ReplicationSettings } from "../../partitions/index.ts";
+import { type Logs, type LogsOptions, openLogs } from "../../partitions/log/index.ts";
+import type { Reply, Request } from "../../transport/protocol.ts";
+import type { AddressedMessage, Gateway, GatewayEffects, GatewayMessage, Peer } from "../gateway.ts";
+import { Calls, laneRequests } from "./calls.ts";
+import { Connections } from "./connections/index.ts";
+import { Coordinator, type CoordinatorOptions } from "./groups/index.ts";
+import type { KafkaHost } from "./host.ts";
+import { type Context, createHandlers, Fetches, leaderFor, topicsOf } from "./requests/index.ts";
+import type { KafkaSettings } from "./settings.ts";
+import { Waits } from "./waits.ts";
+
+/** Replacements of times, limits and rules, for experiments and mutants. */
+export type KafkaOptions = {
+  readonly logs?: Pick<LogsOptions, "memoryBytesMax" | "rules">;
+  readonly replication?: ReplicationSettings;
+  readonly groups?: CoordinatorOptions;
+};
+
+/** The ranges of request numbers. Replies to heartbeats are not needed, so their lane has no client. */
+const lanes = { clients: 0, own: 1, heartbeats: 2 };
+
+/** The partitions repeat their commands, so a board without a leader need not collect them. */
+const ownCallsMax = 8;
+
+const reopenUs = 1_000_000;
+
+/** The endpoint of one board for Kafka's clients, during one boot. It logs nothing before the cluster's first client. */
+export class KafkaGateway implements Gateway {
+  readonly #context: Context;
+  readonly #options: KafkaOptions;
+  readonly #connections: Connections;
+  readonly #fetches: Fetches;
+  readonly #groups: Coordinator;
+  /** The calls of the partitions and the coordinator. */
+  readonly #ownCalls: Calls;
+  /** `null` until they are recovered from the disk. */
+  #logs: Logs | null = null;
+  /** When to open the logs: never while that is under way or done. */
+  #openUs = 0;
+  #heartbeats = 0;
+
+  constructor(host: KafkaHost, settings: KafkaSettings, options: KafkaOptions = {}) {
+    const calls = new Calls(host, lanes.clients);
+    const context: Context = { host, settings, calls, waits: new Waits(), partitions: null, nowUs: 0, usedUs: null };
+    this.#context = context;
+    this.#options = options;
+    this.#ownCalls = new Calls(host, lanes.own);
+    this.#fetches = new Fetches(context, () => this.#connections.hasRoom);
+    this.#groups = new Coordinator(
+      {
+        ...host,
+        submit: (call, done, nowUs) => this.#ownCalls.submit(call, done, nowUs),
+        topic: (name) => {
+          const topic = topicsOf(context).topicNamed(name);
+          return topic && { id: topic.id, partitionCount: topic.partitions.length };
+        },
+        leader: (connection) => leaderFor(context, this.#connections.peerOf(connection)),
+      },
+      options.groups,
+    );
+    this.#connections = new Connections({
+      ...host,
+      handlers: createHandlers(context, this.#fetches, this.#groups),
+      onRequest: () => {
+        context.usedUs ??= context.nowUs;
+      },
+      onClosed: (id) => {
+        this.#fetches.disconnected(id);
+        this.#groups.disconnected(id, context.nowUs);
+      },
+    });
+  }
+
+  /** This board's replicas and their logs, for checks and displays. `null` while the board is starting. */
+  get replicas(): { readonly partitions: Pick<Partitions, "describe">; readonly logs: Logs } | null {
+    const { partitions } = this.#context;
+    return partitions === null || this.#logs === null ? null : { partitions, logs: this.#logs };
+  }
+
+  connected(id: number, peer: Peer, nowUs: number): void {
+    this.#context.nowUs = nowUs;
+    this.#connections.connected(id, peer, nowUs);
+  }
+
+  mayRead(id: number): boolean {
+    return this.#connections.mayRead(id);
+  }
+
+  receive(id: number, bytes: Uint8Array, nowUs: number): void {
+    this.#context.nowUs = nowUs;
+    this.#connections.receive(id, bytes, nowUs);
+  }
+
+  ended(id: number): void {
+    this.#connections.ended(id);
+  }
+
+  disconnected(id: number): void {
+    this.#connections.disconnected(id);
+  }
+
+  reply(reply: Reply, nowUs: number): void {
+    for (const { client } of [this.#context.calls, this.#ownCalls]) client.receive(reply, nowUs);
+  }
+
+  /** The next `drain` reads the machines. */
+  applied(): void {}
+
+  restored(): void {}
+
+  leaderChanged(nowUs: number): void {
+    for (const { client } of [this.#context.calls, this.#ownCalls]) client.retrySoon(nowUs);
+  }
+
+  message(from: string, message: GatewayMessage, nowUs: number): void {
+    this.#context.nowUs = nowUs;
+    this.#context.partitions?.message(from, message, nowUs);
+  }
+
+  nextWakeUs(): number {
+    const { host, calls, waits, partitions, nowUs } = this.#context;
+    const nextUs = Math.min(
+      partitions === null && host.diskId() !== null ? this.#openUs : Number.POSITIVE_INFINITY,
+      calls.nextWakeUs(),
+      waits.nextWakeUs(),
+      partitions?.nextWakeUs() ?? Number.POSITIVE_INFINITY,
+      this.#ownCalls.nextWakeUs(),
+      this.#connections.nextWakeUs(),
+      this.#fetches.nextWakeUs(),
+      this.#groups.nextWakeUs(),
+    );
+    return Math.max(nowUs, nextUs);
+  }
+
+  /** The other parts handle their deadlines in `drain`. */
+  wake(nowUs: number): void {
+    this.#context.nowUs = nowUs;
+    if (nowUs >= this.#groups.nextWakeUs()) this.#groups.wake(nowUs);
+  }
+
+  /** Each part comes after those that give it work, so that most requests need only one turn. */
+  drain(nowUs: number): GatewayEffects {
+    const { host, calls, waits } = this.#context;
+    this.#context.nowUs = nowUs;
+    this.#start(nowUs);
+    calls.deliver(nowUs);
+    this.#ownCalls.deliver(nowUs);
+    waits.run(nowUs, host.hasTime);
+    this.#connections.serve(nowUs);
+    const requests: Request[] = [];
+    const messages = this.#drainPartitions(requests, nowUs);
+    this.#fetches.run();
+    this.#groups.flush(nowUs);
+    requests.push(...this.#ownCalls.drain(nowUs), ...calls.drain(nowUs));
+    const { send, close } = this.#connections.drain(nowUs);
+    return { send, close, requests, messages };
+  }
+
+  /** Opens the logs once the board knows whose they are, and then starts the partitions. */
+  #start(nowUs: number): void {
+    if (this.#context.partitions !== null) return;
+    const { host } = this.#context;
+    const disk = host.diskId();
+    if (disk === null) return;
+    if (this.#logs !== null) {
+      const { board, name: boot, members, wallMs, warn } = host;
+      const topics = () => (host.machine("topics") === undefined ? undefined : topicsOf(this.#context));
+      const partitionsHost = { board, boot, disk, logs: this.#logs, topics, members, wallMs, warn };
+      this.#context.partitions = new BoardPartitions(partitionsHost, this.#options.replication);
+    } else if (nowUs >= this.#openUs) this.#openLogs();
+  }
+
+  #openLogs(): void {
+    const { disk, decompressors, warn } = this.#context.host;
+    const onError: LogsOptions["onError"] = (log, { message }) =>
+      warn("could not write a partition of the event log", { partition: log.name, reason: message });
+    this.#openUs = Number.POSITIVE_INFINITY;
+    openLogs(disk, { ...this.#options.logs, decompressors, onError }, (result) => {
+      if (result.ok) {
+        this.#logs = result.value;
+        return;
+      }
+      warn("could not open the partitions of the event log", { reason: result.error.message });
+      this.#openUs = this.#context.nowUs + reopenUs;
+    });
+  }
+
+  #drainPartitions(requests: Request[], nowUs: number): readonly AddressedMessage[] {
+    const { host, partitions, usedUs } = this.#context;
+    if (partitions === null) return [];
+    if (usedUs !== null) partitions.use();
+    const { messages, commands, heartbeat, changed } = partitions.drain(nowUs);
+    for (const at of changed) this.#fetches.changed(at);
+    for (const command of commands) {
+      if (this.#ownCalls.client.load() >= ownCallsMax) break;
+      this.#ownCalls.submit({ kind: "command", machine: "topics", command }, () => undefined, nowUs);
+    }
+    if (heartbeat !== null) {
+      this.#heartbeats += 1;
+      const request = lanes.heartbeats * laneRequests + this.#heartbeats;
+      // Raft's leader records activity only for the queries that it must confirm.
+      const mode = "linearizable";
+      requests.push({ type: "query", client: host.name, request, machine: "topics", query: heartbeat, mode });
+    }
+    return messages;
+  }
+}

@@ -1,0 +1,84 @@
+/** What the handlers of requests share, and their view of the metadata. */
+
+import { type Board, type TopicId, TopicsMachine } from "../../../machine/topics/index.ts";
+import type { Partitions } from "../../../partitions/index.ts";
+import type { Peer } from "../../gateway.ts";
+import type { Calls } from "../calls.ts";
+import type { KafkaHost } from "../host.ts";
+import { limits } from "../limits.ts";
+import type { KafkaSettings } from "../settings.ts";
+import type { Waits } from "../waits.ts";
+
+/** The state of one gateway that handlers use. */
+export type Context = {
+  readonly host: KafkaHost;
+  readonly settings: KafkaSettings;
+  /** For commands on behalf of clients. */
+  readonly calls: Calls;
+  readonly waits: Waits;
+  /** `null` until the logs on the disk are open. */
+  partitions: Partitions | null;
+  /** The time of the latest input. */
+  nowUs: number;
+  /** When the first request of this boot arrived; `null` before. */
+  usedUs: number | null;
+};
+
+/** A board as a client must dial it. */
+export type Endpoint = { readonly id: number; readonly host: string; readonly port: number };
+
+const unused = new TopicsMachine();
+
+/** This board's machine, which a snapshot replaces. Empty while the disk is being read. */
+export function topicsOf({ host }: Pick<Context, "host">): TopicsMachine {
+  const machine = host.machine("topics");
+  return machine instanceof TopicsMachine ? machine : unused;
+}
+
+/**
+ * Waits until this board has a leader and has applied all that was committed when the request arrived. `isCurrent` is
+ * false if that takes too long: the board is cut off or behind, and its metadata may be wrong.
+ */
+export function whenCurrent(context: Context, done: (isCurrent: boolean) => void): void {
+  const { host, waits, nowUs } = context;
+  const { committed } = host.progress();
+  const isCurrent = (): boolean =>
+    host.leader() !== null &&
+    host.progress().applied >= committed &&
+    topicsOf(context).boards.some((board) => !board.isFenced);
+  // The very first client would otherwise see only the board that has registered first.
+  const isComplete = (): boolean =>
+    context.nowUs >= (context.usedUs ?? 0) + limits.registrationUs ||
+    topicsOf(context).boards.every((board) => board.epoch > 0);
+  waits.until(
+    () => isCurrent() && isComplete(),
+    nowUs + limits.catchUpUs,
+    () => done(isCurrent()),
+  );
+}
+
+/** Where a client reaches a board; `null` if that is unknown. */
+export function endpointOf(board: Board | undefined, peer: Peer | undefined): Endpoint | null {
+  const address = peer?.boards?.find((each) => each.board === board?.name);
+  if (board === undefined || address === undefined) return null;
+  return { id: board.number, host: address.host, port: address.port };
+}
+
+/** Where a client reaches Raft's leader, which is the controller and coordinates all groups. */
+export function leaderFor(context: Context, peer: Peer | undefined): Endpoint | null {
+  const name = context.host.leader();
+  return name === null ? null : endpointOf(topicsOf(context).boardNamed(name), peer);
+}
+
+/** Keeps the ids of topics apart from the small ones that Kafka reserves. */
+const uuidPrefix = "ad21f70000000000";
+
+/** The id by which clients know a topic. */
+export function uuidOf(id: TopicId): string {
+  return uuidPrefix + id.toString(16).padStart(16, "0");
+}
+
+/** The reverse of `uuidOf`. A foreign id yields one that no topic has. */
+export function topicIdOf(uuid: string): TopicId {
+  return uuid.startsWith(uuidPrefix) ? Number.parseInt(uuid.slice(uuidPrefix.length), 16) : -1;
+}

@@ -1,0 +1,46 @@
+/** The table of handlers. */
+
+import { type ApiName, errors, offeredVersions, type ResponseInput } from "../codec/index.ts";
+import type { Handlers, OpenRequest } from "../connections/index.ts";
+import type { Caller, Coordinator } from "../groups/index.ts";
+import { alterConfigs, createPartitions, createTopics, deleteTopics, describeConfigs } from "./admin.ts";
+import type { Context } from "./context.ts";
+import type { Fetches } from "./fetch.ts";
+import { metadata } from "./metadata.ts";
+import { deleteRecords, listOffsets } from "./offsets.ts";
+import { initProducerId, produce } from "./produce.ts";
+
+/** Creates the handlers of one gateway. */
+export function createHandlers(context: Context, fetches: Fetches, groups: Coordinator): Handlers {
+  return {
+    apiVersions: ({ respond }) => respond({ error: errors.none, apis: offeredVersions }),
+    metadata: (request) => metadata(context, request),
+    produce: (request) => produce(context, request),
+    initProducerId: (request) => initProducerId(context, request),
+    fetch: (request) => fetches.add(request),
+    listOffsets: (request) => listOffsets(context, request),
+    deleteRecords: (request) => deleteRecords(context, request),
+
+    createTopics: (request) => createTopics(context, request),
+    deleteTopics: (request) => deleteTopics(context, request),
+    createPartitions: (request) => createPartitions(context, request),
+    describeConfigs: (request) => describeConfigs(context, request),
+    alterConfigs: (request) => alterConfigs(context, request),
+
+    findCoordinator: (request) => groups.findCoordinator(request.body, callerOf(request)),
+    joinGroup: (request) => groups.joinGroup(request.body, callerOf(request), context.nowUs),
+    syncGroup: (request) => groups.syncGroup(request.body, callerOf(request), context.nowUs),
+    heartbeat: (request) => groups.heartbeat(request.body, callerOf(request), context.nowUs),
+    leaveGroup: (request) => groups.leaveGroup(request.body, callerOf(request), context.nowUs),
+    offsetCommit: (request) => groups.offsetCommit(request.body, callerOf(request), context.nowUs),
+    offsetFetch: (request) => groups.offsetFetch(request.body, callerOf(request), context.nowUs),
+    describeGroups: (request) => groups.describeGroups(request.body, callerOf(request), context.nowUs),
+    listGroups: (request) => groups.listGroups(request.body, callerOf(request), context.nowUs),
+    deleteGroups: (request) => groups.deleteGroups(request.body, callerOf(request), context.nowUs),
+  };
+}
+
+function callerOf<Name extends ApiName>(request: OpenRequest<Name>): Caller<ResponseInput<Name>> {
+  const { connection, version, clientId, respond } = request;
+  return { connection: connection.id, version, clientId: clientId ?? "", address: connection.peer.address, respond };
+}

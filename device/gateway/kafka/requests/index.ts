@@ -1,0 +1,5 @@
+/** The handlers of all requests. Those about groups only pass them to the coordinator. */
+
+export { type Context, leaderFor, topicsOf } from "./context.ts";
+export { Fetches } from "./fetch.ts";
+export { createHandlers } from "./handlers.ts";

@@ -1,0 +1,100 @@
+/** Produce and InitProducerId. */
+
+import { checkBatch } from "../../../partitions/batch/index.ts";
+import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
+import type { OpenRequest } from "../connections/index.ts";
+import { parkedMsOf } from "../limits.ts";
+import { execute } from "./commands.ts";
+import { type Context, topicsOf } from "./context.ts";
+import { gatherPartitions, locate, partitionCodes } from "./partitions.ts";
+
+type Request = OpenRequest<"produce">;
+type Item = RequestBody<"produce">["topics"][number]["partitions"][number];
+type Answer = ResponseInput<"produce">["topics"][number]["partitions"][number];
+type Job = Item & { readonly name: string; readonly done: (answer: Answer) => void };
+
+/** Appends the batches in their order. The connection's next request begins only after the last, so it cannot overtake. */
+export function produce(context: Context, request: Request): void {
+  const jobs: Job[] = [];
+  gatherPartitions<Item, Answer>(
+    request.body.topics,
+    (name, { partition, records }, done) => jobs.push({ name, partition, records, done }),
+    (topics) => {
+      const isSilent = request.body.acks === 0;
+      request.respond(isSilent ? null : { topics });
+      // Without responses, only the end of its connection makes a producer ask for metadata again.
+      const hasFailed = topics.some(({ partitions }) => partitions.some(({ error }) => error !== errors.none));
+      if (isSilent && hasFailed) request.connection.finish();
+    },
+  );
+  const deadlineUs = context.nowUs + 1_000 * parkedMsOf(request.body.timeoutMs);
+  const isBusy = ({ name, partition }: Job): boolean => {
+    const found = locate(context, topicsOf(context).topicNamed(name), partition);
+    return !request.connection.isClosed && found.error === null && found.partitions.isBusy(found.at);
+  };
+  // `hasWaited`: the first job has had its wait, and must not begin another.
+  const proceed = (first: number, hasWaited: boolean): void => {
+    for (let at = first, job = jobs[at]; job !== undefined; at += 1, job = jobs[at]) {
+      if (request.connection.isClosed) return;
+      const next = job;
+      if (at > first && !context.host.hasTime()) {
+        context.waits.later(() => proceed(at, false));
+        return;
+      }
+      if (!(hasWaited && at === first) && isBusy(next)) {
+        const resume = (): void => context.waits.later(() => proceed(at, true));
+        context.waits.until(() => !isBusy(next), deadlineUs, resume);
+        return;
+      }
+      append(context, request, next, deadlineUs);
+    }
+    request.release();
+  };
+  proceed(0, false);
+}
+
+/** Assigns a new id, also to a producer that has one: as in Kafka, only transactions raise an epoch here. */
+export function initProducerId(context: Context, { body, connection, respond }: OpenRequest<"initProducerId">): void {
+  const fail = (error: ErrorCode): void => respond({ error, producerId: -1, producerEpoch: -1 });
+  if (body.transactionalId !== null) {
+    fail(refuseTransaction(context, connection.peer.address));
+    return;
+  }
+  execute(context, { op: "producerId" }, (result) => {
+    if (result.message !== null || result.id === null) fail(errors.coordinatorLoadInProgress);
+    else respond({ error: errors.none, producerId: result.id, producerEpoch: 0 });
+  });
+}
+
+function append(context: Context, request: Request, job: Job, deadlineUs: number): void {
+  const { name, partition, records: batch, done } = job;
+  const { acks, transactionalId } = request.body;
+  const client = request.connection.peer.address;
+  const fail = (error: ErrorCode): void => done({ partition, error, baseOffset: -1 });
+  const topic = topicsOf(context).topicNamed(name);
+  const found = locate(context, topic, partition);
+  if (request.version < 3) fail(errors.unsupportedVersion);
+  else if (transactionalId !== null) fail(refuseTransaction(context, client));
+  else if (acks !== 0 && acks !== 1 && acks !== -1) fail(errors.invalidRequiredAcks);
+  else if (found.error !== null) fail(partitionCodes[found.error]);
+  else {
+    const checked = checkBatch(batch, topic?.settings.batchBytesMax ?? 0);
+    if (checked.kind === "rejected") {
+      // The offered versions have no field for a message.
+      context.host.warn("rejected a batch of a Kafka client", { client, topic: name, reason: checked.message });
+      fail(errors[checked.error]);
+      return;
+    }
+    const timeoutMs = Math.max(0, Math.ceil((deadlineUs - context.nowUs) / 1_000));
+    found.partitions.produce({ topic: found.at.topic, partition, batch, acks, timeoutMs }, context.nowUs, (result) => {
+      if (result.error !== null) fail(partitionCodes[result.error]);
+      else done({ partition, error: errors.none, baseOffset: result.baseOffset, logStartOffset: result.startOffset });
+    });
+  }
+}
+
+/** Clients treat this code as fatal, and their message names the transactional id. They would retry most others. */
+function refuseTransaction({ host }: Context, client: string): ErrorCode {
+  host.warn("refused a Kafka client: transactions are not supported, so remove its `transactional.id`", { client });
+  return errors.transactionalIdAuthorizationFailed;
+}
