@@ -19,7 +19,7 @@ import {
   type RequestInput,
   type ResponseBody,
 } from "./codec/index.ts";
-import { KafkaGateway } from "./gateway.ts";
+import { KafkaGateway, type KafkaOptions } from "./gateway.ts";
 import type { KafkaHost } from "./host.ts";
 import { type KafkaSettings, kafkaDefaults } from "./settings.ts";
 
@@ -104,6 +104,7 @@ export class TestCluster {
   readonly c: TestBoard;
   readonly boards: readonly TestBoard[];
   readonly #settings: KafkaSettings;
+  readonly #options: KafkaOptions;
   /** The machines of Raft's leader. */
   readonly #machines = createMachineHost({ machines });
   readonly #clients = new Map<number, TestClient>();
@@ -111,7 +112,8 @@ export class TestCluster {
   #boots = 0;
   #steps = 0;
 
-  constructor(settings: Partial<KafkaSettings> = {}) {
+  constructor(settings: Partial<KafkaSettings> = {}, options: KafkaOptions = {}) {
+    this.#options = options;
     this.#settings = { ...kafkaDefaults, ...settings };
     this.a = this.#createBoard("a");
     this.b = this.#createBoard("b");
@@ -156,6 +158,7 @@ export class TestCluster {
     board.gateway = new KafkaGateway(
       this.#hostOf(board, () => board),
       this.#settings,
+      this.#options,
     );
   }
 
@@ -240,7 +243,7 @@ export class TestCluster {
   #createBoard(name: string): TestBoard {
     const parts = { name, machines: createMachineHost({ machines }), disk: new PowerDisk() };
     const host = this.#hostOf(parts, () => board);
-    const gateway = new KafkaGateway(host, this.#settings);
+    const gateway = new KafkaGateway(host, this.#settings, this.#options);
     const board: TestBoard = { ...parts, gateway, applied: 0, isCut: false, isStuck: false };
     return board;
   }

@@ -122,6 +122,19 @@ describe("producing and fetching", () => {
     expect(valuesIn(fetch(next, "t")?.records)).toEqual(["x"]);
   });
 
+  test("batches wait in their order while a log has no room, instead of failing", () => {
+    const cluster = new TestCluster({}, { logs: { memoryBytesMax: 20_000 } });
+    const first = cluster.createTopic("t");
+    const responses = [first, cluster.connect(first.board)].map((client) =>
+      Array.from({ length: 6 }, () => client.send("produce", produceOf("t", batchOf(["x".repeat(8_000)])))),
+    );
+    expect(first.board.gateway.replicas?.logs.memoryBytes).toBeLessThan(40_000);
+    cluster.pass(1_000);
+    const offsets = responses.map((own) => own.map((each) => each()?.topics[0]?.partitions[0]?.baseOffset ?? -1));
+    expect(offsets.flat().sort((a, b) => a - b)).toEqual(Array.from({ length: 12 }, (_, at) => at));
+    for (const own of offsets) expect(own).toEqual(own.toSorted((a, b) => a - b));
+  });
+
   test("records survive a restart of all boards", () => {
     const cluster = new TestCluster();
     produce(cluster.createTopic("t"), "t", batchOf(["x", "y"]));
@@ -149,6 +162,19 @@ describe("producing and fetching", () => {
     expect(error).toBe(errors.transactionalIdAuthorizationFailed);
     expect(cluster.warnings).toEqual([expect.stringContaining("transactions are not supported")]);
   });
+});
+
+test("Raft's leader coordinates the groups, and its successor has their offsets", () => {
+  const cluster = new TestCluster();
+  cluster.createTopic("t");
+  const coordinator = () => cluster.connect(cluster.c).call("findCoordinator", { keys: ["g"] }).coordinators[0]?.host;
+  expect(coordinator()).toBe("a");
+  const topics = [{ name: "t", partitions: [{ partition: 0, offset: 7 }] }];
+  cluster.connect(cluster.a).call("offsetCommit", { groupId: "g", generation: -1, memberId: "", topics });
+  cluster.a.isCut = true;
+  expect(coordinator()).toBe("b");
+  const { groups } = cluster.connect(cluster.b).call("offsetFetch", { groups: [{ groupId: "g", topics: null }] });
+  expect(groups).toMatchObject([{ topics }]);
 });
 
 describe("administration", () => {

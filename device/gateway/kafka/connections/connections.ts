@@ -196,9 +196,10 @@ export class Connections {
   #sweep(nowUs: number): void {
     this.#sweptUs = nowUs;
     const isScarce = !this.hasRoom;
+    const shareBytes = limits.scarceBytes / this.#byId.size;
     for (const connection of this.#byId.values()) {
       const silentUs = nowUs - connection.activeUs;
-      const isLarge = connection.countedBytes > limits.unsentBytes;
+      const isLarge = connection.countedBytes >= shareBytes;
       if (isScarce && isLarge && silentUs >= limits.stalledUs) {
         this.#drop(connection, "Memory is scarce, and this connection holds a large request or response for too long");
       } else if (silentUs >= limits.idleUs && !connection.isParked) {

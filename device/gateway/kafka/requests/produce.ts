@@ -32,8 +32,8 @@ export function produce(context: Context, request: Request): void {
     const found = locate(context, topicsOf(context).topicNamed(name), partition);
     return !request.connection.isClosed && found.error === null && found.partitions.isBusy(found.at);
   };
-  // `hasWaited`: the first job has had its wait, and must not begin another.
-  const proceed = (first: number, hasWaited: boolean): void => {
+  // `hasTimedOut`: the first job has waited in vain, and now gets its error.
+  const proceed = (first: number, hasTimedOut: boolean): void => {
     for (let at = first, job = jobs[at]; job !== undefined; at += 1, job = jobs[at]) {
       if (request.connection.isClosed) return;
       const next = job;
@@ -41,8 +41,11 @@ export function produce(context: Context, request: Request): void {
         context.waits.later(() => proceed(at, false));
         return;
       }
-      if (!(hasWaited && at === first) && isBusy(next)) {
-        const resume = (): void => context.waits.later(() => proceed(at, true));
+      if (!(hasTimedOut && at === first) && isBusy(next)) {
+        const resume = (): void => {
+          const isStillBusy = isBusy(next);
+          context.waits.later(() => proceed(at, isStillBusy));
+        };
         context.waits.until(() => !isBusy(next), deadlineUs, resume);
         return;
       }
