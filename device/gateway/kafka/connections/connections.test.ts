@@ -97,8 +97,10 @@ test("unfinished requests stay within the limit of all connections, and stalled 
 test("an idle connection is closed after ten minutes", () => {
   const cluster = new TestCluster();
   const client = cluster.connect();
-  cluster.pass(599_000);
+  cluster.nowUs += 599_000_000;
+  cluster.pass(10);
   expect(client.isClosed).toBe(false);
-  cluster.pass(62_000);
+  cluster.nowUs += 61_000_000;
+  cluster.pass(10);
   expect(client.isClosed).toBe(true);
 });
