@@ -31,7 +31,7 @@ export class Connections {
   readonly #changed = new Set<Connection>();
   /** Those whose output waits until the client has read. */
   readonly #congested = new Set<Connection>();
-  /** Those that the next `drain` must tell the port to close. */
+  /** Those that the port must close after the next `drain`. */
   #closed: number[] = [];
   /** The sum of `countedBytes`. */
   #totalBytes = 0;

@@ -27,7 +27,7 @@ export const partitionCodes: Readonly<Record<PartitionError, ErrorCode>> = {
   unknownLeaderEpoch: errors.unknownLeaderEpoch,
 };
 
-/** Finds a partition. A board that is still starting leads none, and cannot tell whether one exists. */
+/** Finds a partition. A board that is still starting leads none, and may lack the metadata. */
 export function locate(
   { partitions }: Context,
   topic: Topic | undefined,
