@@ -275,6 +275,20 @@ describe("deletion", () => {
     expect([bench.log.startOffset, bench.log.endOffset, bench.log.lastEpoch]).toEqual([offset, offset, -1]);
   });
 
+  test("given a power cut at any point of a truncation over several segments, then a prefix remains", () => {
+    const ends = new Set<number>();
+    for (let steps = 0; steps < 15; steps += 1) {
+      const bench = sixBatches();
+      const before = bench.texts();
+      bench.log.truncate(1, () => {});
+      for (let step = 0; step < steps; step += 1) bench.queue.step();
+      bench.cutPower();
+      expect([bench.log.damage, bench.texts()]).toEqual([null, before.slice(0, bench.log.endOffset)]);
+      ends.add(bench.log.endOffset);
+    }
+    expect([...ends]).toEqual([6, 4, 2, 1]);
+  });
+
   test("given a power cut at any point of a removal, then a prefix remains, which can be removed", () => {
     for (let steps = 0; steps < 10; steps += 1) {
       const bench = sixBatches();
