@@ -87,7 +87,7 @@ export type Produce = PartitionId & {
 /** A request to delete the records below `offset`. */
 export type DeleteRecords = PartitionId & { readonly offset: number; readonly timeoutMs: number };
 
-/** A result, or why there is none. */
+/** A result, or the reason for the failure. */
 export type Outcome<Value> = ({ readonly error: null } & Value) | { readonly error: PartitionError };
 
 /** Each comment is Kafka's error code. */

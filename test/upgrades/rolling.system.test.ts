@@ -88,7 +88,7 @@ describe.skipIf(isSkipped).each(releases)(
       await expectSnapshotAt("pi-3");
     });
 
-    it("given the cache's port on that board, then its clients are told to update the others, whichever board leads", async () => {
+    it("given the cache's port on that board, then its clients get an error that names the old boards, whichever board leads", async () => {
       const port = await freePort();
       const line = `redis: { host: ${running.addressOf("pi-3")}, port: ${port}, mode: best-effort }\n`;
       running.configure("pi-3", (text) => text + line);

@@ -162,7 +162,7 @@ export class KafkaGateway implements Gateway {
     return { send, close, requests, messages };
   }
 
-  /** Opens the logs once the board knows whose they are, and then starts the partitions. */
+  /** Opens the logs once the identity of the board is known, and then starts the partitions. */
   #start(nowUs: number): void {
     if (this.#context.partitions !== null) return;
     const { host } = this.#context;

@@ -7,7 +7,7 @@ import type { FetchPart } from "./messages.ts";
 import type { Replica } from "./replica.ts";
 import { commandRepeatUs, type ReplicationSettings, waitersMax } from "./settings.ts";
 
-/** What a leader knows of a follower, from fetches in this leader epoch. */
+/** A follower's progress, as reported by its fetches in this leader epoch. */
 type Progress = {
   /** The follower's board epoch in its last fetch; 0 before the first. */
   boardEpoch: number;

@@ -27,7 +27,7 @@ class Witness {
     this.#roles = cluster.roles(partition);
   }
 
-  /** Uses any board that believes that it leads. */
+  /** Uses any board in the role of leader, even a deposed one. */
   act(random: Random): void {
     const cluster = this.#cluster;
     const at = cluster.at(this.#partition);

@@ -9,7 +9,7 @@ import { commandRepeatUs } from "./settings.ts";
 export class Registration {
   readonly #host: PartitionsHost;
   readonly #timeoutMs: number;
-  /** The names of the replicas whose loss the controller does not know yet. */
+  /** The names of the replicas whose loss the controller has not logged yet. */
   readonly #damaged = new Set<string>();
   /** Each loss counts as another boot, so that the metadata shows whether a registration has included it. */
   #losses = 0;
@@ -20,7 +20,7 @@ export class Registration {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Notes that a replica has lost durable records. The board has no roles until the controller knows. */
+  /** Notes that a replica has lost durable records. The board has no roles until the controller has logged the loss. */
   reportLoss(name: string): void {
     this.#damaged.add(name);
     this.#losses += 1;

@@ -124,7 +124,7 @@ export class CampaignClient {
         const detail = `reply ${replies.indexOf(mark) + 1} answers request ${replies.length}`;
         this.#user.report("the replies on a connection are in order", detail);
       }
-      // A board that is cut off from the others would refuse this client for ever.
+      // A board that is cut off from the others would refuse this client indefinitely.
       if (replies.some((reply) => isError(reply) && reply.text.startsWith("TRYAGAIN"))) this.#exchanges.close();
       else this.#exchanges.succeeded();
       this.#finish(commands, replies.slice(0, -1));

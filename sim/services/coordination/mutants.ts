@@ -66,7 +66,7 @@ export const coordinationMutants: readonly Mutant[] = [
   {
     name: "watches-after-reading",
     section: "watches",
-    consequence: "A change between the two sends no event, and a contender waits for ever.",
+    consequence: "A change between the two sends no event, and a contender waits indefinitely.",
     laws: gateway({ createWatches: () => new LateWatches() }),
   },
   {

@@ -2,7 +2,7 @@
  * One group in the coordinator's memory: its rebalances, sessions and parked requests.
  *
  * Each new generation, each assignment and each new id of a static member is stored as the whole membership. Parked
- * requests are answered only when nothing is left to store, so a successor knows all that any member has learned.
+ * requests are answered only when nothing is left to store, so a successor has all that any member has received.
  */
 
 import { groupLimits, type Member, type Membership } from "../../../machine/groups/index.ts";
@@ -83,7 +83,7 @@ export class Group {
     };
   }
 
-  /** Whether the machine has all that there is to know about this group. */
+  /** Whether the machine has the complete state of this group. */
   get isIdle(): boolean {
     return this.#state === "Empty" && this.#unlogged === 0 && this.seats.promised.size === 0;
   }

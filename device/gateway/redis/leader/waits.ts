@@ -58,7 +58,7 @@ export class Waits {
     return Math.max(Math.floor(this.#context.host.cluster().voters / 2), confirmed.length);
   }
 
-  /** A timeout of 0 waits for ever. */
+  /** A timeout of 0 waits indefinitely. */
   add(caller: CacheCaller, replicas: number, timeoutMs: number, nowUs: number): number | Pending {
     const count = this.count(caller);
     if (count >= replicas) return count;
