@@ -32,6 +32,11 @@ export const protocolsEntry = z
       eviction: word(["volatile-lru", "allkeys-lru", "noeviction"]).describe("Which keys a full cache evicts"),
       origin: origin.nullable().describe("The URL below which FETCH gets missing keys"),
     }),
+    kafka: protocol({
+      autoCreateTopics: flag.describe("Whether the first use of an unknown topic creates it"),
+      partitions: count(1, 1_024, "a whole number of partitions, 1 to 1024").describe("The partitions of a new topic"),
+      replicas: count(1, 7, "a whole number of replicas, 1 to 7").describe("The replicas of each new partition"),
+    }),
   })
   .describe("The protocols of other systems that the boards serve; on a rack none by default");
 

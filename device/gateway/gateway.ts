@@ -1,9 +1,11 @@
 /** The interfaces between a board and its endpoints for the clients of other systems. */
 
+import type { Decompressors } from "../decompressors.ts";
 import type { Json } from "../json.ts";
 import type { Applied } from "../machine/host.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { Random } from "../random.ts";
+import type { SegmentDisk } from "../storage/disk.ts";
 import type { Reply, Request } from "../transport/protocol.ts";
 
 /** The protocol of another system, which boards can serve on a TCP port. `protocols.ts` lists them all. */
@@ -19,7 +21,7 @@ export type Protocol<Settings extends ProtocolSettings = ProtocolSettings, Name 
   readonly namesAddresses?: boolean;
   /** Finds a setting that the `quotaMegabytes` of the same file does not allow; otherwise `null`. */
   checkQuota?(settings: Settings, quotaMegabytes: number): { readonly key: string; readonly message: string } | null;
-  create(host: GatewayHost, settings: Settings): Gateway;
+  create(host: StoringHost, settings: Settings): Gateway;
 };
 
 /** A protocol's own settings. Benches pass them to `board.yaml` without reading them. */
@@ -147,6 +149,24 @@ export type GatewayHost = {
   readonly figures: () => BoardFigures;
   /** Logs a warning. The same message is logged at most every ten seconds. */
   readonly warn: (message: string, details: Readonly<Record<string, string>>) => void;
+};
+
+/** What a board also provides to a gateway that keeps data outside Raft's log. `replica/view.ts` has the last three. */
+export type StoringHost = GatewayHost & {
+  /** A folder for this gateway alone. The board settles its gateways after each completed operation. */
+  readonly disk: SegmentDisk;
+  /**
+   * Identifies the content of `disk`: it changes when that is discarded or replaced, as for a board with a new identity.
+   * `null` while the board is starting, and `disk` must not be used.
+   */
+  readonly diskId: () => string | null;
+  readonly decompressors: Decompressors;
+  /** The board of Raft's leader; `null` if this board has none. */
+  readonly leader: () => string | null;
+  /** The boards of Raft's members. */
+  readonly members: () => readonly string[];
+  /** The last index that this board has applied, and the highest one that it knows to be committed. */
+  readonly progress: () => { readonly applied: number; readonly committed: number };
 };
 
 /** A board's role in the cluster, as its clients may see it. */

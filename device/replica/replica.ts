@@ -69,6 +69,8 @@ export class Replica {
   #held: Held[] = [];
   #acceptsRequests = false;
   #isBatching = false;
+  /** The highest commit index in a message of this boot. */
+  #announcedCommit = 0;
   #published: Published = { role: "opening", term: 0, leader: null };
 
   constructor(settings: ReplicaSettings) {
@@ -121,6 +123,11 @@ export class Replica {
       quotaBytes: this.quota?.bytes ?? quotaBytes,
       electionTimeoutMaxUs: raft.electionTimeoutMaxUs,
     };
+  }
+
+  /** The highest index that is known to be committed. This board's log may end before it. */
+  get knownCommitIndex(): number {
+    return Math.max(this.#announcedCommit, this.raft?.commitIndex ?? 0);
   }
 
   /** What this replica holds beside the core's `pending`; `null` until the disk is open. */
@@ -435,6 +442,7 @@ export class Replica {
         this.#settings.wire.forwardReply?.(message.reply);
         return;
       default:
+        if ("commit" in message) this.#announcedCommit = Math.max(this.#announcedCommit, message.commit);
         raft.step(message);
     }
   };

@@ -1,6 +1,7 @@
 /** The schema of `board.yaml`, with defaults and error messages. */
 
 import * as z from "zod/mini";
+import { kafkaDefaults } from "../../gateway/kafka/settings.ts";
 import { cacheDefaults } from "../../gateway/redis/settings.ts";
 import { namePattern } from "../../transport/topics.ts";
 
@@ -60,6 +61,11 @@ export const boardFile = mapping({
     maxmemoryMegabytes: z._default(count(1, 1_000_000, "of megabytes"), cacheDefaults.maxmemoryMegabytes),
     eviction: z._default(word(["volatile-lru", "allkeys-lru", "noeviction"]), cacheDefaults.eviction),
     origin: orNull(origin),
+  }),
+  kafka: protocolPort({
+    autoCreateTopics: z._default(flag(), kafkaDefaults.autoCreateTopics),
+    partitions: z._default(count(1, 1_024, "of partitions"), kafkaDefaults.partitions),
+    replicas: z._default(count(1, 7, "of replicas"), kafkaDefaults.replicas),
   }),
   timing: z._default(
     mapping({

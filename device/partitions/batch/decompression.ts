@@ -2,13 +2,8 @@
 
 import { ByteReader } from "../../byte-reader.ts";
 import { joinBytes } from "../../bytes.ts";
+import type { Decompressor, Decompressors } from "../../decompressors.ts";
 import type { Compression } from "./header.ts";
-
-/** Expands compressed bytes. It must stop, and throw or return `null`, if the result would exceed `bytesMax`. */
-export type Decompressor = (compressed: Uint8Array, bytesMax: number) => Uint8Array | null;
-
-/** The decompressors that a board has. That of Snappy only needs to expand one raw block. */
-export type Decompressors = { readonly [Kind in Exclude<Compression, "none">]?: Decompressor };
 
 /** The default limit for the records of one batch after decompression. */
 export const expandedBytesMax = 16 * 1_024 * 1_024;

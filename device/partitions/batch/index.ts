@@ -1,7 +1,8 @@
 /** Record batches in Kafka's format 2: headers, checks, records, and writing. */
 
+export type { Decompressor, Decompressors } from "../../decompressors.ts";
 export { type BatchRejection, batchBytesMax, type CheckedBatch, checkBatch } from "./check.ts";
-export { type Decompressor, type Decompressors, expandedBytesMax } from "./decompression.ts";
+export { expandedBytesMax } from "./decompression.ts";
 export {
   type Batch,
   type BatchHeader,

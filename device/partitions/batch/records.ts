@@ -1,7 +1,8 @@
 /** Reads the records of a batch. */
 
 import { ByteReader } from "../../byte-reader.ts";
-import { type Decompressors, expand, expandedBytesMax } from "./decompression.ts";
+import type { Decompressors } from "../../decompressors.ts";
+import { expand, expandedBytesMax } from "./decompression.ts";
 import { type Batch, type BatchHeader, batchHeaderBytes } from "./header.ts";
 
 /** A record. Its arrays are views into the batch, or into the expanded bytes. */

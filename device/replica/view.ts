@@ -1,0 +1,19 @@
+/** What gateways may know of consensus, in the names of boards. Real and simulated boards provide the same. */
+
+import { boardOf } from "../transport/message-codec.ts";
+import type { Replica } from "./replica.ts";
+
+/** The members of a `StoringHost` that come from the replica. `replica` returns `null` while there is none. */
+export function consensusViewOf(replica: () => Replica | null) {
+  return {
+    leader(): string | null {
+      const leader = replica()?.raft?.leader ?? null;
+      return leader === null ? null : boardOf(leader);
+    },
+    members(): readonly string[] {
+      const { voters = [], votersOutgoing = [], learners = [] } = replica()?.raft?.configuration ?? {};
+      return [...new Set([...voters, ...votersOutgoing, ...learners].map(boardOf))];
+    },
+    progress: () => ({ applied: replica()?.raft?.appliedIndex ?? 0, committed: replica()?.knownCommitIndex ?? 0 }),
+  };
+}
