@@ -5,7 +5,7 @@
 import type { Json } from "../../device/json.ts";
 import { isEqual } from "../../device/machine/json-equal.ts";
 import type { Random } from "../../device/random.ts";
-import type { HistoryEvent, OperationName } from "./history/history.ts";
+import type { HistoryEvent, KeyOperationName } from "./history/history.ts";
 
 /** The clients' behaviour. */
 export type RandomHistoryOptions = {
@@ -13,7 +13,7 @@ export type RandomHistoryOptions = {
   readonly keys: number;
   readonly operations: number;
   /** The relative frequency of each operation. */
-  readonly mix: Partial<Readonly<Record<OperationName, number>>>;
+  readonly mix: Partial<Readonly<Record<KeyOperationName, number>>>;
   /** The percentage of operations that end with `info`. Half of these take effect, some of them much later. */
   readonly indefinitePercent: number;
   /** The percentage of operations that end with `fail`. */
@@ -24,7 +24,7 @@ export type RandomHistoryOptions = {
   readonly appendResults: boolean;
 };
 
-type Call = { readonly op: OperationName; readonly key: string; readonly value: Json | undefined };
+type Call = { readonly op: KeyOperationName; readonly key: string; readonly value: Json | undefined };
 type Moment =
   | { readonly kind: "invoke"; readonly client: number }
   | { readonly kind: "effect"; readonly pending: Pending }
@@ -57,7 +57,7 @@ export function randomHistory(random: Random, options: RandomHistoryOptions): Hi
   };
 
   function draw(): Call {
-    const op = random.pick(choices) as OperationName;
+    const op = random.pick(choices) as KeyOperationName;
     const key = `k${random.between(0, options.keys)}`;
     switch (op) {
       case "read":

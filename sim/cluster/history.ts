@@ -6,7 +6,7 @@ import type { Json } from "../../device/json.ts";
 export type HistoryEvent = {
   readonly process: string;
   readonly type: "invoke" | "ok" | "fail" | "info";
-  readonly op: "read" | "write" | "cas" | "append" | "add" | "delete";
+  readonly op: "read" | "write" | "cas" | "append" | "add" | "delete" | "send" | "poll" | "commit";
   readonly key: string;
   readonly value?: Json;
   /** Only for `ok`. */

@@ -8,7 +8,10 @@ import { printable } from "../../../device/printable.ts";
 import { largeNumberIn } from "./large-number.ts";
 
 /** The operations on a key. */
-export type OperationName = "read" | "write" | "cas" | "append" | "add" | "delete";
+export type KeyOperationName = "read" | "write" | "cas" | "append" | "add" | "delete";
+
+/** The operations on a key, and those on a log of records, whose name is the `key`. */
+export type OperationName = KeyOperationName | "send" | "poll" | "commit";
 
 /**
  * What happened to an operation: it was invoked, it took effect, it certainly had no effect, or its outcome is
@@ -58,7 +61,7 @@ export class HistoryError extends Error {
 }
 
 const operationNames: ReadonlyMap<unknown, OperationName> = new Map(
-  (["read", "write", "cas", "append", "add", "delete"] as const).map((name) => [name, name]),
+  (["read", "write", "cas", "append", "add", "delete", "send", "poll", "commit"] as const).map((name) => [name, name]),
 );
 /** The types of events, by their names. */
 export const eventTypes: ReadonlyMap<unknown, EventType> = new Map(

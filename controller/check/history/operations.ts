@@ -1,8 +1,9 @@
 /** Pairs each invocation with its completion, and checks the rules of a history. */
 
-import type { Json } from "../../../device/json.ts";
+import { isCount, type Json } from "../../../device/json.ts";
 import { isEqual } from "../../../device/machine/json-equal.ts";
 import { type EventType, HistoryError, type HistoryEvent, type OperationName, show, showName } from "./history.ts";
+import { commitIn, isRecordList, pollIn } from "./log-operations.ts";
 
 /** One client operation, from its invocation to its completion. */
 export type Operation = {
@@ -214,6 +215,16 @@ function argumentProblem({ op, value }: HistoryEvent): string | null {
       return typeof value === "string" ? null : `"value" is ${show(value)}; the value of an append must be a text.`;
     case "add":
       return typeof value === "number" ? null : `"value" is ${show(value)}; the value of an add must be a number.`;
+    case "send":
+      return value === undefined ? '"value" is missing; a send needs a record.' : null;
+    case "poll":
+      return pollIn(value) === null
+        ? `"value" is ${show(value)}; a poll needs {"from":OFFSET}, and for a member also "group" and "generation".`
+        : null;
+    case "commit":
+      return commitIn(value) === null
+        ? `"value" is ${show(value)}; a commit needs {"group":NAME,"generation":NUMBER,"offset":OFFSET}.`
+        : null;
     default:
       return op satisfies never;
   }
@@ -242,7 +253,14 @@ function resultProblem({ op, result }: HistoryEvent): string | null {
       return result === undefined || result === null || typeof result === "boolean"
         ? null
         : `"result" is ${show(result)}; the result of a delete must be true (the key existed) or false, or be left out.`;
+    case "send":
+      return isCount(result) ? null : `"result" is ${show(result)}; the result of a send must be its offset.`;
+    case "poll":
+      return isRecordList(result)
+        ? null
+        : `"result" is ${show(result)}; the result of a poll must be a list of [offset, record].`;
     case "write":
+    case "commit":
       return null;
     default:
       return op satisfies never;

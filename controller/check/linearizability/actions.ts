@@ -119,6 +119,10 @@ export function actionOf({ op, value, result, outcome }: Operation, known: boole
     case "append":
       if (typeof value !== "string") return null;
       return { kind: "append", text: value, result: known && typeof result === "string" ? result : null };
+    case "send":
+    case "poll":
+    case "commit":
+      return null;
     default:
       return op satisfies never;
   }

@@ -60,6 +60,10 @@ function outcomeOf({ op, value, result, outcome }: Operation, state: Json): { re
       if (typeof before !== "string" || typeof value !== "string") return null;
       return agrees(before + value) || result === null ? { state: before + value } : null;
     }
+    case "send":
+    case "poll":
+    case "commit":
+      return null;
     default:
       return op satisfies never;
   }
