@@ -50,7 +50,10 @@ export type Register = {
   readonly members: readonly string[];
 };
 
-/** A leader's request for a new ISR. It names the epoch with which each member has fetched (KIP-903). */
+/**
+ * A leader's request for a new ISR. It names the epoch with which each member has fetched (KIP-903). A leader that
+ * leaves itself out resigns.
+ */
 export type IsrChange = {
   readonly topic: TopicId;
   readonly partition: number;

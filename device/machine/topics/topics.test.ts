@@ -216,7 +216,7 @@ describe("elections", () => {
     const oldEpoch = epochOf("c");
     register("c", { boot: "2" });
     changeIsr([[1, 0]], 0);
-    changeIsr([[2, 0]]);
+    changeIsr([[3, epochOf("c")]]);
     const before = partition()?.partitionEpoch ?? 0;
     changeIsr([
       [1, 0],
@@ -230,5 +230,7 @@ describe("elections", () => {
       [3, epochOf("c")],
     ]);
     expect(partition()?.isr).toEqual([1, 2, 3]);
+    changeIsr([[3, 0]]);
+    expect(partition()).toMatchObject({ leader: 3, isr: [3], elr: [1, 2] });
   });
 });

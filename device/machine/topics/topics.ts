@@ -210,13 +210,13 @@ export class TopicsMachine implements Machine, TopicsView {
       const board = this.board(number);
       return partition.isr.includes(number) || (board !== undefined && this.#rules.mayEnterIsr(board, epoch));
     });
-    if (!admitted.some(([number]) => number === partition.leader)) return;
+    const isr = admitted.map(([number]) => number);
+    if (!isr.some((number) => partition.isr.includes(number))) return;
+    const { leader, leaderEpoch } = partition;
+    const resigned = isr.some((number) => number === leader) ? {} : { leader: null, leaderEpoch: leaderEpoch + 1 };
+    const next = withIsr({ ...partition, ...resigned }, isr, topic.settings);
     const partitions = [...topic.partitions];
-    partitions[change.partition] = withIsr(
-      partition,
-      admitted.map(([number]) => number),
-      topic.settings,
-    );
+    partitions[change.partition] = elect(next, topic.settings, this.#isLive, this.#rules);
     this.#put({ ...topic, partitions });
   }
 

@@ -48,6 +48,8 @@ export class Leader {
   /** The request for a new ISR. The controller may still grant it until the partition's epoch changes. */
   #requested: { readonly change: IsrChange; readonly sentUs: number } | null = null;
   #waiters: Waiter[] = [];
+  /** The follower that takes over, from `#yieldsTo` until it is fenced or restarts. Meanwhile this log stays as it is. */
+  #successor: { readonly board: BoardNumber; readonly epoch: number } | null = null;
 
   constructor(replica: Replica, host: LeaderHost, nowUs: number) {
     const { partition, log } = replica;
@@ -67,7 +69,12 @@ export class Leader {
 
   /** Until then, an earlier leader may have shown clients a higher watermark (KIP-207). */
   get knowsHighWatermark(): boolean {
-    return this.replica.highWatermark >= this.#epochStartOffset;
+    return this.replica.highWatermark >= this.#epochStartOffset && !this.isYielding;
+  }
+
+  /** Whether it is handing the partition to a follower. It then accepts no batch and answers no fetch. */
+  get isYielding(): boolean {
+    return this.#successor !== null;
   }
 
   get isBusy(): boolean {
@@ -131,7 +138,14 @@ export class Leader {
   /** Records a follower's fetch. One from a diverging log acknowledges nothing. */
   fetched(board: BoardNumber, boardEpoch: number, part: FetchPart, nowUs: number): void {
     const progress = this.#followers.get(board);
-    if (progress === undefined || this.divergenceOf(part) !== null) return;
+    if (progress === undefined || this.isYielding) return;
+    if (this.divergenceOf(part) !== null) {
+      if (!this.#yieldsTo(part) || !this.#isCurrent(board, boardEpoch)) return;
+      this.#successor = { board, epoch: boardEpoch };
+      progress.boardEpoch = boardEpoch;
+      this.#reviewIsr(nowUs);
+      return;
+    }
     const [, , , , , safeOffset, , startOffset] = part;
     const { endOffset } = this.replica.log;
     const hasMoved = safeOffset !== progress.safeOffset || startOffset !== progress.startOffset;
@@ -148,6 +162,8 @@ export class Leader {
 
   /** Called after the metadata has changed within this leader epoch. */
   updated(): void {
+    if (this.#successor !== null && !this.#isCurrent(this.#successor.board, this.#successor.epoch))
+      this.#successor = null;
     if (this.#requested?.change.partitionEpoch !== this.replica.partition.partitionEpoch) this.#requested = null;
     if (this.#host.settings.rules.advancesAfterIsrChange()) this.advance();
   }
@@ -185,12 +201,30 @@ export class Leader {
     return partition.isr.length >= minIsrOf(settings, partition);
   }
 
+  /**
+   * Whether a follower's log is better than this one, by Raft's comparison. Recovery cannot notice that a file has lost
+   * its durable end, and truncating the follower would spread that loss. Topics with weaker settings behave as in Kafka.
+   */
+  #yieldsTo([, , , , lastEpoch, safeOffset, , startOffset]: FetchPart): boolean {
+    const { log, partition, settings, isCompared } = this.replica;
+    if (isCompared || !settings.flushFirst || settings.uncleanElections) return false;
+    if (partition.isr.length > 1 || log.endOffset > this.#epochStartOffset) return false;
+    const isNewer = log.lastEpoch === -1 ? startOffset >= log.startOffset : lastEpoch >= log.lastEpoch;
+    return isNewer && safeOffset > log.endOffset;
+  }
+
+  #isCurrent(number: BoardNumber, epoch: number): boolean {
+    const board = this.#host.board(number);
+    return board?.epoch === epoch && !board.isFenced;
+  }
+
   #place(
     batch: Uint8Array,
     acks: Produce["acks"],
   ): Outcome<{ readonly baseOffset: number; readonly awaitedOffset: number }> {
     const { log, settings } = this.replica;
     const { rules } = this.#host.settings;
+    if (this.isYielding) return { error: "notLeader" };
     if (batch.length > settings.batchBytesMax) return { error: "tooLarge" };
     if (this.isBusy) return { error: "busy" };
     if (acks === -1 && !this.#hasMinIsr) return { error: "notEnoughReplicas" };
@@ -222,8 +256,12 @@ export class Leader {
   #wantedChange(nowUs: number): IsrChange | null {
     const { id, partition, highWatermark } = this.replica;
     const { rules, lagMaxMs } = this.#host.settings;
+    const successor = this.#successor?.board;
     const wanted = partition.replicas.filter((number) => {
       const progress = this.#followers.get(number);
+      // The successor first enters the ISR. Then the leader leaves it.
+      if (successor !== undefined)
+        return number === successor || (progress === undefined && !partition.isr.includes(successor));
       if (progress === undefined) return true;
       if (nowUs - progress.caughtUpUs > lagMaxMs * 1_000) return false;
       if (partition.isr.includes(number)) return true;

@@ -20,6 +20,8 @@ export class Replica {
   highWatermark: number;
   /** The offset of a batch that could not be read, until a truncation has removed it. */
   damagedOffset: number | null = null;
+  /** Whether the log has been in sync with a leader, or truncated for one, since the board's start. */
+  isCompared = false;
   /** `failed`: the log completes the change by itself, when the disk works again. */
   #change: "none" | "running" | "failed" = "none";
   readonly #onChanged: () => void;
@@ -62,6 +64,7 @@ export class Replica {
 
   /** Removes the records from `offset` on. */
   truncate(offset: number): void {
+    this.isCompared = true;
     if (offset <= this.log.startOffset) this.reset(offset);
     else this.#changeLog(offset, (done) => this.log.truncate(offset, done));
   }

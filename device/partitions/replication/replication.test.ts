@@ -228,6 +228,30 @@ describe("recovery", () => {
     expect([cluster.roles().isr, cluster.logs()]).toEqual(["abc", everywhere("x y z")]);
   });
 
+  describe.each([
+    ["its last bytes", (bytes: Uint8Array) => bytes.slice(0, -5)],
+    ["its last batch to zeros", (bytes: Uint8Array) => bytes.fill(0, bytes.length / 2)],
+    ["all its bytes", () => new Uint8Array(0)],
+  ])("when all boards lose power, and a segment loses %s", (_, harm) => {
+    const orders = ["abc", "acb", "bac", "bca", "cab", "cba"];
+
+    test.each(names.flatMap((name) => orders.map((order) => [name, order] as const)))(
+      "on %s, and the boards start in the order %s, then no record is lost",
+      (harmed, order) => {
+        const cluster = Cluster.withTopic();
+        for (const value of ["x", "y"]) cluster.write("a", value);
+        for (const name of names) cluster.stop(name);
+        for (const file of cluster.disks[harmed].files.values()) file.bytes = harm(file.bytes);
+        for (const name of names.toSorted((one, other) => order.indexOf(one) - order.indexOf(other))) {
+          cluster.start(name);
+          cluster.run(order < "b" ? 1_000 : 20);
+        }
+        cluster.run(2_000);
+        expect([cluster.roles().isr, cluster.logs()]).toEqual(["abc", everywhere("x y")]);
+      },
+    );
+  });
+
   test("a leader that finds a damaged batch gives way, and fetches it from its successor", () => {
     const cluster = Cluster.withTopic({ segmentBytes: 1 });
     for (const value of ["first", "second", "third"]) cluster.write("a", value);

@@ -132,7 +132,7 @@ export class Responder {
 
   #leaderOf([topic, partition, leaderEpoch]: FetchPart): Leader | undefined {
     const leader = this.#host.leader(nameOf(topic, partition));
-    return leader?.epoch === leaderEpoch ? leader : undefined;
+    return leader?.epoch === leaderEpoch && !leader.isYielding ? leader : undefined;
   }
 }
 

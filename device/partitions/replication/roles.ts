@@ -60,10 +60,12 @@ export class Roles {
     for (const fetcher of this.fetchers.values()) fetcher.replicas.clear();
     if (this.board === null) return;
     for (const [name, replica] of this.replicas) {
-      const { leader } = replica.partition;
+      const { leader, isr } = replica.partition;
       if (leader === null) continue;
-      if (leader !== this.board.number) this.#followBoard(leader, replica);
-      else if (!this.leaders.has(name) && !replica.isChanging)
+      if (leader !== this.board.number) {
+        replica.isCompared ||= isr.includes(this.board.number);
+        this.#followBoard(leader, replica);
+      } else if (!this.leaders.has(name) && !replica.isChanging)
         this.leaders.set(name, new Leader(replica, this.#leaderHost, nowUs));
     }
   }
