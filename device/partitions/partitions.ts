@@ -126,4 +126,6 @@ export type ReplicaState = Offsets & {
   readonly role: "leader" | "follower" | "none";
   readonly endOffset: number;
   readonly durableOffset: number;
+  /** The leader epoch of the last batch; -1 if there is none. */
+  readonly lastEpoch: number;
 };

@@ -124,8 +124,9 @@ export class BoardPartitions implements Partitions {
       : fetchers.get(leader ?? 0)?.replicas.has(name) === true
         ? "follower"
         : "none";
-    const { startOffset, endOffset, durableOffset } = replica.log;
-    return { role, leaderEpoch, startOffset, highWatermark: replica.highWatermark, endOffset, durableOffset };
+    const { highWatermark } = replica;
+    const { startOffset, endOffset, durableOffset, lastEpoch } = replica.log;
+    return { role, leaderEpoch, startOffset, highWatermark, endOffset, durableOffset, lastEpoch };
   }
 
   message(from: string, { header, body }: PartitionsMessage, nowUs: number): void {

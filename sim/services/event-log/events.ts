@@ -26,6 +26,8 @@ export type ReplicaLogEvent = {
   readonly startOffset: number;
   readonly highWatermark: number;
   readonly endOffset: number;
+  /** The leader epoch of the last record, or -1. It shows which records a later leader lacks. */
+  readonly lastEpoch: number;
 };
 
 /** A group has a new generation, or the assignment of one. A member is named by its client id: the client's name. */
