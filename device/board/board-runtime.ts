@@ -8,7 +8,7 @@ import { BoardClock } from "./board-clock.ts";
 import { type CarrierWatch, watchCarrier } from "./carrier.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { type DataFolder, openDataFolder } from "./disk/data-folder.ts";
-import { createFaultyDisk, type FaultyDisk } from "./disk/faulty-disk.ts";
+import { createDiskFaults, type DiskFaults } from "./disk/faulty-disk.ts";
 import { type FileDisk, openFileDisk } from "./disk/file-disk.ts";
 import { signalOf } from "./indicators/led-patterns.ts";
 import { Lights } from "./indicators/lights.ts";
@@ -79,7 +79,7 @@ export class BoardRuntime {
     const { configuration, log, acceptsOrders, stopped } = settings;
     const { folder, disk, flight, keys, metrics, lights } = parts;
     const clock = new BoardClock();
-    const faulty = acceptsOrders ? createFaultyDisk(disk) : null;
+    const faulty = acceptsOrders ? createDiskFaults() : null;
     const carrier = watchCarrier({
       interfaces: configuration.interfaces,
       onChange: (name, up, withinUs) =>
@@ -92,7 +92,8 @@ export class BoardRuntime {
       boot: folder.boot,
       keys,
       ownBroker,
-      disk: faulty?.disk ?? disk,
+      disk,
+      withFaults: (plain) => faulty?.wrap(plain) ?? plain,
       logFolder: folder.logFolder,
       clock,
       flight,
@@ -219,7 +220,7 @@ type Opened = {
 
 type Parts = Opened & {
   readonly clock: BoardClock;
-  readonly faulty: FaultyDisk | null;
+  readonly faulty: DiskFaults | null;
   readonly carrier: CarrierWatch;
 };
 

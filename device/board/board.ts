@@ -16,7 +16,7 @@ import type { Observer, Via } from "../replica/host.ts";
 import type { ReplicaOptions } from "../replica/options.ts";
 import { Replica } from "../replica/replica.ts";
 import { correctRules } from "../replica/settings.ts";
-import type { Disk } from "../storage/index.ts";
+import type { SegmentDisk } from "../storage/index.ts";
 import { DropCounters } from "../transport/drop-counters.ts";
 import type { AnyRequest, BoardStatus } from "../transport/envelope.ts";
 import type { Outcome, PeerMessage, Reply } from "../transport/protocol.ts";
@@ -25,6 +25,7 @@ import type { BoardClock } from "./board-clock.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { enabledPorts } from "./configuration/enabled-ports.ts";
 import { replicaOptionsOf } from "./configuration/replica-options.ts";
+import { wrapDisk } from "./disk/wrapped-disk.ts";
 import { Gateways } from "./gateways/gateways.ts";
 import { Links } from "./links/links.ts";
 import type { OwnBroker } from "./links/own-broker.ts";
@@ -43,7 +44,9 @@ export type BoardSettings = {
   readonly keys: Keys | null;
   /** The broker on this board, if there is one. */
   readonly ownBroker: OwnBroker | null;
-  readonly disk: Disk;
+  readonly disk: SegmentDisk;
+  /** Adds the simulated faults of the card to `disk`, and to the disks of gateways. */
+  readonly withFaults: (disk: SegmentDisk) => SegmentDisk;
   /** The folder of `disk`. */
   readonly logFolder: string;
   readonly clock: BoardClock;
@@ -136,6 +139,8 @@ export class Board {
       configuration,
       keys,
       logFolder: settings.logFolder,
+      withFaults: settings.withFaults,
+      settling: (disk) => this.#settling(disk),
       nowUs: () => clock.monotonicUs(),
       wallMs: () => clock.wallMs(),
       replica: () => this.#replica,
@@ -209,7 +214,8 @@ export class Board {
   }
 
   #createReplica(): Replica {
-    const { configuration, clock, disk } = this.#settings;
+    const { configuration, clock, disk, withFaults } = this.#settings;
+    const faulty = withFaults(disk);
     const { driver } = this.#gateways;
     return new Replica({
       board: configuration.board,
@@ -217,7 +223,7 @@ export class Board {
       founders: configuration.founders,
       boards: configuration.boards.map(({ name }) => name),
       clock,
-      disk: this.#armedDisk(disk),
+      disk: this.#settling(() => faulty),
       wire: {
         send: (board, message) => this.#links.send(board, message),
         reply: (via, reply) => this.#links.reply(via, reply),
@@ -245,23 +251,13 @@ export class Board {
     return hasServedAll ? againMs : 0;
   }
 
-  /** Completed disk operations can change the time of the replica's next wake-up, so schedule it again after each. */
-  #armedDisk(disk: Disk): Disk {
-    const armed =
-      <Result>(done: (result: Result) => void) =>
-      (result: Result): void => {
-        if (this.#isClosed) return;
-        done(result);
-        this.#settle();
-      };
-    return {
-      list: (done) => disk.list(armed(done)),
-      read: (file, done) => disk.read(file, armed(done)),
-      append: (file, bytes) => disk.append(file, bytes),
-      flush: (file, done) => disk.flush(file, armed(done)),
-      replace: (file, bytes, done) => disk.replace(file, bytes, armed(done)),
-      remove: (file, done) => disk.remove(file, armed(done)),
-    };
+  /** A completed disk operation is an input, so settle after each. */
+  #settling(disk: () => SegmentDisk): SegmentDisk {
+    return wrapDisk(disk, (done) => (result) => {
+      if (this.#isClosed) return;
+      done(result);
+      this.#settle();
+    });
   }
 
   #process(inputs: readonly (() => void)[]): void {

@@ -157,7 +157,7 @@ export type StoringHost = GatewayHost & {
   readonly disk: SegmentDisk;
   /**
    * Identifies the content of `disk`: it changes when that is discarded or replaced, as for a board with a new identity.
-   * `null` while the board is starting, and `disk` must not be used.
+   * The first call creates the folder. `null` until that is open, and `disk` must not be used; the board then settles.
    */
   readonly diskId: () => string | null;
   readonly decompressors: Decompressors;

@@ -1,10 +1,11 @@
 /** The list of all protocols of other systems that boards can serve. */
 
 import type { Protocol } from "./gateway.ts";
+import { kafka } from "./kafka/protocol.ts";
 import { redis } from "./redis/protocol.ts";
 import { zookeeper } from "./zookeeper/protocol.ts";
 
-const list = [zookeeper, redis] as const;
+const list = [zookeeper, redis, kafka] as const;
 
 /** The name of a protocol, such as `zookeeper`. */
 export type ProtocolName = (typeof list)[number]["name"];

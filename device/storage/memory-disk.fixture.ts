@@ -1,9 +1,9 @@
 /** A disk in memory for tests. Writes are durable immediately; operations complete when the test calls `step`. */
 
-import type { Disk, DiskError, Done } from "./disk.ts";
+import type { DiskError, Done, SegmentDisk } from "./disk.ts";
 
 /** A disk in memory for one test. */
-export class MemoryDisk implements Disk {
+export class MemoryDisk implements SegmentDisk {
   /** The files, which tests may change directly. */
   readonly files = new Map<string, Uint8Array>();
   /** The write operations in order: `append log-…`, `flush log-…`, … */
@@ -36,9 +36,13 @@ export class MemoryDisk implements Disk {
   }
 
   read(file: string, done: Done<Uint8Array>): void {
+    this.readPart(file, 0, Number.POSITIVE_INFINITY, done);
+  }
+
+  readPart(file: string, position: number, lengthBytes: number, done: Done<Uint8Array>): void {
     this.#waiting.push(() => {
       const bytes = this.files.get(file);
-      done(bytes === undefined ? missing(file) : { ok: true, value: bytes.slice() });
+      done(bytes === undefined ? missing(file) : { ok: true, value: bytes.slice(position, position + lengthBytes) });
     });
   }
 
@@ -56,6 +60,12 @@ export class MemoryDisk implements Disk {
   replace(file: string, bytes: Uint8Array, done: Done<null>): void {
     this.journal.push(`replace ${file}`);
     this.#change(() => this.files.set(file, bytes.slice()), done);
+  }
+
+  truncate(file: string, lengthBytes: number, done: Done<null>): void {
+    const bytes = this.files.get(file);
+    if (bytes === undefined) this.#waiting.push(() => done(missing(file)));
+    else this.#change(() => this.files.set(file, bytes.slice(0, lengthBytes)), done);
   }
 
   remove(file: string, done: Done<null>): void {

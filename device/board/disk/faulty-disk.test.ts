@@ -1,17 +1,30 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { diskSuite } from "../../storage/disk.suite.ts";
+import type { SegmentDisk } from "../../storage/disk.ts";
 import { MemoryDisk } from "../../storage/memory-disk.fixture.ts";
-import { createFaultyDisk, type FaultyDisk } from "./faulty-disk.ts";
+import { createDiskFaults } from "./faulty-disk.ts";
 import { bytes, resultOf } from "./folder.fixture.ts";
+
+function createFaultyDisk(inner: SegmentDisk) {
+  const faults = createDiskFaults();
+  return { ...faults, disk: faults.wrap(inner) };
+}
 
 diskSuite("a faulty disk in healthy condition", () => {
   const memory = new MemoryDisk();
   const { disk } = createFaultyDisk(memory);
-  return { disk: () => disk, settle: () => memory.settle(), restart: () => {}, cutPower: null, dispose: () => {} };
+  return {
+    disk: () => disk,
+    segmentDisk: () => disk,
+    settle: () => memory.settle(),
+    restart: () => {},
+    cutPower: null,
+    dispose: () => {},
+  };
 });
 
 let memory: MemoryDisk;
-let faulty: FaultyDisk;
+let faulty: ReturnType<typeof createFaultyDisk>;
 const results: string[] = [];
 
 beforeEach(() => {
@@ -102,5 +115,21 @@ describe("a full disk", () => {
       error: { kind: "full" },
     });
     expect(memory.files.has("log-1")).toBe(false);
+  });
+
+  test("given a second folder on the card, then it is full too, and a truncation makes its file usable again", async () => {
+    const other = new MemoryDisk();
+    const disk = faulty.wrap(other);
+    disk.append("segment", bytes("a"));
+    faulty.setCondition({ kind: "full" });
+    disk.append("segment", bytes("b"));
+    expect(await resultOf((done) => disk.flush("segment", done))).toMatchObject({ ok: false });
+    disk.truncate("segment", 1, record("truncate"));
+    faulty.setCondition({ kind: "healthy" });
+    other.settle();
+    disk.append("segment", bytes("c"));
+    disk.flush("segment", record("flush"));
+    other.settle();
+    expect([results, other.files.get("segment")]).toEqual([["truncate ok", "flush ok"], bytes("ac")]);
   });
 });

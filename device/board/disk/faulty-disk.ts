@@ -1,21 +1,21 @@
 /** Simulates disk faults, for benches of local processes. */
 
-import type { Disk, DiskError, Done } from "../../storage/disk.ts";
+import type { DiskError, Done, SegmentDisk } from "../../storage/disk.ts";
 import type { DiskCondition } from "../orders.ts";
+import { wrapDisk } from "./wrapped-disk.ts";
 
-/** A disk with a condition that can be changed. */
-export type FaultyDisk = {
-  readonly disk: Disk;
+/** A condition that can be changed, for all folders on one card. */
+export type DiskFaults = {
+  /** Returns a disk that has the condition. */
+  wrap(disk: SegmentDisk): SegmentDisk;
   /** Changes the condition. When a disk is no longer stalled, pending operations complete in order. */
   setCondition(condition: DiskCondition): void;
 };
 
-/** Wraps a disk. It is healthy at first. */
-export function createFaultyDisk(disk: Disk): FaultyDisk {
+/** The condition is healthy at first. */
+export function createDiskFaults(): DiskFaults {
   let condition: DiskCondition = { kind: "healthy" };
   const pending: (() => void)[] = [];
-  /** Files with lost bytes. They fail even when there is space again, since nothing may be appended after a gap. */
-  const broken = new Set<string>();
 
   function finish(callback: () => void): void {
     if (condition.kind === "stalled") pending.push(callback);
@@ -50,30 +50,37 @@ export function createFaultyDisk(disk: Disk): FaultyDisk {
         callback();
       }
     },
-    disk: {
-      list: (done) => disk.list(unlessStalled(done)),
-      read: (file, done) => disk.read(file, unlessStalled(done)),
-      append(file, bytes) {
-        if (condition.kind === "full") broken.add(file);
-        if (!broken.has(file)) disk.append(file, bytes);
-      },
-      flush(file, done) {
-        if (condition.kind === "full") broken.add(file);
-        if (broken.has(file)) fail(file, done);
-        else disk.flush(file, slowed(done));
-      },
-      replace(file, bytes, done) {
-        if (condition.kind === "full") {
-          fail(file, done);
-          return;
-        }
-        broken.delete(file);
-        disk.replace(file, bytes, slowed(done));
-      },
-      remove(file, done) {
-        broken.delete(file);
-        disk.remove(file, unlessStalled(done));
-      },
+    wrap(disk) {
+      /** Files with lost bytes. They fail even when there is space again, since nothing may be appended after a gap. */
+      const broken = new Set<string>();
+      return {
+        ...wrapDisk(() => disk, unlessStalled),
+        append(file, bytes) {
+          if (condition.kind === "full") broken.add(file);
+          if (!broken.has(file)) disk.append(file, bytes);
+        },
+        flush(file, done) {
+          if (condition.kind === "full") broken.add(file);
+          if (broken.has(file)) fail(file, done);
+          else disk.flush(file, slowed(done));
+        },
+        replace(file, bytes, done) {
+          if (condition.kind === "full") {
+            fail(file, done);
+            return;
+          }
+          broken.delete(file);
+          disk.replace(file, bytes, slowed(done));
+        },
+        truncate(file, lengthBytes, done) {
+          broken.delete(file);
+          disk.truncate(file, lengthBytes, slowed(done));
+        },
+        remove(file, done) {
+          broken.delete(file);
+          disk.remove(file, unlessStalled(done));
+        },
+      };
     },
   };
 }

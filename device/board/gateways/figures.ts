@@ -10,11 +10,10 @@ const silenceUsMax = 2_000_000;
 
 /** Measures this process, and the folder of its log and snapshots. `nowUs` is on the board's monotonic clock. */
 export function measureBoard(replica: Replica, nowUs: number, logFolder: string): BoardFigures {
-  const limit = /^Max open files +(\d+)/m.exec(attempt(() => readFileSync("/proc/self/limits", "utf8")) ?? "");
   return {
     uptimeMs: Math.round(1_000 * process.uptime()),
     openFiles: attempt(() => readdirSync("/dev/fd").length),
-    openFilesMax: limit === null ? null : Number(limit[1]),
+    openFilesMax: openFilesLimit(),
     diskBytes: (attempt(() => readdirSync(logFolder)) ?? []).reduce(
       // A compaction may remove a file meanwhile.
       (sum, name) => sum + (attempt(() => statSync(join(logFolder, name)).size) ?? 0),
@@ -22,6 +21,12 @@ export function measureBoard(replica: Replica, nowUs: number, logFolder: string)
     ),
     members: countMembers(replica, nowUs),
   };
+}
+
+/** How many files this process may have open; `null` if the operating system does not provide it. */
+export function openFilesLimit(): number | null {
+  const limit = /^Max open files +(\d+)/m.exec(attempt(() => readFileSync("/proc/self/limits", "utf8")) ?? "");
+  return limit === null ? null : Number(limit[1]);
 }
 
 function countMembers({ raft }: Replica, nowUs: number): BoardFigures["members"] {

@@ -1,18 +1,23 @@
 /** The gateways of a board's process: connects each enabled protocol with a TCP port, the replica and the clock. */
 
 import { randomBytes } from "node:crypto";
+import { join } from "node:path";
 import { type DrivenGateway, GatewayDriver } from "../../gateway/driver.ts";
-import type { GatewayHost, Standing } from "../../gateway/gateway.ts";
+import type { GatewayHost, Standing, StoringHost } from "../../gateway/gateway.ts";
 import type { ProtocolName } from "../../gateway/protocols.ts";
 import type { Keys } from "../../mqtt/keys.ts";
 import { createRandom } from "../../random.ts";
 import type { Replica } from "../../replica/replica.ts";
+import { consensusViewOf } from "../../replica/view.ts";
+import type { SegmentDisk } from "../../storage/disk.ts";
 import type { Request } from "../../transport/protocol.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { type EnabledPort, enabledPorts, type ListenAddress } from "../configuration/enabled-ports.ts";
 import type { Links } from "../links/links.ts";
 import { memoryBytesHere } from "../memory.ts";
+import { decompressors } from "./decompressors.ts";
 import { measureBoard } from "./figures.ts";
+import { GatewayStorage, type GatewayStorageSettings } from "./gateway-storage.ts";
 import { HttpWork } from "./http-work.ts";
 import { GatewayPort } from "./port.ts";
 
@@ -22,6 +27,9 @@ export type GatewaysSettings = {
   readonly keys: Keys | null;
   /** The folder of the log and the snapshots. */
   readonly logFolder: string;
+  readonly withFaults: GatewayStorageSettings["withFaults"];
+  /** Returns a disk that calls `settle` after each completed operation. */
+  readonly settling: (disk: () => SegmentDisk) => SegmentDisk;
   /** Microseconds on the board's monotonic clock. */
   readonly nowUs: () => number;
   readonly wallMs: () => number;
@@ -35,7 +43,11 @@ export type GatewaysSettings = {
   readonly warn: GatewayHost["warn"];
 };
 
-type OpenGateway = DrivenGateway & { readonly port: GatewayPort; readonly enabled: EnabledPort };
+type OpenGateway = DrivenGateway & {
+  readonly port: GatewayPort;
+  readonly storage: GatewayStorage;
+  readonly enabled: EnabledPort;
+};
 
 const warnEveryUs = 10_000_000;
 
@@ -101,15 +113,20 @@ export class Gateways {
   async close(): Promise<void> {
     clearTimeout(this.#timer);
     this.#http.close();
-    await Promise.all(this.#open.map(({ port }) => port.close()));
+    await Promise.all(this.#open.flatMap(({ port, storage }) => [port.close(), storage.close()]));
   }
 
   #create(enabled: EnabledPort): OpenGateway {
-    const { configuration, keys, logFolder, nowUs, replica, links, onInput } = this.#settings;
+    const { configuration, keys, logFolder, nowUs, replica, links, onInput, onWake, withFaults } = this.#settings;
     const { protocol, settings } = enabled;
     const name = `${configuration.board}.${protocol.name}.${randomBytes(6).toString("hex")}`;
     const createSecret = (): string => randomBytes(16).toString("hex");
-    const host: GatewayHost = {
+    const warn: GatewayHost["warn"] = (message, details) => this.#warn(message, details);
+    const folder = join(configuration.data, protocol.name);
+    const member = () => replica().raft?.id ?? null;
+    const storage = new GatewayStorage({ folder, member, withFaults, onChange: onWake, warn });
+    const host: StoringHost = {
+      ...consensusViewOf(replica),
       name,
       board: configuration.board,
       machine: (machine) => replica().machines?.machines.get(machine),
@@ -126,12 +143,15 @@ export class Gateways {
       isCongested: (connection, furtherBytes) => port.isCongested(connection, furtherBytes),
       hasTime: () => performance.now() < this.#workUntilMs,
       figures: () => measureBoard(replica(), nowUs(), logFolder),
-      warn: (message, details) => this.#warn(message, details),
+      warn,
+      disk: this.#settings.settling(() => storage.disk),
+      diskId: () => storage.id(),
+      decompressors,
     };
     const gateway = protocol.create(host, settings);
     const addressesFor = (own: ListenAddress) => settings.addresses ?? [{ board: configuration.board, ...own }];
     const port: GatewayPort = new GatewayPort({ protocol, gateway, addressesFor, nowUs, keys, onInput });
-    return { name, protocol: protocol.name, gateway, port, enabled };
+    return { name, protocol: protocol.name, gateway, port, storage, enabled };
   }
 
   #forward(requests: readonly Request[]): void {

@@ -124,9 +124,9 @@ export class KafkaGateway implements Gateway {
   }
 
   nextWakeUs(): number {
-    const { host, calls, waits, partitions, nowUs } = this.#context;
+    const { calls, waits, partitions, nowUs } = this.#context;
     const nextUs = Math.min(
-      partitions === null && host.diskId() !== null ? this.#openUs : Number.POSITIVE_INFINITY,
+      partitions === null && this.#diskId() !== null ? this.#openUs : Number.POSITIVE_INFINITY,
       calls.nextWakeUs(),
       waits.nextWakeUs(),
       partitions?.nextWakeUs() ?? Number.POSITIVE_INFINITY,
@@ -166,7 +166,7 @@ export class KafkaGateway implements Gateway {
   #start(nowUs: number): void {
     if (this.#context.partitions !== null) return;
     const { host } = this.#context;
-    const disk = host.diskId();
+    const disk = this.#diskId();
     if (disk === null) return;
     if (this.#logs !== null) {
       const { board, name: boot, members, wallMs, warn } = host;
@@ -174,6 +174,12 @@ export class KafkaGateway implements Gateway {
       const partitionsHost = { board, boot, disk, logs: this.#logs, topics, members, wallMs, warn };
       this.#context.partitions = new BoardPartitions(partitionsHost, this.#options.replication);
     } else if (nowUs >= this.#openUs) this.#openLogs();
+  }
+
+  /** `null` in a cluster that has had no client, since the question would create the board's folder. */
+  #diskId(): string | null {
+    const isUsed = this.#context.usedUs !== null || topicsOf(this.#context).boards.length > 0;
+    return isUsed ? this.#context.host.diskId() : null;
   }
 
   #openLogs(): void {

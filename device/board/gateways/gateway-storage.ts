@@ -1,0 +1,73 @@
+/** A gateway's own disk. Nothing is created or loaded until the gateway asks for its id. */
+
+import { messageOf } from "../../errors.ts";
+import type { StoringHost } from "../../gateway/gateway.ts";
+import type { SegmentDisk } from "../../storage/disk.ts";
+import { type GatewayFolder, openGatewayFolder } from "../disk/gateway-folder.ts";
+import { prepareDecompressors } from "./decompressors.ts";
+import { openFilesLimit } from "./figures.ts";
+
+/** Settings of a `GatewayStorage`. */
+export type GatewayStorageSettings = {
+  readonly folder: string;
+  /** This board's identity in Raft; `null` while its log is being read. */
+  readonly member: () => string | null;
+  /** Adds the simulated faults of the board's disk. */
+  readonly withFaults: (disk: SegmentDisk) => SegmentDisk;
+  /** Called when the id is known, or should be asked for again. */
+  readonly onChange: () => void;
+  readonly warn: StoringHost["warn"];
+};
+
+const retryMs = 1_000;
+
+/** Each open file has two descriptors, and half of them are left for connections. */
+const descriptorsPerFile = 4;
+const openFilesMax = 2_048;
+
+/** The folder of one gateway during one boot. */
+export class GatewayStorage {
+  readonly #settings: GatewayStorageSettings;
+  #opened: (GatewayFolder & { readonly faulty: SegmentDisk }) | null = null;
+  /** The latest attempt to open the folder; `null` if another may begin. */
+  #attempt: Promise<void> | null = null;
+  #retry: NodeJS.Timeout | undefined;
+
+  constructor(settings: GatewayStorageSettings) {
+    this.#settings = settings;
+  }
+
+  /** See `StoringHost.diskId`. */
+  id(): string | null {
+    const member = this.#attempt === null ? this.#settings.member() : null;
+    if (member !== null) this.#attempt = this.#open(member).then(this.#settings.onChange);
+    return this.#opened?.id ?? null;
+  }
+
+  get disk(): SegmentDisk {
+    if (this.#opened === null) throw new Error("A gateway has used its disk before that had an id.");
+    return this.#opened.faulty;
+  }
+
+  async close(): Promise<void> {
+    await this.#attempt;
+    clearTimeout(this.#retry);
+    await this.#opened?.disk.close();
+  }
+
+  async #open(member: string): Promise<void> {
+    const { folder, withFaults, onChange, warn } = this.#settings;
+    try {
+      await prepareDecompressors();
+      const filesMax = Math.min(openFilesMax, (openFilesLimit() ?? Number.POSITIVE_INFINITY) / descriptorsPerFile);
+      const opened = await openGatewayFolder(folder, member, filesMax);
+      this.#opened = { ...opened, faulty: withFaults(opened.disk) };
+    } catch (error) {
+      warn("could not open the folder of a gateway", { reason: messageOf(error) });
+      this.#retry = setTimeout(() => {
+        this.#attempt = null;
+        onChange();
+      }, retryMs);
+    }
+  }
+}
