@@ -42,7 +42,7 @@ export async function connectClients(
 ): Promise<RunClients> {
   const places = Array.from({ length: workload.clients }, (_, index) => {
     const name = `c${index + 1}`;
-    return { ...records, name, board: boardOfClient(bench.bench, index), random: records.random.fork(name) };
+    return { ...records, name, index, board: boardOfClient(bench.bench, index), random: records.random.fork(name) };
   });
   const service = serviceOf(services, workload);
   if (service !== undefined && workload.settings !== undefined) return connectToPorts(places, bench, workload, service);
@@ -55,7 +55,7 @@ export async function connectClients(
 }
 
 /** A client's name and records, and the board beside which it may run. */
-type Place = Records & { readonly name: string; readonly board: string };
+type Place = Records & { readonly name: string; readonly index: number; readonly board: string };
 
 async function connectToPorts(
   places: readonly Place[],

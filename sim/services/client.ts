@@ -29,6 +29,8 @@ export type ServiceClient = {
 /** All that a client can use. Its inputs are the callbacks of `queue` and of its connections. */
 export type ClientPlace<Event = never> = {
   readonly name: string;
+  /** Its place among the workload's clients, from 0. */
+  readonly index: number;
   readonly random: Random;
   /** The client's clock and timers. On a real bench, this queue follows real time. */
   readonly queue: EventQueue;

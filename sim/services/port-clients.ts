@@ -37,6 +37,7 @@ export function portClients<Event>(
         const { name, random, queue, record } = settings;
         const client = create({
           name,
+          index,
           random: random.fork("port"),
           queue,
           boards: boardsFrom(bench, boardOfClient(bench, index)),

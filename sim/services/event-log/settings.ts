@@ -25,7 +25,7 @@ export type EventLogSettings = {
   readonly variety?: Variety;
 };
 
-/** Further behaviour of clients. Each also draws the versions of its requests. */
+/** Further behaviour of clients. Each also draws the versions of its requests, and how often it asks for metadata. */
 export type Variety = {
   /** Whether every second consumer has a `group.instance.id`. */
   readonly staticMembers: boolean;

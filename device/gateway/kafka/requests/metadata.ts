@@ -74,7 +74,8 @@ function describe(context: Context, request: Request, findings: Findings): Respo
   const brokers = topics.boards.flatMap((board) => {
     if (isCurrent && board.isFenced) return [];
     const endpoint = endpointOf(board, peer);
-    if (endpoint !== null) return [{ nodeId: endpoint.id, host: endpoint.host, port: endpoint.port }];
+    // Clients know boards by number. Only the rack can give them the name.
+    if (endpoint !== null) return [{ nodeId: endpoint.id, host: endpoint.host, port: endpoint.port, rack: board.name }];
     context.host.warn("Kafka's clients cannot find a board: add it to `addresses`", { board: board.name });
     return [];
   });
