@@ -5,7 +5,7 @@ import type { Json } from "../json.ts";
 import type { Applied } from "../machine/host.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { Random } from "../random.ts";
-import type { SegmentDisk } from "../storage/disk.ts";
+import type { DiskRoom, SegmentDisk } from "../storage/disk.ts";
 import type { Reply, Request } from "../transport/protocol.ts";
 
 /** The protocol of another system, which boards can serve on a TCP port. `protocols.ts` lists them all. */
@@ -160,6 +160,8 @@ export type StoringHost = GatewayHost & {
    * The first call creates the folder. `null` until that is open, and `disk` must not be used; the board then settles.
    */
   readonly diskId: () => string | null;
+  /** The room that `disk` would have after these further bytes. Absent if only a failed write shows a full disk. */
+  readonly roomAfter?: (bytes: number) => DiskRoom;
   readonly decompressors: Decompressors;
   /** The board of Raft's leader; `null` if this board has none. */
   readonly leader: () => string | null;

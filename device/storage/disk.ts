@@ -14,6 +14,9 @@ export type DiskResult<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly error: DiskError };
 
+/** The free space for data outside Raft's log. `scarce`: finish what has begun. `none`: the rest is for Raft. */
+export type DiskRoom = "ample" | "scarce" | "none";
+
 /** Called exactly once with the result of an operation. */
 export type Done<Value> = (result: DiskResult<Value>) => void;
 

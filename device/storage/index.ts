@@ -1,7 +1,7 @@
 /** The public API of storage: the durable state of a consensus member on a `Disk`. */
 
 export type { BootRecord } from "./boot-record.ts";
-export type { Disk, DiskError, DiskResult, Done, SegmentDisk } from "./disk.ts";
+export type { Disk, DiskError, DiskResult, DiskRoom, Done, SegmentDisk } from "./disk.ts";
 export { declareIncomplete, formatStorage } from "./format.ts";
 export { openStorage } from "./open.ts";
 export { initialHardState } from "./replay.ts";

@@ -13,6 +13,7 @@ import type { SegmentDisk } from "../../storage/disk.ts";
 import type { Request } from "../../transport/protocol.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { type EnabledPort, enabledPorts, type ListenAddress } from "../configuration/enabled-ports.ts";
+import { FreeSpace } from "../disk/free-space.ts";
 import type { Links } from "../links/links.ts";
 import { memoryBytesHere } from "../memory.ts";
 import { decompressors } from "./decompressors.ts";
@@ -125,6 +126,7 @@ export class Gateways {
     const folder = join(configuration.data, protocol.name);
     const member = () => replica().raft?.id ?? null;
     const storage = new GatewayStorage({ folder, member, withFaults, onChange: onWake, warn });
+    const space = new FreeSpace(folder, () => replica().cluster.stateBytes);
     const host: StoringHost = {
       ...consensusViewOf(replica),
       name,
@@ -146,6 +148,7 @@ export class Gateways {
       warn,
       disk: this.#settings.settling(() => storage.disk),
       diskId: () => storage.id(),
+      roomAfter: (bytes) => space.roomAfter(bytes),
       decompressors,
     };
     const gateway = protocol.create(host, settings);

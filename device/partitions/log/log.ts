@@ -34,7 +34,7 @@ export interface Log {
   readonly sizeBytes: number;
   /** What the last recovery cut off, at the start or in `truncate`. Each start repeats a loss until the next flush. */
   readonly damage: LogDamage | null;
-  /** Why `append` would fail now; `null` if it would succeed. */
+  /** Why a follower's `append` would fail now; `null` if it would succeed. A leader's needs more room on the disk. */
   readonly refusal: Refusal | null;
   /** Not stored: set them after each start. Until then, nothing is deleted. */
   settings: LogSettings;
@@ -44,7 +44,7 @@ export interface Log {
    * Without, it keeps both, which must not be lower than `lastEpoch` and `endOffset`.
    */
   append(batch: Uint8Array, leaderEpoch?: number): Refusal | null;
-  /** Decides whether a leader may append a batch. It is `next` unless its producer is among the last 1,000. */
+  /** Decides whether a leader may append a batch. It is `next` unless the log remembers its producer. */
   checkSequence(batch: Uint8Array): SequenceCheck;
   /**
    * Reads whole batches, from the first that ends after `offset`, and none that ends after `boundOffset`. Returns at
@@ -105,7 +105,8 @@ export const defaultLogSettings: LogSettings = {
 
 /**
  * Why a batch was not appended. `busy`: too much waits for the disk, or the log is being truncated. `full`, `failed`:
- * a write failed; its batches stay in memory and are written again. `misplaced`: its offset or epoch is too low.
+ * the disk lacks room, or a write failed; its batches stay in memory and are written again. `misplaced`: its offset or
+ * epoch is too low.
  */
 export type Refusal = "busy" | "full" | "failed" | "misplaced";
 

@@ -1,7 +1,7 @@
 /** Opens all logs of a disk, and keeps their memory within one limit. */
 
 import { groupBy } from "../../lists.ts";
-import type { DiskError, Done, SegmentDisk } from "../../storage/index.ts";
+import type { DiskError, DiskRoom, Done, SegmentDisk } from "../../storage/index.ts";
 import type { Decompressors } from "../batch/index.ts";
 import type { Log, Logs } from "./log.ts";
 import { hasUnknownFormat, logNamePattern, logOf } from "./names.ts";
@@ -16,10 +16,12 @@ export type LogsOptions = {
   readonly decompressors?: Decompressors;
   /** The limit for batches in memory, 32 MiB by default. Compaction needs up to half as much again for its keys. */
   readonly memoryBytesMax?: number;
+  /** The room that the disk would have after these further bytes. By default it is ample until a write fails. */
+  readonly roomAfter?: ((bytes: number) => DiskRoom) | undefined;
   readonly rules?: LogRules;
   /** Called after a log's `durableOffset`, `startOffset` or `refusal` has changed, possibly more than once. */
   readonly onChange?: (log: Log) => void;
-  /** Called for each failed change of a log's files, including each retry. */
+  /** Called for each failed change of a log's files, including each retry, and for each batch refused for room. */
   readonly onError?: (log: Log, error: DiskError) => void;
 };
 
@@ -45,6 +47,9 @@ function* recoverAll(disk: SegmentDisk, options: LogsOptions): Task<Logs> {
 
 const concurrentReadsMax = 4;
 
+/** In all logs together: 64 for each at the limit of partitions. */
+const producersMax = 65_536;
+
 class DiskLogs implements Logs {
   readonly all = new Map<string, ReplicaLog>();
   readonly #shared: Shared;
@@ -58,7 +63,9 @@ class DiskLogs implements Logs {
       rules: options.rules ?? logRules,
       memory: { bytes: 0, pendingBytes: 0 },
       memoryBytesMax: options.memoryBytesMax ?? 32 * 1_024 * 1_024,
-      locks: { reads: new Lock(concurrentReadsMax), compaction: new Lock() },
+      producersMax: () => producersMax / this.all.size,
+      roomAfter: options.roomAfter ?? (() => "ample"),
+      locks: { reads: new Lock(concurrentReadsMax), searches: new Lock(), compaction: new Lock() },
       onAppend: (log) => {
         this.#appended.add(log);
         this.#evict();

@@ -3,7 +3,7 @@
 import { type BatchHeader, sequenceAfter } from "../batch/index.ts";
 import type { SequenceCheck } from "./log.ts";
 
-/** A log remembers this many producers: those that wrote last. */
+/** A log remembers at most this many producers: those that wrote last. */
 const producersMax = 1_000;
 
 /** Clients have at most this many requests in flight. */
@@ -65,11 +65,14 @@ export class Producers {
     return this.#batchesOf(batch).some(({ baseOffset }) => baseOffset === batch.baseOffset);
   }
 
-  /** Drops producers after a day without writes. It ignores the times of records, which producers choose freely. */
-  expire(nowMs: number): void {
+  /**
+   * Drops producers after a day without writes, and all but the last `countMax`. It ignores the times of records, which
+   * producers choose freely.
+   */
+  expire(nowMs: number, countMax: number): void {
     for (const [id, producer] of this.#producers) {
       producer.idleSinceMs ??= nowMs;
-      if (nowMs - producer.idleSinceMs >= idleMsMax) this.#producers.delete(id);
+      if (nowMs - producer.idleSinceMs >= idleMsMax || this.#producers.size > countMax) this.#producers.delete(id);
     }
   }
 

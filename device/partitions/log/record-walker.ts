@@ -24,11 +24,7 @@ export class RecordWalker {
   *walk(batch: Batch, visit: (record: BatchRecord) => boolean): Task<boolean> {
     const records = recordsIn(batch, this.#decompressors);
     for (;;) {
-      if (this.#workBytes >= stepBytes) {
-        this.#workBytes = 0;
-        // Pure code has no timer, so an empty read ends this turn of the event loop. Its result does not matter.
-        yield (resume) => this.#disk.readPart("pause", 0, 0, () => resume());
-      }
+      if (this.#workBytes >= stepBytes) yield* this.pause();
       const step = records.next();
       if (step.done) {
         // Finding the problem may have taken a whole decompression.
@@ -38,5 +34,11 @@ export class RecordWalker {
       this.#workBytes += recordCostBytes + step.value.encoded.length;
       if (!visit(step.value)) return true;
     }
+  }
+
+  /** Ends this turn of the event loop. Pure code has no timer, so it uses an empty read and ignores the result. */
+  *pause(): Task<void> {
+    this.#workBytes = 0;
+    yield (resume) => this.#disk.readPart("pause", 0, 0, () => resume());
   }
 }

@@ -2,7 +2,7 @@
 
 import { countLeading } from "../../lists.ts";
 import { success } from "../../storage/disk.ts";
-import type { DiskError, DiskResult, Done, SegmentDisk } from "../../storage/index.ts";
+import type { DiskError, DiskResult, DiskRoom, Done, SegmentDisk } from "../../storage/index.ts";
 import { type BatchHeader, type Decompressors, readBatchHeader, stampBatch } from "../batch/index.ts";
 import { Compactor } from "./compaction.ts";
 import { frameOf, prefixBytes, stepBytes } from "./frames.ts";
@@ -26,8 +26,11 @@ export type Shared = {
   readonly rules: LogRules;
   readonly memory: Memory;
   readonly memoryBytesMax: number;
-  /** They limit the memory for reads from the disk, and for the keys of compaction. */
-  readonly locks: { readonly reads: Lock; readonly compaction: Lock };
+  /** Each log's share of the producers that a board remembers. */
+  readonly producersMax: () => number;
+  readonly roomAfter: (bytes: number) => DiskRoom;
+  /** They limit the memory for reads from the disk, for the expanded batches of searches, and for compaction. */
+  readonly locks: { readonly reads: Lock; readonly searches: Lock; readonly compaction: Lock };
   readonly onAppend: (log: ReplicaLog) => void;
   readonly onChange: (log: Log) => void;
   readonly onError: (log: Log, error: DiskError) => void;
@@ -41,6 +44,12 @@ const waitingReadsMax = 512;
 const lazyBytesMax = 1_024 * 1_024;
 const lazyMsMax = 30_000;
 const compactAgainAfterMs = 60_000;
+
+const almostFull: DiskError = {
+  kind: "full",
+  message:
+    "The disk is almost full, and Raft's log needs the rest. Delete records or topics, or lower their retention.",
+};
 
 /** See `Log`. */
 export class ReplicaLog implements Log {
@@ -98,8 +107,13 @@ export class ReplicaLog implements Log {
 
   get refusal(): Refusal | null {
     if (this.#fault !== null) return this.#fault.kind === "full" ? "full" : "failed";
+    if (this.#room === "none") return "full";
     const isBehind = this.#shared.memory.pendingBytes >= this.#shared.memoryBytesMax / 2;
     return isBehind || this.#isCut ? "busy" : null;
+  }
+
+  get #room(): DiskRoom {
+    return this.#shared.roomAfter(this.#shared.memory.pendingBytes);
   }
 
   get #isCut(): boolean {
@@ -107,6 +121,11 @@ export class ReplicaLog implements Log {
   }
 
   append(batch: Uint8Array, leaderEpoch?: number): Refusal | null {
+    // Leaders stop first, so that their followers can still catch up and stay in sync.
+    if (leaderEpoch !== undefined && this.#room !== "ample") {
+      this.#shared.onError(this, almostFull);
+      return "full";
+    }
     const { refusal } = this;
     if (refusal !== null) return refusal;
     const frame = frameOf(batch);
@@ -137,7 +156,7 @@ export class ReplicaLog implements Log {
   }
 
   findTime(timestampMs: number, boundOffset: number, done: Done<TimedOffset | null>): void {
-    run(this.#findTime(timestampMs, boundOffset), done);
+    run(this.#search(timestampMs, boundOffset), done);
   }
 
   truncate(offset: number, done: Done<null>): void {
@@ -163,8 +182,7 @@ export class ReplicaLog implements Log {
       if (this.#fault !== null) this.#once("retry", this.#exclusively(this.#runCuts()));
       return;
     }
-    this.#producers.expire(nowMs);
-    this.#stored.producers.expire(nowMs);
+    for (const each of [this.#producers, this.#stored.producers]) each.expire(nowMs, this.#shared.producersMax());
     if (this.tail.pendingBytes > 0) this.#pendingSinceMs ??= nowMs;
     if (this.#fault !== null || nowMs - (this.#pendingSinceMs ?? nowMs) >= lazyMsMax) {
       this.#mustFlush = true;
@@ -236,8 +254,16 @@ export class ReplicaLog implements Log {
     return { kind: "batches", batches: this.tail.read(offset, boundOffset, bytesMax) };
   }
 
+  *#search(timestampMs: number, boundOffset: number): Task<TimedOffset | null> {
+    const { searches } = this.#shared.locks;
+    if (searches.waiting >= waitingReadsMax) throw this.#failure("too many searches by time are waiting");
+    return yield* searches.hold(this.#findTime(timestampMs, boundOffset));
+  }
+
   *#findTime(timestampMs: number, boundOffset: number): Task<TimedOffset | null> {
     const walker = new RecordWalker(this.#shared.disk, this.#shared.decompressors);
+    // The previous search may have expanded a batch in this turn.
+    if (this.#shared.locks.searches.waiting > 0) yield* walker.pause();
     const found: TimedOffset[] = [];
     for (let from = 0; ; ) {
       from = Math.max(from, this.startOffset);

@@ -61,6 +61,7 @@ export function* unlessMissing<Value>(start: (done: Done<Value>) => void): Task<
 export class Lock {
   #free: number;
   readonly #waiting: (() => void)[] = [];
+  #isAdmitting = false;
 
   constructor(holdersMax = 1) {
     this.#free = holdersMax;
@@ -71,14 +72,23 @@ export class Lock {
   }
 
   *hold<Value>(task: Task<Value>): Task<Value> {
-    if (this.#free > 0) this.#free -= 1;
+    if (this.#free > 0 && this.#waiting.length === 0) this.#free -= 1;
     else yield (resume) => this.#waiting.push(resume);
     try {
       return yield* task;
     } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.#free += 1;
-      else next();
+      this.#free += 1;
+      if (!this.#isAdmitting) this.#admit();
     }
+  }
+
+  /** A loop, since a long queue of tasks that never wait would overflow the stack if each resumed the next. */
+  #admit(): void {
+    this.#isAdmitting = true;
+    while (this.#free > 0 && this.#waiting.length > 0) {
+      this.#free -= 1;
+      this.#waiting.shift()?.();
+    }
+    this.#isAdmitting = false;
   }
 }

@@ -5,7 +5,7 @@ import { type Board, type BoardNumber, type IsrChange, minIsrOf } from "../../ma
 import type { DeleteRecords, Outcome, PartitionError, Produce, Produced } from "../partitions.ts";
 import type { FetchPart } from "./messages.ts";
 import type { Replica } from "./replica.ts";
-import { commandRepeatUs, type ReplicationSettings, waitersMax } from "./settings.ts";
+import { commandRepeatUs, deletionsMax, type ReplicationSettings, waitersMax } from "./settings.ts";
 
 /** A follower's progress, as reported by its fetches in this leader epoch. */
 type Progress = {
@@ -48,6 +48,8 @@ export class Leader {
   /** The request for a new ISR. The controller may still grant it until the partition's epoch changes. */
   #requested: { readonly change: IsrChange; readonly sentUs: number } | null = null;
   #waiters: Waiter[] = [];
+  /** The deletions that wait for the disk. They may outlast their waiters. */
+  #deletions = 0;
   /** The follower that takes over, from `#yieldsTo` until it is fenced or restarts. Meanwhile this log stays as it is. */
   #successor: { readonly board: BoardNumber; readonly epoch: number } | null = null;
 
@@ -108,7 +110,7 @@ export class Leader {
   ): void {
     const { log, highWatermark } = this.replica;
     const offset = request.offset === -1 ? highWatermark : request.offset;
-    if (this.#waiters.length >= waitersMax) done({ error: "busy" });
+    if (this.#waiters.length >= waitersMax || this.#deletions >= deletionsMax) done({ error: "busy" });
     else if (offset < 0 || offset > highWatermark) done({ error: "offsetOutOfRange" });
     else {
       const startOf = (board: BoardNumber): number => this.#followers.get(board)?.startOffset ?? log.startOffset;
@@ -119,7 +121,9 @@ export class Leader {
         isDone: () => isDurable && this.replica.partition.isr.every((board) => startOf(board) >= offset),
         finish: (error) => done(error === null ? { error, startOffset: log.startOffset } : { error }),
       });
+      this.#deletions += 1;
       log.deleteBefore(offset, ({ ok }) => {
+        this.#deletions -= 1;
         isDurable = ok;
         this.#release();
       });

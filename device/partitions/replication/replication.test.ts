@@ -145,6 +145,15 @@ describe("the ISR", () => {
     cluster.until(() => cluster.roles().isr === "abc");
   });
 
+  test("a follower with a full disk still deletes the segments that its leader has deleted", () => {
+    const cluster = Cluster.withTopic({ segmentBytes: 1 });
+    for (const value of ["x", "y", "z"]) cluster.write("a", value);
+    cluster.disks.c.isFull = true;
+    cluster.write("a", "more");
+    cluster.on("a").deleteRecords({ ...cluster.at(), offset: 2, timeoutMs: 1_000 }, cluster.nowUs, () => undefined);
+    cluster.until(() => cluster.on("c").describe(cluster.at())?.startOffset === 2);
+  });
+
   test("a leader with a full disk refuses writes and serves reads", () => {
     const cluster = Cluster.withTopic();
     cluster.write("a", "x");

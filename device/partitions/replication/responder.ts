@@ -93,10 +93,13 @@ export class Responder {
   /** Returns whether the read has completed. If not, its completion continues the response. */
   #read(draft: Draft, place: number, part: FetchPart, leader: Leader): boolean {
     const { replica } = leader;
-    const offset = Math.max(part[3], replica.log.startOffset);
+    const [, , , endOffset, , , , , isReady] = part;
+    const offset = Math.max(endOffset, replica.log.startOffset);
+    // A follower with a full disk gets no batches, but needs the offsets to delete segments.
+    const boundOffset = isReady === 1 ? replica.log.endOffset : offset;
     let isWaiting = false;
     let isDone = false;
-    replica.log.read(offset, replica.log.endOffset, responseBytesMax - draft.sizeBytes, (read) => {
+    replica.log.read(offset, boundOffset, responseBytesMax - draft.sizeBytes, (read) => {
       isDone = true;
       // After the leadership, the log may have been truncated and continued by another leader.
       if (this.#leaderOf(part) === leader) {
@@ -144,7 +147,7 @@ function hasNews(leader: Leader | undefined, part: FetchPart): boolean {
   const [, , , endOffset, , , , , isReady] = part;
   if (leader === undefined) return false;
   if (leader.divergenceOf(part) !== null) return true;
-  return isReady === 1 && (endOffset < leader.replica.log.endOffset || hasNewOffsets(leader.replica, part));
+  return (isReady === 1 && endOffset < leader.replica.log.endOffset) || hasNewOffsets(leader.replica, part);
 }
 
 function hasNewOffsets(

@@ -32,3 +32,6 @@ export const responseBytesMax = 256 * 1_024;
 
 /** The requests that may wait for one partition's replicas. */
 export const waitersMax = 4_096;
+
+/** The requests to delete records that may wait for one partition's disk. */
+export const deletionsMax = 16;
