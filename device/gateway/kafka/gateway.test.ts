@@ -122,6 +122,25 @@ describe("producing and fetching", () => {
     expect(valuesIn(fetch(next, "t")?.records)).toEqual(["x"]);
   });
 
+  test("a producer's second batch does not overtake its first, which was refused", () => {
+    const cluster = new TestCluster();
+    const clients = cluster.boards.map((board) => cluster.connect(board));
+    const send = (client: TestClient, firstSequence: number) =>
+      produce(client, "t", batchOf([`${firstSequence}`], { producerId: 7, producerEpoch: 0, firstSequence }))?.error;
+    for (const client of clients) expect(send(client, 0)).not.toBe(errors.none);
+    const leader = cluster.createTopic("t");
+    expect([1, 0, 1].map((sequence) => send(leader, sequence))).toEqual([errors.notLeaderOrFollower, 0, 0]);
+    expect(valuesIn(fetch(leader, "t")?.records)).toEqual(["0", "1"]);
+  });
+
+  test("a request that deletes the same records again and again is refused beyond a limit", () => {
+    const client = new TestCluster().createTopic("t");
+    produce(client, "t", batchOf(["x", "y"]));
+    const partitions = Array.from({ length: 2_000 }, () => ({ partition: 0, offset: 1 }));
+    const { topics } = client.call("deleteRecords", { topics: [{ name: "t", partitions }], timeoutMs: 1_000 });
+    expect(new Set(topics[0]?.partitions.map(({ error }) => error))).toEqual(new Set([0, errors.requestTimedOut]));
+  });
+
   test("batches wait in their order while a log has no room, instead of failing", () => {
     const cluster = new TestCluster({}, { logs: { memoryBytesMax: 20_000 } });
     const first = cluster.createTopic("t");

@@ -11,7 +11,7 @@ import { Calls, laneRequests } from "./calls.ts";
 import { Connections } from "./connections/index.ts";
 import { Coordinator, type CoordinatorOptions } from "./groups/index.ts";
 import type { KafkaHost } from "./host.ts";
-import { type Context, createHandlers, Fetches, leaderFor, topicsOf } from "./requests/index.ts";
+import { type Context, createHandlers, Fetches, FirstBatches, leaderFor, topicsOf } from "./requests/index.ts";
 import type { KafkaSettings } from "./settings.ts";
 import { Waits } from "./waits.ts";
 
@@ -47,7 +47,16 @@ export class KafkaGateway implements Gateway {
 
   constructor(host: KafkaHost, settings: KafkaSettings, options: KafkaOptions = {}) {
     const calls = new Calls(host, lanes.clients);
-    const context: Context = { host, settings, calls, waits: new Waits(), partitions: null, nowUs: 0, usedUs: null };
+    const context: Context = {
+      host,
+      settings,
+      calls,
+      waits: new Waits(),
+      firstBatches: new FirstBatches(),
+      partitions: null,
+      nowUs: 0,
+      usedUs: null,
+    };
     this.#context = context;
     this.#options = options;
     this.#ownCalls = new Calls(host, lanes.own);
@@ -183,11 +192,11 @@ export class KafkaGateway implements Gateway {
   }
 
   #openLogs(): void {
-    const { disk, decompressors, warn } = this.#context.host;
+    const { disk, decompressors, roomAfter, warn } = this.#context.host;
     const onError: LogsOptions["onError"] = (log, { message }) =>
       warn("could not write a partition of the event log", { partition: log.name, reason: message });
     this.#openUs = Number.POSITIVE_INFINITY;
-    openLogs(disk, { ...this.#options.logs, decompressors, onError }, (result) => {
+    openLogs(disk, { ...this.#options.logs, decompressors, roomAfter, onError }, (result) => {
       if (result.ok) {
         this.#logs = result.value;
         return;

@@ -6,9 +6,8 @@ const mebibyte = 1_024 * 1_024;
 export const limits = {
   /** One request. A longer one closes its connection. */
   frameBytes: 8 * mebibyte,
-  /** The items of all lists in one request, and the topics or resources of one that administers them. */
-  items: 10_000,
-  adminItems: 1_024,
+  /** The topics or resources of a request that administers them: all topics and boards of a cluster. */
+  adminItems: 320,
   /** What a frame and a decoded item count beside their bytes. */
   frameOverheadBytes: 256,
   itemBytes: 128,

@@ -3,8 +3,11 @@
 import { ByteReader } from "../../../byte-reader.ts";
 import { ByteWriter } from "../../../byte-writer.ts";
 
-/** The most items in all lists of one request. An item can be one byte, so this bounds time and heap. */
-export const itemsMax = 20_000;
+/**
+ * The most items in all lists of one request: enough for all topics and partitions of a cluster. An item can be one
+ * byte, so this bounds time and heap.
+ */
+export const itemsMax = 2_048;
 
 /** The most bytes in all strings of one request, for the same reason. */
 export const textBytesMax = 256 * 1_024;
@@ -19,6 +22,11 @@ export class MessageReader extends ByteReader {
   isFlexible = false;
   #itemsLeft = itemsMax;
   #textBytesLeft = textBytesMax;
+
+  /** The number of items so far, unless the limits are lifted. */
+  get items(): number {
+    return itemsMax - this.#itemsLeft;
+  }
 
   /** Limits the message only by its frame. A response may list far more than its request did. */
   liftLimits(): void {

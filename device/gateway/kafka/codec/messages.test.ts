@@ -33,7 +33,7 @@ describe.each(apiNames)("%s", (name: ApiName) => {
         for (const header of headers) {
           const body = request.coding.read(new Inventor(header.version, numbers));
           const decoded = decodeRequest(payloadOf(encodeRequest(header, body)));
-          expect(decoded).toEqual({ kind: "request", request: { ...header, body } });
+          expect(decoded).toEqual({ kind: "request", request: { ...header, body }, items: expect.any(Number) });
           const answer = response.coding.read(new Inventor(header.version, numbers));
           expect(decodeResponse(header, payloadOf(encodeResponse(header, answer)))).toEqual(answer);
         }
@@ -107,7 +107,7 @@ describe("headers", () => {
     ["a version that is too new", "0001 000e 00000001 ffff", "use 4 to 13"],
     ["null in place of a string", "000c 0001 00000001 ffff ffff 00000005 0000", "malformed"],
     ["a length below -1", "0003 0001 00000001 ffff fffffffe", "malformed"],
-    ["a count of two billion", "0003 0001 00000001 ffff 7fffffff 0000", "malformed"],
+    ["a count of two billion", "0003 0001 00000001 ffff 7fffffff 0000", "more than 2048 items"],
     ["a varint without an end", "0003 0009 00000001 ffff 00 80808080808080808080 01 000000 00", "malformed"],
   ])("a request with %s is refused", (_, frame, reason) => {
     expect(decodeRequest(hex(frame))).toEqual({ kind: "refused", reason: expect.stringContaining(reason) });

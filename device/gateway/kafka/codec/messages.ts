@@ -1,7 +1,7 @@
 /** Converts between frames and messages with their headers, for boards and for clients. */
 
 import { viewOf } from "../../../bytes.ts";
-import { MessageReader, MessageWriter } from "./encoding.ts";
+import { itemsMax, MessageReader, MessageWriter } from "./encoding.ts";
 import { errors } from "./errors.ts";
 import { nullableString } from "./fields.ts";
 import {
@@ -32,7 +32,7 @@ export type KafkaRequest<Name extends ApiName = ApiName> = {
 
 /** What a client's frame contains. */
 export type DecodedRequest =
-  | { readonly kind: "request"; readonly request: KafkaRequest }
+  | { readonly kind: "request"; readonly request: KafkaRequest; readonly items: number }
   /** ApiVersions in an unknown version. The client retries with a lower one after it receives `response`. */
   | { readonly kind: "tooNew"; readonly response: Uint8Array }
   /** The connection must be closed. `reason` is one line for the log, without any text of the client. */
@@ -52,8 +52,9 @@ export function decodeRequest(frame: Uint8Array): DecodedRequest {
   const { first, last } = apis[name];
   if (version >= first && version <= last) {
     const request = readRequest(reader, { name, version, correlationId });
-    if (!reader.isMalformed) return { kind: "request", request };
-    return { kind: "refused", reason: `The request ${name} of version ${version} is malformed or too large` };
+    if (!reader.isMalformed) return { kind: "request", request, items: reader.items };
+    const problem = reader.items > itemsMax ? `lists more than ${itemsMax} items` : "is malformed or too large";
+    return { kind: "refused", reason: `The request ${name} of version ${version} ${problem}` };
   }
   if (name === "apiVersions") {
     const body = { error: errors.unsupportedVersion, apis: offeredVersions };

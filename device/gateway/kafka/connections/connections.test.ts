@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { joinBytes } from "../../../bytes.ts";
 import { encodeUtf8 } from "../../../utf8.ts";
 import { batchOf, fetchOf, produceOf, TestCluster, valuesIn } from "../cluster.fixture.ts";
-import { encodeRequest } from "../codec/index.ts";
+import { encodeRequest, itemsMax } from "../codec/index.ts";
 import { limits } from "../limits.ts";
 
 const hello = encodeRequest({ name: "apiVersions", version: 0, correlationId: 1, clientId: null }, {});
@@ -57,9 +57,9 @@ test.each([
     "too long a list",
     encodeRequest(
       { name: "metadata", version: 1, correlationId: 2, clientId: null },
-      { topics: Array.from({ length: limits.items + 1 }, () => ({ name: "t" })) },
+      { topics: Array.from({ length: itemsMax + 1 }, () => ({ name: "t" })) },
     ),
-    "10001 items",
+    "more than 2048 items",
   ],
 ])("%s closes the connection after the earlier responses", (_, bytes, words) => {
   const cluster = new TestCluster();

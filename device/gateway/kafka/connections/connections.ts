@@ -140,20 +140,15 @@ export class Connections {
       const decoded = decodeRequest(frame);
       if (decoded.kind === "refused") this.#refuse(connection, decoded.reason);
       else if (decoded.kind === "tooNew") connection.answer(decoded.response);
-      else this.#handle(connection, decoded.request, frame.length);
+      else this.#handle(connection, decoded.request, frame.length + decoded.items * limits.itemBytes);
       this.#onChange(connection);
     }
   }
 
-  #handle<Name extends ApiName>(connection: Connection, request: KafkaRequest<Name>, frameBytes: number): void {
-    const items = itemsIn(request.body);
-    if (items > limits.items) {
-      this.#refuse(connection, `The request ${request.name} lists ${items} items; the limit is ${limits.items}`);
-      return;
-    }
+  #handle<Name extends ApiName>(connection: Connection, request: KafkaRequest<Name>, bytes: number): void {
     this.#settings.onRequest();
     const handler: Handlers[Name] = this.#settings.handlers[request.name];
-    handler(connection.open(request, frameBytes + limits.frameOverheadBytes + items * limits.itemBytes));
+    handler(connection.open(request, bytes + limits.frameOverheadBytes));
   }
 
   /** Appends as much output as the client takes. */
@@ -224,12 +219,4 @@ export class Connections {
   #warn({ peer }: Connection, reason: string): void {
     this.#settings.warn("closed the connection of a Kafka client", { client: peer.address, reason });
   }
-}
-
-/** The number of items in all lists of a decoded request. */
-function itemsIn(value: unknown): number {
-  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return 0;
-  let items = Array.isArray(value) ? value.length : 0;
-  for (const inner of Object.values(value)) items += itemsIn(inner);
-  return items;
 }

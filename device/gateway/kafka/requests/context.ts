@@ -8,6 +8,7 @@ import type { KafkaHost } from "../host.ts";
 import { limits } from "../limits.ts";
 import type { KafkaSettings } from "../settings.ts";
 import type { Waits } from "../waits.ts";
+import type { FirstBatches } from "./first-batches.ts";
 
 /** The state of one gateway that handlers use. */
 export type Context = {
@@ -16,6 +17,7 @@ export type Context = {
   /** For commands on behalf of clients. */
   readonly calls: Calls;
   readonly waits: Waits;
+  readonly firstBatches: FirstBatches;
   /** `null` until the logs on the disk are open. */
   partitions: Partitions | null;
   /** The time of the latest input. */

@@ -79,7 +79,11 @@ export class Fetches {
       const fetch = this.#byConnection.get(next.request);
       if (fetch?.deadlineUs === next.atUs) this.#due.add(fetch);
     }
-    for (const [fetch, pass] of this.#passes) this.#advance(fetch, pass);
+    for (const [fetch, pass] of this.#passes) {
+      if (pass.isWaiting) continue;
+      this.#advance(fetch, pass);
+      if (!host.hasTime()) return;
+    }
     for (let fetch = this.#nextDue(); fetch !== undefined; fetch = host.hasTime() ? this.#nextDue() : undefined) {
       const pass = new FetchPass(this.#context, fetch.request);
       this.#due.delete(fetch);

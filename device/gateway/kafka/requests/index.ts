@@ -2,4 +2,5 @@
 
 export { type Context, leaderFor, topicsOf } from "./context.ts";
 export { Fetches } from "./fetch.ts";
+export { FirstBatches } from "./first-batches.ts";
 export { createHandlers } from "./handlers.ts";

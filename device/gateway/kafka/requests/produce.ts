@@ -1,6 +1,7 @@
 /** Produce and InitProducerId. */
 
 import { checkBatch } from "../../../partitions/batch/index.ts";
+import type { PartitionError } from "../../../partitions/index.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
 import type { OpenRequest } from "../connections/index.ts";
 import { parkedMsOf } from "../limits.ts";
@@ -74,12 +75,17 @@ function append(context: Context, request: Request, job: Job, deadlineUs: number
   const { acks, transactionalId } = request.body;
   const client = request.connection.peer.address;
   const fail = (error: ErrorCode): void => done({ partition, error, baseOffset: -1 });
+  const failAt = (error: PartitionError): void => {
+    context.firstBatches.refused(job, error, context.nowUs);
+    fail(partitionCodes[error]);
+  };
   const topic = topicsOf(context).topicNamed(name);
   const found = locate(context, topic, partition);
   if (request.version < 3) fail(errors.unsupportedVersion);
   else if (transactionalId !== null) fail(refuseTransaction(context, client));
   else if (acks !== 0 && acks !== 1 && acks !== -1) fail(errors.invalidRequiredAcks);
-  else if (found.error !== null) fail(partitionCodes[found.error]);
+  else if (found.error !== null) failAt(found.error);
+  else if (context.firstBatches.wouldOvertake(job, context.nowUs)) fail(errors.notLeaderOrFollower);
   else {
     const checked = checkBatch(batch, topic?.settings.batchBytesMax ?? 0);
     if (checked.kind === "rejected") {
@@ -90,7 +96,7 @@ function append(context: Context, request: Request, job: Job, deadlineUs: number
     }
     const timeoutMs = Math.max(0, Math.ceil((deadlineUs - context.nowUs) / 1_000));
     found.partitions.produce({ topic: found.at.topic, partition, batch, acks, timeoutMs }, context.nowUs, (result) => {
-      if (result.error !== null) fail(partitionCodes[result.error]);
+      if (result.error !== null) failAt(result.error);
       else done({ partition, error: errors.none, baseOffset: result.baseOffset, logStartOffset: result.startOffset });
     });
   }
