@@ -103,7 +103,9 @@ export class Reader {
     this.leaderEpoch = leader.epoch;
     const last = polled.at(-1);
     if (last === undefined) return;
-    const poll = { from: this.position, ...this.#reading.membership, ...(this.#isReset && { reset: true as const }) };
+    const { membership } = this.#reading;
+    const start = { from: this.position, ...(this.#isReset && { reset: true as const }) };
+    const poll = membership === undefined ? start : { ...start, ...membership };
     this.#recorder.polled(logOf(this.#context.topic, this.partition), poll, polled, leader.board);
     this.position = last[0] + 1;
     this.#isReset = false;
