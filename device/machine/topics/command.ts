@@ -30,6 +30,8 @@ export type AdminCommand =
     }
   /** Replaces all settings: those that are left out return to their defaults. */
   | { readonly op: "configure"; readonly topic: TopicId; readonly settings: Partial<TopicSettings> }
+  /** Changes only the given settings. */
+  | { readonly op: "amend"; readonly topic: TopicId; readonly settings: Partial<TopicSettings> }
   | { readonly op: "producerId" };
 
 /** The replicas of each new partition, if the client chooses them. */
@@ -130,6 +132,7 @@ const fieldsByOp: ReadonlyMap<Json | undefined, Readonly<Record<string, Test>>> 
     delete: { topic: isCount },
     addPartitions: { topic: isCount, partitions: Number.isSafeInteger, assignment: isAssignment },
     configure: { topic: isCount, settings: isObject },
+    amend: { topic: isCount, settings: isObject },
     producerId: {},
     register: {
       board: isShortText,

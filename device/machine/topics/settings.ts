@@ -20,6 +20,14 @@ export type TopicSettings = {
   readonly retentionBytes: number;
   /** `delete.retention.ms`: how long compaction keeps a tombstone. */
   readonly tombstoneMs: number;
+  /** `min.cleanable.dirty.ratio` */
+  readonly dirtyRatio: number;
+  /** `min.compaction.lag.ms` */
+  readonly compactionLagMsMin: number;
+  /** `max.compaction.lag.ms`; the largest safe integer is no limit. */
+  readonly compactionLagMsMax: number;
+  /** `message.timestamp.type=LogAppendTime`: the leader's clock replaces the producer's timestamps. */
+  readonly logAppendTime: boolean;
   /** `segment.bytes` */
   readonly segmentBytes: number;
   /** `segment.ms` */
@@ -40,6 +48,10 @@ export const defaultTopicSettings: TopicSettings = {
   retentionMs: 7 * dayMs,
   retentionBytes: -1,
   tombstoneMs: dayMs,
+  dirtyRatio: 0.5,
+  compactionLagMsMin: 0,
+  compactionLagMsMax: Number.MAX_SAFE_INTEGER,
+  logAppendTime: false,
   segmentBytes: 16 * 1_048_576,
   segmentMs: 7 * dayMs,
   batchBytesMax: 1_048_588,
@@ -68,7 +80,14 @@ const ranges: ReadonlyMap<string, Range> = new Map(
     retentionMs: limit,
     retentionBytes: limit,
     tombstoneMs: between(0),
-    segmentBytes: between(1, 1_073_741_824),
+    dirtyRatio: {
+      expected: "a number from 0 to 1",
+      has: (value) => typeof value === "number" && value >= 0 && value <= 1,
+    },
+    compactionLagMsMin: between(0),
+    compactionLagMsMax: between(1),
+    logAppendTime: flag,
+    segmentBytes: between(1, 2_147_483_647),
     segmentMs: between(1),
     batchBytesMax: between(0, defaultTopicSettings.batchBytesMax),
   } satisfies Record<keyof TopicSettings, Range>),

@@ -158,8 +158,8 @@ export class TopicsMachine implements Machine, TopicsView {
       this.#ids.delete(topic.name);
       this.#partitionCount -= topic.partitions.length;
       this.#revision += 1;
-    } else if (command.op === "configure") {
-      const settings = { ...defaultTopicSettings, ...command.settings };
+    } else if (command.op === "configure" || command.op === "amend") {
+      const settings = { ...(command.op === "amend" ? topic.settings : defaultTopicSettings), ...command.settings };
       this.#change({ ...topic, settings }, (partition) => withIsr(partition, partition.isr, settings));
     } else {
       const added = place(this.#wantedBy(command), this.#boards).map((replicas) =>

@@ -34,6 +34,8 @@ export const compressions = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
 /** The bits of the attributes that hold the compression. */
 export const compressionBits = 0x07;
 
+const logAppendTimeBit = 0x08;
+
 /** How the records of a batch are compressed, as a whole. */
 export type Compression = (typeof compressions)[number];
 
@@ -82,7 +84,7 @@ export function readBatchHeader(bytes: Uint8Array, at = 0): BatchHeader | null {
     lastOffset: baseOffset + lastOffsetDelta,
     leaderEpoch: view.getInt32(at + fieldAt.leaderEpoch),
     compression: compressions[attributes & compressionBits] ?? null,
-    hasLogAppendTime: (attributes & 0x08) !== 0,
+    hasLogAppendTime: (attributes & logAppendTimeBit) !== 0,
     isTransactional: (attributes & 0x10) !== 0,
     isControl: (attributes & 0x20) !== 0,
     firstTimestamp: int64At(view, at + fieldAt.firstTimestamp),
@@ -121,6 +123,14 @@ export function hasValidChecksum(batch: Uint8Array): boolean {
 /** The checksum that a batch must have. */
 export function checksumOf(batch: Uint8Array): number {
   return crc32c(batch, fieldAt.attributes, batch.length);
+}
+
+/** Writes the highest timestamp and a new checksum into a batch, in place. `isOfAll`: it replaces those of all records. */
+export function stampTime(batch: Uint8Array, timestampMs: number, isOfAll: boolean): void {
+  const view = viewOf(batch);
+  if (isOfAll) view.setInt16(fieldAt.attributes, view.getInt16(fieldAt.attributes) | logAppendTimeBit);
+  setInt64(view, fieldAt.maxTimestamp, timestampMs);
+  view.setUint32(fieldAt.checksum, checksumOf(batch));
 }
 
 /** Writes the base offset and the leader epoch into a batch, in place. Its checksum stays valid. */

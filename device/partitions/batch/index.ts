@@ -13,6 +13,7 @@ export {
   readBatchHeader,
   sequenceAfter,
   stampBatch,
+  stampTime,
 } from "./header.ts";
 export { type BatchRecord, type RecordsProblem, readRecords, recordsIn } from "./records.ts";
 export { type NewRecord, type ProducerStamp, rewriteBatch, writeBatch } from "./write.ts";

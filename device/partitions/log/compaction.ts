@@ -9,7 +9,7 @@ import { FrameReader, frameOf, sealFrame, stepBytes } from "./frames.ts";
 import { indexFile } from "./names.ts";
 import type { RecordWalker } from "./record-walker.ts";
 import { readIndex } from "./recovery.ts";
-import type { Round } from "./retention.ts";
+import { ageOf, type Round } from "./retention.ts";
 import { encodeIndex, Segment, segmentBytesMax } from "./segment.ts";
 import { damageMessage, type StoredLog } from "./stored-log.ts";
 import { attempt, DiskFailure, type Task, wait } from "./task.ts";
@@ -54,9 +54,10 @@ export class Compactor {
   /** Whether enough is new, or tombstones have expired. */
   isDue(round: Round): boolean {
     if (this.#tombstones !== null) this.#tombstones.sinceMs ??= round.nowMs;
-    const committed = this.#stored.closed.filter(({ endOffset }) => endOffset <= round.highWatermark);
-    const newBytes = sizeOf(committed.filter(({ endOffset }) => endOffset > this.cleanOffset));
-    return (newBytes > 0 && newBytes >= round.settings.dirtyRatio * sizeOf(committed)) || this.#expired(round) > 0;
+    const boundOffset = this.#boundOffset(round);
+    const ready = this.#stored.closed.filter(({ endOffset }) => endOffset <= boundOffset);
+    const newBytes = sizeOf(ready.filter(({ endOffset }) => endOffset > this.cleanOffset));
+    return (newBytes > 0 && newBytes >= round.settings.dirtyRatio * sizeOf(ready)) || this.#expired(round) > 0;
   }
 
   /** Runs one pass. It holds `locks.closed` for one segment at a time, so that retention can go on. */
@@ -70,7 +71,8 @@ export class Compactor {
       expiredOffset,
       keptTombstones: false,
     };
-    for (let hasMore = true; hasMore; ) hasMore = yield* locks.closed.hold(this.#findKeys(pass, round.highWatermark));
+    const boundOffset = this.#boundOffset(round);
+    for (let hasMore = true; hasMore; ) hasMore = yield* locks.closed.hold(this.#findKeys(pass, boundOffset));
     for (let offset = 0; offset < pass.endOffset; ) {
       offset = yield* locks.closed.hold(this.#rewriteFrom(offset, pass, round.settings.segmentBytes));
     }
@@ -79,15 +81,23 @@ export class Compactor {
     if (pass.keptTombstones) this.#tombstones ??= { offset: pass.endOffset, sinceMs: null };
   }
 
+  /** The end of the records that are committed, and old enough. */
+  #boundOffset({ nowMs, highWatermark, settings: { compactionLagMs } }: Round): number {
+    if (compactionLagMs === 0) return highWatermark;
+    const { closed, open } = this.#stored;
+    const young = closed.find((each) => each.endOffset > this.cleanOffset && ageOf(each, nowMs) < compactionLagMs);
+    return Math.min(highWatermark, (young ?? open).baseOffset);
+  }
+
   #expired({ nowMs, settings }: Round): number {
     const { offset = 0, sinceMs = null } = this.#tombstones ?? {};
     return sinceMs !== null && nowMs - sinceMs >= settings.tombstoneMs ? offset : 0;
   }
 
   /** Adds the keys of the next segment. Returns whether another one may follow. */
-  *#findKeys(pass: Pass, highWatermark: number): Task<boolean> {
+  *#findKeys(pass: Pass, boundOffset: number): Task<boolean> {
     const segment = this.#stored.segmentAt(pass.endOffset);
-    if (this.isCancelled || segment === this.#stored.open || segment.endOffset > highWatermark) return false;
+    if (this.isCancelled || segment === this.#stored.open || segment.endOffset > boundOffset) return false;
     const reader = new FrameReader(this.#stored.disk, segment.file, segment.positionOf(pass.endOffset));
     while (reader.position < segment.sizeBytes) {
       const batch = yield* next(reader, segment);

@@ -87,6 +87,8 @@ export type LogSettings = {
   readonly compacts: boolean;
   /** Compaction starts when this share of the closed segments' bytes is new. */
   readonly dirtyRatio: number;
+  /** A segment is compacted only when its newest record is this old. */
+  readonly compactionLagMs: number;
   /** A tombstone stays at least this long after its first compaction. */
   readonly tombstoneMs: number;
 };
@@ -100,6 +102,7 @@ export const defaultLogSettings: LogSettings = {
   retentionBytes: Infinity,
   compacts: false,
   dirtyRatio: 0.5,
+  compactionLagMs: 0,
   tombstoneMs: 86_400_000,
 };
 

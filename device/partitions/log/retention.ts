@@ -52,7 +52,7 @@ function* dropDue(stored: StoredLog, { nowMs, highWatermark, settings }: Round, 
 }
 
 /** Records without timestamps are as old as their segment, counted from the board's start. */
-function ageOf(segment: Segment, nowMs: number): number {
+export function ageOf(segment: Segment, nowMs: number): number {
   segment.seenMs ??= nowMs;
   return nowMs - (segment.newestMs < 0 ? segment.seenMs : segment.newestMs);
 }

@@ -2,7 +2,7 @@
 
 import type { Partition, Topic, TopicId, TopicSettings } from "../../machine/topics/index.ts";
 import type { Done } from "../../storage/index.ts";
-import { defaultLogSettings, type Log } from "../log/index.ts";
+import type { Log } from "../log/index.ts";
 import type { PartitionId } from "../partitions.ts";
 
 /** The name of a replica and of its log. */
@@ -50,14 +50,18 @@ export class Replica {
     this.settings = settings;
     this.partition = partition;
     const limit = (value: number): number => (value === -1 || settings.cleanup === "compact" ? Infinity : value);
+    const compacts = settings.cleanup !== "delete";
+    // To keep such a deadline, a segment is closed by then, and each closed one is compacted.
+    const hasDeadline = compacts && settings.compactionLagMsMax < Number.MAX_SAFE_INTEGER;
     this.log.settings = {
-      ...defaultLogSettings,
       flushes: settings.flushFirst,
       segmentBytes: settings.segmentBytes,
-      segmentMs: settings.segmentMs,
+      segmentMs: Math.min(settings.segmentMs, hasDeadline ? settings.compactionLagMsMax : Infinity),
       retentionMs: limit(settings.retentionMs),
       retentionBytes: limit(settings.retentionBytes),
-      compacts: settings.cleanup !== "delete",
+      compacts,
+      dirtyRatio: hasDeadline ? 0 : settings.dirtyRatio,
+      compactionLagMs: settings.compactionLagMsMin,
       tombstoneMs: settings.tombstoneMs,
     };
   }

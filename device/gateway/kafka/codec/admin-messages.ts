@@ -27,7 +27,7 @@ const source = int8;
 
 /** Creates topics. A count of -1 selects the default, or is implied by `assignments`. */
 export const createTopics = api(
-  { key: 19, first: 2, last: 7, flexibleFrom: 5 },
+  { key: 19, first: 0, last: 7, flexibleFrom: 5 },
   {
     topics: structs({
       name: string,
@@ -37,15 +37,15 @@ export const createTopics = api(
       configs: structs(setting).or([]),
     }),
     timeoutMs: int32,
-    validateOnly: boolean.or(false),
+    validateOnly: boolean.from(1).or(false),
   },
   {
-    throttleMs,
+    throttleMs: throttleMs.from(2),
     topics: structs({
       name: string,
       topicId: uuid.from(7).or(noTopicId),
       error,
-      message,
+      message: message.from(1),
       partitionCount: int32.from(5).or(-1),
       replicationFactor: int16.from(5).or(-1),
       configs: nullableArray(struct({ ...setting, isReadOnly: boolean, source, isSensitive: boolean.or(false) }))
@@ -57,7 +57,7 @@ export const createTopics = api(
 
 /** Deletes topics: by `names`, or in version 6 by `topics`, each with a name or an id. */
 export const deleteTopics = api(
-  { key: 20, first: 1, last: 6, flexibleFrom: 4 },
+  { key: 20, first: 0, last: 6, flexibleFrom: 4 },
   {
     topics: structs({ name: nullableString, topicId: uuid.or(noTopicId) })
       .from(6)
@@ -66,7 +66,7 @@ export const deleteTopics = api(
     timeoutMs: int32,
   },
   {
-    throttleMs,
+    throttleMs: throttleMs.from(1),
     topics: structs({ name: nullableString, topicId: uuid.from(6).or(noTopicId), error, message: message.from(5) }),
   },
 );
@@ -98,10 +98,10 @@ export const deleteRecords = api(
 
 /** Returns settings; `keys: null` asks for all. `@platformatic/kafka` 1.35 misreads version 2, and needs 4. */
 export const describeConfigs = api(
-  { key: 32, first: 1, last: 4, flexibleFrom: 4 },
+  { key: 32, first: 0, last: 4, flexibleFrom: 4 },
   {
     resources: structs({ ...resource, keys: nullableArray(string).or(null) }),
-    includeSynonyms: boolean.or(false),
+    includeSynonyms: boolean.from(1).or(false),
     includeDocumentation: boolean.from(3).or(false),
   },
   {
@@ -113,9 +113,12 @@ export const describeConfigs = api(
       configs: structs({
         ...setting,
         isReadOnly: boolean,
-        source,
+        isDefault: boolean.until(0),
+        source: source.from(1),
         isSensitive: boolean.or(false),
-        synonyms: structs({ ...setting, source }).or([]),
+        synonyms: structs({ ...setting, source })
+          .from(1)
+          .or([]),
         valueType: int8.from(3).or(0),
         documentation: nullableString.from(3).or(null),
       }),
@@ -127,5 +130,15 @@ export const describeConfigs = api(
 export const alterConfigs = api(
   { key: 33, first: 0, last: 2, flexibleFrom: 2 },
   { resources: structs({ ...resource, configs: structs(setting) }), validateOnly: boolean.or(false) },
+  { throttleMs, resources: structs({ error, message, ...resource }) },
+);
+
+/** Changes single settings. `operation` 0 sets one, 1 restores its default, 2 adds to a list, and 3 removes from it. */
+export const incrementalAlterConfigs = api(
+  { key: 44, first: 0, last: 1, flexibleFrom: 1 },
+  {
+    resources: structs({ ...resource, configs: structs({ name: string, operation: int8, value: nullableString }) }),
+    validateOnly: boolean.or(false),
+  },
   { throttleMs, resources: structs({ error, message, ...resource }) },
 );

@@ -35,18 +35,18 @@ export const findCoordinator = api(
 
 /** Joins a group. Only the response to the group's leader lists the members. */
 export const joinGroup = api(
-  { key: 11, first: 2, last: 6, flexibleFrom: 6 },
+  { key: 11, first: 0, last: 6, flexibleFrom: 6 },
   {
     groupId: string,
     sessionTimeoutMs: int32,
-    rebalanceTimeoutMs: int32,
+    rebalanceTimeoutMs: int32.from(1),
     memberId: string,
     instanceId: instanceId.from(5),
     protocolType: string,
     protocols: structs({ name: string, metadata: bytes }),
   },
   {
-    throttleMs,
+    throttleMs: throttleMs.from(2),
     error,
     generation: int32,
     protocolName: string,
@@ -58,7 +58,7 @@ export const joinGroup = api(
 
 /** Returns a member's assignment. The group's leader sends those of all members. */
 export const syncGroup = api(
-  { key: 14, first: 1, last: 4, flexibleFrom: 4 },
+  { key: 14, first: 0, last: 4, flexibleFrom: 4 },
   {
     groupId: string,
     generation: int32,
@@ -66,42 +66,43 @@ export const syncGroup = api(
     instanceId: instanceId.from(3),
     assignments: structs({ memberId: string, assignment: bytes }),
   },
-  { throttleMs, error, assignment: bytes },
+  { throttleMs: throttleMs.from(1), error, assignment: bytes },
 );
 
 /** Renews a member's session. */
 export const heartbeat = api(
-  { key: 12, first: 1, last: 4, flexibleFrom: 4 },
+  { key: 12, first: 0, last: 4, flexibleFrom: 4 },
   { groupId: string, generation: int32, memberId: string, instanceId: instanceId.from(3) },
-  { throttleMs, error },
+  { throttleMs: throttleMs.from(1), error },
 );
 
 /** Removes one member, or from version 3 on several. */
 export const leaveGroup = api(
-  { key: 13, first: 1, last: 4, flexibleFrom: 4 },
+  { key: 13, first: 0, last: 4, flexibleFrom: 4 },
   {
     groupId: string,
     memberId: string.until(2).or(""),
     members: structs({ memberId: string, instanceId }).from(3).or([]),
   },
-  { throttleMs, error, members: structs({ memberId: string, instanceId, error }).from(3) },
+  { throttleMs: throttleMs.from(1), error, members: structs({ memberId: string, instanceId, error }).from(3) },
 );
 
 /** Stores a group's offsets. */
 export const offsetCommit = api(
-  { key: 8, first: 2, last: 8, flexibleFrom: 8 },
+  { key: 8, first: 1, last: 8, flexibleFrom: 8 },
   {
     groupId: string,
     generation: int32,
     memberId: string,
     instanceId: instanceId.from(7),
-    retentionMs: int64.until(4).or(-1),
+    retentionMs: int64.from(2).until(4).or(-1),
     topics: structs({
       name: string,
       partitions: structs({
         partition: int32,
         offset: int64,
         leaderEpoch: leaderEpoch.from(6),
+        commitTimeMs: int64.until(1).or(-1),
         metadata: nullableString.or(null),
       }),
     }),

@@ -78,8 +78,12 @@ export function createPartitions(context: Context, { body, respond }: OpenReques
   });
 }
 
-/** Replaces the settings of topics. */
-export function alterConfigs(context: Context, { body, respond }: OpenRequest<"alterConfigs">): void {
+/** Replaces all settings of topics, or amends them. */
+export function alterConfigs(
+  context: Context,
+  { body, respond }: OpenRequest<"alterConfigs"> | OpenRequest<"incrementalAlterConfigs">,
+  op: "configure" | "amend",
+): void {
   administer(context, {
     items: body.resources,
     validateOnly: body.validateOnly,
@@ -88,8 +92,8 @@ export function alterConfigs(context: Context, { body, respond }: OpenRequest<"a
       if (type !== topicResource) return otherResource;
       const topic = topicsOf(context).topicNamed(name);
       if (topic === undefined) return unknownTopic;
-      const settings = parseConfigs(configs);
-      return "error" in settings ? settings : { op: "configure", topic: topic.id, settings };
+      const settings = parseConfigs(context, configs, topic.settings);
+      return "error" in settings ? settings : { op, topic: topic.id, settings };
     },
     answer: ({ type, name }, { error, message }) => ({ type, name, error, message }),
     done: (resources) => respond({ resources }),
@@ -111,7 +115,11 @@ export function describeConfigs(context: Context, { body, respond }: OpenRequest
       if ("error" in all) return { type, name, ...all, configs: [] };
       const configs = all
         .filter((config) => keys === null || keys.length === 0 || keys.includes(config.name))
-        .map((config) => ({ ...config, synonyms: body.includeSynonyms ? [config] : [] }));
+        .map((config) => ({
+          ...config,
+          isDefault: config.source === 5,
+          synonyms: body.includeSynonyms ? [config] : [],
+        }));
       return { type, name, error: errors.none, configs };
     });
     respond({ resources });
@@ -146,7 +154,7 @@ function administer<Item, Answer>(context: Context, request: Administration<Item
 
 function planTopic(context: Context, item: RequestBody<"createTopics">["topics"][number]): AdminCommand | Failure {
   const { name, partitionCount, replicationFactor, assignments } = item;
-  const settings = parseConfigs(item.configs);
+  const settings = parseConfigs(context, item.configs, defaultTopicSettings);
   if ("error" in settings) return settings;
   if (assignments.length === 0) {
     const partitions = partitionCount === -1 ? context.settings.partitions : partitionCount;

@@ -5,6 +5,7 @@ import { checkSettings, defaultTopicSettings, type TopicSettings } from "../../.
 import { errors } from "../codec/index.ts";
 import type { KafkaSettings } from "../settings.ts";
 import type { Failure } from "./commands.ts";
+import type { Context } from "./context.ts";
 
 /** A setting as clients see it. `source` 1 is the topic, 4 the board's file, 5 the default. */
 export type Config = {
@@ -19,7 +20,11 @@ const keysByName: ReadonlyMap<string, keyof TopicSettings> = new Map([
   ["delete.retention.ms", "tombstoneMs"],
   ["eligible.leader.replicas.enable", "eligibleLeaders"],
   ["flush.messages", "flushFirst"],
+  ["max.compaction.lag.ms", "compactionLagMsMax"],
   ["max.message.bytes", "batchBytesMax"],
+  ["message.timestamp.type", "logAppendTime"],
+  ["min.cleanable.dirty.ratio", "dirtyRatio"],
+  ["min.compaction.lag.ms", "compactionLagMsMin"],
   ["min.insync.replicas", "minIsr"],
   ["retention.bytes", "retentionBytes"],
   ["retention.ms", "retentionMs"],
@@ -28,49 +33,80 @@ const keysByName: ReadonlyMap<string, keyof TopicSettings> = new Map([
   ["unclean.leader.election.enable", "uncleanElections"],
 ]);
 
-/** Kafka's settings that have only one value here. Applications often state them. */
-const fixed: ReadonlyMap<string, string> = new Map([
-  ["compression.type", "producer"],
-  ["message.timestamp.type", "CreateTime"],
-  ["min.cleanable.dirty.ratio", "0.5"],
-  ["min.compaction.lag.ms", "0"],
-]);
-
-/** Kafka's default for `flush.messages`. */
+/** Kafka's number for "no limit": the largest int64. */
 const never = "9223372036854775807";
 
-/** Parses a client's settings. `null` as a value selects the default. */
+/** Kafka's settings that have only one value here. Another one would change what clients observe, so it is refused. */
+const fixed: ReadonlyMap<string, string> = new Map([
+  ["message.timestamp.after.max.ms", never],
+  ["message.timestamp.before.max.ms", never],
+  ["message.timestamp.difference.max.ms", never],
+  ["remote.storage.enable", "false"],
+]);
+
+/** These only tune how Kafka stores records, so any value is accepted. Batches stay as their producer compressed them. */
+const ignored: ReadonlySet<string> = new Set([
+  "compression.gzip.level",
+  "compression.lz4.level",
+  "compression.type",
+  "compression.zstd.level",
+  "file.delete.delay.ms",
+  "flush.ms",
+  "follower.replication.throttled.replicas",
+  "index.interval.bytes",
+  "leader.replication.throttled.replicas",
+  "local.retention.bytes",
+  "local.retention.ms",
+  "message.downconversion.enable",
+  "message.format.version",
+  "preallocate",
+  "segment.index.bytes",
+  "segment.jitter.ms",
+]);
+
+const operations = { set: 0, restore: 1, add: 2, remove: 3 };
+
+/** A client's wish for one setting. `null` as a value selects the default. */
+type Change = { readonly name: string; readonly value: string | null; readonly operation?: number };
+
+/** Parses a client's changes. Those that add to a list or remove from it start from `current`. */
 export function parseConfigs(
-  configs: readonly { readonly name: string; readonly value: string | null }[],
+  { host }: Pick<Context, "host">,
+  changes: readonly Change[],
+  current: TopicSettings,
 ): Partial<TopicSettings> | Failure {
   const settings: Record<string, Json> = {};
-  const invalid = (message: string): Failure => ({ error: errors.invalidConfig, message });
-  for (const { name, value } of configs) {
+  for (const change of changes) {
+    const { name } = change;
     const key = keysByName.get(name);
-    const only = fixed.get(name);
-    if (key === undefined && only === undefined) {
+    const text = textAfter(change, current);
+    if (typeof text === "object" && text !== null) return text;
+    if (key !== undefined) {
+      const value = text === null ? defaultTopicSettings[key] : parseValue(key, text);
+      const problem = checkSettings({ [key]: value });
+      if (problem !== null) return invalid(explain(problem, key, name));
+      settings[key] = value;
+    } else if (fixed.has(name)) {
+      if (text !== null && text !== fixed.get(name))
+        return invalid(`The setting ${name} can only be ${fixed.get(name)}.`);
+    } else if (!ignored.has(name)) {
       const known = [...keysByName.keys()].join(", ");
       return invalid(`The setting ${JSON.stringify(name.slice(0, 80))} is not supported. Use: ${known}.`);
+    } else if (text !== null && text !== "producer") {
+      host.warn("ignored a topic's setting that has no effect here", { setting: name });
     }
-    if (value === null || value === only) continue;
-    if (key === undefined) return invalid(`The setting ${name} can only be ${only}.`);
-    const parsed = parseValue(key, value.trim().toLowerCase());
-    const problem = checkSettings({ [key]: parsed });
-    if (problem !== null && key === "flushFirst") return invalid(`The setting ${name} must be a whole number from 1.`);
-    if (problem !== null) return invalid(problem.replace(key, name));
-    settings[key] = parsed;
   }
   return settings as Partial<TopicSettings>;
 }
 
-/** All settings of a topic. */
+/** All settings of a topic that have an effect. */
 export function topicConfigs(settings: TopicSettings): readonly Config[] {
   return [
     ...Array.from(keysByName, ([name, key]): Config => {
-      const value = key === "flushFirst" ? (settings[key] ? "1" : never) : String(settings[key]);
-      return { name, value, isReadOnly: false, source: settings[key] === defaultTopicSettings[key] ? 5 : 1 };
+      const source = settings[key] === defaultTopicSettings[key] ? 5 : 1;
+      return { name, value: formatValue(key, settings[key]), isReadOnly: false, source };
     }),
-    ...Array.from(fixed, ([name, value]): Config => ({ name, value, isReadOnly: true, source: 5 })),
+    { name: "compression.type", value: "producer", isReadOnly: true, source: 5 },
   ];
 }
 
@@ -86,11 +122,50 @@ export function boardConfigs({ autoCreateTopics, partitions, replicas }: KafkaSe
   }).map(([name, value]) => ({ name, value: String(value), isReadOnly: true, source: 4 }));
 }
 
+/** The value of a setting after a change, in lower case. */
+function textAfter(
+  { name, value, operation = operations.set }: Change,
+  current: TopicSettings,
+): string | null | Failure {
+  const text = value?.trim().toLowerCase() ?? null;
+  if (operation === operations.set) return text;
+  if (operation === operations.restore) return null;
+  if (name !== "cleanup.policy" || (operation !== operations.add && operation !== operations.remove)) {
+    return invalid("Set or delete this setting. Only cleanup.policy is a list, to append to or subtract from.");
+  }
+  if (operation === operations.add) return `${current.cleanup},${text}`;
+  return wordsOf(current.cleanup)
+    .filter((word) => !wordsOf(text ?? "").includes(word))
+    .join();
+}
+
 /** Text that fits no type stays text, which the machine's check then rejects. */
 function parseValue(key: keyof TopicSettings, text: string): Json {
-  // Kafka's users write the largest int64 for "no limit".
-  const number = /^-?\d{1,19}$/.test(text) ? Math.min(Number(text), Number.MAX_SAFE_INTEGER) : null;
+  const isNumber = /^-?(?:\d{1,19}(?:\.\d*)?|\.\d+)(?:e-?\d{1,2})?$/.test(text);
+  const number = isNumber ? Math.min(Number(text), Number.MAX_SAFE_INTEGER) : null;
   if (key === "flushFirst") return number !== null && number >= 1 ? number === 1 : text;
-  if (key === "cleanup") return [...new Set(text.split(",").map((word) => word.trim()))].sort().join(",");
+  if (key === "logAppendTime") return text === "logappendtime" || (text === "createtime" ? false : text);
+  if (key === "cleanup") return [...new Set(wordsOf(text))].sort().join();
   return number ?? (text === "true" || text === "false" ? text === "true" : text);
+}
+
+function formatValue(key: keyof TopicSettings, value: TopicSettings[keyof TopicSettings]): string {
+  if (key === "flushFirst") return value ? "1" : never;
+  if (key === "logAppendTime") return value ? "LogAppendTime" : "CreateTime";
+  return value === Number.MAX_SAFE_INTEGER ? never : String(value);
+}
+
+/** Puts the machine's message into Kafka's terms. */
+function explain(problem: string, key: keyof TopicSettings, name: string): string {
+  if (key === "flushFirst") return `The setting ${name} must be a whole number from 1.`;
+  if (key === "logAppendTime") return `The setting ${name} must be CreateTime or LogAppendTime.`;
+  return problem.replace(key, name);
+}
+
+function wordsOf(list: string): readonly string[] {
+  return list.split(",").map((word) => word.trim());
+}
+
+function invalid(message: string): Failure {
+  return { error: errors.invalidConfig, message };
 }

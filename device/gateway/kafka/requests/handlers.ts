@@ -25,7 +25,8 @@ export function createHandlers(context: Context, fetches: Fetches, groups: Coord
     deleteTopics: (request) => deleteTopics(context, request),
     createPartitions: (request) => createPartitions(context, request),
     describeConfigs: (request) => describeConfigs(context, request),
-    alterConfigs: (request) => alterConfigs(context, request),
+    alterConfigs: (request) => alterConfigs(context, request, "configure"),
+    incrementalAlterConfigs: (request) => alterConfigs(context, request, "amend"),
 
     findCoordinator: (request) => groups.findCoordinator(request.body, callerOf(request)),
     joinGroup: (request) => groups.joinGroup(request.body, callerOf(request), context.nowUs),

@@ -47,10 +47,9 @@ export function deleteRecords(context: Context, { body, respond }: OpenRequest<"
     body.topics,
     (name, { partition, offset }, done) => {
       const fail = (error: number): void => done({ partition, error, lowWatermark: -1 });
-      const topic = topicsOf(context).topicNamed(name);
-      const found = locate(context, topic, partition);
+      const found = locate(context, topicsOf(context).topicNamed(name), partition);
       if (found.error !== null) fail(partitionCodes[found.error]);
-      else if (topic?.settings.cleanup === "compact") fail(errors.policyViolation);
+      else if (found.settings.cleanup === "compact") fail(errors.policyViolation);
       else {
         found.partitions.deleteRecords({ ...found.at, offset, timeoutMs }, context.nowUs, (result) => {
           if (result.error !== null) fail(partitionCodes[result.error]);

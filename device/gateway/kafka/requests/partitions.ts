@@ -1,13 +1,18 @@
 /** What the requests for partitions share: finding a partition, and the codes of its errors. */
 
-import type { Topic } from "../../../machine/topics/index.ts";
+import type { Topic, TopicSettings } from "../../../machine/topics/index.ts";
 import type { PartitionError, PartitionId, Partitions } from "../../../partitions/index.ts";
 import { type ErrorCode, errors } from "../codec/index.ts";
 import { gather } from "../waits.ts";
 import type { Context } from "./context.ts";
 
 /** A partition that exists, and this board's replicas. */
-export type Located = { readonly error: null; readonly at: PartitionId; readonly partitions: Partitions };
+export type Located = {
+  readonly error: null;
+  readonly at: PartitionId;
+  readonly settings: TopicSettings;
+  readonly partitions: Partitions;
+};
 
 /** Kafka's code for each error of a partition. */
 export const partitionCodes: Readonly<Record<PartitionError, ErrorCode>> = {
@@ -37,7 +42,7 @@ export function locate(
   if (partitions === null) return { error: "notLeader" };
   if (topic?.partitions[partition] === undefined) return { error: "unknownPartition" };
   const at = leaderEpoch < 0 ? { topic: topic.id, partition } : { topic: topic.id, partition, leaderEpoch };
-  return { error: null, at, partitions };
+  return { error: null, at, settings: topic.settings, partitions };
 }
 
 /** Starts a task for each partition of a request, and calls `done` with the results in the shape of the request. */

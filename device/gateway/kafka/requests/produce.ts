@@ -1,6 +1,7 @@
 /** Produce and InitProducerId. */
 
-import { checkBatch } from "../../../partitions/batch/index.ts";
+import type { TopicSettings } from "../../../machine/topics/index.ts";
+import { type Batch, type CheckedBatch, checkBatch, recordsIn, stampTime } from "../../../partitions/batch/index.ts";
 import type { PartitionError } from "../../../partitions/index.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
 import type { OpenRequest } from "../connections/index.ts";
@@ -79,27 +80,49 @@ function append(context: Context, request: Request, job: Job, deadlineUs: number
     context.firstBatches.refused(job, error, context.nowUs);
     fail(partitionCodes[error]);
   };
-  const topic = topicsOf(context).topicNamed(name);
-  const found = locate(context, topic, partition);
+  const found = locate(context, topicsOf(context).topicNamed(name), partition);
   if (request.version < 3) fail(errors.unsupportedVersion);
   else if (transactionalId !== null) fail(refuseTransaction(context, client));
   else if (acks !== 0 && acks !== 1 && acks !== -1) fail(errors.invalidRequiredAcks);
   else if (found.error !== null) failAt(found.error);
   else if (context.firstBatches.wouldOvertake(job, context.nowUs)) fail(errors.notLeaderOrFollower);
   else {
-    const checked = checkBatch(batch, topic?.settings.batchBytesMax ?? 0);
+    const checked = checkFor(found.settings, batch);
     if (checked.kind === "rejected") {
       // The offered versions have no field for a message.
       context.host.warn("rejected a batch of a Kafka client", { client, topic: name, reason: checked.message });
       fail(errors[checked.error]);
       return;
     }
+    const logAppendTimeMs = setTime(context, found.settings, { header: checked.header, bytes: batch });
     const timeoutMs = Math.max(0, Math.ceil((deadlineUs - context.nowUs) / 1_000));
     found.partitions.produce({ topic: found.at.topic, partition, batch, acks, timeoutMs }, context.nowUs, (result) => {
       if (result.error !== null) failAt(result.error);
-      else done({ partition, error: errors.none, baseOffset: result.baseOffset, logStartOffset: result.startOffset });
+      else {
+        const { baseOffset, startOffset: logStartOffset } = result;
+        done({ partition, error: errors.none, baseOffset, logAppendTimeMs, logStartOffset });
+      }
     });
   }
+}
+
+/** Compressed records are not expanded here, so those without a key are accepted. Compaction keeps them. */
+function checkFor({ batchBytesMax, cleanup }: TopicSettings, bytes: Uint8Array): CheckedBatch {
+  const checked = checkBatch(bytes, batchBytesMax);
+  if (checked.kind === "rejected" || cleanup === "delete") return checked;
+  for (const { key } of recordsIn({ header: checked.header, bytes }, {})) {
+    if (key === null) return { kind: "rejected", error: "invalidRecord", message: "A compacted topic needs keys" };
+  }
+  return checked;
+}
+
+/** Returns the time that all records have now, or -1 if they keep their own. */
+function setTime({ host }: Context, { logAppendTime }: TopicSettings, { header, bytes }: Batch): number {
+  // Sarama leaves the highest timestamp to the broker. Searches by time and retention only need an upper bound.
+  if (!logAppendTime && (header.maxTimestamp >= 0 || header.firstTimestamp < 0)) return -1;
+  const nowMs = Math.floor(host.wallMs());
+  stampTime(bytes, logAppendTime ? nowMs : Math.max(nowMs, header.firstTimestamp), logAppendTime);
+  return logAppendTime ? nowMs : -1;
 }
 
 /** Clients treat this code as fatal, and their message names the transactional id. They would retry most others. */
