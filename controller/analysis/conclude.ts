@@ -47,10 +47,11 @@ const stallHeartbeats = 4;
 export function concludeRun<Run extends RunResult>(
   experiment: Experiment,
   bench: Bench,
-  run: Run,
+  recorded: Run,
   chronicler: Chronicler,
 ): ConcludedRun<Run> {
-  const chronicle = chronicler.finish(run.durationUs);
+  const chronicle = chronicler.finish(recorded.durationUs);
+  const run = withTerms(recorded, experiment, chronicle);
   const history = historyOf(run.history);
   const checker = checkerOf([...chronicle.serviceEvents.keys()], { experiment, bench });
   const whole = checker(history);
@@ -98,6 +99,17 @@ export function concludeRun<Run extends RunResult>(
 /** The answers whose changes are gone. */
 export function lostAnswersOf({ services }: Pick<ConcludedRun, "services">): readonly Operation[] {
   return services.flatMap(({ losses = [] }) => losses.flatMap(({ answers }) => answers));
+}
+
+/** Adds the terms of the workload's service to the last event of the history. */
+function withTerms<Run extends RunResult>(run: Run, experiment: Experiment, chronicle: Chronicle): Run {
+  const { bench, faults, leaderSpans: leaders, endUs, serviceEvents } = chronicle;
+  const service = serviceOf([...serviceEvents.keys()], experiment.workload);
+  const faulty = { experiment, bench, faults, leaders, endUs, isSimulated: run.kind === "simulated" };
+  const terms = service?.termsOf?.(serviceEvents.get(service) ?? [], faulty);
+  const last = run.history.at(-1);
+  if (terms === undefined || last === undefined) return run;
+  return { ...run, history: [...run.history.slice(0, -1), { ...last, terms }] };
 }
 
 type Checked = Pick<ConcludedRun, "experiment" | "bench" | "history" | "check"> & { readonly isSimulated: boolean };

@@ -5,6 +5,7 @@ import { judgeEpochs } from "./epochs.ts";
 import { concurrentOrder, firstTie, type Moment } from "./history/equal-times.ts";
 import type { AnyHistory } from "./history/formats.ts";
 import { HistoryError } from "./history/history.ts";
+import { isOnLog } from "./history/log-operations.ts";
 import { type History, historyOf, type Operation } from "./history/operations.ts";
 import { ChoiceError, inferModel, modelNamed, requireConsistencyModels } from "./jepsen/choice.ts";
 import { type JepsenOperation, OperationError } from "./jepsen/event.ts";
@@ -13,6 +14,7 @@ import type { Finding, ModelOptions } from "./jepsen/model.ts";
 import type { JepsenHistory } from "./jepsen/pairing.ts";
 import { checkKeys, diagramOfFinding } from "./jepsen/verdict.ts";
 import { Budget, checkLimits } from "./linearizability/budget.ts";
+import { judgeWithLogs } from "./logs/logs.ts";
 
 /** The options of `adrift check` that affect the verdict. Plain JSON. */
 export type Question = Omit<ModelOptions, "budget"> & {
@@ -67,12 +69,12 @@ function judgeOwn(history: History, file: string, question: Question, nowMs: () 
     momentsOf: ({ process, invokeLine, completeLine, invokedAtUs, completedAtUs }) =>
       momentsOfEnds(process, [invokeLine, invokedAtUs, invokeLine], [completeLine, completedAtUs, completeLine]),
     check(moved) {
-      if (moved.size === 0) return judge(history, { nowMs });
+      if (moved.size === 0) return judgeWithLogs(history, { nowMs });
       const operations = history.operations.map((each) => movedLines(each, moved));
       operations.sort((a, b) => a.invokeLine - b.invokeLine);
       const byKey = new Map([...history.byKey.keys()].map((key): [string, Operation[]] => [key, []]));
       for (const operation of operations) byKey.get(operation.key)?.push(operation);
-      const verdict = judge({ ...history, operations, byKey }, { nowMs });
+      const verdict = judgeWithLogs({ ...history, operations, byKey }, { nowMs });
       const back = new Map([...moved].map(([from, to]) => [to, from]));
       const restored = <Part extends Pick<Verdict, "operations">>(part: Part): Part => ({
         ...part,
@@ -87,7 +89,7 @@ function judgeOwn(history: History, file: string, question: Question, nowMs: () 
 
 /** Explains why a run can be valid although its history is not linearizable. */
 function notesOnEpochs(history: History, nowMs: () => number): readonly string[] {
-  if (history.operations.every(({ epoch }) => epoch === undefined)) return [];
+  if (history.operations.every((each) => each.epoch === undefined || isOnLog(each))) return [];
   const { verdict, reason } = judgeEpochs(history, { nowMs });
   if (verdict === "invalid") return [`Changes of the leader do not explain this history either. ${reason}`];
   if (verdict === "unknown") return [];

@@ -3,6 +3,7 @@
 import { findMiscounts, type Miscount } from "./exactly-once.ts";
 import { countOf, describe, diagramOf } from "./explain.ts";
 import { type HistoryEvent, showName } from "./history/history.ts";
+import { isOnLog } from "./history/log-operations.ts";
 import { type History, historyOf, type Operation } from "./history/operations.ts";
 import { contradictionBy, findLateWrites, hasTokens, type LateWrite } from "./late-writes.ts";
 import { Budget, type CheckLimits, checkLimits } from "./linearizability/budget.ts";
@@ -15,7 +16,7 @@ export type VerdictName = "valid" | "invalid" | "unknown";
 
 /** The result of one check. */
 export type CheckResult = {
-  readonly name: "linearizable" | "exactly-once" | "no-late-writes";
+  readonly name: "linearizable" | "exactly-once" | "no-late-writes" | "records";
   readonly verdict: VerdictName;
   /** Whole sentences, for people. */
   readonly reason: string;
@@ -121,6 +122,11 @@ function checkLinearizable(
   let frontierMax = 0;
   let undecided: CheckResult | null = null;
   for (const [key, operations] of history.byKey) {
+    if (operations.some(isOnLog)) {
+      const reason = `Key "${showName(key)}" is a log of records, which this check does not cover.`;
+      undecided ??= { name, verdict: "unknown", reason, operations: [], diagram: "" };
+      continue;
+    }
     const outcome = linearize(operations, budget);
     frontierMax = Math.max(frontierMax, outcome.frontierMax);
     if (outcome.verdict === "invalid") {

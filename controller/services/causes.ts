@@ -1,7 +1,7 @@
 /** Finds the fault that explains why a board lost its role in a service. */
 
 import type { Bench } from "../../hardware/model.ts";
-import type { ActiveFault, AnalysedRun, Period } from "./findings.ts";
+import type { ActiveFault, FaultyRun, Period } from "./findings.ts";
 
 /** `elsewhere`: there were faults, but only at a minority of boards that this board does not depend on. */
 export type Cause = { readonly kind: "fault"; readonly text: string } | { readonly kind: "elsewhere" | "none" };
@@ -11,7 +11,7 @@ export type Cause = { readonly kind: "fault"; readonly text: string } | { readon
  *
  * @param aftermathUs Faults that ended up to this long before the period count too, after the others.
  */
-export function causeOf(board: string, { fromUs, toUs }: Period, aftermathUs: number, run: AnalysedRun): Cause {
+export function causeOf(board: string, { fromUs, toUs }: Period, aftermathUs: number, run: FaultyRun): Cause {
   const { bench, faults, leaders } = run;
   const overlaps = (span: Period): boolean => span.fromUs <= toUs && span.toUs + aftermathUs >= fromUs;
   const active = faults
@@ -37,7 +37,7 @@ const ownWords: Readonly<Record<string, string>> = {
 };
 
 /** The boards that a fault's targets are, or end at. `null` if it also hits what boards share, such as a switch. */
-function boardsHitBy({ targets }: ActiveFault, { boards, cables }: Bench): readonly string[] | null {
+export function boardsHitBy({ targets }: ActiveFault, { boards, cables }: Bench): readonly string[] | null {
   const hit = targets.map((target) => {
     const ends = cables.find(({ name }) => name === target)?.ends.map(({ node }) => node) ?? [];
     return boards.map(({ name }) => name).filter((name) => name === target || ends.includes(name));

@@ -47,6 +47,9 @@ export type AnalysedRun<Settings = unknown> = PlannedRun & {
   readonly endUs: number;
 };
 
+/** What is known of a run before its history is checked. */
+export type FaultyRun = Pick<AnalysedRun, "bench" | "isSimulated" | "faults" | "leaders" | "endUs">;
+
 export type Period = { readonly fromUs: number; readonly toUs: number };
 
 /** A period in which a fault was active. Its targets are boards, cables, brokers or switches. */

@@ -9,7 +9,8 @@ import type { ClientPlace, PortWorkload, ServiceClient } from "../../sim/service
 import type { ExperimentWorkload } from "../bench.ts";
 import type { CheckOptions, Verdict } from "../check/check.ts";
 import type { History } from "../check/history/operations.ts";
-import type { Analyst, AnyEvent, PlannedRun } from "./findings.ts";
+import type { Terms } from "../check/history/terms.ts";
+import type { Analyst, AnyEvent, FaultyRun, PlannedRun } from "./findings.ts";
 
 /**
  * A service. `Written` has its own keys under `workload`, `Settings` is what its clients make of them, and `Event` is
@@ -34,6 +35,8 @@ export type Service<Written = object, Settings = unknown, Event extends AnyEvent
   createClient(workload: PortWorkload<Settings>, place: ClientPlace<Event>): ServiceClient;
   /** Replaces the search for one order of all operations, if a run of its workloads promises something else. */
   checkerOf?(run: PlannedRun): Checker | null;
+  /** What the faults of a run of its workloads allow. The history carries these terms, so that it can be checked alone. */
+  termsOf?(events: readonly Event[], run: PlannedRun & FaultyRun): Terms;
   /**
    * Derives events from the messages between real boards. In the simulator, the `SimService` emits them.
    *
@@ -84,7 +87,7 @@ export type Fields = {
   readonly duration: ZodType<string>;
   readonly flag: ZodType<boolean>;
   wholeNumber(min: number, max: number): ZodType<number>;
-  oneOf<const Word extends string>(words: readonly Word[]): ZodType<Word>;
+  oneOf<const Word extends string | number>(words: readonly Word[]): ZodType<Word>;
 };
 
 /** The service with the workload's `kind`; `undefined` for single operations with our own client. */

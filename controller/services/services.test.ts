@@ -6,7 +6,12 @@ import { targetWords } from "../experiment/file/target.ts";
 import type { Fields } from "./service.ts";
 import { services, workloadKinds } from "./services.ts";
 
-const fields: Fields = { duration: z.string(), flag: z.boolean(), wholeNumber: () => z.int(), oneOf: z.enum };
+const fields: Fields = {
+  duration: z.string(),
+  flag: z.boolean(),
+  wholeNumber: () => z.int(),
+  oneOf: (words) => z.literal(words),
+};
 
 test("no two services share a kind of workload, a key, a promise or a target", () => {
   const lists = [

@@ -2,9 +2,10 @@
 
 import { cache } from "./cache/service.ts";
 import { coordination } from "./coordination/service.ts";
+import { eventLog } from "./event-log/service.ts";
 import type { Role, Service, WorkloadKind } from "./service.ts";
 
-const listed = [coordination, cache] as const;
+const listed = [coordination, cache, eventLog] as const;
 
 /** Any service of the list. */
 export type AnyService = Service<object, unknown, ServiceEvent>;

@@ -67,9 +67,12 @@ function conformMapping(entries: readonly Entry[], shapes: readonly Shape[]): un
 function readAs(text: string, { type, pattern, ...shape }: Shape, key: string): unknown {
   if (type === "integer" || type === "number") return readNumber(plainWord(text), key);
   if (type === "boolean") return truths.get(plainWord(text));
-  if (type !== "string") return undefined;
   const words = shape.const === undefined ? shape.enum : [shape.const];
-  if (words !== undefined) return findWord(text, words.map(String));
+  if (words !== undefined) {
+    const found = findWord(text, words.map(String));
+    return words.find((word) => String(word) === found);
+  }
+  if (type !== "string") return undefined;
   if (pattern === undefined) return text;
   const plain = plainText(text).trim();
   // After a colon follows the label of a port, whose letter case matters.

@@ -3,7 +3,8 @@
 import { createReadStream } from "node:fs";
 import { basename } from "node:path";
 import { performance } from "node:perf_hooks";
-import { type CheckOptions, judge, type Verdict } from "../check.ts";
+import type { CheckOptions, Verdict } from "../check.ts";
+import { judgeWithLogs } from "../logs/logs.ts";
 import { forEachLine, type Pieces, textsOf } from "./decode.ts";
 import { parseEvent } from "./history.ts";
 import { type History, HistoryBuilder } from "./operations.ts";
@@ -16,7 +17,7 @@ import { type History, HistoryBuilder } from "./operations.ts";
  */
 export async function checkHistoryFile(path: string, options: CheckOptions = {}): Promise<Verdict> {
   const history = await readHistory(createReadStream(path), basename(path));
-  return judge(history, { nowMs: () => performance.now(), ...options });
+  return judgeWithLogs(history, { nowMs: () => performance.now(), ...options });
 }
 
 /**

@@ -6,6 +6,8 @@
 import { isDeeperThan, isObject, type Json } from "../../../device/json.ts";
 import { printable } from "../../../device/printable.ts";
 import { largeNumberIn } from "./large-number.ts";
+import { isOnLog } from "./log-operations.ts";
+import { isTerms, type Terms } from "./terms.ts";
 
 /** The operations on a key. */
 export type KeyOperationName = "read" | "write" | "cas" | "append" | "add" | "delete";
@@ -44,6 +46,8 @@ export type HistoryEvent = {
   readonly epoch?: number | undefined;
   /** Whether the leader has confirmed that the operation is replicated. */
   readonly durable?: true | undefined;
+  /** What the logs of the whole history may lose and repeat. Any event on a log may carry them; the last ones count. */
+  readonly terms?: Terms | undefined;
   /** Whole microseconds since a fixed moment; never decreases along the history. */
   readonly atUs: number;
 };
@@ -99,12 +103,16 @@ export function parseEvent(text: string, place: string, line: number): HistoryEv
   const board = nameIn(fields["board"]) ?? undefined;
   const token = tokenIn(fields["token"]);
   if (token === null) throw refuse(misfit(fields, "token", "the number of a lock's holder"));
-  const { value, result, epoch } = fields;
+  const { value, result, epoch, terms } = fields;
+  if (isOnLog({ op }) && terms !== undefined && !isTerms(terms)) {
+    throw refuse(misfit(fields, "terms", '{"repeats":FLAG,"deletes":FLAG,"losses":[{"fromUs":…,"toUs":…,"cause":…}]}'));
+  }
   // Jepsen puts the result of a read into `value`.
   const event =
     op === "read" && type === "ok" && result === undefined
       ? { process, type, op, key, value: undefined, result: value, board, token, atUs }
       : { process, type, op, key, value, result, board, token, atUs };
+  if (isOnLog({ op }) && isTerms(terms)) return { ...event, terms };
   return typeof epoch === "number" ? { ...event, epoch, durable: fields["durable"] === true || undefined } : event;
 }
 

@@ -11,6 +11,11 @@ export type PollArgument = { readonly from: number; readonly isReset: boolean; r
 /** An offset, and the record there. */
 export type PolledRecord = readonly [offset: number, record: Json];
 
+/** Whether the operation's `key` is the name of a log. */
+export function isOnLog({ op }: { readonly op: string }): boolean {
+  return op === "send" || op === "poll" || op === "commit";
+}
+
 /** `null` if this is not the argument of a `poll`. */
 export function pollIn(value: Json | undefined): PollArgument | null {
   if (!isObject(value) || !isCount(value["from"])) return null;

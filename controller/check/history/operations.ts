@@ -4,6 +4,7 @@ import { isCount, type Json } from "../../../device/json.ts";
 import { isEqual } from "../../../device/machine/json-equal.ts";
 import { type EventType, HistoryError, type HistoryEvent, type OperationName, show, showName } from "./history.ts";
 import { commitIn, isRecordList, pollIn } from "./log-operations.ts";
+import type { Terms } from "./terms.ts";
 
 /** One client operation, from its invocation to its completion. */
 export type Operation = {
@@ -43,6 +44,7 @@ export type History = {
   /** The times of the first and the last event; both 0 in an empty history. */
   readonly startUs: number;
   readonly endUs: number;
+  readonly terms?: Terms;
 };
 
 type Draft = { -readonly [Field in keyof Operation]: Operation[Field] };
@@ -60,6 +62,7 @@ export class HistoryBuilder {
   #events = 0;
   #startUs = 0;
   #lastUs = 0;
+  #terms: Terms | undefined;
 
   /** @param place What the line numbers count, for messages: `history.jsonl, line`. */
   constructor(place: string) {
@@ -77,6 +80,7 @@ export class HistoryBuilder {
     }
     this.#lastUs = event.atUs;
     this.#events += 1;
+    this.#terms = event.terms ?? this.#terms;
     const process = this.#process(event.process);
     if (event.type === "invoke") this.#invoke(process, event, line);
     else this.#complete(process, event, event.type, line);
@@ -93,6 +97,7 @@ export class HistoryBuilder {
       events: this.#events,
       startUs: this.#startUs,
       endUs: this.#lastUs,
+      ...(this.#terms && { terms: this.#terms }),
     };
   }
 

@@ -1,5 +1,6 @@
 /** Logs of records with offsets: is an acknowledged record lost, or one skipped by a reader? */
 
+import { strictTerms, type Terms } from "../history/terms.ts";
 import { countBelow } from "../linearizability/sorted.ts";
 import { broken, type Call, endOf, type Judged, kept, keyOf, lastFinalCalls, silentNode } from "./calls.ts";
 
@@ -39,18 +40,24 @@ const name = "records";
  * poll nor a committed offset skips a record, and that all acknowledged records can be read in the end.
  */
 export function checkRecords(calls: readonly Call[], history: RecordHistory): Judged {
-  const known = new Map<string, KnownLog>();
-  const wrong =
-    checkOffsets(history, known) ??
-    checkOrigins(history, known) ??
-    checkOrderOfSends(history) ??
-    checkSkips(history, known) ??
-    checkCommits(history, known);
+  const wrong = findWrongRecord(history, strictTerms);
   if (wrong !== null) return wrong;
   const finals = lastFinalCalls(calls);
   // A run that was stopped early has no final polls.
   if (finals.size === 0) return kept(name, "No reader skipped a record.");
   return silentNode(name, finals) ?? checkEnd(history);
+}
+
+/** The rules that need no final read. Returns the first broken one, or `null`. */
+export function findWrongRecord(history: RecordHistory, { repeats, deletes }: Terms): Judged | null {
+  const known = new Map<string, KnownLog>();
+  return (
+    checkOffsets(history, known) ??
+    checkOrigins(history, known, repeats) ??
+    checkOrderOfSends(history) ??
+    (deletes ? null : checkSkips(history, known)) ??
+    checkCommits(history, known)
+  );
 }
 
 type KnownLog = Map<Offset, { readonly record: unknown; readonly call: Call }>;
@@ -91,7 +98,7 @@ function checkOffsets({ sends, polls }: RecordHistory, known: Map<string, KnownL
 }
 
 /** Checks that each record was sent to its log, was not refused, and has only one offset. */
-function checkOrigins({ sends }: RecordHistory, known: ReadonlyMap<string, KnownLog>): Judged | null {
+function checkOrigins({ sends }: RecordHistory, known: ReadonlyMap<string, KnownLog>, repeats: boolean): Judged | null {
   const sent = new Map(sends.map(({ log, record, call }) => [keyOf([log, record]), call]));
   const places = new Map<Call, { readonly offset: Offset; readonly call: Call }>();
   for (const [log, records] of known) {
@@ -103,7 +110,7 @@ function checkOrigins({ sends }: RecordHistory, known: ReadonlyMap<string, Known
         return broken(name, `${found}, although ${send.node} refused it with a definite error.`, [send, call], record);
       }
       const other = places.get(send);
-      if (other !== undefined) {
+      if (other !== undefined && !repeats) {
         const reason = `${found}, and ${other.call.node} has it at offset ${other.offset}. Does a retry append it again?`;
         return broken(name, reason, [send, other.call, call], record);
       }

@@ -52,7 +52,7 @@ const fields: Fields = {
   duration,
   flag,
   wholeNumber,
-  oneOf: (words) => z.enum(words, { error: `one of ${words.join(", ")}` }),
+  oneOf: (words) => z.literal(words, { error: `one of ${words.join(", ")}` }),
 };
 
 /** Only its service reads such a key, so the type of the file does not have it. */
