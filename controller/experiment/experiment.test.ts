@@ -189,20 +189,20 @@ expect:
     ).toMatchInlineSnapshot(`
       "mine.yaml:2:7: \`name\` is \`Mine!\`, but must be a name (lower-case letters, digits and hyphens, starting with a letter, at most 96 characters).
       mine.yaml:3:11: \`duration\` is \`30\`, but must be a duration, such as 300ms, 5s or 2m.
-      mine.yaml:4:13: \`workload.client\` is not a setting; use one of kind, hold, session, tokens, waitEvery, besideBoards, clients, operationsPerSecond, keys, mix, readMode, timeout, retryAfter. Did you mean "clients"?
+      mine.yaml:4:13: \`workload.client\` is not a setting; use one of kind, hold, session, tokens, waitEvery, partitions, replicas, acks, idempotent, minIsr, flushFirst, uncleanElections, eligibleLeaders, consumers, consumerSession, commitEvery, besideBoards, clients, operationsPerSecond, keys, mix, readMode, timeout, retryAfter. Did you mean "clients"?
       mine.yaml:4:34: \`workload.readMode\` is \`leese\`, but must be one of linearizable, lease, stale. Did you mean "lease"?
       mine.yaml:4:48: \`workload.mix.reads\` is not a setting; use one of read, write, cas, append, add, delete. Did you mean "read"?
       mine.yaml:6:14: \`faults[0].fault\` is \`cutt\`, but must be one of cut, flap, one-way, split, isolate, switch-off, broker-down, noise, power-cut, crash, pause, disk-stall, disk-slow, disk-full, bit-rot, lost-flush, wipe, replace, clock-drift, clock-jump, lie, transfer-leadership, add-member, remove-member, demote-member. Did you mean "cut"?
       mine.yaml:7:39: \`faults[1].at\` is \`5 x\`, but must be a duration, such as 300ms, 5s or 2m.
       mine.yaml:7:44: \`faults[1].fro\` is not a setting; use one of fault, at, every, until, times, for, target. Did you mean "for"?
       mine.yaml:8:5: \`faults[2].period\` is missing; it must be a duration, such as 300ms, 5s or 2m.
-      mine.yaml:8:28: \`faults[2].target\` is \`7\`, but must be one of leader, a follower, minority, majority, all, the next board, holder, cache-leader, a name, or a list of names.
+      mine.yaml:8:28: \`faults[2].target\` is \`7\`, but must be one of leader, a follower, minority, majority, all, the next board, holder, cache-leader, partition-leader, partition-follower, consumer, a name, or a list of names.
       mine.yaml:9:5: \`faults[3].fault\` is missing; it must be one of cut, flap, one-way, split, isolate, switch-off, broker-down, noise, power-cut, crash, pause, disk-stall, disk-slow, disk-full, bit-rot, lost-flush, wipe, replace, clock-drift, clock-jump, lie, transfer-leadership, add-member, remove-member, demote-member.
       mine.yaml:10:5: \`faults[4].for\` is missing; it must be a duration, such as 300ms, 5s or 2m.
       mine.yaml:11:57: \`faults[5].driftPercent\` is \`fast\`, but must be a number, -50 to 50.
-      mine.yaml:13:5: \`expect[0]\` is \`linearisable\`, but must be linearizable, exactly-once, one-holder, no-late-writes, bounded-loss, or as in: available within 2s of heal, leader within 1s of fault.
-      mine.yaml:14:5: \`expect[1]\` is \`available within 2s after heal\`, but must be linearizable, exactly-once, one-holder, no-late-writes, bounded-loss, or as in: available within 2s of heal, leader within 1s of fault.
-      mine.yaml:15:12: \`expect[2].fails\` is \`exactly one\`, but must be linearizable, exactly-once, one-holder, no-late-writes, bounded-loss, or as in: available within 2s of heal, leader within 1s of fault.
+      mine.yaml:13:5: \`expect[0]\` is \`linearisable\`, but must be linearizable, exactly-once, one-holder, no-late-writes, bounded-loss, explained-loss, no-loss, stored-once, read-once, or as in: available within 2s of heal, leader within 1s of fault.
+      mine.yaml:14:5: \`expect[1]\` is \`available within 2s after heal\`, but must be linearizable, exactly-once, one-holder, no-late-writes, bounded-loss, explained-loss, no-loss, stored-once, read-once, or as in: available within 2s of heal, leader within 1s of fault.
+      mine.yaml:15:12: \`expect[2].fails\` is \`exactly one\`, but must be linearizable, exactly-once, one-holder, no-late-writes, bounded-loss, explained-loss, no-loss, stored-once, read-once, or as in: available within 2s of heal, leader within 1s of fault.
       mine.yaml:16:5: \`expect[3].fail\` is not a setting; use one of fails. Did you mean "fails"?"
     `);
   });
