@@ -43,3 +43,10 @@ export async function startCleanly<Started>(
     throw error;
   }
 }
+
+/** Runs `use`, and then undoes its steps. */
+export async function withCleanup<Result>(use: (atEnd: AtEnd) => Promise<Result>): Promise<Result> {
+  const { result, close } = await startCleanly(async (atEnd) => ({ result: await use(atEnd) }));
+  await close();
+  return result;
+}

@@ -95,7 +95,8 @@ async function targetOf(
   return { kind: "zookeeper", endpoints: followersFirst.map(({ host, port }) => `${host}:${port}`) };
 }
 
-function pidsOf(local: LocalBench): ReadonlyMap<string, number> {
+/** The process ids of the running boards, by name. */
+export function pidsOf(local: LocalBench): ReadonlyMap<string, number> {
   return new Map(local.machines.boards.flatMap(({ name, pid }) => (pid === null ? [] : [[name, pid]])));
 }
 

@@ -7,7 +7,7 @@ export const partNames = ["start", "writes", "reads", "kill", "cut"] as const;
 export type PartName = (typeof partNames)[number];
 
 /** The names of the peers. */
-export const peerNames = ["etcd", "zookeeper", "redis"] as const;
+export const peerNames = ["etcd", "zookeeper", "redis", "kafka"] as const;
 
 /** One of `peerNames`. */
 export type PeerName = (typeof peerNames)[number];

@@ -19,6 +19,8 @@ export type OwnComparison = {
   readonly title: string;
   /** The method, in sentences. */
   readonly note: string;
+  /** Describes the load, if its rounds have a size instead of a duration. */
+  readonly load?: (seconds: number) => string;
   /** The parts that it measures. */
   readonly parts: readonly PartName[];
   measure(settings: ComparisonSettings, onStep: OnStep): Promise<readonly Row[]>;

@@ -5,6 +5,7 @@ import type { PeerName } from "./choices.ts";
 import type { OwnComparison } from "./comparison.ts";
 import type { Contestant, Protocol } from "./contestant.ts";
 import { etcdVersion, startEtcd } from "./etcd-cluster.ts";
+import { findKafka } from "./kafka/compare.ts";
 import { findRedis } from "./redis/compare.ts";
 import { startZooKeeper, zookeeperVersion } from "./zookeeper-cluster.ts";
 
@@ -51,4 +52,5 @@ const peers = {
     start: startZooKeeper,
   },
   redis: findRedis,
+  kafka: findKafka,
 } as const;

@@ -105,6 +105,16 @@ describe.skipIf(lacks("redis-server", "redis-benchmark"))("with Redis", () => {
   });
 });
 
+describe.skipIf(lacks("kcat"))("with kcat", () => {
+  it("then the rates have a ratio, and the notes state what the mock cluster leaves out", async () => {
+    const { status, out } = await measure([...small, "--seconds", "0.005", "--vs", "kafka"]);
+    expect(status).toBe(0);
+    expect(out.match(/^(?:produce|consume), .* \d+\.\d\d$/gm)).toHaveLength(3);
+    expect(out.match(/^(?:memory of|restart with|fail-over,) .*\d (?:MB|ms) /gm)).toHaveLength(3);
+    expect(out).toMatch(/only\sin\smemory/);
+  });
+});
+
 async function measure(args: readonly string[]): Promise<{ readonly status: unknown; readonly out: string }> {
   const child = spawn(process.execPath, [...command, ...args], { cwd: folder, stdio: ["ignore", "pipe", "ignore"] });
   let out = "";

@@ -102,10 +102,13 @@ function print(
 }
 
 function notes({ seconds, rounds, warmUp }: SpeedOptions, peer: Peer | OwnComparison | null): readonly string[] {
+  const count = `${rounds} ${rounds === 1 ? "round" : "rounds"}`;
+  const ownLoad = peer !== null && "measure" in peer ? peer.load?.(seconds) : undefined;
   const all = [
     `Three members on this machine (${availableParallelism()} cores),`,
-    `256-byte values on 1,000 keys, clients in a separate process; ${rounds} ${rounds === 1 ? "round" : "rounds"} of ${seconds} s`,
-    `after a warm-up of ${warmUp} s.`,
+    ownLoad === undefined
+      ? `256-byte values on 1,000 keys, clients in a separate process; ${count} of ${seconds} s after a warm-up of ${warmUp} s.`
+      : `${count} of ${ownLoad}`,
     "Each figure is the median of its rounds; spread: the lowest and the highest.",
   ];
   if (peer === null || !("measure" in peer)) {

@@ -6,7 +6,7 @@ import type { CacheSettings } from "../../../../device/gateway/redis/settings.ts
 import { controllerNode } from "../../../../hardware/bench.ts";
 import { BenchFailure } from "../../../bench.ts";
 import { UserError } from "../../../shell.ts";
-import { type AtEnd, startCleanly } from "../../start-cleanly.ts";
+import { type AtEnd, withCleanup } from "../../start-cleanly.ts";
 import { startBoards } from "../adrift-cluster.ts";
 import type { Layout, PartName } from "../choices.ts";
 import type { ComparisonSettings, OwnComparison } from "../comparison.ts";
@@ -120,7 +120,7 @@ async function measureGroup(group: Group, products: readonly Product[], settings
   const { parts, layouts, seconds, warmUpSeconds } = settings;
   const cases = group.cases.filter(({ part }) => parts.includes(part));
   if (cases.length === 0) return [];
-  return await withProcesses(async (atEnd) => {
+  return await withCleanup(async (atEnd) => {
     const systems: { name: string; isOurs: boolean; leader: number; standby: number }[] = [];
     for (const layout of layouts) {
       onStep(`starting three boards, ${group.mode}, ${layout}`);
@@ -177,7 +177,7 @@ async function measureCuts(products: readonly Product[], { layouts, faults }: Co
   }
 
   for (const layout of layouts) {
-    await withProcesses(async (atEnd) => {
+    await withCleanup(async (atEnd) => {
       const cache = await startCache(layout, "majority", true, atEnd);
       await measure(layout, faults, async () => await measureCut(await cache.find()));
     });
@@ -185,7 +185,7 @@ async function measureCuts(products: readonly Product[], { layouts, faults }: Co
   // Sentinels need much longer to take back a former master than new ones need to start.
   for (const product of products) {
     await measure(product.title, Math.min(faults, peerFaultsMax), () =>
-      withProcesses(async (atEnd) => await measureCut(await startWatched(product, timeoutMs, atEnd))),
+      withCleanup(async (atEnd) => await measureCut(await startWatched(product, timeoutMs, atEnd))),
     );
   }
   return rowsOf({ what: "fail-over, leader cut off", inFlight: 1, unit: "milliseconds" }, layouts, series);
@@ -251,11 +251,4 @@ function rowsOf(row: Pick<Row, "what" | "inFlight" | "unit">, layouts: readonly 
       .sort((one, other) => sign * ((one.ratio ?? 0) - (other.ratio ?? 0)));
     return best;
   });
-}
-
-/** Runs `use`, and then ends what it has started. */
-async function withProcesses<Result>(use: (atEnd: AtEnd) => Promise<Result>): Promise<Result> {
-  const { result, close } = await startCleanly(async (atEnd) => ({ result: await use(atEnd) }));
-  await close();
-  return result;
 }
