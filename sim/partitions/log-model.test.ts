@@ -64,6 +64,7 @@ class Scenario {
 
   /** Lets the log finish its retries. It must then have exactly the model's batches. */
   heal(): void {
+    this.bench.logs.flush();
     this.bench.settle();
     this.bench.maintain(this.#nowMs, this.#highWatermark);
     this.#observe();

@@ -7,6 +7,7 @@ import { readAscii } from "../../storage/ascii.ts";
 import { type Batch, type BatchRecord, batchBytesMax, batchHeaderBytes, rewriteBatch } from "../batch/index.ts";
 import { FrameReader, frameOf, sealFrame, stepBytes } from "./frames.ts";
 import { indexFile } from "./names.ts";
+import { type ProducerBatch, Producers } from "./producers.ts";
 import type { RecordWalker } from "./record-walker.ts";
 import { readIndex } from "./recovery.ts";
 import { ageOf, type Round } from "./retention.ts";
@@ -140,7 +141,8 @@ export class Compactor {
 
   /** Writes what remains of `sources`, durably. Returns whether `target` should replace them. */
   *#copy(sources: readonly Segment[], target: Segment, pass: Pass): Task<boolean> {
-    const { disk, producers } = this.#stored;
+    const { disk } = this.#stored;
+    const producers = new Producers(yield* this.#producersAfter(sources.at(-1) ?? target));
     let isChanged = sources.length > 1;
     let flushedBytes = 0;
     for (const source of sources) {
@@ -216,11 +218,15 @@ export class Compactor {
 
   *#saveIndex(segment: Segment, lastSource: Segment): Task<void> {
     const { disk, name } = this.#stored;
-    const producers =
-      (yield* readIndex(disk, name, lastSource.baseOffset))?.producers ??
-      this.#stored.producers.batches().filter(({ lastOffset }) => lastOffset < segment.endOffset);
-    const index = encodeIndex(name, { segment, producers });
+    const index = encodeIndex(name, { segment, producers: yield* this.#producersAfter(lastSource) });
     yield* wait((done) => disk.replace(indexFile(name, segment.baseOffset), index, done));
+  }
+
+  /** The producers at the end of a closed segment. A truncation can bring them back, so the present ones do not suffice. */
+  *#producersAfter({ baseOffset, endOffset }: Segment): Task<readonly ProducerBatch[]> {
+    const { disk, name, producers } = this.#stored;
+    const index = yield* readIndex(disk, name, baseOffset);
+    return index?.producers ?? producers.batches().filter(({ lastOffset }) => lastOffset < endOffset);
   }
 }
 
