@@ -1,7 +1,7 @@
 /** The protocols of other systems that the boards of a bench serve, for every kind of bench and for cards. */
 
-import type { ListenAddress, PortsConfiguration } from "../../device/board/configuration/enabled-ports.ts";
-import type { BoardAddress, ProtocolSettings } from "../../device/gateway/gateway.ts";
+import type { Advertised, ListenAddress, PortsConfiguration } from "../../device/board/configuration/enabled-ports.ts";
+import type { ProtocolSettings } from "../../device/gateway/gateway.ts";
 import { type ProtocolName, protocols } from "../../device/gateway/protocols.ts";
 import type { Bench } from "../../hardware/bench.ts";
 
@@ -45,21 +45,29 @@ export function withAllProtocols(bench: Bench): Bench {
  * The ports in a board's configuration. Closed ones are left out, so that a board's program that predates a protocol
  * still accepts the file.
  *
- * @param reachedAt where clients on the controller reach the boards; by default at the addresses in the bench's file
+ * @param advertisedFor where clients reach the boards; by default at the addresses in the bench's file
  */
 export function configurePorts(
   bench: Bench,
   addressOf: (protocol: ServedProtocol) => ListenAddress,
-  reachedAt = ({ port }: ServedProtocol): readonly BoardAddress[] =>
-    bench.boards.flatMap(({ name, address }) => (address === null ? [] : [{ board: name, host: address, port }])),
+  advertisedFor = ({ port }: ServedProtocol): Advertised => ({
+    addresses: bench.boards.flatMap(({ name, address }) =>
+      address === null ? [] : [{ board: name, host: address, port }],
+    ),
+  }),
 ): PortsConfiguration {
   const ports = servedProtocols(bench).map((each) => {
-    const isNamed = protocols.some(({ name, namesAddresses }) => name === each.name && namesAddresses === true);
-    const addresses = isNamed ? reachedAt(each) : [];
-    return [each.name, { ...addressOf(each), ...each.settings, ...(addresses.length === 0 ? {} : { addresses }) }];
+    const lists = Object.entries(namesAddresses(each) ? advertisedFor(each) : {});
+    const advertised = Object.fromEntries(lists.filter(([, list = []]) => list.length > 0));
+    return [each.name, { ...addressOf(each), ...each.settings, ...advertised }];
   });
   // The settings have passed the schema of their file, and the board checks them again.
   return Object.fromEntries(ports);
+}
+
+/** Whether a protocol gives its clients the addresses of boards. */
+export function namesAddresses({ name }: Pick<ServedProtocol, "name">): boolean {
+  return protocols.some((each) => each.name === name && each.namesAddresses === true);
 }
 
 /** Where a machine with addresses of its own listens. This needs keys. */

@@ -1,6 +1,8 @@
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
+import { advertisedAt } from "../../../device/board/configuration/enabled-ports.ts";
+import { kafka } from "../../../device/gateway/kafka/protocol.ts";
 import { zookeeper } from "../../../device/gateway/zookeeper/protocol.ts";
 import { usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
 import { parseBench } from "../../../hardware/bench.ts";
@@ -38,4 +40,34 @@ test("given a board whose cable is cut, then a client beside it reaches only tha
   cabling.heal("a");
   await overTheCut;
   expect(answers.at(-1)).toBe("a reaches b");
+});
+
+test("given a protocol that names addresses, then each board gives each client the addresses of that client", async () => {
+  const bench = parseBench("boards: [a, b]\nprotocols: { kafka: true }", "bench.yaml");
+  const cabling = new Cabling(bench, () => undefined);
+  onTestFinished(() => cabling.close());
+  const ports = await placePorts({ bench, forwarders: true }, cabling);
+  for (const board of ["a", "b"]) {
+    const advertised = ports.advertisedBy(kafka, board);
+    for (const { port } of [{ port: ports.portOf(kafka, board) }, ...(advertised.listeners ?? [])]) {
+      const answer = JSON.stringify(advertisedAt({ board, host: "127.0.0.1", port }, advertised));
+      const server = createServer((socket) =>
+        socket.on("error", () => undefined).once("data", () => socket.end(answer)),
+      );
+      await listen(server, port);
+      onTestFinished(() => void server.close());
+    }
+  }
+  const seen = new Set<number>();
+  for (const from of ["controller", "a", "b"]) {
+    const addresses = await ports.addressesFor(kafka, from);
+    for (const { host, port } of addresses) {
+      const socket = connect({ host, port });
+      socket.write("?");
+      expect(JSON.parse(String(await once(socket, "data")))).toEqual(addresses);
+      socket.destroy();
+      seen.add(port);
+    }
+  }
+  expect(seen.size).toBe(6);
 });

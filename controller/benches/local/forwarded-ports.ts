@@ -1,8 +1,9 @@
 /** The boards' ports for the protocols of other systems on this machine's loopback, each behind the board's cables. */
 
+import type { Advertised } from "../../../device/board/configuration/enabled-ports.ts";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import type { BoardAddress } from "../../bench.ts";
-import { type ServedProtocol, servedProtocols } from "../protocol-ports.ts";
+import { namesAddresses, type ServedProtocol, servedProtocols } from "../protocol-ports.ts";
 import type { Cabling } from "./cabling.ts";
 import { portsFrom, reservePort } from "./ports.ts";
 
@@ -13,6 +14,8 @@ export type ForwardedPortsSettings = {
   readonly forwarders: boolean;
   /** Whether the controller's forwarders count up from each protocol's port, for people. Otherwise they are random. */
   readonly usualPorts?: boolean;
+  /** Whether clients can run beside boards, as by default. */
+  readonly besideBoards?: boolean;
 };
 
 type Protocol = Pick<ServedProtocol, "name" | "port">;
@@ -23,22 +26,30 @@ export type ForwardedPorts = {
   portOf(protocol: Protocol, board: NodeName): number;
   /** The addresses for a client on a board or on the controller. */
   addressesFor(protocol: Protocol, from: NodeName): Promise<readonly BoardAddress[]>;
-  /** The addresses for a client on the controller, which are known from the start. */
-  reachedAt(protocol: Protocol): readonly BoardAddress[];
+  /** What a board must give its clients, so that each gets its own addresses. */
+  advertisedBy(protocol: Protocol, board: NodeName): Advertised;
 };
 
-/** Chooses the ports, and opens the controller's forwarders. Those of clients beside a board open when they are needed. */
+/**
+ * Chooses the ports, and opens the forwarders. If a protocol names addresses, each board has a further listener for the
+ * clients beside each board. Otherwise their forwarders open when they are needed.
+ */
 export async function placePorts(settings: ForwardedPortsSettings, cabling: Cabling): Promise<ForwardedPorts> {
-  const { bench, forwarders, usualPorts = false } = settings;
+  const { bench, forwarders, usualPorts = false, besideBoards = true } = settings;
+  const boards = bench.boards.map(({ name }) => name);
+  /** By protocol, board and the machine of the clients. */
   const ports = new Map<string, number>();
   const addresses = new Map<string, Promise<readonly BoardAddress[]>>();
-  const portOf = ({ name }: Protocol, board: NodeName): number => ports.get(`${name} ${board}`) ?? 0;
+  /** By protocol, for the machines that have listeners. */
+  const advertised = new Map<string, ReadonlyMap<NodeName, readonly BoardAddress[]>>();
+  const portOf = ({ name }: Protocol, board: NodeName, from: NodeName = controllerNode): number =>
+    ports.get(`${name} ${board} ${from}`) ?? ports.get(`${name} ${board} ${controllerNode}`) ?? 0;
 
   async function forward(protocol: Protocol, from: NodeName): Promise<readonly BoardAddress[]> {
     const nextPort = portsFrom(usualPorts && from === controllerNode ? protocol.port : null);
     const reached: BoardAddress[] = [];
-    for (const { name: board } of bench.boards) {
-      const own = portOf(protocol, board);
+    for (const board of boards) {
+      const own = portOf(protocol, board, from);
       // A client reaches the board beside it without a cable.
       const port = forwarders && board !== from ? await cabling.addPath(from, board, own, await nextPort()) : own;
       reached.push({ board, host: "127.0.0.1", port });
@@ -53,10 +64,21 @@ export async function placePorts(settings: ForwardedPortsSettings, cabling: Cabl
     return reached;
   }
 
-  const forController = new Map<string, readonly BoardAddress[]>();
-  for (const protocol of servedProtocols(bench)) {
-    for (const { name } of bench.boards) ports.set(`${protocol.name} ${name}`, await reservePort());
-    forController.set(protocol.name, await addressesFor(protocol, controllerNode));
+  function advertisedBy(protocol: Protocol, board: NodeName): Advertised {
+    const [first, ...listeners] = Array.from(advertised.get(protocol.name) ?? [], ([from, reached]) => ({
+      port: portOf(protocol, board, from),
+      addresses: reached,
+    }));
+    return { addresses: first?.addresses, listeners };
   }
-  return { portOf, addressesFor, reachedAt: ({ name }) => forController.get(name) ?? [] };
+
+  for (const protocol of servedProtocols(bench)) {
+    const byMachine = new Map<NodeName, readonly BoardAddress[]>();
+    for (const from of [controllerNode, ...(forwarders && besideBoards && namesAddresses(protocol) ? boards : [])]) {
+      for (const board of boards) ports.set(`${protocol.name} ${board} ${from}`, await reservePort());
+      byMachine.set(from, await addressesFor(protocol, from));
+    }
+    advertised.set(protocol.name, byMachine);
+  }
+  return { portOf, addressesFor, advertisedBy };
 }

@@ -72,7 +72,7 @@ export function startLocalBench(settings: LocalBenchSettings): Promise<LocalBenc
       endpointOf: ({ name }) => ({ host: "127.0.0.1", port: portOf(name), webSocketPort: null }),
       brokersFor: addressesFor,
       listenAddressOf: (protocol, board) => ({ host: "127.0.0.1", port: ports.portOf(protocol, board) }),
-      reachedAt: ports.reachedAt,
+      advertisedBy: ports.advertisedBy,
       interfacesOf: () => noInterfaces,
       commandOn: () => [],
       setPower: async (node, on) => cabling.setPower(node, on),

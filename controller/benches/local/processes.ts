@@ -7,13 +7,12 @@ import { accessSync, constants, existsSync, mkdirSync, readdirSync, writeFileSyn
 import { totalmem } from "node:os";
 import { join, resolve } from "node:path";
 import type { BoardConfiguration } from "../../../device/board/configuration/configuration.ts";
-import type { ListenAddress } from "../../../device/board/configuration/enabled-ports.ts";
+import type { Advertised, ListenAddress } from "../../../device/board/configuration/enabled-ports.ts";
 import { folderError } from "../../../device/board/disk/data-folder-error.ts";
 import { makeFolder } from "../../../device/board/disk/folder.ts";
 import { type FolderLock, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import type { Bench, Board, Broker, NodeName } from "../../../hardware/bench.ts";
-import type { BoardAddress } from "../../bench.ts";
 import { BenchFailure } from "../../bench.ts";
 import { configurePorts, type ServedProtocol } from "../protocol-ports.ts";
 import { writeConfiguration } from "./board-files.ts";
@@ -61,8 +60,8 @@ export type HostLayout = {
   brokersFor(board: NodeName): BoardConfiguration["brokers"];
   /** Where a board listens for the clients of a protocol. */
   listenAddressOf(protocol: ServedProtocol, board: NodeName): ListenAddress;
-  /** Where clients on the controller reach the boards. Empty if that is not known at the start. */
-  reachedAt(protocol: ServedProtocol): readonly BoardAddress[];
+  /** The addresses that a board gives to the clients of a protocol. */
+  advertisedBy(protocol: ServedProtocol, board: NodeName): Advertised;
   /** The network interfaces that a board watches; empty for all that have a cable. */
   interfacesOf(board: NodeName): readonly string[];
   /** A prefix of the command line, such as one that enters a machine's network namespace. */
@@ -198,7 +197,11 @@ function configurationOf(
     logLevel: settings.logLevel ?? "info",
     leds: [],
     console: null,
-    ...configurePorts(bench, (protocol) => layout.listenAddressOf(protocol, name), layout.reachedAt),
+    ...configurePorts(
+      bench,
+      (protocol) => layout.listenAddressOf(protocol, name),
+      (protocol) => layout.advertisedBy(protocol, name),
+    ),
     interfaces: layout.interfacesOf(name),
   };
 }

@@ -14,6 +14,7 @@ import type { Warden } from "../local/warden.ts";
 import { onAllInterfaces } from "../protocol-ports.ts";
 import type { BenchSettings, Machines } from "../real-bench.ts";
 import type { AtEnd } from "../start-cleanly.ts";
+import { type AdvertisedPorts, planAdvertised } from "./advertised.ts";
 import { SlowMachines } from "./delays.ts";
 import type { RunId } from "./names.ts";
 import { delayLinks } from "./negotiation.ts";
@@ -45,6 +46,7 @@ export type Hardware = {
   /** The same processes, with the bench's delays for their power and their boot. */
   readonly machines: Machines;
   readonly brokers: RackAccess["brokers"];
+  readonly advertised: AdvertisedPorts;
   readonly deaths: readonly Death[];
 };
 
@@ -68,6 +70,7 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
   // Brokers and boards require keys from clients on other machines, which the namespaces are.
   await createRunKeys(keys, bench, addressesIn(plan));
   const brokers = bench.brokers.map(({ name, node }) => ({ name, url: urlOf(endpointAt(node, plan).host, true) }));
+  const advertised = await planAdvertised(bench, plan);
   const layout: HostLayout = {
     folder,
     runFolder: folder,
@@ -75,7 +78,7 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
     endpointOf: ({ node }) => endpointAt(node, plan),
     brokersFor: () => brokers,
     listenAddressOf: onAllInterfaces,
-    reachedAt: () => [],
+    advertisedBy: advertised.of,
     interfacesOf: (board) => interfacesOf(board, plan),
     commandOn: (machine) => ["ip", "netns", "exec", network.namespaceOf(machine)],
     setPower: (node, on) => power.set(node, on),
@@ -83,7 +86,7 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
   const processes = await startMachines({ bench, raft, rejoinAfterDamage: true, keys, onEvent }, layout, atEnd);
   const slow = delays === undefined ? null : new SlowMachines(processes, delays);
   if (slow !== null) atEnd(() => slow.close());
-  return { ...parts, agents, power, processes, machines: slow ?? processes, brokers, deaths };
+  return { ...parts, agents, power, processes, machines: slow ?? processes, brokers, advertised, deaths };
 }
 
 /** Starts the management of each switch. */

@@ -57,7 +57,8 @@ export function openBench(settings: BenchSettings): Promise<ExperimentBench> {
     atEnd(async () => relays.close());
     const forClients = {
       brokersBeside: (board: NodeName) => relays.brokersFor(board),
-      addressesFor: ({ port }: ServedProtocol, from: NodeName) => relays.addressesFor(bench.boards, port, from),
+      addressesFor: (protocol: ServedProtocol, from: NodeName) =>
+        relays.addressesFor(bench.boards, hardware.advertised.beside(protocol, from) ?? protocol, from),
       keys: access.keys,
     };
     const observed = { cluster, circuits, stateOf: circuits.stateOf };

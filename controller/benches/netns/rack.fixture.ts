@@ -89,7 +89,7 @@ function describeRack(hardware: Hardware | null): object {
   const wiring = {
     name: "rack",
     timing: "sd-card",
-    protocols: { redis: true },
+    protocols: { redis: true, kafka: true },
     switches: switches.map((name) => ({ name, ports: ["gi1", "gi2", "gi3", "gi4", "gi5", "gi6", "gi7"] })),
     controller: switches,
     brokers: Object.keys(sides).map((side) => ({

@@ -6,6 +6,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { fileURLToPath } from "node:url";
+import type { Listener } from "../../../device/board/configuration/enabled-ports.ts";
 import { type Board, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import type { BoardAddress } from "../../bench.ts";
 import type { BrokerAddress } from "../../cluster/access.ts";
@@ -45,12 +46,20 @@ export class Relays {
     return Promise.all(addresses);
   }
 
-  /** The addresses of a port of these boards, for clients beside a board. The controller needs no relay. */
-  addressesFor(boards: readonly Board[], port: number, from: NodeName): Promise<readonly BoardAddress[]> {
+  /**
+   * The addresses of a port of these boards, for clients beside a board. The controller needs no relay. A relay listens
+   * at the `addresses` that the boards give to these clients, if there are any.
+   */
+  addressesFor(
+    boards: readonly Board[],
+    { port, addresses: advertised = [] }: Pick<Listener, "port"> & Partial<Listener>,
+    from: NodeName,
+  ): Promise<readonly BoardAddress[]> {
     const addresses = boards.map(async ({ name: board }) => {
       const host = addressOf(this.#settings.plan, board, from);
       if (from === controllerNode) return { board, host, port };
-      return { board, host: "127.0.0.1", port: await this.#portTo(from, host, port) };
+      const own = advertised.find((each) => each.board === board)?.port;
+      return { board, host: "127.0.0.1", port: await this.#portTo(from, host, port, own) };
     });
     return Promise.all(addresses);
   }
@@ -60,12 +69,12 @@ export class Relays {
     for (const child of this.#children.values()) child.kill("SIGKILL");
   }
 
-  #portTo(from: NodeName, host: string, port: number): Promise<number> {
+  #portTo(from: NodeName, host: string, port: number, ownPort = 0): Promise<number> {
     const key = `${from} ${host}:${port}`;
     const known = this.#ports.get(key);
     if (known !== undefined) return known;
     const child = this.#children.get(from) ?? this.#start(from);
-    const opened = this.#opening.then(() => openPort(child, host, port));
+    const opened = this.#opening.then(() => openPort(child, host, port, ownPort));
     this.#ports.set(key, opened);
     this.#opening = opened;
     return opened;
@@ -84,9 +93,9 @@ export class Relays {
 }
 
 /** Opens a port on this process's loopback, whose connections the relay accepts and forwards. */
-async function openPort(relay: ChildProcess, host: string, port: number): Promise<number> {
+async function openPort(relay: ChildProcess, host: string, port: number, ownPort: number): Promise<number> {
   const server = createServer();
-  const own = await listen(server, 0);
+  const own = await listen(server, ownPort);
   const isListening = once(relay, "message");
   // This process must not accept connections itself.
   relay.send({ host, port }, server, () => server.close());

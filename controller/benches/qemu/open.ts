@@ -5,6 +5,7 @@
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import type { PortsConfiguration } from "../../../device/board/configuration/enabled-ports.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure, type Death, type ExperimentBench } from "../../bench.ts";
@@ -24,7 +25,7 @@ import { findPrograms } from "../local/programs.ts";
 import { createRunFolder } from "../local/stale-benches.ts";
 import type { ProcessChange, SupervisedProcess } from "../local/supervised-process.ts";
 import { Warden } from "../local/warden.ts";
-import { servedProtocols, withProtocols } from "../protocol-ports.ts";
+import { configurePorts, onAllInterfaces, servedProtocols, withProtocols } from "../protocol-ports.ts";
 import { type BenchSettings, type Cables, connectCluster, createRealBench } from "../real-bench.ts";
 import { type AtEnd, startCleanly } from "../start-cleanly.ts";
 import { realTime, waitUntil } from "../time.ts";
@@ -40,6 +41,8 @@ export type EmulatedCard = {
   readonly bench: Bench;
   readonly board: NodeName;
   readonly raft: RaftSettings;
+  /** Its ports for other systems, which clients reach through forwarders. */
+  readonly ports: PortsConfiguration;
   /** Whether the board is one of the first members of the cluster; otherwise it asks to join. */
   readonly founds: boolean;
   readonly image: string;
@@ -126,7 +129,7 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
   const cabling = new Cabling(bench, () => undefined);
   atEnd(() => cabling.close());
   const { portOf, addressesFor } = await placeBrokers({ bench, forwarders: true, keys }, cabling);
-  const ports = await placePorts({ bench, forwarders: true }, cabling);
+  const ports = await placePorts({ bench, forwarders: true, besideBoards: false }, cabling);
 
   const deaths: Death[] = [];
   const folderOf = (name: NodeName): string => join(folder, "machines", name);
@@ -139,6 +142,11 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
       bench: asSeenBy(board, bench, addressesFor(board), ports),
       board,
       raft,
+      ports: configurePorts(
+        bench,
+        (protocol) => onAllInterfaces({ ...protocol, port: ports.portOf(protocol, board) }),
+        (protocol) => ports.advertisedBy(protocol, board),
+      ),
       founds,
       image,
       program: programs.board,

@@ -31,7 +31,7 @@ export async function writeEmulatedCard(settings: EmulatedCard): Promise<void> {
   const boot = { name: image, path, startBytes };
   const founders = bench.boards.map(({ name }) => name);
   const files = boardFiles(await readSystem(boot), {
-    card: boardCard(bench, benchFolder, board, founders, { raft, rejoinAfterDamage: true }),
+    card: boardCard(bench, benchFolder, board, founders, { ...settings.ports, raft, rejoinAfterDamage: true }),
     program: readFileSync(settings.program),
     node: null,
     founds,

@@ -8,7 +8,8 @@ import { configurePorts, onAllInterfaces } from "../../benches/protocol-ports.ts
 
 /**
  * Returns the text with the ports that the bench names; the same text if it has them already. Comments, all other
- * settings, and the `host` of an open port stay. A new port listens on all interfaces only if the board has keys.
+ * settings, and the `host` and `listeners` of an open port stay. A new port listens on all interfaces only if the board
+ * has keys.
  *
  * @throws {BenchFailure} if the text is not YAML
  */
@@ -23,7 +24,10 @@ export function withPortsOf(bench: Bench, text: string): string {
     if (typeof host === "string") return { host, port: protocol.port };
     return hasKeys ? onAllInterfaces(protocol) : { host: "127.0.0.1", port: protocol.port };
   });
-  for (const [name, port] of Object.entries(ports)) document.set(name, document.createNode(port));
+  for (const [name, port] of Object.entries(ports)) {
+    const listeners = document.getIn([name, "listeners"]);
+    document.set(name, document.createNode({ ...port, listeners }));
+  }
   for (const [name, choice] of Object.entries(bench.protocols ?? {})) {
     if (choice === null && (document.get(name) ?? null) !== null) document.delete(name);
   }

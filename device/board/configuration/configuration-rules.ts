@@ -1,6 +1,7 @@
 /** Rules between the fields of a board's configuration. */
 
 import { isLoopback } from "../../broker/loopback.ts";
+import type { BoardAddress } from "../../gateway/gateway.ts";
 import type { BoardConfiguration } from "./configuration.ts";
 import { enabledPorts } from "./enabled-ports.ts";
 
@@ -31,16 +32,17 @@ function unknownNames(configuration: BoardConfiguration): readonly BrokenRule[] 
   const { board, boards, brokers, founders, serves } = configuration;
   const boardNames = boards.map(({ name }) => name);
   const brokerNames = brokers.map(({ name }) => name);
+  const unknownBoards = (path: BrokenRule["path"], addresses: readonly BoardAddress[]) =>
+    addresses.flatMap((each, at) => unknown([...path, "addresses", at, "board"], "board", each.board, boardNames));
   return [
     ...unknown(["board"], "board", board, boardNames),
     ...founders.flatMap((name, at) => unknown(["founders", at], "board", name, boardNames)),
     ...boards.flatMap(({ inbox }, at) => unknown(["boards", at, "inbox"], "broker", inbox, brokerNames)),
     ...(serves === null ? [] : unknown(["serves", "broker"], "broker", serves.broker, brokerNames)),
-    ...enabledPorts(configuration).flatMap(({ protocol, settings: { addresses = [] } }) =>
-      addresses.flatMap((each, at) =>
-        unknown([protocol.name, "addresses", at, "board"], "board", each.board, boardNames),
-      ),
-    ),
+    ...enabledPorts(configuration).flatMap(({ protocol, settings: { addresses = [], listeners = [] } }) => [
+      ...unknownBoards([protocol.name], addresses),
+      ...listeners.flatMap((each, at) => unknownBoards([protocol.name, "listeners", at], each.addresses)),
+    ]),
   ];
 }
 

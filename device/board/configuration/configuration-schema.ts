@@ -112,10 +112,10 @@ export type BoardFile = z.output<typeof boardFile>;
 
 /** The port for a protocol of `gateway/protocols.ts`, with that protocol's own settings. */
 function protocolPort<Settings extends z.core.$ZodShape>(settings: Settings) {
-  const addresses = z.optional(
-    list(mapping({ board: name, host, port }), 0, "addresses, each with board, host and port"),
-  );
-  return z.optional(z.nullable(mapping({ host, port, ...settings, addresses })));
+  const addresses = list(mapping({ board: name, host, port }), 0, "addresses, each with board, host and port");
+  const listener = mapping({ port: count(1, 65_535, "(a port)"), addresses });
+  const listeners = z.optional(list(listener, 0, "listeners, each with port and addresses"));
+  return z.optional(z.nullable(mapping({ host, port, ...settings, addresses: z.optional(addresses), listeners })));
 }
 
 function text(meaning: string, pattern: RegExp) {

@@ -100,7 +100,7 @@ logLevel: loud
 `;
     expect(errorsOf(text)).toEqual([
       'board.yaml:1:8: `board` is "Pi_1", but must be a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters).',
-      "board.yaml:2:1: `colour` is not a setting; use one of board, cluster, data, boards, founders, brokers, serves, zookeeper, redis, timing, raft, quotaMegabytes, rejoinAfterDamage, keys, metricsPort, logLevel, interfaces, leds, console.",
+      "board.yaml:2:1: `colour` is not a setting; use one of board, cluster, data, boards, founders, brokers, serves, zookeeper, redis, kafka, timing, raft, quotaMegabytes, rejoinAfterDamage, keys, metricsPort, logLevel, interfaces, leds, console.",
       "board.yaml:4:5: `boards[0].inbox` is missing; it must be a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters).",
       'board.yaml:5:10: `brokers` is "broker", but must be a list of 1 to 32 brokers, each with name and url.',
       'board.yaml:6:24: `timing.heartbeatMs` is "soon", but must be a whole number of milliseconds, 1 to 600000.',
@@ -188,10 +188,13 @@ describe("given a board without keys", () => {
     expect(errorsOf(text)).toEqual([expect.stringMatching(/^board\.yaml:7:33: Without keys, .* not on 0\.0\.0\.0/)]);
   });
 
-  test.each(["zookeeper", "redis"])("when %s listens on other addresses than loopback, then it is rejected", (name) => {
-    const text = `${smallest}${name}: { host: 0.0.0.0, port: 7000 }\n`;
-    expect(errorsOf(text)).toEqual([expect.stringMatching(/Without keys, .* clients may connect on loopback only/)]);
-  });
+  test.each(["zookeeper", "redis", "kafka"])(
+    "when %s listens on other addresses than loopback, then it is rejected",
+    (name) => {
+      const text = `${smallest}${name}: { host: 0.0.0.0, port: 7000 }\n`;
+      expect(errorsOf(text)).toEqual([expect.stringMatching(/Without keys, .* clients may connect on loopback only/)]);
+    },
+  );
 
   test("when an environment variable names a broker on another machine, then the error names the variable", () => {
     expect(errorsOf(smallest, { ADRIFT_BROKER_BROKER: "mqtt://10.0.0.2" })).toEqual([

@@ -12,7 +12,7 @@ import { consensusViewOf } from "../../replica/view.ts";
 import type { SegmentDisk } from "../../storage/disk.ts";
 import type { Request } from "../../transport/protocol.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
-import { type EnabledPort, enabledPorts, type ListenAddress } from "../configuration/enabled-ports.ts";
+import { advertisedAt, type EnabledPort, enabledPorts, type ListenAddress } from "../configuration/enabled-ports.ts";
 import { FreeSpace } from "../disk/free-space.ts";
 import type { Links } from "../links/links.ts";
 import { memoryBytesHere } from "../memory.ts";
@@ -90,7 +90,10 @@ export class Gateways {
   async listen(): Promise<ReadonlyMap<ProtocolName, number>> {
     const numbers = new Map<ProtocolName, number>();
     for (const { port, enabled } of [...this.#open]) {
-      numbers.set(enabled.protocol.name, await port.listen(enabled.settings.host, enabled.settings.port));
+      const { host, listeners = [] } = enabled.settings;
+      // First, so that a free port cannot be one of these.
+      for (const listener of listeners) await port.listen(host, listener.port);
+      numbers.set(enabled.protocol.name, await port.listen(host, enabled.settings.port));
     }
     return numbers;
   }
@@ -152,7 +155,7 @@ export class Gateways {
       decompressors,
     };
     const gateway = protocol.create(host, settings);
-    const addressesFor = (own: ListenAddress) => settings.addresses ?? [{ board: configuration.board, ...own }];
+    const addressesFor = (own: ListenAddress) => advertisedAt({ board: configuration.board, ...own }, settings);
     const port: GatewayPort = new GatewayPort({ protocol, gateway, addressesFor, nowUs, keys, onInput });
     return { name, protocol: protocol.name, gateway, port, storage, enabled };
   }

@@ -22,7 +22,7 @@ export type GatewayPortSettings = {
   readonly onInput: () => void;
 };
 
-/** The maximum number of connections. */
+/** The maximum number of connections to each listening socket. */
 const connectionsMax = 16_384;
 
 /** After its client has stopped sending, a connection is closed when nothing was written to it for this long. */
@@ -31,7 +31,7 @@ const halfOpenMs = 20_000;
 /** The sockets of one gateway's clients. */
 export class GatewayPort {
   readonly #settings: GatewayPortSettings;
-  readonly #server: Server;
+  readonly #servers: Server[] = [];
   /** All TCP connections, also those whose TLS handshake is not complete. */
   readonly #connections = new Set<Socket>();
   readonly #sockets = new Map<number, Socket>();
@@ -42,28 +42,29 @@ export class GatewayPort {
   #nextId = 1;
 
   constructor(settings: GatewayPortSettings) {
-    const { keys } = settings;
     this.#settings = settings;
+  }
+
+  /** Starts to listen on one more port; 0: any free one. Returns the port. Rejects if it cannot be used. */
+  async listen(host: string, port: number): Promise<number> {
+    const { keys } = this.#settings;
     const accept = (socket: Socket): void => this.#accept(socket);
-    this.#server = keys === null ? createServer({ noDelay: true }, accept) : createTlsServer(tlsOptions(keys), accept);
-    this.#server.maxConnections = connectionsMax;
-    this.#server.on("connection", (connection: Socket) => {
+    const server = keys === null ? createServer({ noDelay: true }, accept) : createTlsServer(tlsOptions(keys), accept);
+    this.#servers.push(server);
+    server.maxConnections = connectionsMax;
+    server.on("connection", (connection: Socket) => {
       this.#connections.add(connection);
       connection.once("close", () => this.#connections.delete(connection));
     });
-  }
-
-  /** Starts to listen. Port 0: any free port. Returns the port. Rejects if it cannot be used. */
-  async listen(host: string, port: number): Promise<number> {
     await new Promise<void>((resolve, reject) => {
-      this.#server.once("error", ({ message }) => {
+      server.once("error", ({ message }) => {
         const { name, title } = this.#settings.protocol;
         const place = `${host}:${port} (${message})`;
         reject(new Error(`${title} cannot be served on ${place}: set another port under \`${name}\`.`));
       });
-      this.#server.listen({ host, port }, resolve);
+      server.listen({ host, port }, resolve);
     });
-    const address = this.#server.address();
+    const address = server.address();
     return typeof address === "object" && address !== null ? address.port : port;
   }
 
@@ -110,7 +111,7 @@ export class GatewayPort {
 
   async close(): Promise<void> {
     for (const connection of this.#connections) connection.destroy();
-    await new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    await Promise.all(this.#servers.map((server) => new Promise((resolve) => server.close(resolve))));
   }
 
   #accept(socket: Socket): void {
