@@ -78,8 +78,8 @@ export type Role<Event = AnyEvent> = {
   readonly needs: string;
   /** The condition under which a fault hits this board, for dry runs: "if ...". */
   condition(board: NodeName): string;
-  /** What an event shows of the role; `null` for most events. */
-  sighting(event: Event): { readonly board: NodeName; readonly rank: number } | null;
+  /** What an event shows of the role; `null` for most events. With `subject`, such as a topic, each has its own board. */
+  sighting(event: Event): { readonly board: NodeName; readonly rank: number; readonly subject?: string } | null;
 };
 
 /** The schemas of single values. A service receives them, so that its code does not add the parser to the page. */

@@ -11,6 +11,11 @@ import { askBench, NoBenchError } from "./control-client.ts";
 import type { ControlRequest } from "./control-protocol.ts";
 import { ControlServer, controlAddress } from "./control-server.ts";
 
+const roles: Record<string, Record<string, string>> = {
+  "cache-leader": { "": "pi-4" },
+  "partition-leader": { orders: "pi-1", payments: "pi-2" },
+};
+
 let folder: string;
 let path: string;
 let server: ControlServer;
@@ -26,6 +31,7 @@ beforeEach(async () => {
   const on: Controllable = {
     bench,
     machines: { boards: [] },
+    boardsOf: (role) => new Map(Object.entries(roles[role] ?? {})),
     view: () => ({ boards, voters: boards, leader }),
     cabling: {
       get cuts() {
@@ -119,9 +125,16 @@ describe("a request over the socket", () => {
     expect(cuts.size).toBe(0);
   });
 
-  test("given a service's target, then nothing is cut, and the error says what to name instead", async () => {
-    const error = await errorOf({ do: "cut", names: ["cache-leader"], from: null, ...lease });
-    expect(error).toBe('Only experiments have the target "cache-leader". Here, name its board.');
+  test("given a service's target, then its board is cut", async () => {
+    await askBench(path, { do: "cut", names: ["cache-leader"], from: null, ...lease });
+    expect([...cuts.keys()]).toEqual(["pi-4"]);
+  });
+
+  test.each([
+    ["holder", 'This bench has seen no "holder" since its start. Name a board.'],
+    ["partition-leader", 'Several boards are "partition-leader": pi-1 for orders, pi-2 for payments. Name one.'],
+  ])("given the target %s without exactly one board, then nothing is cut", async (name, message) => {
+    expect(await errorOf({ do: "cut", names: [name], from: null, ...lease })).toBe(message);
     expect(cuts.size).toBe(0);
   });
 

@@ -22,6 +22,8 @@ export type Controllable = {
   readonly machines: Pick<ProcessMachines, "boards">;
   /** The cluster as the controller sees it; `null` until it has connected. */
   view(): ClusterView | null;
+  /** The boards that have a service's role, by its subject. */
+  boardsOf(role: string): ReadonlyMap<string, string>;
 };
 
 /** Carries out one request. */
@@ -76,18 +78,27 @@ function resultOf({ bench, cabling }: Controllable, cables: readonly string[]): 
   return { cables, groups, alone: [] };
 }
 
-/** The name on the bench for what the user typed. `leader` and `follower` select a board, unless a cable has that name. */
+/** The name on the bench for what the user typed. Targets such as `leader` select a board, unless a cable has that name. */
 function resolveName(on: Controllable, typed: string, taken: readonly string[]): string {
   const name = findName(on.bench, typed);
   if (name !== undefined) return name;
   const { kind } = parseTarget(typed);
   if (kind === "follower") return selectFollower(on, taken);
-  if (isRoleName(kind)) throw new UserError(`Only experiments have the target "${kind}". Here, name its board.`);
+  if (isRoleName(kind)) return selectRole(on, kind);
   if (kind !== "leader") return typed;
   const board = on.view()?.leader ?? null;
   if (board === null)
     throw new UserError("No board leads at the moment. Try again after the election, or name a board.");
   return board;
+}
+
+function selectRole({ boardsOf }: Controllable, role: string): string {
+  const seen = [...boardsOf(role)];
+  const [board, other] = new Set(seen.map(([, each]) => each));
+  if (board === undefined) throw new UserError(`This bench has seen no "${role}" since its start. Name a board.`);
+  if (other === undefined) return board;
+  const some = seen.slice(0, 5).map(([subject, each]) => `${each} for ${subject}`);
+  throw new UserError(`Several boards are "${role}": ${some.join(", ")}${seen.length > 5 ? ", …" : ""}. Name one.`);
 }
 
 function findName({ cables }: Bench, typed: string): string | undefined {

@@ -42,7 +42,7 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
     .description("cut cables of the bench that runs in this folder")
     .argument(
       "<cables...>",
-      "cables; or boards, brokers, switches, leader or follower, for all cables plugged in there",
+      "cables; or boards, brokers, switches or roles such as leader, for all cables plugged in there",
     )
     .addOption(leaseFor())
     .option("--from <end>", "lose only data from this end of the cable")

@@ -61,7 +61,8 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
     const control = controlAddress(local.runFolder);
     let connected: Pick<ExperimentBench, "view"> | null = null;
     const { cabling, machines } = local;
-    const controlled = { bench, cabling, machines, view: () => connected?.view() ?? null };
+    const boardsOf = (role: string) => page?.roles.boardsOf(role) ?? new Map();
+    const controlled = { bench, cabling, machines, boardsOf, view: () => connected?.view() ?? null };
     const server = await ControlServer.open(control, (request) => carryOutRequest(controlled, request));
     toClose.push(() => server.close());
     const ports = await portsOf(local);

@@ -3,6 +3,7 @@
 import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
 import type { ShownBench } from "../../bench.ts";
 import { createPanelBench, type PanelBench } from "../../benches/panel/panel-bench.ts";
+import type { LiveRoles } from "../../benches/roles.ts";
 import { realTime } from "../../benches/time.ts";
 import type { OpenedBench } from "../film/opened.ts";
 import { servePage } from "../server.ts";
@@ -25,6 +26,7 @@ export type BenchPage = Pick<LiveRun, "note"> & {
   readonly port: number;
   /** For the control panel, whose acts the page shows. */
   readonly panel: PanelBench;
+  readonly roles: LiveRoles;
   close(): Promise<void>;
 };
 
@@ -63,6 +65,7 @@ export async function serveBenchPage(
   return {
     port: page.port,
     panel: createPanelBench(bench, panelRun, realTime),
+    roles: run.recorder.roles,
     note: (action, leaseMs) => run.note(action, leaseMs),
     async close() {
       await page.close("The bench has ended. The page keeps what it has recorded.");

@@ -10,6 +10,7 @@ import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { readHappening } from "../../analysis/flight-events.ts";
 import type { BenchWatcher, ShownBench } from "../../bench.ts";
 import type { BenchAction } from "../../bench-action.ts";
+import { LiveRoles } from "../../benches/roles.ts";
 import type { Time } from "../../benches/time.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { RealRun, RunEvent } from "../../experiment/run-result.ts";
@@ -41,6 +42,7 @@ const keptShare = 0.9;
 export class LiveRecorder {
   readonly film: Film;
   readonly cables: LiveCables;
+  readonly roles = new LiveRoles();
   /** How many operations have succeeded since the start. */
   answers = 0;
   readonly #bench: ShownBench;
@@ -76,8 +78,14 @@ export class LiveRecorder {
     this.#logs = new SeenLogs(this.#builder);
     this.#watchers = services
       .filter((service) => service !== serviceOf(services, experiment.workload))
-      // The film is limited by time.
-      .map((service) => service.watch(() => this.nowUs, emit, Number.POSITIVE_INFINITY));
+      .map((service) => {
+        const onEvent = (event: RunEvent): void => {
+          this.roles.add(service.targets, event);
+          emit(event);
+        };
+        // The film is limited by time.
+        return service.watch(() => this.nowUs, onEvent, Number.POSITIVE_INFINITY);
+      });
     bench.watch({
       record: (board, { happening }) => {
         this.#unseen.saw(board, this.nowUs);

@@ -26,7 +26,7 @@ export const eventLog = {
         (event.kind === "partition" || event.kind === "partitionReached") &&
         event.partition === 0 &&
         event.leader !== null
-          ? { board: event.leader, rank: event.leaderEpoch }
+          ? { board: event.leader, rank: event.leaderEpoch, subject: "topic" in event ? event.topic : "" }
           : null,
     },
     /** The last in-sync follower of partition 0 or, without one, the latest such board. */
@@ -36,7 +36,7 @@ export const eventLog = {
       sighting(event) {
         if (event.kind !== "partition" || event.partition !== 0) return null;
         const board = event.isr.findLast((each) => each !== event.leader);
-        return board === undefined ? null : { board, rank: event.index };
+        return board === undefined ? null : { board, rank: event.index, subject: event.topic };
       },
     },
     /** The board beside which the consumer of partition 0 runs, or ran last. */
