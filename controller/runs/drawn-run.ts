@@ -1,13 +1,27 @@
 /** Stored runs of campaigns. Each version of Adrift may draw another scenario from a seed. */
 
 import { asWritable, formatExperiment } from "../experiment/file/format.ts";
+import { parsePromise } from "../experiment/file/promises.ts";
+import { kindOf } from "../experiment/file/workload.ts";
+import type { Experiment } from "../experiment/model.ts";
 import type { SimulatedRecord } from "../experiment/run-result.ts";
 import { keptScenario } from "../fuzz/kept-run.ts";
+import type { Scenario } from "../fuzz/scenario.ts";
 import type { KeptRun } from "./run-folder.ts";
+
+/** The experiment for a scenario's file. With the workload of its service, the faults keep that service's targets. */
+export function writtenExperiment({ experiment, service }: Scenario): Experiment {
+  if (service?.workload === undefined) return asWritable(experiment);
+  const workload = { ...experiment.workload, ...service.workload };
+  const expect = kindOf(workload).expect.map((word) => ({ promise: parsePromise(word), outcome: "kept" as const }));
+  return asWritable({ ...experiment, workload, expect });
+}
 
 /** Whether a run is of a campaign, and its seed now gives another scenario than that in its files. */
 export function isDrawnDifferently({ record, experiment }: KeptRun<SimulatedRecord>): boolean {
   if (record.source.kind !== "fuzz") return false;
   const drawn = keptScenario(record.seed, record.source);
-  return drawn.bench.name !== record.bench || !experiment.text.endsWith(formatExperiment(asWritable(drawn.experiment)));
+  // Earlier versions wrote the file without the service's workload.
+  const forms = [writtenExperiment(drawn), asWritable(drawn.experiment)];
+  return drawn.bench.name !== record.bench || !forms.some((form) => experiment.text.endsWith(formatExperiment(form)));
 }

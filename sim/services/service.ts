@@ -25,12 +25,17 @@ export type SimService<Name extends string, Settings, Rules, Event> = {
   readonly mutants: readonly Omit<Mutant, "service">[];
   /**
    * Draws its settings for a seed of a campaign. The campaign times its faults around `timeoutUs`, and aims further ones
-   * at the target `leader`, if the service elects one.
+   * at the target `leader`, if the service elects one. `workload` is the nearest one that an experiment's file can name.
    */
   draw(
     random: Random,
     hasQuota: boolean,
-  ): { readonly settings: Settings; readonly timeoutUs: number; readonly leader?: string };
+  ): {
+    readonly settings: Settings;
+    readonly timeoutUs: number;
+    readonly leader?: string;
+    readonly workload?: Partial<Workload>;
+  };
   /**
    * Creates the parts that this world needs; `undefined` stands for a part that it does not need. Called for every
    * world, before its power is on, and without `settings` if the world has none for this service.

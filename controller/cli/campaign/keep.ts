@@ -5,7 +5,7 @@ import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
 import { concludeRun } from "../../analysis/conclude.ts";
-import { asWritable, formatExperiment } from "../../experiment/file/format.ts";
+import { formatExperiment } from "../../experiment/file/format.ts";
 import type { RunSource } from "../../experiment/run-result.ts";
 import { failingSchedule } from "../../fuzz/hostile-seed.ts";
 import { keptScenario } from "../../fuzz/kept-run.ts";
@@ -13,6 +13,7 @@ import { isHostileSeed } from "../../fuzz/seed.ts";
 import { runSeed } from "../../fuzz/seed-run.ts";
 import { adrift } from "../../invocation.ts";
 import { readyBench } from "../../ready.ts";
+import { writtenExperiment } from "../../runs/drawn-run.ts";
 import { keepRun, openRunFolder } from "../../runs/keep.ts";
 import { keepSchedule } from "../../runs/keep-schedule.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
@@ -31,9 +32,10 @@ export async function keepSeed(
     const schedule = failingSchedule(seed, laws, onlyFaults);
     return keepSchedule({ seed, mutant, schedule, startedAt }, transcribe(schedule, laws.rules), shell);
   }
-  const { bench, experiment } = keptScenario(seed, { mutant, onlyFaults });
+  const scenario = keptScenario(seed, { mutant, onlyFaults });
+  const { bench, experiment } = scenario;
   const files = {
-    experimentFile: { name: "experiment.yaml", text: `${preface}${formatExperiment(asWritable(experiment))}` },
+    experimentFile: { name: "experiment.yaml", text: `${preface}${formatExperiment(writtenExperiment(scenario))}` },
     benchFile: readyBench(bench.name) ?? { name: "bench.yaml", text: "" },
   };
   const folder = openRunFolder({ experiment, ...files }, startedAt, shell);

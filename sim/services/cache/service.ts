@@ -20,7 +20,11 @@ export const cache: SimService<"cache", CampaignSettings, CacheServiceRules, Cac
   mutants: cacheMutants,
   draw(random, hasQuota) {
     const sessionMs = random.pick([1_000, 1_000, 1_500]);
-    return { settings: drawCampaign(random, hasQuota, sessionMs), timeoutUs: 1_000 * sessionMs, leader: cacheLeader };
+    const settings = drawCampaign(random, hasQuota, sessionMs);
+    const { mode, lagMax } = settings.cache;
+    const mix = { read: 1, write: 0, cas: 0, append: 0, add: 9, delete: 0 };
+    const workload = { kind: "cache", mix, protocols: { redis: { mode, lagMax, sessionMs } } };
+    return { settings, timeoutUs: 1_000 * sessionMs, leader: cacheLeader, workload };
   },
   start(world, campaign, rules) {
     const ofPort = portWorkloadOf<CountingSettings>(world, redis);
