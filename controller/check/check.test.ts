@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createRandom } from "../../device/random.ts";
-import { checkHistory } from "./check.ts";
+import { checkHistory } from "./check-events.ts";
 import { drawn } from "./histories.fixture.ts";
 import type { HistoryEvent } from "./history/history.ts";
 import { historyOf } from "./history/operations.ts";

@@ -2,9 +2,9 @@
 
 import { findMiscounts, type Miscount } from "./exactly-once.ts";
 import { countOf, describe, diagramOf } from "./explain.ts";
-import { type HistoryEvent, showName } from "./history/history.ts";
+import { showName } from "./history/history.ts";
 import { isOnLog } from "./history/log-operations.ts";
-import { type History, historyOf, type Operation } from "./history/operations.ts";
+import type { History, Operation } from "./history/operations.ts";
 import { contradictionBy, findLateWrites, hasTokens, type LateWrite } from "./late-writes.ts";
 import { Budget, type CheckLimits, checkLimits } from "./linearizability/budget.ts";
 import { linearize } from "./linearizability/linearize.ts";
@@ -62,16 +62,7 @@ export type CheckOptions = {
   readonly nowMs?: () => number;
 };
 
-/**
- * Checks a history given as events in real-time order.
- *
- * @throws HistoryError if the events are not a valid history.
- */
-export function checkHistory(events: Iterable<HistoryEvent>, options: CheckOptions = {}): Verdict {
-  return judge(historyOf(events), options);
-}
-
-/** Checks a history. */
+/** Checks the keys of a history for linearizability. */
 export function judge(history: History, options: CheckOptions = {}): Verdict {
   const budget = new Budget({ ...checkLimits, ...options.limits }, options.nowMs ?? null);
   const miscounts = findMiscounts(history);

@@ -1,6 +1,7 @@
 /** The history checker. All of it except the readers of files also runs in a browser. */
 
-export { type CheckOptions, type CheckResult, checkHistory, judge, type Verdict, type VerdictName } from "./check.ts";
+export { type CheckOptions, type CheckResult, judge, type Verdict, type VerdictName } from "./check.ts";
+export { checkHistory } from "./check-events.ts";
 export { findMiscounts, type Miscount } from "./exactly-once.ts";
 export { describe, describeTogether, diagramOf, momentsOf } from "./explain.ts";
 export { checkHistoryFile, readHistory } from "./history/file.ts";

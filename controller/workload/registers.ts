@@ -3,7 +3,7 @@
 import type { Json } from "../../device/json.ts";
 import { type Body, errorCodes } from "../../device/node/message.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
-import { checkHistory } from "../check/check.ts";
+import { checkHistory } from "../check/check-events.ts";
 import { broken, type Call } from "../check/workloads/calls.ts";
 import type { Workload } from "./workload.ts";
 

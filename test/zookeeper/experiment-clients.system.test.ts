@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { ExperimentBench } from "../../controller/bench.ts";
 import { connectClients } from "../../controller/benches/run-clients.ts";
 import { realTime } from "../../controller/benches/time.ts";
-import { checkHistory } from "../../controller/check/check.ts";
+import { checkHistory } from "../../controller/check/check-events.ts";
 import { parseExperiment } from "../../controller/experiment/experiment.ts";
 import { fillKeyFolder } from "../../controller/keys/key-folder.ts";
 import { rosterOf } from "../../controller/keys/roster.ts";

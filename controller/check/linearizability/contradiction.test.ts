@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { checkHistory } from "../check.ts";
+import { checkHistory } from "../check-events.ts";
 import { drawn } from "../histories.fixture.ts";
 import type { HistoryEvent } from "../history/history.ts";
 import { firstContradiction } from "./contradiction.ts";

@@ -1,7 +1,7 @@
 /** Tests the checker on long histories of adds with one wrong number. */
 
 import { describe, expect, inject, it } from "vitest";
-import { checkHistory } from "../check.ts";
+import { checkHistory } from "../check-events.ts";
 import type { HistoryEvent } from "../history/history.ts";
 import { isLinearizable } from "./brute-force.fixture.ts";
 

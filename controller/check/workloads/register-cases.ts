@@ -2,7 +2,7 @@
 
 import type { Json } from "../../../device/json.ts";
 import type { Call, ClientRequest, Judge, SmallCase, SmallRun } from "../../../sim/nodes/surprises.ts";
-import { checkHistory } from "../check.ts";
+import { checkHistory } from "../check-events.ts";
 import type { HistoryEvent } from "../history/history.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { mutants } from "../../../sim/mutants.ts";
-import { checkHistory } from "../../check/check.ts";
+import { checkHistory } from "../../check/check-events.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { workloadProblem } from "../../experiment/feasibility/problems.ts";
 import { formatExperiment } from "../../experiment/file/format.ts";
