@@ -1,4 +1,4 @@
-/** Follows the log in the messages between boards: it applies the entries in them as the boards do, to the first machines. */
+/** Follows the log in the messages between boards: it applies the entries in them as the boards do. */
 
 import { createFirstMachines } from "../../device/machine/first-machines.ts";
 import { type Applied, createMachineHost, type MachineHost } from "../../device/machine/host.ts";
@@ -19,7 +19,7 @@ const missingUsMax = 1_000_000;
 /** The log of one cluster. It is never read if the first message shows that there were commands before. */
 export class SeenLog {
   readonly #reader: LogReader;
-  readonly #machines = createMachineHost({ machines: () => createFirstMachines() });
+  readonly #machines: MachineHost;
   /** The entries that are not applied yet, by index. */
   readonly #entries = new Map<number, Entry>();
   /** The last applied entry; `null` before the first message with entries, infinite once the log is lost. */
@@ -28,7 +28,9 @@ export class SeenLog {
   /** Since when the boards have applied an entry that no message has contained; `null`: there is none. */
   #missingSinceUs: number | null = null;
 
-  constructor(reader: LogReader) {
+  /** @param createMachines Those that the reader needs. By default the first machines. */
+  constructor(reader: LogReader, createMachines = createFirstMachines) {
+    this.#machines = createMachineHost({ machines: createMachines });
     this.#reader = reader;
   }
 

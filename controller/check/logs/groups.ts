@@ -46,11 +46,15 @@ function actsByGroup(operations: readonly Operation[]): readonly (readonly Act[]
 /** The processes `c1` and `c1.2` belong to one client. */
 function actOf(by: Operation): readonly Act[] {
   if (by.op === "send" || by.outcome === "fail") return [];
-  const client = showName(by.process.replace(/\..*/s, ""));
   const commit = by.op === "commit" ? commitIn(by.value) : null;
-  if (commit !== null) return [{ ...commit, by, client, isReset: false }];
   const poll = by.op === "poll" && by.outcome === "ok" ? pollIn(by.value) : null;
-  return poll?.member ? [{ ...poll.member, by, client, offset: poll.from, isReset: poll.isReset }] : [];
+  const member = commit ?? poll?.member;
+  if (!member) return [];
+  const { group, generation } = member;
+  const client = showName(by.process.replace(/\..*/s, ""));
+  return [
+    { group, generation, by, client, offset: commit?.offset ?? poll?.from ?? 0, isReset: poll?.isReset === true },
+  ];
 }
 
 /** A generation exists before any member uses it, and from then on the older ones cannot commit. */
@@ -85,7 +89,7 @@ function findJump(acts: readonly Act[], deletes: boolean, losesReads: boolean): 
   const committed = new Set([0]);
   // A commit with an unknown outcome may overwrite a later one.
   const pending = new Set<number>();
-  const latest = new Map<string, Act & { readonly next: number }>();
+  const latest = new Map<string, Act>();
   let wasReset = false;
   for (const act of acts) {
     const { by, client, generation, offset } = act;
@@ -95,7 +99,7 @@ function findJump(acts: readonly Act[], deletes: boolean, losesReads: boolean): 
       continue;
     }
     const before = latest.get(client);
-    latest.set(client, { ...act, next: (sightingsOf(by).at(-1)?.offset ?? offset - 1) + 1 });
+    latest.set(client, act);
     const wrong = (why: string, other?: Act): Wrong => ({
       reason: `${client} polled "${showName(by.key)}" from offset ${offset}, ${why}.`,
       operations: other === undefined ? [by] : [other.by, by],
@@ -104,7 +108,7 @@ function findJump(acts: readonly Act[], deletes: boolean, losesReads: boolean): 
       return wrong("because its own offset was out of range, although the log may not shrink", before);
     }
     wasReset ||= act.isReset;
-    if (act.isReset || (before?.generation === generation && offset === before.next)) continue;
+    if (act.isReset || (before?.generation === generation && offset === offsetAfter(before))) continue;
     const floor = floorOf(generation);
     if (floor !== undefined && offset < floor.offset && !wasReset && !losesReads && !pending.has(offset)) {
       return wrong(`although the group had committed ${floor.offset}. An acknowledged commit is lost`, floor);
@@ -113,6 +117,10 @@ function findJump(acts: readonly Act[], deletes: boolean, losesReads: boolean): 
     return wrong("which is neither after its last record nor a committed offset. It skips or repeats records", before);
   }
   return null;
+}
+
+function offsetAfter({ by, offset }: Act): number {
+  return (sightingsOf(by).at(-1)?.offset ?? offset - 1) + 1;
 }
 
 /** Finds the last acknowledged commit before a generation. */

@@ -129,10 +129,10 @@ function findContradiction({ log, operations, uncertain }: Fates, terms: Terms):
   const origins = new Map<Call, Operation>();
   const callOf = (operation: Operation): Call => {
     const { process: client, op: type, outcome, invokedAtUs, completedAtUs } = operation;
-    const call = { client, node: boardOf(operation), request: { type }, answer: null, isFinal: false };
-    const whole = { ...call, outcome, invokedAtUs, completedAtUs };
-    origins.set(whole, operation);
-    return whole;
+    const node = boardOf(operation);
+    const call = { client, node, request: { type }, answer: null, outcome, invokedAtUs, completedAtUs, isFinal: false };
+    origins.set(call, operation);
+    return call;
   };
   const sends = operations
     .filter(({ op }) => op === "send")

@@ -9,6 +9,7 @@ import type { Service } from "../service.ts";
 import { analyse, promises } from "./analyse.ts";
 import { withoutPast } from "./leaders.ts";
 import { openTerms, termsOf } from "./terms.ts";
+import { watchMetadata } from "./watch.ts";
 import { producing, type Written, workloadKeys } from "./workload.ts";
 
 export const eventLog = {
@@ -60,7 +61,7 @@ export const eventLog = {
       },
     });
   },
-  watch: () => () => undefined,
+  watch: watchMetadata,
   eventKinds: ["partition", "replicaLog", "generation", "groupOffset", "partitionReached", "assigned", "readToEnd"],
   checkerOf: (run) => (history, options) => judgeWithLogs({ terms: openTerms(settingsOf(run)), ...history }, options),
   termsOf: (events, run) => termsOf(events, settingsOf(run), run),
