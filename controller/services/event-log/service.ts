@@ -35,9 +35,12 @@ export const eventLog = {
       needs: "clients of the event log",
       condition: (board) => `if ${board} follows the leader of partition 0`,
       sighting(event) {
-        if (event.kind !== "partition" || event.partition !== 0) return null;
+        if ((event.kind !== "partition" && event.kind !== "partitionReached") || event.partition !== 0) return null;
         const board = event.isr.findLast((each) => each !== event.leader);
-        return board === undefined ? null : { board, rank: event.index, subject: event.topic };
+        if (board === undefined) return null;
+        // On a rack only clients see the ISR. Elsewhere, an entry's index is above any epoch.
+        if (event.kind === "partitionReached") return { board, rank: event.leaderEpoch };
+        return { board, rank: event.index, subject: event.topic };
       },
     },
     /** The board beside which the consumer of partition 0 runs, or ran last. */

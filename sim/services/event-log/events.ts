@@ -51,7 +51,7 @@ export type GroupOffsetEvent = {
   readonly offset: number;
 };
 
-/** A client has found a partition's leader in an epoch that is new to it. */
+/** A client has found a partition's leader in an epoch that is new to it, or another ISR. */
 export type PartitionReachedEvent = {
   readonly atUs: number;
   readonly kind: "partitionReached";
@@ -59,6 +59,7 @@ export type PartitionReachedEvent = {
   readonly partition: number;
   readonly leader: NodeName;
   readonly leaderEpoch: number;
+  readonly isr: readonly NodeName[];
 };
 
 /** A consumer begins to read these partitions at the group's offsets. With none, it has given up those that it had. */

@@ -2,12 +2,13 @@
 
 import { errors, noTopicId, type ResponseBody } from "../../../../device/gateway/kafka/codec/index.ts";
 import { topicConfigs } from "../../../../device/gateway/kafka/requests/configs.ts";
+import { hasSameItems } from "../../../../device/lists.ts";
 import type { NodeName } from "../../../../hardware/model.ts";
 import { Connection, type Target } from "./connection.ts";
 import { type Context, pauseUs, Timer } from "./context.ts";
 
-/** The board that leads a partition, and its leader epoch. */
-export type Leader = { readonly board: NodeName; readonly epoch: number };
+/** The board that leads a partition, with its leader epoch and its ISR. */
+export type Leader = { readonly board: NodeName; readonly epoch: number; readonly isr: readonly NodeName[] };
 
 /** The first request to a cluster waits until its boards have registered. */
 const commandMs = 1_000;
@@ -100,11 +101,14 @@ export class Metadata {
     this.controller = this.#boards.get(controllerId) ?? null;
     if (topic?.error !== errors.none) return;
     this.topicId = topic.topicId;
-    for (const { partition, leaderId, leaderEpoch } of topic.partitions) {
+    for (const { partition, leaderId, leaderEpoch, isr: numbers } of topic.partitions) {
       const board = this.#boards.get(leaderId);
-      if (board === undefined || leaderEpoch <= (this.#leaders.get(partition)?.epoch ?? -1)) continue;
-      this.#leaders.set(partition, { board, epoch: leaderEpoch });
-      note({ atUs: queue.nowUs, kind: "partitionReached", client, partition, leader: board, leaderEpoch });
+      const known = this.#leaders.get(partition);
+      const isr = numbers.flatMap((number) => this.#boards.get(number) ?? []);
+      if (board === undefined || leaderEpoch < (known?.epoch ?? 0)) continue;
+      if (leaderEpoch === known?.epoch && hasSameItems(isr, known.isr)) continue;
+      this.#leaders.set(partition, { board, epoch: leaderEpoch, isr });
+      note({ atUs: queue.nowUs, kind: "partitionReached", client, partition, leader: board, leaderEpoch, isr });
     }
   }
 
