@@ -3,25 +3,21 @@
  * flipped bit and every burst error of up to 32 bits. It misses other damage with a probability of 2^-32.
  */
 
+import { viewOf } from "./bytes.ts";
+
 /** The CRC-32C of `bytes` from `start` up to `end`, as an unsigned 32-bit number. */
 export function crc32c(bytes: Uint8Array, start: number, end: number): number {
   let crc = -1;
   let position = start;
-  // Four bytes per step, each with its own table: about twice as fast as one byte per step.
-  for (; position + 4 <= end; position += 4) {
-    crc ^=
-      byteAt(bytes, position) |
-      (byteAt(bytes, position + 1) << 8) |
-      (byteAt(bytes, position + 2) << 16) |
-      (byteAt(bytes, position + 3) << 24);
-    crc =
-      wordAt(followedByThree, crc & 0xff) ^
-      wordAt(followedByTwo, (crc >>> 8) & 0xff) ^
-      wordAt(followedByOne, (crc >>> 16) & 0xff) ^
-      wordAt(alone, crc >>> 24);
+  // Eight bytes per step, each with its own table. For a few bytes, creating the view would take longer.
+  if (end - start >= 32) {
+    const view = viewOf(bytes);
+    for (const last = Math.min(end, bytes.length) - 8; position <= last; position += 8) {
+      crc = remainderOf(crc ^ view.getInt32(position, true), 1_024) ^ remainderOf(view.getInt32(position + 4, true), 0);
+    }
   }
   for (; position < end; position += 1) {
-    crc = wordAt(alone, (crc ^ byteAt(bytes, position)) & 0xff) ^ (crc >>> 8);
+    crc = wordAt(remainders, (crc ^ byteAt(bytes, position)) & 0xff) ^ (crc >>> 8);
   }
   return ~crc >>> 0;
 }
@@ -42,11 +38,11 @@ export function combineCrc32c(first: number, second: number, secondBytes: number
   return (shifted ^ second) >>> 0;
 }
 
-/** The remainder of each byte value, alone and followed by one to three zero bytes. */
-const alone = Int32Array.from({ length: 256 }, (_, byte) => remainderOfByte(byte));
-const followedByOne = alone.map(followedByZero);
-const followedByTwo = followedByOne.map(followedByZero);
-const followedByThree = followedByTwo.map(followedByZero);
+/** At position 256 n + b: the remainder of the byte b, followed by n zero bytes. */
+const remainders = new Int32Array(8 * 256);
+for (let at = 0; at < remainders.length; at += 1) {
+  remainders[at] = at < 256 ? remainderOfByte(at) : followedByZero(wordAt(remainders, at - 256));
+}
 
 /** At position n: the factor for a checksum that is followed by 2^n more bytes. */
 const shifts = Int32Array.from({ length: 53 });
@@ -65,6 +61,16 @@ function multiplied(one: number, other: number): number {
   return product;
 }
 
+/** The remainder of four bytes, lowest first. `table` is the position in `remainders` for the last of them. */
+function remainderOf(word: number, table: number): number {
+  return (
+    wordAt(remainders, table + 768 + (word & 0xff)) ^
+    wordAt(remainders, table + 512 + ((word >>> 8) & 0xff)) ^
+    wordAt(remainders, table + 256 + ((word >>> 16) & 0xff)) ^
+    wordAt(remainders, table + (word >>> 24))
+  );
+}
+
 function remainderOfByte(byte: number): number {
   let remainder = byte;
   for (let bit = 0; bit < 8; bit += 1) remainder = timesX(remainder);
@@ -77,7 +83,7 @@ function timesX(remainder: number): number {
 }
 
 function followedByZero(remainder: number): number {
-  return wordAt(alone, remainder & 0xff) ^ (remainder >>> 8);
+  return wordAt(remainders, remainder & 0xff) ^ (remainder >>> 8);
 }
 
 function byteAt(bytes: Uint8Array, position: number): number {

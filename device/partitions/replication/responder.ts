@@ -86,8 +86,9 @@ export class Responder {
     const { fetch, parts, diverged, batches } = draft;
     if (!isSameRoundAs(this.#fetch, fetch)) return;
     this.#state = parts.length + diverged.length === 0 ? "stalled" : "answered";
-    if (this.#state === "answered")
-      this.#host.send({ fetched: fetch.fetch, epoch: fetch.epoch, parts, diverged }, joinBytes(batches));
+    if (this.#state !== "answered") return;
+    const [only] = batches.length === 1 ? batches : [];
+    this.#host.send({ fetched: fetch.fetch, epoch: fetch.epoch, parts, diverged }, only ?? joinBytes(batches));
   }
 
   /** Returns whether the read has completed. If not, its completion continues the response. */
