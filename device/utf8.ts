@@ -28,7 +28,7 @@ export function encodeUtf8(text: string): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-/** Decodes bytes that are known to be ASCII. */
+/** Decodes bytes that are known to be ASCII. Any other byte becomes the character with its code. */
 export function asciiOf(bytes: Uint8Array): string {
   if (bytes.length <= chunk) return chunkOf(bytes);
   const parts: string[] = [];

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { anyText } from "../../any-text.suite.ts";
+import { encodeBase64 } from "../../base64.ts";
 import { dataLengthOf } from "../../machine/tree/index.ts";
 import { decodeUtf8, encodeUtf8 } from "../../utf8.ts";
 import { type Asked, decodeConnected, encodeConnect, encodeRequest } from "./client-codec.ts";
@@ -11,7 +12,7 @@ import { RecordReader, RecordWriter } from "./records.ts";
 import { decodeConnect, decodeRequest } from "./request.ts";
 import { writeConnected } from "./response.ts";
 import { sha1 } from "./sha1.ts";
-import { dataOf, encodeBase64, writeData } from "./text.ts";
+import { dataOf, writeData } from "./text.ts";
 
 const bytes = (maxLength = 300) => fc.uint8Array({ maxLength });
 

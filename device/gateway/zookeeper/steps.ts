@@ -1,5 +1,6 @@
 /** The requests that become steps of the log, and their responses. */
 
+import { encodeBase64 } from "../../base64.ts";
 import { toAsciiJson } from "../../json.ts";
 import { type AppliedStep, dataLengthOf, type Operation, type Step } from "../../machine/tree/index.ts";
 import { decodeUtf8 } from "../../utf8.ts";
@@ -7,7 +8,6 @@ import type { RecordWriter } from "./records.ts";
 import type { ClientRequest, RequestBody, WriteBody } from "./request.ts";
 import { writeMulti, writeOperation, writeResponse } from "./response.ts";
 import { sha1 } from "./sha1.ts";
-import { encodeBase64 } from "./text.ts";
 
 /** Whether a request needs an entry in the log. */
 export function isWrite(body: RequestBody): body is WriteBody {

@@ -1,5 +1,6 @@
 /** The commands of the machine `groups`, which are a stored format, with their checks and sizes. */
 
+import { isBase64 } from "../../base64.ts";
 import { isCount, isList, isObject, isText, type Json, type JsonObject } from "../../json.ts";
 import { groupLimits } from "./limits.ts";
 
@@ -65,7 +66,6 @@ export type StepResult = "ok" | "full" | "unknownMember" | "illegalGeneration" |
 export type Position = { readonly epoch: number; readonly index: number; readonly results: readonly StepResult[] };
 
 const int32Max = 0x7fff_ffff;
-const base64Pattern = /^[A-Za-z0-9+/]*={0,2}$/;
 const needsEscapes = /[^ !#-[\]-~]/;
 
 /** Returns what is wrong with a command, or `null`. */
@@ -121,8 +121,8 @@ export function isMember(value: unknown): value is Member {
     [sessionTimeoutMs, rebalanceTimeoutMs].every((ms) => isCount(ms) && ms <= int32Max) &&
     isList(protocols) &&
     protocols.length <= groupLimits.protocolsMax &&
-    protocols.every((pair) => isList(pair) && pair.length === 2 && isName(pair[0]) && isBase64(pair[1])) &&
-    isBase64(assignment) &&
+    protocols.every((pair) => isList(pair) && pair.length === 2 && isName(pair[0]) && isBytes(pair[1])) &&
+    isBytes(assignment) &&
     memberBytesOf(value as Member) <= groupLimits.memberBytesMax
   );
 }
@@ -148,8 +148,8 @@ function isInt32(value: unknown): boolean {
   return typeof value === "number" && value === (value | 0);
 }
 
-function isBase64(value: unknown): boolean {
-  return isText(value) && value.length % 4 === 0 && base64Pattern.test(value);
+function isBytes(value: unknown): boolean {
+  return isText(value) && isBase64(value);
 }
 
 function isListOf<Item>(value: unknown, isItem: (item: unknown) => item is Item): value is readonly Item[] {

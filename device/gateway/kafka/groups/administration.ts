@@ -1,11 +1,12 @@
 /** DescribeGroups, ListGroups and DeleteGroups. */
 
+import { decodeBase64 } from "../../../base64.ts";
 import { groupLimits, isName, type Membership, membersBytesOf } from "../../../machine/groups/index.ts";
 import { type ErrorCode, errors, type ResponseInput } from "../codec/index.ts";
 import type { Epoch } from "./epoch.ts";
 import type { GroupState } from "./group.ts";
 import { type Caller, machineOf } from "./host.ts";
-import { bytesOf, metadataOf } from "./members.ts";
+import { metadataOf } from "./members.ts";
 import { errorOf } from "./refusals.ts";
 
 type Description = ResponseInput<"describeGroups">["groups"][number];
@@ -25,8 +26,8 @@ export function describeGroups(epoch: Epoch, ids: readonly string[]): ResponseIn
       instanceId: member.instance,
       clientId: member.clientId,
       clientHost: `/${member.address}`,
-      metadata: isStable ? metadataOf(member, protocol) : bytesOf(""),
-      assignment: bytesOf(isStable ? member.assignment : ""),
+      metadata: isStable ? metadataOf(member, protocol) : new Uint8Array(0),
+      assignment: decodeBase64(isStable ? member.assignment : ""),
     }));
     const protocolName = isStable ? protocol : "";
     return { error: errors.none, groupId, state: group.state, protocolType, protocolName, members };

@@ -5,12 +5,11 @@
  * requests are answered only when nothing is left to store, so a successor has all that any member has received.
  */
 
+import { decodeBase64, encodeBase64 } from "../../../base64.ts";
 import { groupLimits, type Member, type Membership } from "../../../machine/groups/index.ts";
-import { encodeBase64 } from "../../zookeeper/text.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
 import { type Caller, type Context, machineOf } from "./host.ts";
 import {
-  bytesOf,
   chooseProtocol,
   hasSameProtocols,
   hasSameTopics,
@@ -272,7 +271,7 @@ export class Group {
     for (const seat of this.seats.all) {
       if (seat.join !== null) seat.answerJoin(this.#joinResponse(seat.member), nowUs);
       if (seat.sync !== null && this.#state === "Stable")
-        seat.answerSync({ error: errors.none, assignment: bytesOf(seat.member.assignment) }, nowUs);
+        seat.answerSync({ error: errors.none, assignment: decodeBase64(seat.member.assignment) }, nowUs);
     }
   }
 

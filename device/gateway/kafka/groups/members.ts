@@ -1,7 +1,7 @@
 /** Members as the machine stores them: their bytes, their protocols and their sizes. */
 
+import { decodeBase64, encodeBase64 } from "../../../base64.ts";
 import { type Member, memberBytesOf } from "../../../machine/groups/index.ts";
-import { encodeBase64, writeData } from "../../zookeeper/text.ts";
 import { type RequestBody, subscriptionPayload } from "../codec/index.ts";
 import type { Caller } from "./host.ts";
 
@@ -27,17 +27,9 @@ export function shortClientId({ clientId }: Caller<never>): string {
   return clientId.slice(0, 200).replace(/[\ud800-\udbff]$/, "");
 }
 
-/** Decodes stored bytes. */
-export function bytesOf(base64: string): Uint8Array {
-  const padding = base64.endsWith("==") ? 2 : Number(base64.endsWith("="));
-  const bytes = new Uint8Array((base64.length / 4) * 3 - padding);
-  writeData({ base64 }, bytes, 0);
-  return bytes;
-}
-
 /** A member's metadata for a protocol. */
 export function metadataOf({ protocols }: Member, protocol: string): Uint8Array {
-  return bytesOf(protocols.find(([name]) => name === protocol)?.[1] ?? "");
+  return decodeBase64(protocols.find(([name]) => name === protocol)?.[1] ?? "");
 }
 
 /** The size of a member without its assignment. */
