@@ -55,6 +55,8 @@ export type PartitionsHost = {
   readonly topics: () => TopicsView | undefined;
   /** The names of the cluster's boards, as far as they are known. */
   readonly members: () => readonly string[];
+  /** The factor for the times of `ReplicationSettings`: see `slownessOf`. By default 1. */
+  readonly slowness?: number;
   readonly wallMs: () => number;
   readonly warn: (message: string, details: Readonly<Record<string, string>>) => void;
 };

@@ -94,6 +94,7 @@ const machines = () => [new TopicsMachine(), new GroupsMachine()];
 /** The boards `a`, `b` and `c`. Raft's leader is the first that is not cut off. */
 export class TestCluster {
   nowUs = 1_000_000;
+  electionTimeoutMaxUs = 600_000;
   /** How many steps a board may take in one turn. */
   stepsPerTurn = Number.POSITIVE_INFINITY;
   addresses: readonly BoardAddress[] = ["a", "b", "c"].map((board) => ({ board, host: board, port: 9_092 }));
@@ -258,7 +259,7 @@ export class TestCluster {
       board: name,
       machine: (machine) => parts.machines.machines.get(machine),
       standing: () => (leader() === null ? "none" : leader() === name ? "leader" : "follower"),
-      cluster: () => ({ voters: 3, stateBytes: 0, quotaBytes: 1e9, electionTimeoutMaxUs: 600_000 }),
+      cluster: () => ({ voters: 3, stateBytes: 0, quotaBytes: 1e9, electionTimeoutMaxUs: this.electionTimeoutMaxUs }),
       wallMs: () => 1_700_000_000_000 + Math.floor(this.nowUs / 1_000),
       random,
       createSecret: () => String(random.between(0, 1e9)).padStart(32, "0"),

@@ -27,6 +27,19 @@ describe("metadata", () => {
     expect(topics).toMatchObject([{ error: 0, name: "new", partitions: [{ error: 0, isr: [1, 2, 3] }] }]);
   });
 
+  test("with slow timing, the first topic waits for a late board, and boards are fenced later", () => {
+    const cluster = new TestCluster({ partitions: 3 });
+    cluster.electionTimeoutMaxUs = 1_800_000;
+    cluster.c.isStuck = true;
+    const client = cluster.connect();
+    client.send("metadata", { topics: [{ name: "new" }] });
+    cluster.pass(5_000);
+    cluster.c.isStuck = false;
+    cluster.pass(500);
+    expect(cluster.topics.topicNamed("new")?.partitions.map(({ leader }) => leader)).toEqual([1, 2, 3]);
+    expect(cluster.topics.boards.map(({ timeoutMs }) => timeoutMs)).toEqual([2_100, 2_100, 2_100]);
+  });
+
   test("no topic is created with an invalid name, or against the wish of the client or the board", () => {
     const errorOf = (cluster: TestCluster, name: string, allowAutoTopicCreation: boolean) =>
       cluster.connect().call("metadata", { topics: [{ name }], allowAutoTopicCreation }).topics[0]?.error;

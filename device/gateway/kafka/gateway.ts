@@ -3,7 +3,7 @@
  * board's partitions and the coordinator of groups, and takes their commands to Raft's leader.
  */
 
-import { BoardPartitions, type Partitions, type ReplicationSettings } from "../../partitions/index.ts";
+import { BoardPartitions, type Partitions, type ReplicationSettings, slownessOf } from "../../partitions/index.ts";
 import { type Logs, type LogsOptions, openLogs } from "../../partitions/log/index.ts";
 import type { Reply, Request } from "../../transport/protocol.ts";
 import type { AddressedMessage, Gateway, GatewayEffects, GatewayMessage, Peer } from "../gateway.ts";
@@ -77,7 +77,8 @@ export class KafkaGateway implements Gateway {
       ...host,
       handlers: createHandlers(context, this.#fetches, this.#groups),
       onRequest: () => {
-        context.usedUs ??= context.nowUs;
+        // A request that is turned away during an update must not start the event log afterwards.
+        if (context.usedUs === null && (host.whyNotUsable?.("topics") ?? null) === null) context.usedUs = context.nowUs;
       },
       onClosed: (id) => {
         this.#fetches.disconnected(id);
@@ -179,8 +180,9 @@ export class KafkaGateway implements Gateway {
     if (disk === null) return;
     if (this.#logs !== null) {
       const { board, name: boot, members, wallMs, warn } = host;
+      const slowness = slownessOf(host.cluster().electionTimeoutMaxUs);
       const topics = () => (host.machine("topics") === undefined ? undefined : topicsOf(this.#context));
-      const partitionsHost = { board, boot, disk, logs: this.#logs, topics, members, wallMs, warn };
+      const partitionsHost = { board, boot, disk, logs: this.#logs, topics, members, slowness, wallMs, warn };
       this.#context.partitions = new BoardPartitions(partitionsHost, this.#options.replication);
     } else if (nowUs >= this.#openUs) this.#openLogs();
   }

@@ -38,8 +38,8 @@ export const limits = {
   waits: 2_000,
   /** How long a request waits for this board to have a leader and to catch up. */
   catchUpUs: 2_000_000,
-  /** How long the first requests to a cluster wait for all boards to register. */
-  registrationUs: 1_000_000,
+  /** How long requests wait for all boards to register, in a cluster without topics. Longer with slow timing. */
+  registrationUs: 3_000_000,
   /** The topics that one Metadata request creates. The client asks again for the others. */
   createdTopics: 16,
 } as const;

@@ -8,6 +8,8 @@ import { type BoardNumber, type TopicId, topicsLimits } from "./state.ts";
 export type TopicsCommand =
   | AdminCommand
   | Register
+  /** These boards are no longer members. Those that are not fenced are ignored. */
+  | { readonly op: "remove"; readonly boards: readonly BoardNumber[] }
   | { readonly op: "changeIsr"; readonly changes: readonly IsrChange[] };
 
 /** A command on behalf of a client. */
@@ -36,6 +38,9 @@ export type AdminCommand =
 
 /** The replicas of each new partition, if the client chooses them. */
 export type Assignment = readonly (readonly BoardNumber[])[];
+
+/** The longest `timeoutMs` of a board. */
+export const boardTimeoutMsMax = 600_000;
 
 /** Gives a board a new epoch, after a start or after it was fenced. */
 export type Register = {
@@ -139,10 +144,11 @@ const fieldsByOp: ReadonlyMap<Json | undefined, Readonly<Record<string, Test>>> 
       epoch: isCount,
       boot: isShortText,
       disk: isShortText,
-      timeoutMs: (value) => isCount(value) && value >= 300 && value <= 600_000,
+      timeoutMs: (value) => isCount(value) && value >= 300 && value <= boardTimeoutMsMax,
       damaged: listOf(isPair, topicsLimits.partitions),
       members: listOf(isShortText, topicsLimits.boards),
     },
+    remove: { boards: listOf(isCount, topicsLimits.boards) },
     changeIsr: { changes: listOf(isIsrChange, topicsLimits.partitions) },
   } satisfies Record<TopicsCommand["op"], Record<string, Test>>),
 );

@@ -3,6 +3,7 @@
 export {
   type AdminCommand,
   type Assignment,
+  boardTimeoutMsMax,
   type Heartbeat,
   type IsrChange,
   isTopicName,

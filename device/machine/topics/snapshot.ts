@@ -26,6 +26,7 @@ const isBoard = objectOf({
   number: isCount,
   epoch: isCount,
   isFenced: (value) => typeof value === "boolean",
+  isRemoved: (value) => value === undefined || value === true,
   boot: isShortText,
   disk: isShortText,
   timeoutMs: isCount,

@@ -16,6 +16,8 @@ export type Board = {
   readonly epoch: number;
   /** A fenced board leads nothing and is in no ISR. It must register again. */
   readonly isFenced: boolean;
+  /** Present from its removal from the cluster until it registers again. Other boards take over its replicas. */
+  readonly isRemoved?: true;
   /** Identifies the process that registered last. */
   readonly boot: string;
   /** Identifies the disk of that process. */
@@ -34,7 +36,7 @@ export type Topic = {
 
 /** The replicas of a partition, and their roles. */
 export type Partition = {
-  /** In the order of preference for elections. Never changes. */
+  /** In the order of preference for elections. Changes only when a removed board is replaced. */
   readonly replicas: readonly BoardNumber[];
   /** A member of the ISR; `null` if that is empty. */
   readonly leader: BoardNumber | null;

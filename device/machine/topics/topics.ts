@@ -12,7 +12,7 @@ import {
   type TopicsRefusal,
 } from "./command.ts";
 import { elect, type Loss, newPartition, withIsr, without } from "./elections.ts";
-import { place, type Wanted, whyNotPlaced } from "./placement.ts";
+import { place, type Wanted, whyNotPlaced, withoutRemoved } from "./placement.ts";
 import { type TopicsRules, topicsRules } from "./rules.ts";
 import { defaultTopicSettings } from "./settings.ts";
 import { itemsOf, parseItem } from "./snapshot.ts";
@@ -126,6 +126,7 @@ export class TopicsMachine implements Machine, TopicsView {
     const refusal = this.whyRefused(command);
     if (refusal !== null) return { ok: true, value: refusal };
     if (command.op === "register") this.#register(command, index);
+    else if (command.op === "remove") this.#remove(command.boards);
     else if (command.op === "changeIsr") for (const change of command.changes) this.#changeIsr(change);
     else if (command.op !== "producerId") this.#administer(command, index);
     return { ok: true, value: { id: index } };
@@ -177,7 +178,7 @@ export class TopicsMachine implements Machine, TopicsView {
     }
     const before = boards.find((board) => board.name === name);
     if (before === undefined) return;
-    boards[before.number - 1] = { ...before, epoch, isFenced: false, boot, disk, timeoutMs };
+    boards[before.number - 1] = { name, number: before.number, epoch, isFenced: false, boot, disk, timeoutMs };
     this.#setBoards(boards);
     const damagedKeys = new Set(damaged.map((pair) => pair.join()));
     const lossOf = ({ id, settings }: Topic, partition: number): Loss => {
@@ -201,6 +202,12 @@ export class TopicsMachine implements Machine, TopicsView {
       );
   }
 
+  #remove(numbers: readonly BoardNumber[]): void {
+    const isGone = (board: Board): boolean => board.isFenced && numbers.includes(board.number);
+    this.#setBoards(this.#boards.map((board) => (isGone(board) ? { ...board, isRemoved: true } : board)));
+    for (const topic of this.#topics.values()) this.#change(topic, (partition) => partition);
+  }
+
   /** Omits members that may not enter. The partition's epoch rises all the same, which is the answer to the leader. */
   #changeIsr(change: IsrChange): void {
     const topic = this.topic(change.topic);
@@ -220,10 +227,11 @@ export class TopicsMachine implements Machine, TopicsView {
     this.#put({ ...topic, partitions });
   }
 
-  /** Changes each partition of a topic, and elects leaders where they are missing. */
+  /** Changes each partition of a topic, elects leaders where they are missing, and replaces removed boards. */
   #change(topic: Topic, change: (partition: Partition, number: number) => Partition): void {
+    const elected = (partition: Partition): Partition => elect(partition, topic.settings, this.#isLive, this.#rules);
     const partitions = topic.partitions.map((partition, number) =>
-      elect(change(partition, number), topic.settings, this.#isLive, this.#rules),
+      elected(withoutRemoved(elected(change(partition, number)), topic.settings, this.#boards, topic.id + number)),
     );
     this.#put({ ...topic, partitions });
   }

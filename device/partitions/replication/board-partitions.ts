@@ -22,7 +22,7 @@ import { parseHeader } from "./messages.ts";
 import { nameOf } from "./replica.ts";
 import { Responder } from "./responder.ts";
 import { Roles } from "./roles.ts";
-import { defaultReplicationSettings, maintenanceUs, type ReplicationSettings, tickUs } from "./settings.ts";
+import { defaultReplicationSettings, maintenanceUs, type ReplicationSettings, slowed, tickUs } from "./settings.ts";
 
 /** The implementation of `Partitions`, which documents the methods. */
 export class BoardPartitions implements Partitions {
@@ -46,9 +46,9 @@ export class BoardPartitions implements Partitions {
 
   constructor(host: PartitionsHost, settings: ReplicationSettings = defaultReplicationSettings) {
     this.#host = host;
-    this.#settings = settings;
+    this.#settings = slowed(settings, host.slowness ?? 1);
     this.#roles = new Roles(host, {
-      settings,
+      settings: this.#settings,
       board: (number) => this.#roles.view?.board(number),
       requestIsr: (change) => this.#isrChanges.push(change),
       onChanged: ({ id }) => this.#changed.add(id),
@@ -151,7 +151,7 @@ export class BoardPartitions implements Partitions {
     const commands: TopicsCommand[] = [];
     const register = this.#isUsed && view !== undefined && board === null ? registration.command(view, nowUs) : null;
     if (register !== null) commands.push(register);
-    const heartbeat = this.#isUsed && nowUs >= this.#nextTickUs ? this.#tick(nowUs) : null;
+    const heartbeat = this.#isUsed && nowUs >= this.#nextTickUs ? this.#tick(nowUs, commands) : null;
     this.#replicate(nowUs);
     if (this.#isrChanges.length > 0) commands.push({ op: "changeIsr", changes: this.#isrChanges });
     const effects = { messages: this.#messages, commands, heartbeat, changed: [...this.#changed] };
@@ -167,13 +167,15 @@ export class BoardPartitions implements Partitions {
     this.#roles.follow(nowUs);
   }
 
-  #tick(nowUs: number): Heartbeat | null {
+  #tick(nowUs: number, commands: TopicsCommand[]): Heartbeat | null {
     const roles = this.#roles;
     this.#nextTickUs = nowUs + tickUs;
     for (const leader of roles.leaders.values()) leader.tick(nowUs);
     if (nowUs >= this.#nextMaintenanceUs) {
       this.#nextMaintenanceUs = nowUs + maintenanceUs;
       roles.maintain();
+      const boards = roles.removedBoards();
+      if (boards.length > 0) commands.push({ op: "remove", boards });
     }
     return roles.board === null ? null : { op: "heartbeat", epoch: roles.board.epoch };
   }

@@ -75,6 +75,7 @@ export class Cluster {
   readonly warnings: string[] = [];
   nowUs = 0;
   topic = 0;
+  members: readonly Name[] = names;
   /** Called for each message when it is due. */
   fate: (message: Sent) => "deliver" | "lose" | "hold" = () => "deliver";
   afterStep: () => void = () => {};
@@ -236,7 +237,7 @@ export class Cluster {
         boot: `boot-${this.#boots}`,
         disk: `disk-${this.#diskIds[name]}`,
         topics: () => machine,
-        members: () => names,
+        members: () => this.members,
         wallMs: () => Math.floor(this.nowUs / 1_000),
         warn: (message: string) => this.warnings.push(`${name}: ${message}`),
       };

@@ -3,4 +3,4 @@
 export { BoardPartitions } from "./board-partitions.ts";
 export { nameOf } from "./replica.ts";
 export { type ReplicationRules, replicationRules } from "./rules.ts";
-export { defaultReplicationSettings, type ReplicationSettings, responseBytesMax } from "./settings.ts";
+export { defaultReplicationSettings, type ReplicationSettings, responseBytesMax, slownessOf } from "./settings.ts";

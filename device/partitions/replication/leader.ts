@@ -61,11 +61,7 @@ export class Leader {
     this.#epochStartOffset = log.endOffset;
     // A leader must keep its whole log. Its next read of a damaged batch reports that again.
     replica.damagedOffset = null;
-    const goal = { offset: log.endOffset, atUs: nowUs };
-    for (const board of partition.replicas) {
-      if (board !== partition.leader)
-        this.#followers.set(board, { boardEpoch: 0, safeOffset: 0, startOffset: 0, caughtUpUs: nowUs, goal });
-    }
+    this.#addFollowers(nowUs);
     this.advance();
   }
 
@@ -165,7 +161,8 @@ export class Leader {
   }
 
   /** Called after the metadata has changed within this leader epoch. */
-  updated(): void {
+  updated(nowUs: number): void {
+    this.#addFollowers(nowUs);
     if (this.#successor !== null && !this.#isCurrent(this.#successor.board, this.#successor.epoch))
       this.#successor = null;
     if (this.#requested?.change.partitionEpoch !== this.replica.partition.partitionEpoch) this.#requested = null;
@@ -215,6 +212,15 @@ export class Leader {
     if (partition.isr.length > 1 || log.endOffset > this.#epochStartOffset) return false;
     const isNewer = log.lastEpoch === -1 ? startOffset >= log.startOffset : lastEpoch >= log.lastEpoch;
     return isNewer && safeOffset > log.endOffset;
+  }
+
+  #addFollowers(nowUs: number): void {
+    const { partition, log } = this.replica;
+    const goal = { offset: log.endOffset, atUs: nowUs };
+    for (const board of partition.replicas) {
+      if (board !== partition.leader && !this.#followers.has(board))
+        this.#followers.set(board, { boardEpoch: 0, safeOffset: 0, startOffset: 0, caughtUpUs: nowUs, goal });
+    }
   }
 
   #isCurrent(number: BoardNumber, epoch: number): boolean {

@@ -10,7 +10,7 @@ import { nameOf, Replica } from "./replica.ts";
 
 /** Keeps replicas, leaders and fetchers in line with the metadata. */
 export class Roles {
-  /** By name. A replica exists from the board's first registration until its topic is deleted. */
+  /** By name. A replica exists from the board's first registration until it is deleted or given to another board. */
   readonly replicas = new Map<string, Replica>();
   /** By name. Empty while the board is not registered, and so are the fetchers' replicas. */
   readonly leaders = new Map<string, Leader>();
@@ -51,7 +51,7 @@ export class Roles {
     this.board = this.registration.boardIn(view);
     if (this.board !== null) this.#updateReplicas(view, this.board.number);
     for (const [name, leader] of this.leaders) {
-      if (this.board !== null && this.replicas.get(name)?.partition.leaderEpoch === leader.epoch) leader.updated();
+      if (this.board !== null && this.replicas.get(name)?.partition.leaderEpoch === leader.epoch) leader.updated(nowUs);
       else {
         this.leaders.delete(name);
         leader.resign();
@@ -70,7 +70,7 @@ export class Roles {
     }
   }
 
-  /** Deletes the logs of deleted topics, and does the periodic work of the others. */
+  /** Deletes the logs of former replicas, and does the periodic work of the others. */
   maintain(): void {
     const { logs, wallMs } = this.#host;
     if (this.board === null) return;
@@ -78,8 +78,20 @@ export class Roles {
     for (const name of [...logs.all.keys(), ...this.#removing]) {
       if (this.replicas.has(name)) continue;
       this.#removing.add(name);
-      logs.remove(name, ({ ok }) => ok && this.#removing.delete(name));
+      logs.remove(name, ({ ok }) => {
+        if (ok && this.#removing.delete(name)) this.#revision = -1;
+      });
     }
+  }
+
+  /** The boards that have left the cluster, as far as the metadata does not show that yet. */
+  removedBoards(): readonly BoardNumber[] {
+    if (this.board === null || this.view === undefined) return [];
+    const members = this.#host.members();
+    const gone = this.view.boards.filter(
+      ({ name, isFenced, isRemoved }) => isFenced && !isRemoved && !members.includes(name),
+    );
+    return gone.map(({ number }) => number);
   }
 
   /** Reports a failed read. A leader with a damaged batch gives way to an in-sync replica, and fetches the batch from it. */
@@ -97,13 +109,15 @@ export class Roles {
   }
 
   #updateReplicas(view: TopicsView, board: BoardNumber): void {
-    for (const [name, { id }] of this.replicas) if (view.topic(id.topic) === undefined) this.replicas.delete(name);
+    for (const [name, { id }] of this.replicas) {
+      if (view.topic(id.topic)?.partitions[id.partition]?.replicas.includes(board) !== true) this.replicas.delete(name);
+    }
     for (const topic of view.topics()) {
       for (const [number, partition] of topic.partitions.entries()) {
         if (!partition.replicas.includes(board)) continue;
         const name = nameOf(topic.id, number);
         const known = this.replicas.get(name);
-        if (known?.partition === partition) continue;
+        if (known?.partition === partition || this.#removing.has(name)) continue;
         const replica =
           known ?? new Replica(topic, number, partition, this.#host.logs.log(name), () => this.#logChanged(name));
         replica.update(topic.settings, partition);

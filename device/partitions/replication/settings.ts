@@ -1,5 +1,6 @@
 /** The times and limits of replication. */
 
+import { boardTimeoutMsMax } from "../../machine/topics/index.ts";
 import { type ReplicationRules, replicationRules } from "./rules.ts";
 
 /** What a bench may change. */
@@ -17,6 +18,17 @@ export const defaultReplicationSettings: ReplicationSettings = {
   lagMaxMs: 3_000,
   rules: replicationRules,
 };
+
+/** How much slower than the default a cluster's timing is; at least 1. */
+export function slownessOf(electionTimeoutMaxUs: number): number {
+  return Math.max(1, electionTimeoutMaxUs / 600_000);
+}
+
+/** The settings for a cluster with slower timing. */
+export function slowed(settings: ReplicationSettings, slowness: number): ReplicationSettings {
+  const boardTimeoutMs = Math.min(Math.round(settings.boardTimeoutMs * slowness), boardTimeoutMsMax);
+  return { ...settings, boardTimeoutMs, lagMaxMs: Math.round(settings.lagMaxMs * slowness) };
+}
 
 /** How often a board sends a heartbeat, repeats unanswered fetches and checks deadlines. */
 export const tickUs = 150_000;

@@ -65,7 +65,8 @@ export function execute(context: Context, command: AdminCommand, done: (result: 
 
 /** The number of replicas for a topic whose creator names none. */
 export function defaultReplicas(context: Context): number {
-  return Math.min(context.settings.replicas, context.host.members().length, topicsOf(context).boards.length);
+  const boards = topicsOf(context).boards.filter((board) => !board.isRemoved);
+  return Math.min(context.settings.replicas, context.host.members().length, boards.length);
 }
 
 function failureOf({ refused, message }: TopicsRefusal): Failure {

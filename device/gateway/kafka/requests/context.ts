@@ -1,7 +1,7 @@
 /** What the handlers of requests share, and their view of the metadata. */
 
 import { type Board, type TopicId, TopicsMachine } from "../../../machine/topics/index.ts";
-import type { Partitions } from "../../../partitions/index.ts";
+import { type Partitions, slownessOf } from "../../../partitions/index.ts";
 import type { Peer } from "../../gateway.ts";
 import type { Calls } from "../calls.ts";
 import type { KafkaHost } from "../host.ts";
@@ -22,7 +22,7 @@ export type Context = {
   partitions: Partitions | null;
   /** The time of the latest input. */
   nowUs: number;
-  /** When the first request of this boot arrived; `null` before. */
+  /** When the first request of this boot arrived while all members had the machines; `null` before. */
   usedUs: number | null;
 };
 
@@ -48,15 +48,22 @@ export function whenCurrent(context: Context, done: (isCurrent: boolean) => void
     host.leader() !== null &&
     host.progress().applied >= committed &&
     topicsOf(context).boards.some((board) => !board.isFenced);
-  // The very first client would otherwise see only the board that has registered first.
+  const completeUs = registeredByUs(context);
   const isComplete = (): boolean =>
-    context.nowUs >= (context.usedUs ?? 0) + limits.registrationUs ||
-    topicsOf(context).boards.every((board) => board.epoch > 0);
+    context.nowUs >= completeUs || topicsOf(context).boards.every((board) => board.epoch > 0 || board.isRemoved);
   waits.until(
     () => isCurrent() && isComplete(),
-    nowUs + limits.catchUpUs,
+    Math.max(nowUs + limits.catchUpUs, completeUs),
     () => done(isCurrent()),
   );
+}
+
+/** Until when to wait for boards that have never registered. The first topic would otherwise have no leader on them. */
+function registeredByUs(context: Context): number {
+  const { host, usedUs } = context;
+  const [topic] = topicsOf(context).topics();
+  if (topic !== undefined || usedUs === null || host.machine("topics") === undefined) return 0;
+  return usedUs + Math.round(limits.registrationUs * slownessOf(host.cluster().electionTimeoutMaxUs));
 }
 
 /** Where a client reaches a board; `null` if that is unknown. */
