@@ -1,11 +1,13 @@
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { connect as connectTcp } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { RunningBroker } from "../broker/broker.ts";
 import { startBroker } from "../broker/embedded-broker.ts";
+import { batchOf, produceOf } from "../gateway/kafka/cluster.fixture.ts";
+import { kafkaDefaults } from "../gateway/kafka/settings.ts";
 import { cacheDefaults } from "../gateway/redis/settings.ts";
 import { type ClusterClient, connect } from "../mqtt/client.ts";
 import { Connection } from "../mqtt/connection.ts";
@@ -13,6 +15,7 @@ import { usePatientClock } from "../mqtt/patient-clock.fixture.ts";
 import { BoardRuntime } from "./board-runtime.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { provision } from "./disk/data-folder.ts";
+import { callOver } from "./gateways/kafka-socket.fixture.ts";
 import { createLog } from "./telemetry/log.ts";
 
 usePatientClock();
@@ -154,6 +157,17 @@ test("given the cache on all boards, then a large value passes through each of t
   }
 });
 
+test("given the event log, then its folders appear with its first client, and the largest batch reaches all boards", async () => {
+  const socket = () => connectTcp(runtimes.get("pi-1")?.ports.get("kafka") ?? 0, "127.0.0.1");
+  const folders = () => names.filter((name) => existsSync(join(folder, name, "kafka")));
+  await leader();
+  expect(folders()).toEqual([]);
+  const { topics } = await callOver(socket(), "metadata", 1, { topics: [{ name: "t" }] });
+  expect([topics[0]?.partitions[0]?.isr, folders()]).toEqual([[1, 2, 3], names]);
+  const request = { ...produceOf("t", batchOf(["x".repeat(1_048_500)])), timeoutMs: 60_000 };
+  expect((await callOver(socket(), "produce", 7, request)).topics[0]?.partitions).toMatchObject([{ error: 0 }]);
+});
+
 test("given a client that is not the controller, when it requests a leadership transfer, then the board drops the request", async () => {
   const first = await leader();
   const target = names.find((name) => name !== first);
@@ -204,6 +218,7 @@ async function start(name: string): Promise<void> {
     console: null,
     zookeeper: { host: "127.0.0.1", port: 0, linearizableReads: false },
     redis: { host: "127.0.0.1", port: 0, ...cacheDefaults, sessionMs: 60_000 },
+    kafka: { host: "127.0.0.1", port: 0, ...kafkaDefaults },
   };
   const log = createLog("silent", name);
   const stopped = (reason: string): never => {

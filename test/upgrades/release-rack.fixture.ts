@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { connect as connectTls } from "node:tls";
+import { connect as connectTls, type TLSSocket } from "node:tls";
 import { isInAgreement, leaderOf } from "../../controller/cluster/agreement.ts";
 import { ClusterObserver } from "../../controller/cluster/observer.ts";
 import { hasCaughtUp } from "../../controller/setup/deploy/order.ts";
@@ -90,14 +90,19 @@ export class ReleaseRack {
 
   /** Sends a line to a port of a board, with a client's keys. Returns the first bytes of the answer. */
   async ask(board: string, port: number, line: string): Promise<string> {
-    const { authority: ca, certificate: cert, privateKey: key } = readKeys(join(this.rack.folder, "keys"), "anna");
-    const socket = connectTls({ host: this.addressOf(board), port, ca, cert, key });
+    const socket = this.dial(board, port);
     try {
       socket.write(`${line}\r\n`);
       return String(await once(socket, "data")).trim();
     } finally {
       socket.destroy();
     }
+  }
+
+  /** Connects to a board's port with a client's keys. */
+  dial(board: string, port: number): TLSSocket {
+    const { authority: ca, certificate: cert, privateKey: key } = readKeys(join(this.rack.folder, "keys"), "anna");
+    return connectTls({ host: this.addressOf(board), port, ca, cert, key });
   }
 
   /** Waits until all boards have applied what is committed now. */

@@ -8,6 +8,7 @@ import { leaderOf } from "../../controller/cluster/agreement.ts";
 import { WorkingClients } from "../../controller/setup/deploy/history.fixture.ts";
 import { rackParts } from "../../controller/setup/deploy/rack-of-processes.fixture.ts";
 import { createTestShell } from "../../controller/shell.fixture.ts";
+import { callOver } from "../../device/board/gateways/kafka-socket.fixture.ts";
 import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import { freePort } from "../../device/mqtt/free-port.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
@@ -99,6 +100,20 @@ describe.skipIf(isSkipped).each(releases)(
           /^-TRYAGAIN .*pi-1 runs an older version.*deploy pi-1"$/,
         );
       }
+      running.configure("pi-3", (text) => text.replace(line, ""));
+    });
+
+    it("given the event log's port on that board, then its clients find no leader, and its log names an old board", async () => {
+      const port = await freePort();
+      const line = `kafka: { host: ${running.addressOf("pi-3")}, port: ${port} }\n`;
+      running.configure("pi-3", (text) => text + line);
+      await running.restart("pi-3");
+      for (const leader of ["pi-1", "pi-3"]) {
+        await running.lead(leader);
+        const response = await callOver(running.dial("pi-3", port), "metadata", 1, { topics: [{ name: "early" }] });
+        expect(response).toMatchObject({ brokers: [], topics: [{ error: 5 }] });
+      }
+      expect(running.rack.logOf("pi-3")).toMatch(/pi-1 runs an older version.*topics/);
       running.configure("pi-3", (text) => text.replace(line, ""));
     });
 

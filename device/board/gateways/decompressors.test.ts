@@ -1,0 +1,53 @@
+import { gzipSync } from "node:zlib";
+import fc from "fast-check";
+import { compress } from "snappyjs";
+import { beforeAll, expect, test } from "vitest";
+import { decompressors, prepareDecompressors } from "./decompressors.ts";
+
+const text = "0123456789abcdefghij".repeat(100);
+const hex = (digits: string): Uint8Array => Buffer.from(digits, "hex");
+const literals = "303132333435363738396162636465666768696a";
+const block = `26000000ff05${literals}1400ffffffffffffffab50666768696a`;
+
+/** The frames of LZ4 and zstd are the output of the commands that are named. */
+const samples = [
+  ["gzip", "zlib", gzipSync(text)],
+  ["snappy", "one block", compress(Buffer.from(text))],
+  ["lz4", "lz4", hex(`04224d186440a7${block}000000005d856511`)],
+  ["lz4", "lz4 -BX --content-size", hex(`04224d187c40d00700000000000018${block}911cea51000000005d856511`)],
+  ["zstd", "zstd FILE", hex(`28b52ffd64d006e50000a0${literals}010072bf7f320192c47b60`)],
+  ["zstd", "zstd < FILE", hex(`28b52ffd0458e50000a0${literals}010072bf7f320192c47b60`)],
+] as const;
+
+beforeAll(prepareDecompressors);
+
+function expand(kind: keyof typeof decompressors, compressed: Uint8Array, bytesMax: number): string | null {
+  try {
+    const bytes = decompressors[kind](compressed, bytesMax);
+    return bytes === null ? null : Buffer.from(bytes).toString("latin1");
+  } catch {
+    return null;
+  }
+}
+
+test.each(samples)(
+  "%s (%s) is expanded up to the limit, and refused beyond it or without its end",
+  (kind, _, bytes) => {
+    expect([2_000, 1_999].map((bytesMax) => expand(kind, bytes, bytesMax))).toEqual([text, null]);
+    expect(expand(kind, bytes.subarray(0, -1), 2_000)).toBeNull();
+  },
+);
+
+test.each(samples)("%s (%s) with a wrong byte keeps the limit, and does not affect the next call", (kind, _, bytes) => {
+  fc.assert(
+    fc.property(fc.nat(bytes.length - 1), fc.nat(255), (at, byte) => {
+      const damaged = Uint8Array.from(bytes).fill(byte, at, at + 1);
+      expect(expand(kind, damaged, 4_000)?.length ?? 0).toBeLessThanOrEqual(4_000);
+    }),
+  );
+  expect(expand(kind, bytes, 2_000)).toBe(text);
+});
+
+test("a block that LZ4 has stored without compression is copied", () => {
+  expect(expand("lz4", hex("04224d186440a70300008061626300000000ff53d132"), 3)).toBe("abc");
+});
