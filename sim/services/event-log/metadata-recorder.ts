@@ -1,7 +1,7 @@
 /** Records what the entries of Raft's log change in partitions and groups, on simulated and on real benches. */
 
+import { decodeBase64 } from "../../../device/base64.ts";
 import { assignmentPayload } from "../../../device/gateway/kafka/codec/index.ts";
-import { bytesOf } from "../../../device/gateway/kafka/groups/members.ts";
 import { GroupsMachine } from "../../../device/machine/groups/index.ts";
 import type { MachineHost } from "../../../device/machine/host.ts";
 import { TopicsMachine } from "../../../device/machine/topics/index.ts";
@@ -58,7 +58,7 @@ export class MetadataRecorder {
       if (!this.#isNew(stored)) continue;
       const { id: group, membership, topics } = stored;
       const members = membership.members.map(({ clientId, assignment }) => {
-        const assigned = membership.isAssigned ? assignmentPayload.decode(bytesOf(assignment)) : null;
+        const assigned = membership.isAssigned ? assignmentPayload.decode(decodeBase64(assignment)) : null;
         return { client: clientId, partitions: assigned?.topics.flatMap(({ partitions }) => partitions) ?? [] };
       });
       this.#record(`group ${group}`, { kind: "generation", group, generation: membership.generation, members });
