@@ -9,10 +9,16 @@ import { named, once } from "./random-fault.ts";
 /** The service's leader, and how long it may be silent before another board takes over. */
 export type Election = { readonly bench: Bench; readonly target: Target; readonly timeoutUs: number };
 
-type LeaderStory = (random: Random, election: Election, beginUs: number) => readonly ScheduledFault[];
+/** Draws the faults of one story. */
+export type LeaderStory = (random: Random, election: Election, beginUs: number) => readonly ScheduledFault[];
 
 /** Draws one story after another. Between two of them, the service has a moment to work. */
-export function drawLeaderFaults(random: Random, election: Election, durationUs: number): readonly ScheduledFault[] {
+export function drawLeaderFaults(
+  random: Random,
+  election: Election,
+  durationUs: number,
+  stories = electionStories,
+): readonly ScheduledFault[] {
   const faults: ScheduledFault[] = [];
   for (let beginUs = random.between(1_000_000, 2_000_000); beginUs < durationUs - election.timeoutUs; ) {
     const story = random.pick(stories)(random.fork(`story ${beginUs}`), election, beginUs);
@@ -64,7 +70,7 @@ const repeatsInANewSession: LeaderStory = (random, { target }, beginUs) => {
   ];
 };
 
-const stories: readonly LeaderStory[] = [deposed, leadsAgain, repeatsInANewSession];
+const electionStories: readonly LeaderStory[] = [deposed, leadsAgain, repeatsInANewSession];
 
 function endUsOf({ schedule, lastsUs }: ScheduledFault): number {
   return (schedule.kind === "once" ? schedule.atUs : 0) + (lastsUs ?? 0);

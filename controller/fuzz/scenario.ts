@@ -13,6 +13,7 @@ import { type ListedService, simServices } from "../../sim/services/services.ts"
 import type { Experiment, ScheduledFault } from "../experiment/model.ts";
 import { isRoleName } from "../services/services.ts";
 import { campaignBench } from "./benches.ts";
+import { dataStories } from "./data-story.ts";
 import { drawDifferences } from "./differences.ts";
 import { drawLeaderFaults } from "./leader-story.ts";
 import { drawFault, type FaultDraw, faultKinds } from "./random-fault.ts";
@@ -62,7 +63,7 @@ export function drawScenario(seed: number): Scenario {
     bench: null,
     durationUs,
     seed,
-    workload,
+    workload: service?.runsWorkload === true ? { ...workload, ...service.workload } : workload,
     raft: written,
     faults: inOrder(faults.filter((fault) => firstStartUs(fault) < durationUs)),
     expect: [],
@@ -114,10 +115,11 @@ function drawSessionFaults(
   random: Random,
   draw: FaultDraw,
   durationUs: number,
-  { timeoutUs, leader }: DrawnService,
+  { timeoutUs, leader, follower }: DrawnService,
 ): readonly ScheduledFault[] {
   if (leader !== undefined && isRoleName(leader)) {
-    return drawLeaderFaults(random, { bench: draw.bench, target: { kind: leader }, timeoutUs }, durationUs);
+    const stories = follower !== undefined && isRoleName(follower) ? dataStories({ kind: follower }) : undefined;
+    return drawLeaderFaults(random, { bench: draw.bench, target: { kind: leader }, timeoutUs }, durationUs, stories);
   }
   const faults: ScheduledFault[] = [];
   for (let beginUs = random.between(second, 3 * second); beginUs < durationUs - 3 * second; beginUs += 6 * second) {

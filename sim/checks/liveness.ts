@@ -26,11 +26,12 @@ export function chooseSufficientPart(world: World, random: Random): readonly Sim
   const others = [...world.boards];
   const part: SimBoard[] = [];
   const keepsQuorum = () => world.lostDisks.keepsQuorum(others.map((board) => world.invariants.memberOf(board)));
+  const needsAll = world.services.parts.some((each) => each.needsAllBoards);
   while (others.length > 0) {
     const [next] = others.splice(random.between(0, others.length), 1);
     if (next !== undefined) part.push(next);
     // Half of the parts are no larger than necessary.
-    if (keepsQuorum() && random.chance(1, 2)) break;
+    if (!needsAll && keepsQuorum() && random.chance(1, 2)) break;
   }
   return keepsQuorum() ? part : null;
 }
@@ -63,7 +64,7 @@ export function demandLiveness(world: World, part: readonly SimBoard[]): Livenes
   for (const each of world.services.parts) each.healed?.();
   for (const client of world.clients) client.startWork();
   const isServed = (): boolean => world.clients.every((client, place) => client.answered > (answered[place] ?? 0));
-  const served = runUntil(world, isServed, serviceWithinUs);
+  const served = runUntil(world, () => isServed() || isLost(world), serviceWithinUs);
   for (const client of world.clients) client.stopWork();
   if (!served) {
     const waiting = world.clients.filter((client, place) => client.answered === answered[place]);
@@ -82,7 +83,7 @@ export function demandLiveness(world: World, part: readonly SimBoard[]): Livenes
 
 /** Checks that a healed part reaches the same state, and that everything pending ends. */
 export function demandAgreement(world: World, part: readonly SimBoard[]): LivenessFailure | null {
-  const isQuiet = (): boolean => world.clients.every((client) => client.isQuiet);
+  const isQuiet = (): boolean => world.clients.every((client) => client.isQuiet) || isLost(world);
   const agreed = runUntil(world, () => isQuiet() && agree(world, part), agreementWithinUs);
   if (agreed) return demandRest(world, part);
   return {
@@ -90,6 +91,10 @@ export function demandAgreement(world: World, part: readonly SimBoard[]): Livene
     withinUs: agreementWithinUs,
     detail: describe(world),
   };
+}
+
+function isLost({ services }: World): boolean {
+  return services.parts.some((each) => each.isLost?.());
 }
 
 /** Heals the other boards too, since a leader rightly keeps appends in flight to a board that does not answer. */

@@ -1,9 +1,19 @@
 /** The TCP ports of a simulated board during one boot: they connect streams with the gateways of its services. */
 
 import { type DriverHost, GatewayDriver } from "../../device/gateway/driver.ts";
-import type { Gateway, GatewayHost, HttpGet, HttpResult, PortEffects } from "../../device/gateway/gateway.ts";
+import type {
+  Gateway,
+  GatewayHost,
+  HttpGet,
+  HttpResult,
+  Peer,
+  PortEffects,
+  StoringHost,
+} from "../../device/gateway/gateway.ts";
 import { waitingBytesLimit, waitingBytesMax } from "../../device/gateway/port-limits.ts";
 import type { Random } from "../../device/random.ts";
+import { consensusViewOf } from "../../device/replica/view.ts";
+import type { SegmentDisk } from "../../device/storage/index.ts";
 import type { EventQueue } from "../kernel/queue.ts";
 import type { Port, Stream } from "../network/streams.ts";
 import type { Ports, SimBoard } from "./sim-board.ts";
@@ -16,21 +26,29 @@ export type ServiceGateway = {
   /** The name of its protocol, which is part of its client name in the cluster. */
   readonly protocol: string;
   /** Called whenever a board's process starts. */
-  create(host: GatewayHost): Gateway;
+  create(host: StoringHost): Gateway;
   /** Stands for the HTTP server. Must call `done` once, in a later event. */
   get?(request: HttpGet, done: (result: HttpResult) => void): void;
 };
+
+type PortsWorld = { readonly queue: EventQueue; readonly boards: readonly SimBoard[] };
 
 /** All ports of one process. */
 export class BoardPorts implements Ports {
   readonly driver: GatewayDriver;
   readonly #byService = new Map<string, SimPort>();
 
-  constructor(board: SimBoard, ports: readonly PortSettings[], queue: EventQueue, send: Required<DriverHost>["send"]) {
+  constructor(
+    board: SimBoard,
+    ports: readonly PortSettings[],
+    { queue, boards }: PortsWorld,
+    send: Required<DriverHost>["send"],
+  ) {
+    const addresses = boards.map(({ name }) => ({ board: name, host: name, port: 1 }));
     const driven = ports.map((settings) => {
       const host = hostOf(board, settings, (id, furtherBytes) => port.isCongested(id, furtherBytes));
       const gateway = settings.gateway.create(host);
-      const port: SimPort = new SimPort(board, gateway, queue);
+      const port: SimPort = new SimPort(board, gateway, queue, addresses);
       this.#byService.set(settings.service, port);
       return { name: host.name, protocol: settings.gateway.protocol, gateway, port };
     });
@@ -79,19 +97,22 @@ class SimPort implements Port {
   readonly #board: SimBoard;
   readonly #gateway: Gateway;
   readonly #queue: EventQueue;
+  readonly #addresses: Required<Peer>["boards"];
   /** The connections that wait until the gateway may read or their client has read, each with the bytes for the gateway. */
   readonly #waiting = new Map<Stream, Uint8Array[]>();
   #isScheduled = false;
 
-  constructor(board: SimBoard, gateway: Gateway, queue: EventQueue) {
+  constructor(board: SimBoard, gateway: Gateway, queue: EventQueue, addresses: Required<Peer>["boards"]) {
     this.#queue = queue;
+    this.#addresses = addresses;
     this.#board = board;
     this.#gateway = gateway;
   }
 
   connected(stream: Stream): void {
     this.streams.set(stream.id, stream);
-    this.#gateway.connected(stream.id, { address: "10.0.0.1", port: stream.id }, this.#board.monotonicUs);
+    const peer = { address: "10.0.0.1", port: stream.id, boards: this.#addresses };
+    this.#gateway.connected(stream.id, peer, this.#board.monotonicUs);
   }
 
   received(stream: Stream, bytes: Uint8Array): void {
@@ -157,10 +178,15 @@ class SimPort implements Port {
 }
 
 /** A simulated board is never short of time, and measures nothing. */
-function hostOf(board: SimBoard, settings: PortSettings, isCongested: GatewayHost["isCongested"]): GatewayHost {
+function hostOf(board: SimBoard, settings: PortSettings, isCongested: GatewayHost["isCongested"]): StoringHost {
   const random = settings.random.fork(`gateway ${board.name} ${board.boots}`);
   const secrets = random.fork("passwords");
+  const diskId = (): string | null => board.replica?.raft?.id ?? null;
   return {
+    ...consensusViewOf(() => board.replica),
+    disk: mountedAtFirstUse(() => board.disk.folder(`${settings.gateway.protocol} ${diskId()}`).mount()),
+    diskId,
+    decompressors: {},
     name: `${board.name}.${settings.gateway.protocol}.${board.boots}`,
     board: board.name,
     machine: (name) => board.replica?.machines?.machines.get(name),
@@ -173,5 +199,24 @@ function hostOf(board: SimBoard, settings: PortSettings, isCongested: GatewayHos
     hasTime: () => true,
     figures: () => ({ uptimeMs: 0, openFiles: null, openFilesMax: null, diskBytes: 0, members: null }),
     warn: () => undefined,
+  };
+}
+
+/** Each identity of a board has its own folder, and a process learns its identity only from Raft's files. */
+function mountedAtFirstUse(mount: () => SegmentDisk): SegmentDisk {
+  let mounted: SegmentDisk | undefined;
+  const disk = (): SegmentDisk => {
+    mounted ??= mount();
+    return mounted;
+  };
+  return {
+    list: (done) => disk().list(done),
+    read: (file, done) => disk().read(file, done),
+    readPart: (file, position, lengthBytes, done) => disk().readPart(file, position, lengthBytes, done),
+    append: (file, bytes) => disk().append(file, bytes),
+    flush: (file, done) => disk().flush(file, done),
+    truncate: (file, lengthBytes, done) => disk().truncate(file, lengthBytes, done),
+    replace: (file, bytes, done) => disk().replace(file, bytes, done),
+    remove: (file, done) => disk().remove(file, done),
   };
 }

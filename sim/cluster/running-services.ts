@@ -1,12 +1,12 @@
 /** The services of one world: their parts, their gateways on the boards, and the TCP streams to them. */
 
-import { createRandom, type Random } from "../../device/random.ts";
+import { createRandom } from "../../device/random.ts";
 import type { NodeName } from "../../hardware/model.ts";
 import type { Invariants } from "../checks/invariants.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
 import type { EventQueue } from "../kernel/queue.ts";
 import type { Network } from "../network/network.ts";
-import { defaultNetworkOptions, type Payloads } from "../network/network-types.ts";
+import type { Payloads } from "../network/network-types.ts";
 import type { StreamNetwork } from "../network/streams.ts";
 import type { BoardFault, ServicePart, ServiceWorld, WorkloadClients } from "../services/service.ts";
 import type { ServiceEvent } from "../services/services.ts";
@@ -16,7 +16,7 @@ import type { SimBoard } from "./sim-board.ts";
 import type { WorldSettings } from "./world-settings.ts";
 
 /** The parts of the world that services use. The network is created after them. */
-type Host = {
+export type ServicesHost = {
   readonly queue: EventQueue;
   readonly boards: readonly SimBoard[];
   readonly invariants: Invariants;
@@ -33,13 +33,13 @@ export class RunningServices {
   readonly #ports: PortSettings[] = [];
   /** By board: the ports of its latest process. */
   readonly #opened = new Map<SimBoard, BoardPorts>();
-  readonly #world: Host;
+  readonly #world: ServicesHost;
   /** `undefined` in a world without services. */
   readonly #tcp: Tcp | undefined;
   #streams = 0;
 
   /** @throws Error if the settings need a service that they do not pass in: the run would silently test something else. */
-  constructor(world: Host, settings: WorldSettings, fingerprint: Fingerprint) {
+  constructor(world: ServicesHost, settings: WorldSettings, fingerprint: Fingerprint) {
     const { bench, workload, seed, laws, services = [] } = settings;
     this.#world = world;
     this.#tcp = services[0]?.tcp;
@@ -56,7 +56,7 @@ export class RunningServices {
         report: (invariant, board, detail) => world.invariants.report(invariant, board, detail),
         emit: settings.onEvent,
         record: (event) => settings.record?.(event),
-        connect: this.#connector(world, service, streamNetworkOf(world, settings, fingerprint, random.fork("network"))),
+        connect: this.#connector(world, service, service.tcp.networkOf(world, settings, fingerprint, random)),
       };
       for (const part of service.start(offered, settingsByName.get(name), laws?.services?.[name] ?? service.rules)) {
         if (part !== undefined) this.parts.push(part);
@@ -75,7 +75,7 @@ export class RunningServices {
   openPorts(board: SimBoard): BoardPorts | null {
     if (this.#tcp === undefined || this.#ports.length === 0) return null;
     const world = this.#world;
-    const ports = new this.#tcp.BoardPorts(board, this.#ports, world.queue, (protocol, message) =>
+    const ports = new this.#tcp.BoardPorts(board, this.#ports, world, (protocol, message) =>
       world.network.sendGateway(board.index, world.board(message.to).index, protocol, message),
     );
     this.#opened.set(board, ports);
@@ -91,31 +91,15 @@ export class RunningServices {
     return this.parts.map((part) => part.boardOf?.(target)).find(Boolean) ?? null;
   }
 
-  #connector(world: Host, { name, tcp }: { name: string; tcp: Tcp }, network: StreamNetwork): ServiceWorld["connect"] {
+  #connector(
+    world: ServicesHost,
+    { name, tcp }: { name: string; tcp: Tcp },
+    network: StreamNetwork,
+  ): ServiceWorld["connect"] {
     const portOf = (board: SimBoard) => this.#opened.get(board)?.portOf(name) ?? null;
     return (from, board, client) => {
       this.#streams += 1;
       return new tcp.Stream(this.#streams, { from, board: world.board(board) }, network, { client, portOf });
     };
   }
-}
-
-function streamNetworkOf(
-  world: Host,
-  settings: WorldSettings,
-  fingerprint: Fingerprint,
-  random: Random,
-): StreamNetwork {
-  const { hopUsMin, hopUsMax } = { ...defaultNetworkOptions, ...settings.network };
-  return {
-    queue: world.queue,
-    random,
-    hopUsMin,
-    hopUsMax,
-    reaches: (from, to) => world.network.connects(from, to),
-    arrived(stream, bytes) {
-      fingerprint.mixNumber(world.queue.nowUs);
-      fingerprint.mixNumber(stream * 1_048_576 + bytes);
-    },
-  };
 }

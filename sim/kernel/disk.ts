@@ -45,6 +45,9 @@ export class SimDisk {
   readonly #files = new Map<string, SimFile>();
   /** Pending changes. A power cut carries out a random part of them. */
   readonly #changes = new Set<Change>();
+  readonly #folders = new Map<string, SimDisk>();
+  /** The disk whose faults apply: this one, or the one of which this is a folder. */
+  #card: SimDisk = this;
   /** The number of boots. Operations of an earlier boot are ignored and never complete. */
   #epoch = 0;
   #stalled = false;
@@ -87,10 +90,21 @@ export class SimDisk {
     };
   }
 
+  /** Another folder of this card, empty at first. It shares the power and the faults, but its files are never damaged. */
+  folder(name: string): SimDisk {
+    const folder =
+      this.#folders.get(name) ??
+      new SimDisk({ schedule: this.#schedule, random: this.#random.fork(name), timing: this.#timing });
+    folder.#card = this;
+    this.#folders.set(name, folder);
+    return folder;
+  }
+
   /** Cuts the power. Unflushed bytes are lost, torn or kept with holes; pending operations never complete. */
   cutPower(): void {
     this.crashProcess();
     for (const [name, file] of this.#files) if (!file.cutPower(this.#random)) this.#files.delete(name);
+    for (const folder of this.#folders.values()) folder.cutPower();
   }
 
   /** Ends the process. Appended bytes remain; pending operations never complete. */
@@ -98,10 +112,11 @@ export class SimDisk {
     this.#epoch += 1;
     this.#held = [];
     for (const change of this.#changes) {
-      const roomForIt = change.bytes === null || !this.#full;
+      const roomForIt = change.bytes === null || !this.#card.#full;
       if (roomForIt && this.#random.chance(1, 2)) this.#carryOut(change);
     }
     this.#changes.clear();
+    for (const folder of this.#folders.values()) folder.crashProcess();
   }
 
   /**
@@ -121,6 +136,7 @@ export class SimDisk {
   wipe(): void {
     this.crashProcess();
     this.#files.clear();
+    this.#folders.clear();
   }
 
   /** Holds back all completions until `resume`. */
@@ -156,7 +172,7 @@ export class SimDisk {
   }
 
   get hasErrors(): boolean {
-    return this.#errorPpm > 0;
+    return this.#card.#errorPpm > 0;
   }
 
   /** Loses, shortens or overwrites a whole file, and returns what happened. `null` if there is no suitable file. */
@@ -207,7 +223,7 @@ export class SimDisk {
       file = SimFile.appended();
       this.#files.set(name, file);
     }
-    if (this.#full || file.overflowed) {
+    if (this.#card.#full || file.overflowed) {
       // A random part fits: from nothing to all but the last byte.
       if (!file.overflowed) file.append(bytes.subarray(0, this.#random.between(0, Math.max(bytes.length, 1))));
       file.overflowed = true;
@@ -242,7 +258,7 @@ export class SimDisk {
     this.#changes.add(change);
     this.#writeLater(epoch, this.#timing.changeUs, () => {
       this.#changes.delete(change);
-      if (this.#full && change.bytes !== null) {
+      if (this.#card.#full && change.bytes !== null) {
         done(full(change.file));
       } else if (this.#fails()) {
         // The error may be that of the last step, the flush of the folder.
@@ -272,7 +288,7 @@ export class SimDisk {
   /** Decides whether an operation fails with an input/output error. */
   #fails(): boolean {
     if (!this.hasErrors) return false;
-    this.#isInSpell ||= this.#random.chance(this.#errorPpm, 1_000_000);
+    this.#isInSpell ||= this.#random.chance(this.#card.#errorPpm, 1_000_000);
     if (!this.#isInSpell || !this.#random.chance(1, 8)) return false;
     this.#isInSpell = this.#random.chance(1, 2);
     return true;
@@ -296,7 +312,7 @@ export class SimDisk {
   }
 
   #writeLater(epoch: number, rangeUs: RangeUs, completion: () => void): void {
-    this.#later(epoch, rangeUs, completion, this.#writeDelayUs);
+    this.#later(epoch, rangeUs, completion, this.#card.#writeDelayUs);
   }
 
   /** Completes an operation after its duration, unless its boot has ended; later if the disk is stalled. */
@@ -307,7 +323,7 @@ export class SimDisk {
 
   #arrive(epoch: number, completion: () => void): void {
     if (epoch !== this.#epoch) return;
-    if (this.#stalled) this.#held.push(() => this.#arrive(epoch, completion));
+    if (this.#card.#stalled) this.#card.#held.push(() => this.#arrive(epoch, completion));
     else completion();
   }
 }

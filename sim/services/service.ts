@@ -23,24 +23,28 @@ export type SimService<Name extends string, Settings, Rules, Event> = {
   /** The correct rules. */
   readonly rules: Rules;
   readonly mutants: readonly Omit<Mutant, "service">[];
-  /**
-   * Draws its settings for a seed of a campaign. The campaign times its faults around `timeoutUs`, and aims further ones
-   * at the target `leader`, if the service elects one. `workload` is the nearest one that an experiment's file can name.
-   */
-  draw(
-    random: Random,
-    hasQuota: boolean,
-  ): {
-    readonly settings: Settings;
-    readonly timeoutUs: number;
-    readonly leader?: string;
-    readonly workload?: Partial<Workload>;
-  };
+  /** Draws its part of a seed of a campaign. */
+  draw(random: Random, hasQuota: boolean): Drawn<Settings>;
   /**
    * Creates the parts that this world needs; `undefined` stands for a part that it does not need. Called for every
    * world, before its power is on, and without `settings` if the world has none for this service.
    */
   start(world: ServiceWorld<Event>, settings: Settings | undefined, rules: Rules): readonly (ServicePart | undefined)[];
+};
+
+/** A service in one seed of a campaign. */
+export type Drawn<Settings> = {
+  readonly settings: Settings;
+  /** The campaign times its faults around this. */
+  readonly timeoutUs: number;
+  /** The target for further faults, if the service elects a leader. */
+  readonly leader?: string;
+  /** The target of a follower, if that leader replicates data outside Raft's log. This calls for other faults. */
+  readonly follower?: string;
+  /** The nearest workload that an experiment's file can name. */
+  readonly workload?: Partial<Workload>;
+  /** Whether the seed runs that workload. Otherwise the service adds its own clients to those of the seed. */
+  readonly runsWorkload?: boolean;
 };
 
 /** What the world offers to one service. */
@@ -79,6 +83,10 @@ export type ServicePart = {
   faulted?(board: SimBoard, fault: BoardFault): void;
   /** The board that a fault's target such as `holder` means now; `null` if there is none, or the target is another part's. */
   boardOf?(target: string): NodeName | null;
+  /** Whether its clients need particular boards, so that a majority is not enough to serve them. */
+  readonly needsAllBoards?: boolean;
+  /** Whether its clients rightly get no answer from a healed bench, since the faults have destroyed too much. */
+  isLost?(): boolean;
   /** The faults are over, and every client must soon be served. */
   healed?(): void;
   /** Checks that its clients make progress with these healed boards, then stops them. */

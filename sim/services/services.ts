@@ -2,10 +2,11 @@
 
 import { cache } from "./cache/service.ts";
 import { coordination } from "./coordination/service.ts";
+import { eventLog } from "./event-log/service.ts";
 import type { SimService } from "./service.ts";
 
 /** All services. Add a new one at the end, so that seeds of a campaign keep their service. */
-export const simServices = [coordination, cache] as const;
+export const simServices = [coordination, cache, eventLog] as const;
 
 /** Any service of the list. */
 export type ListedService = (typeof simServices)[number];

@@ -3,7 +3,7 @@
  * board's partitions and the coordinator of groups, and takes their commands to Raft's leader.
  */
 
-import { BoardPartitions, type Partitions, type ReplicationSettings, slownessOf } from "../../partitions/index.ts";
+import { BoardPartitions, type Partitions, type PartitionsHost, slownessOf } from "../../partitions/index.ts";
 import { type Logs, type LogsOptions, openLogs } from "../../partitions/log/index.ts";
 import type { Reply, Request } from "../../transport/protocol.ts";
 import type { AddressedMessage, Gateway, GatewayEffects, GatewayMessage, Peer } from "../gateway.ts";
@@ -17,8 +17,8 @@ import { Waits } from "./waits.ts";
 
 /** Replacements of times, limits and rules, for experiments and mutants. */
 export type KafkaOptions = {
-  readonly logs?: Pick<LogsOptions, "memoryBytesMax" | "rules">;
-  readonly replication?: ReplicationSettings;
+  readonly logs?: Pick<LogsOptions, "memoryBytesMax" | "rules" | "onBatch">;
+  readonly createPartitions?: (host: PartitionsHost) => Partitions;
   readonly groups?: CoordinatorOptions;
 };
 
@@ -183,7 +183,8 @@ export class KafkaGateway implements Gateway {
       const slowness = slownessOf(host.cluster().electionTimeoutMaxUs);
       const topics = () => (host.machine("topics") === undefined ? undefined : topicsOf(this.#context));
       const partitionsHost = { board, boot, disk, logs: this.#logs, topics, members, slowness, wallMs, warn };
-      this.#context.partitions = new BoardPartitions(partitionsHost, this.#options.replication);
+      this.#context.partitions =
+        this.#options.createPartitions?.(partitionsHost) ?? new BoardPartitions(partitionsHost);
     } else if (nowUs >= this.#openUs) this.#openLogs();
   }
 

@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../lists.ts";
 import type { DiskError, DiskRoom, Done, SegmentDisk } from "../../storage/index.ts";
-import type { Decompressors } from "../batch/index.ts";
+import type { Batch, Decompressors } from "../batch/index.ts";
 import type { Log, Logs } from "./log.ts";
 import { hasUnknownFormat, logNamePattern, logOf } from "./names.ts";
 import { emptyLog, type Recovered, recover } from "./recovery.ts";
@@ -21,6 +21,8 @@ export type LogsOptions = {
   readonly rules?: LogRules;
   /** Called after a log's `durableOffset`, `startOffset` or `refusal` has changed, possibly more than once. */
   readonly onChange?: (log: Log) => void;
+  /** Called with each accepted batch, while the log still ends before it. `isNew`: this log has assigned its offsets. */
+  readonly onBatch?: (log: Log, batch: Batch, isNew: boolean) => void;
   /** Called for each failed change of a log's files, including each retry, and for each batch refused for room. */
   readonly onError?: (log: Log, error: DiskError) => void;
 };
@@ -70,6 +72,7 @@ class DiskLogs implements Logs {
         this.#appended.add(log);
         this.#evict();
       },
+      onBatch: options.onBatch,
       onChange: options.onChange ?? (() => {}),
       onError: options.onError ?? (() => {}),
     };

@@ -8,6 +8,7 @@ import { Compactor } from "./compaction.ts";
 import { frameOf, prefixBytes, stepBytes } from "./frames.ts";
 import type { Log, LogDamage, Read, Refusal, SequenceCheck, TimedOffset } from "./log.ts";
 import { defaultLogSettings } from "./log.ts";
+import type { LogsOptions } from "./logs.ts";
 import { lostFile } from "./names.ts";
 import { Producers } from "./producers.ts";
 import { RecordWalker } from "./record-walker.ts";
@@ -32,6 +33,7 @@ export type Shared = {
   /** They limit the memory for reads from the disk, for the expanded batches of searches, and for compaction. */
   readonly locks: { readonly reads: Lock; readonly searches: Lock; readonly compaction: Lock };
   readonly onAppend: (log: ReplicaLog) => void;
+  readonly onBatch: LogsOptions["onBatch"];
   readonly onChange: (log: Log) => void;
   readonly onError: (log: Log, error: DiskError) => void;
 };
@@ -134,6 +136,7 @@ export class ReplicaLog implements Log {
     const header = headerOf(bytes);
     const isInOrder = header.baseOffset >= this.endOffset && header.leaderEpoch >= this.lastEpoch;
     if (!isInOrder || !Number.isSafeInteger(header.lastOffset + 1)) return "misplaced";
+    this.#shared.onBatch?.(this, { header, bytes }, leaderEpoch !== undefined);
     this.tail.push({ header, bytes, frame, fromOffset: this.endOffset });
     this.#add(header);
     this.#shared.onAppend(this);

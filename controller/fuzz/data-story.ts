@@ -1,0 +1,65 @@
+/** Stories for a service that replicates data outside Raft's log, from a leader to followers. */
+
+import { shuffled } from "../../device/random.ts";
+import type { Target } from "../experiment/model.ts";
+import type { LeaderStory } from "./leader-story.ts";
+import { named, once } from "./random-fault.ts";
+
+/** The stories about a leader and one of its followers. */
+export function dataStories(follower: Target): readonly LeaderStory[] {
+  return [
+    leaderFails,
+    diesBeforeAnswering,
+    clientsAreCutOff,
+    powerFails,
+    ...followerStories.map((story) => story(follower)),
+  ];
+}
+
+/** A leader that is cut off continues for the clients beside it. */
+const leaderFails: LeaderStory = (random, { target }, beginUs) => {
+  const kind = random.pick(["isolate", "isolate", "isolate", "pause", "power-cut", "disk-full", "wipe"] as const);
+  return [once({ kind, target }, beginUs, random.between(1_000_000, 3_500_000))];
+};
+
+/** The followers have the latest writes, but the clients get no answer, and repeat them. */
+const diesBeforeAnswering: LeaderStory = (random, { target }, beginUs) => {
+  const waitUs = random.between(200_000, 1_500_000);
+  return [
+    once({ kind: "disk-stall", target: { kind: "all" } }, beginUs, waitUs + 1),
+    once({ kind: random.pick(["crash", "power-cut"] as const), target }, beginUs + waitUs, 1_000_000),
+  ];
+};
+
+/** The clients beside a board lose their sessions, and their last requests arrive late. */
+const clientsAreCutOff: LeaderStory = (random, { bench, timeoutUs }, beginUs) => {
+  const target = named(random.pick(bench.boards.slice(0, 3)).name);
+  return [once({ kind: "isolate", target }, beginUs, timeoutUs + random.between(500_000, 1_500_000))];
+};
+
+const powerFails: LeaderStory = (random, { bench }, beginUs) =>
+  shuffled(bench.boards, random).map(({ name }, place) =>
+    once({ kind: "power-cut", target: named(name) }, beginUs, 10_000 + place * random.between(0, 200_000)),
+  );
+
+const followerStories: readonly ((follower: Target) => LeaderStory)[] = [
+  // One follower after the other falls behind. Then the last replica standing fails.
+  (follower) =>
+    (random, { target }, beginUs) => {
+      const kind = random.pick(["isolate", "pause", "disk-full", "disk-stall"] as const);
+      const last = random.pick(["power-cut", "power-cut", "isolate", "wipe"] as const);
+      return [
+        once({ kind, target: follower }, beginUs, 2_600_000),
+        ...(random.chance(1, 2) ? [once({ kind, target: follower }, beginUs + 1_200_000, 1_400_000)] : []),
+        once({ kind: last, target }, beginUs + 2_500_000, random.between(10_000, 1_200_000)),
+      ];
+    },
+  // Followers restart with slow disks, so the leader learns of their return before it receives their first messages.
+  (follower) => (random, _election, beginUs) => {
+    const target = random.pick<Target>([follower, follower, { kind: "minority" }]);
+    return [
+      once({ kind: "disk-slow", target, flushUs: random.between(100_000, 250_000) }, beginUs, 2_000_000),
+      once({ kind: "power-cut", target }, beginUs + 1, 10_000),
+    ];
+  },
+];

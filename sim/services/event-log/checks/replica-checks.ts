@@ -1,0 +1,103 @@
+/** The invariants of one replica during one boot, which compare its states before and after an input. */
+
+import { minIsrOf, type Partition } from "../../../../device/machine/topics/index.ts";
+import { batchesIn } from "../../../../device/partitions/batch/index.ts";
+import type { FetchPart, ReplicaState } from "../../../../device/partitions/index.ts";
+import type { Log } from "../../../../device/partitions/log/index.ts";
+import { leadsTo } from "./batch-tree.ts";
+import type { PartitionChecks } from "./partition-checks.ts";
+
+/** One replica. */
+export class ReplicaChecks {
+  readonly checks: PartitionChecks;
+  /** As of the last `observe`. */
+  state: ReplicaState | null = null;
+  /** The partition's epoch in this leader's last request for an ISR. Until it changes, further followers may count. */
+  requestedInEpoch = -1;
+  readonly #board: string;
+  readonly #log: Log;
+  /** What each follower has acknowledged to this leader. Empty after a change of role or epoch. */
+  readonly #acknowledged = new Map<number, number>();
+
+  constructor(board: string, log: Log, checks: PartitionChecks) {
+    this.#board = board;
+    this.#log = log;
+    this.checks = checks;
+  }
+
+  /** Call whenever the replica may have changed, and before it answers a client. */
+  observe(state: ReplicaState, wallMsMax: number): void {
+    const { checks } = this;
+    const before = this.state;
+    this.state = state;
+    checks.content.startOffsetMax = Math.max(checks.content.startOffsetMax, state.startOffset);
+    if (before !== null && state.endOffset < before.endOffset) checks.checkIsr();
+    if (state.role !== "leader") return;
+    const isNew = before?.role !== "leader" || before.leaderEpoch !== state.leaderEpoch;
+    if (isNew) {
+      this.#acknowledged.clear();
+      checks.leads(this.#board, state.leaderEpoch, state);
+    }
+    if (isNew || state.highWatermark !== before.highWatermark) checks.committed(this.#board, state);
+    if (!isNew && state.startOffset > before.startOffset)
+      checks.content.started(this.#board, this.#log, checks.settings, wallMsMax);
+  }
+
+  /** This replica has handled a follower's fetch. */
+  fetched(follower: number, [, , leaderEpoch, endOffset, lastEpoch, safeOffset]: FetchPart): void {
+    if (this.state?.role !== "leader" || this.state.leaderEpoch !== leaderEpoch) return;
+    const { tree } = this.checks;
+    const last = tree.find(lastEpoch, endOffset);
+    const isPrefix = last !== null && endOffset > this.state.startOffset && leadsTo(last, tree.lastOf(this.state));
+    this.#acknowledged.set(follower, isPrefix ? safeOffset : 0);
+  }
+
+  /** Checks that no producer waits in vain. `partition` is this board's own view, at the end of a turn. */
+  settled(partition: Partition): void {
+    const { state } = this;
+    const { report, settings } = this.checks;
+    if (state?.role !== "leader" || this.requestedInEpoch === partition.partitionEpoch) return;
+    if (partition.isr.length < minIsrOf(settings, partition)) return;
+    let lowest = settings.flushFirst ? state.durableOffset : state.endOffset;
+    for (const number of partition.isr) {
+      if (number !== partition.leader) lowest = Math.min(lowest, this.#acknowledged.get(number) ?? 0);
+    }
+    if (state.highWatermark >= lowest) return;
+    report(
+      "the high watermark advances as far as the ISR has acknowledged",
+      this.#board,
+      `${state.highWatermark} of ${lowest}`,
+    );
+  }
+
+  /** Checks batches that were read from `offset` on, and returns the offset after them. */
+  read(offset: number, batches: readonly Uint8Array[]): number {
+    let endOffset = offset;
+    for (const batch of batches.flatMap((bytes) => [...batchesIn(bytes)])) {
+      this.checks.content.continues(this.#board, endOffset, batch);
+      endOffset = batch.header.lastOffset + 1;
+    }
+    return endOffset;
+  }
+
+  /** Checks what a consumer receives. */
+  consumed(offset: number, batches: readonly Uint8Array[]): void {
+    const { report } = this.checks;
+    const endOffset = this.read(offset, batches);
+    const highWatermark = this.state?.highWatermark ?? 0;
+    if (batches.length > 0 && endOffset > highWatermark)
+      report("consumers read only below the high watermark", this.#board, `up to ${endOffset} of ${highWatermark}`);
+  }
+
+  /** Reads and checks the whole log, which consumers do only at leaders. Calls `done` unless the disk fails. */
+  readAll(done: () => void, from = 0): void {
+    const log = this.#log;
+    const offset = Math.max(from, log.startOffset);
+    log.read(offset, log.endOffset, Number.POSITIVE_INFINITY, (result) => {
+      if (result.kind === "out-of-range") this.readAll(done, log.startOffset);
+      else if (result.kind !== "batches") return;
+      else if (result.batches.length === 0) done();
+      else this.readAll(done, this.read(offset, result.batches));
+    });
+  }
+}

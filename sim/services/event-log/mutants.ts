@@ -1,0 +1,92 @@
+/** Mutants of the event log. Several are bugs that Kafka has had. Only worlds with the service can catch them. */
+
+import { type Laws, lawful, type Mutant } from "../../laws.ts";
+import { type EventLogRules, eventLogRules } from "./rules.ts";
+
+function broken(rules: Partial<EventLogRules>): Laws {
+  return { ...lawful, services: { "event-log": { ...eventLogRules, ...rules } } };
+}
+
+const section = "event log";
+
+/** The mutants of the partitions, the controller and the groups. */
+export const eventLogMutants: readonly Mutant[] = [
+  {
+    name: "acknowledges-before-the-high-watermark",
+    section,
+    consequence: "Records that `acks=all` has acknowledged are lost with their leader.",
+    laws: broken({ acknowledgedOffset: (_acks, ownOffset) => ownOffset }),
+  },
+  {
+    name: "shrinks-its-isr-without-asking",
+    section,
+    consequence: "A leader commits records that the replica which succeeds it does not have.",
+    laws: broken({ countedReplicas: (isr, requested) => requested ?? isr }),
+  },
+  {
+    name: "elects-outside-the-isr",
+    section,
+    consequence: "A replica that has missed committed records leads, and the others delete them.",
+    laws: broken({ candidates: ({ replicas }) => replicas }),
+  },
+  {
+    name: "truncates-to-its-high-watermark",
+    section,
+    consequence: "A follower deletes committed records, which are lost if it must lead next (KIP-101).",
+    laws: broken({ offsetKeptByFollower: (_endOffset, highWatermark) => highWatermark }),
+  },
+  {
+    name: "trusts-a-rebooted-replica",
+    section,
+    consequence: "A replica enters the ISR for records that it has lost since its last fetch (KIP-903).",
+    laws: broken({ mayEnterIsr: (board) => !board.isFenced }),
+  },
+  {
+    name: "forgets-producers-at-failover",
+    section,
+    consequence: "A new leader appends a batch again that an idempotent producer repeats.",
+    laws: broken({ recognisesRepetition: (endOffset, epochStartOffset) => endOffset > epochStartOffset }),
+  },
+  {
+    name: "answers-a-repetition-too-early",
+    section,
+    consequence: "A repeated batch is acknowledged while only the leader has the original.",
+    laws: broken({ offsetAwaitedByRepetition: () => 0 }),
+  },
+  {
+    name: "accepts-commits-of-an-old-generation",
+    section,
+    consequence: "A consumer that was removed from its group overwrites the offsets of its successor.",
+    laws: broken({ acceptsCommit: () => true }),
+  },
+  {
+    name: "keeps-the-generation",
+    section,
+    consequence: "After a rebalance, a partition's former owner can still commit its offsets.",
+    laws: broken({ nextGeneration: (generation) => Math.max(1, generation) }),
+  },
+  {
+    name: "serves-above-the-high-watermark",
+    section,
+    consequence: "A consumer reads a record that the next leader replaces.",
+    laws: broken({ consumersBound: (_highWatermark, endOffset) => endOffset }),
+  },
+  {
+    name: "deletes-the-open-segment",
+    section,
+    consequence: "Retention deletes the newest records before consumers have read them.",
+    laws: broken({
+      mustDeleteSegment: (segment, settings) =>
+        segment.isOpen
+          ? segment.endOffset <= segment.highWatermark
+          : eventLogRules.mustDeleteSegment(segment, settings),
+    }),
+  },
+  {
+    name: "waits-for-a-removed-replica",
+    section,
+    consequence:
+      "After the ISR has shrunk, producers time out although all its members have their records (KAFKA-13091).",
+    laws: broken({ advancesAfterIsrChange: () => false }),
+  },
+];
