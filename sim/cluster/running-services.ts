@@ -16,7 +16,7 @@ import type { SimBoard } from "./sim-board.ts";
 import type { WorldSettings } from "./world-settings.ts";
 
 /** The parts of the world that services use. The network is created after them. */
-export type ServicesHost = {
+type Host = {
   readonly queue: EventQueue;
   readonly boards: readonly SimBoard[];
   readonly invariants: Invariants;
@@ -33,13 +33,13 @@ export class RunningServices {
   readonly #ports: PortSettings[] = [];
   /** By board: the ports of its latest process. */
   readonly #opened = new Map<SimBoard, BoardPorts>();
-  readonly #world: ServicesHost;
+  readonly #world: Host;
   /** `undefined` in a world without services. */
   readonly #tcp: Tcp | undefined;
   #streams = 0;
 
   /** @throws Error if the settings need a service that they do not pass in: the run would silently test something else. */
-  constructor(world: ServicesHost, settings: WorldSettings, fingerprint: Fingerprint) {
+  constructor(world: Host, settings: WorldSettings, fingerprint: Fingerprint) {
     const { bench, workload, seed, laws, services = [] } = settings;
     this.#world = world;
     this.#tcp = services[0]?.tcp;
@@ -56,7 +56,7 @@ export class RunningServices {
         report: (invariant, board, detail) => world.invariants.report(invariant, board, detail),
         emit: settings.onEvent,
         record: (event) => settings.record?.(event),
-        connect: this.#connector(world, service, service.tcp.networkOf(world, settings, fingerprint, random)),
+        connect: this.#connector(world, service, service.tcp.networkOf(world, settings.network, fingerprint, random)),
       };
       for (const part of service.start(offered, settingsByName.get(name), laws?.services?.[name] ?? service.rules)) {
         if (part !== undefined) this.parts.push(part);
@@ -92,7 +92,7 @@ export class RunningServices {
   }
 
   #connector(
-    world: ServicesHost,
+    world: Host,
     { name, tcp }: { name: string; tcp: Tcp },
     network: StreamNetwork,
   ): ServiceWorld["connect"] {

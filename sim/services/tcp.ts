@@ -2,10 +2,9 @@
 
 import type { Random } from "../../device/random.ts";
 import { BoardPorts } from "../cluster/board-ports.ts";
-import type { ServicesHost } from "../cluster/running-services.ts";
-import type { WorldSettings } from "../cluster/world-settings.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
-import { defaultNetworkOptions } from "../network/network-types.ts";
+import type { EventQueue } from "../kernel/queue.ts";
+import { defaultNetworkOptions, type NetworkOptions } from "../network/network-types.ts";
 import { Stream, type StreamNetwork } from "../network/streams.ts";
 
 /** The code that a world with ports needs. */
@@ -15,12 +14,12 @@ export const tcp = { BoardPorts, Stream, networkOf };
 export type Tcp = typeof tcp;
 
 function networkOf(
-  world: ServicesHost,
-  settings: WorldSettings,
+  world: { readonly queue: EventQueue; readonly network: { connects: StreamNetwork["reaches"] } },
+  options: Partial<NetworkOptions> | undefined,
   fingerprint: Fingerprint,
   random: Random,
 ): StreamNetwork {
-  const { hopUsMin, hopUsMax } = { ...defaultNetworkOptions, ...settings.network };
+  const { hopUsMin, hopUsMax } = { ...defaultNetworkOptions, ...options };
   return {
     queue: world.queue,
     random: random.fork("network"),

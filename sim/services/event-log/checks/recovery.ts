@@ -35,12 +35,11 @@ export function isStranded({ partition, settings }: PartitionChecks, members: re
 
 /** Waits until all replicas are in sync, then reads each log from its start. */
 export function demandRecovery(healed: Healed, runUntil: RunUntil): LivenessFailure | null {
-  const demand = "all replicas of a partition return to its ISR";
   const lagging = () => healed.partitions.filter((checks) => replicasInSync(checks, healed) === null);
   if (!runUntil(() => lagging().length === 0, withinUs)) {
     const describe = ({ id, topicName, partition }: PartitionChecks): string =>
       `${topicName}/${id.partition} has the ISR [${partition.isr}] of [${partition.replicas}]`;
-    return { demand, withinUs, detail: lagging().map(describe).join(", ") };
+    return { demand: "all replicas of a partition return to its ISR", withinUs, detail: lagging().map(describe).join(", ") };
   }
   const unread = new Set(healed.partitions.flatMap((checks) => replicasInSync(checks, healed) ?? []));
   for (const replica of [...unread]) replica.readAll(() => unread.delete(replica));
