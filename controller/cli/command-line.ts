@@ -30,6 +30,7 @@ import { addPlanCommands } from "./plan/commands.ts";
 import { type ExitWith, explain } from "./program.ts";
 import { addRackCommands } from "./rack/commands.ts";
 import { respellArguments } from "./respell-arguments.ts";
+import { serviceCommands } from "./services/commands.ts";
 import { addSpeedCommand } from "./speed/commands.ts";
 import { addTestCommand } from "./trial/commands.ts";
 import type { ReplayOptions } from "./trial/replay.ts";
@@ -207,6 +208,7 @@ const commandGroups = [
   addTestCommand,
   addLocalCommands,
   addClientCommands,
+  ...serviceCommands,
   addKeyCommands,
   addPlanCommands,
   addCardCommands,

@@ -5,15 +5,18 @@
 
 import type { Random } from "../random.ts";
 import type { AnyRequest, BoardRequest } from "../transport/envelope.ts";
-import type { Administration, Reply } from "../transport/protocol.ts";
+import type { Administration, Reply, Request } from "../transport/protocol.ts";
 import { type AttemptTiming, firstAttempt, nextAttempt, restartAttempts, retryEarly } from "./attempts.ts";
 import type { CallOutcome, FinishedCall } from "./client.ts";
 import { OutstandingRequests } from "./outstanding-requests.ts";
 
 /** An inquiry, without the client's name and the request number. */
 export type Inquiry =
-  | { readonly board: string; readonly ask: WithoutSender<BoardRequest> }
+  | { readonly board: string; readonly ask: WithoutSender<BoardRequest | StaleRead> }
   | { readonly board: null; readonly ask: WithoutSender<Administration> };
+
+/** Any board answers it, also while the cluster has no leader. */
+type StaleRead = Extract<Request, { readonly type: "query" }> & { readonly mode: "stale" };
 
 type WithoutSender<Asked> = Asked extends unknown ? Omit<Asked, "client" | "request"> : never;
 

@@ -80,7 +80,8 @@ export async function withClient<Result>(
   return await use(client).finally(() => client.close());
 }
 
-function keysOf({ keys }: RunningCluster, as: string | undefined): Keys | null {
+/** The keys of the name that `--as` gives; `null` for a cluster without keys. */
+export function keysOf({ keys }: RunningCluster, as: string | undefined): Keys | null {
   if (keys === null) {
     if (as === undefined) return null;
     throw new UserError("--as needs --keys, the folder of the keys.");

@@ -22,7 +22,7 @@ export type UpFile = {
   readonly control: string;
 };
 
-/** The whole file. Only other programs read the addresses of the boards' ports, by protocol. */
+/** The whole file, with the addresses of the boards' ports by protocol. */
 export type WrittenUpFile = UpFile & {
   readonly protocols: Readonly<Record<string, readonly { readonly board: string; readonly address: string }[]>>;
 };
@@ -39,6 +39,13 @@ export function readUpFile(folder: string): UpFile | null {
   } catch {
     return null;
   }
+}
+
+/** The boards' addresses for the clients of a protocol, as `host:port`. Empty if the bench in this folder has none. */
+export function readPortAddresses(folder: string, protocol: string): readonly string[] {
+  const json = readFileSync(upFilePath(folder), "utf8");
+  const boards = new Fields(parseObject(json) ?? {}).object("protocols").objects(protocol, json.length);
+  return boards.map((board) => board.text("address", json.length));
 }
 
 /** Uses no schema, because zod would take a fifth of the time of `adrift put` to load. */

@@ -68,7 +68,7 @@ export type IsrChange = {
   readonly isr: readonly (readonly [board: BoardNumber, epoch: number])[];
 };
 
-/** The only query: a board reports that it is alive. The answer is whether that epoch is current and not fenced. */
+/** A query: a board reports that it is alive. The answer is whether that epoch is current and not fenced. */
 export type Heartbeat = { readonly op: "heartbeat"; readonly epoch: number };
 
 /** The value of a command's result. `id` is that of the new topic or producer, or the board's new epoch. */

@@ -132,9 +132,12 @@ export class TopicsMachine implements Machine, TopicsView {
     return { ok: true, value: { id: index } };
   }
 
+  /** `{"op": "describe"}` returns the items of a snapshot, for `adrift topics`. The other query is a `Heartbeat`. */
   query(question: Json): MachineResult {
+    if (isObject(question) && question["op"] === "describe") return { ok: true, value: [...this.snapshot()] };
     const epoch = epochOfHeartbeat(question);
-    if (epoch === null) return { ok: false, error: 'The only query of "topics" is {"op": "heartbeat", "epoch": N}.' };
+    if (epoch === null)
+      return { ok: false, error: 'A query of "topics" is {"op": "describe"} or {"op": "heartbeat", "epoch": N}.' };
     return { ok: true, value: this.#isLiveEpoch(epoch) };
   }
 

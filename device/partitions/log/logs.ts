@@ -50,7 +50,7 @@ function* recoverAll(disk: SegmentDisk, options: LogsOptions): Task<Logs> {
 const concurrentReadsMax = 4;
 
 /** In all logs together: 64 for each at the limit of partitions. */
-const producersMax = 65_536;
+export const producersMax = 65_536;
 
 class DiskLogs implements Logs {
   readonly all = new Map<string, ReplicaLog>();

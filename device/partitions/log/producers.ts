@@ -4,7 +4,7 @@ import { type BatchHeader, sequenceAfter } from "../batch/index.ts";
 import type { SequenceCheck } from "./log.ts";
 
 /** A log remembers at most this many producers: those that wrote last. */
-const producersMax = 1_000;
+export const producersMax = 1_000;
 
 /** Clients have at most this many requests in flight. */
 const batchesMax = 5;

@@ -1,0 +1,222 @@
+/** What each action of `adrift topics` asks, and its result as JSON and as text. */
+
+import { assignmentPayload, type RequestInput } from "../../../../device/gateway/kafka/codec/index.ts";
+import { topicConfigs } from "../../../../device/gateway/kafka/requests/configs.ts";
+import type { Json } from "../../../../device/json.ts";
+import { type BoardNumber, minIsrOf, type Topic, type TopicsView } from "../../../../device/machine/topics/index.ts";
+import { DefiniteError } from "../../../../device/mqtt/client.ts";
+import { printable } from "../../../../device/printable.ts";
+import { suggestion } from "../../../../hardware/suggestion.ts";
+import { adrift } from "../../../invocation.ts";
+import { count, listed } from "../../../words.ts";
+import type { EventLog, Group, Metadata, Ranges } from "./event-log.ts";
+import type { Action } from "./options.ts";
+
+/** The name of the topic or group, and for `create` the rest. A count of -1 selects the default. */
+export type Request = RequestInput<"createTopics">["topics"][number];
+
+/** The result of an action. `unknown` has a sentence for each part that is missing or may be outdated. */
+export type Report = { readonly result: Json; readonly lines: readonly string[]; readonly unknown: readonly string[] };
+
+const done: Report = { result: null, lines: ["ok"], unknown: [] };
+
+/** The actions, by name. */
+export const actions: Readonly<Record<Action, (log: EventLog, request: Request) => Promise<Report>>> = {
+  list,
+  create,
+  describe,
+  delete: remove,
+  groups,
+  lag,
+};
+
+async function list(log: EventLog): Promise<Report> {
+  const metadata = await log.metadata();
+  const result = Array.from(metadata.view.topics(), ({ name, partitions }) => ({
+    name,
+    partitions: partitions.length,
+    replicas: partitions[0]?.replicas.length ?? 0,
+    underReplicated: partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
+    offline: partitions.filter(({ leader }) => leader === null).length,
+  })).sort(byName);
+  const lines =
+    result.length === 0
+      ? [`There are no topics. Create one with "${adrift} topics create NAME", or produce to it.`]
+      : table(["TOPIC", "PARTITIONS", "REPLICAS", "UNDER-REPLICATED", "OFFLINE"], result.map(Object.values));
+  return { result, lines, unknown: outdated(metadata) };
+}
+
+async function create(log: EventLog, request: Request): Promise<Report> {
+  await currentMetadata(log, "The topic was not created.");
+  await log.create(request);
+  return done;
+}
+
+async function describe(log: EventLog, { name }: Request): Promise<Report> {
+  const found = await log.ranges([name]);
+  const topic = topicNamed(name, found);
+  const names = (numbers: readonly BoardNumber[]) => numbers.map((number) => boardName(number, found.view));
+  const partitions = topic.partitions.map((each, partition) => ({
+    partition,
+    leader: each.leader === null ? null : boardName(each.leader, found.view),
+    leaderEpoch: each.leaderEpoch,
+    replicas: names(each.replicas),
+    isr: names(each.isr),
+    elr: names(each.elr),
+    start: found.ranges.get(each)?.start ?? null,
+    highWatermark: found.ranges.get(each)?.highWatermark ?? null,
+  }));
+  const rows = partitions.map((each) => [
+    each.partition,
+    each.leader ?? "-",
+    each.leaderEpoch,
+    ...[each.replicas, each.isr, each.elr].map((boards) => boards.join(",") || "-"),
+    each.start ?? "?",
+    each.highWatermark ?? "?",
+  ]);
+  const configs = topicConfigs(topic.settings).filter(({ isReadOnly }) => !isReadOnly);
+  const lines = [
+    ...table(["PARTITION", "LEADER", "EPOCH", "REPLICAS", "ISR", "ELR", "START", "HIGH WATERMARK"], rows),
+    ...belowMinIsr(topic),
+    "",
+    ...table(
+      ["SETTING", "VALUE", ""],
+      configs.map(({ name, value, source }) => [name, value, source === 1 ? "(not the default)" : ""]),
+    ),
+  ];
+  const settings = Object.fromEntries(configs.map(({ name, value }) => [name, value]));
+  return { result: { partitions, settings }, lines, unknown: unknownRanges([topic], found) };
+}
+
+async function remove(log: EventLog, { name }: Request): Promise<Report> {
+  const metadata = await currentMetadata(log, "The topic was not deleted.");
+  await log.delete(topicNamed(name, metadata).name);
+  return done;
+}
+
+async function groups(log: EventLog): Promise<Report> {
+  const result = (await groupsOf(log)).sort(byName);
+  const lines = result.length === 0 ? ["There are no groups."] : table(["GROUP", "STATE"], result.map(Object.values));
+  return { result, lines, unknown: [] };
+}
+
+/** Reads the commits before the high watermarks, so that a lag is negative only if records were lost. */
+async function lag(log: EventLog, { name }: Request): Promise<Report> {
+  const known = (await groupsOf(log)).map((each) => each.name);
+  if (!known.includes(name)) throw notFound("group", name, known, "topics groups");
+  const group = await log.group(name);
+  const owned = ownersIn(group);
+  const names = [...new Set([...group.committed, ...owned].map((each) => each.name))].sort();
+  const found = await log.ranges(names);
+  const topics = names.flatMap((topic) => found.view.topicNamed(topic) ?? []);
+  const partitions = topics.flatMap(({ name: topic, partitions: all }) => {
+    const commits = group.committed.find((each) => each.name === topic)?.partitions ?? [];
+    return all.map((each, partition) => {
+      const committed = commits.find((commit) => commit.partition === partition && commit.offset >= 0)?.offset ?? null;
+      const highWatermark = found.ranges.get(each)?.highWatermark ?? null;
+      const behind = committed === null || highWatermark === null ? null : highWatermark - committed;
+      const client = owned.find((part) => part.name === topic && part.partitions.includes(partition))?.client ?? null;
+      return { topic, partition, committed, highWatermark, lag: behind, client };
+    });
+  });
+  const rows = partitions.map((each) => [
+    each.topic,
+    each.partition,
+    each.committed ?? "-",
+    each.highWatermark ?? "?",
+    each.lag ?? (each.committed === null ? "-" : "?"),
+    each.client ?? "-",
+  ]);
+  const lines = [
+    `${name}: ${group.state}, ${count(group.members.length, "member")}`,
+    ...(rows.length === 0 ? [] : table(["TOPIC", "PARTITION", "COMMITTED", "HIGH WATERMARK", "LAG", "CLIENT"], rows)),
+  ];
+  const result = { state: group.state, members: group.members.map(({ clientId }) => clientId), partitions };
+  return { result, lines, unknown: unknownRanges(topics, found) };
+}
+
+/** Sends no request to a port while the event log is unused, since the first one makes the boards register. */
+async function groupsOf(log: EventLog): Promise<{ readonly name: string; readonly state: string }[]> {
+  const { view } = await currentMetadata(log, "The groups could not be read.");
+  return view.boards.length === 0 ? [] : (await log.groups()).map(({ groupId, state }) => ({ name: groupId, state }));
+}
+
+/** The partitions of each member, by topic. Only a stable group of consumers has an assignment. */
+function ownersIn({ protocolType, members }: Group) {
+  return (protocolType === "consumer" ? members : []).flatMap(({ clientId: client, assignment }) =>
+    (assignmentPayload.decode(assignment)?.topics ?? []).map((each) => ({ ...each, client })),
+  );
+}
+
+async function currentMetadata(log: EventLog, failure: string): Promise<Metadata> {
+  const metadata = await log.metadata();
+  if (metadata.isOutdated) throw new DefiniteError(`${failure} ${noLeader}`);
+  return metadata;
+}
+
+function topicNamed(name: string, { view, isOutdated }: Metadata): Topic {
+  const topic = view.topicNamed(name);
+  if (topic !== undefined) return topic;
+  if (isOutdated) throw new DefiniteError(`The topic could not be read. ${noLeader}`);
+  const known = Array.from(view.topics(), (each) => each.name);
+  throw notFound("topic", name, known, "topics");
+}
+
+function notFound(what: string, name: string, known: readonly string[], command: string): DefiniteError {
+  const advice = suggestion(name, known) || ` "${adrift} ${command}" lists them.`;
+  return new DefiniteError(`There is no ${what} "${name}".${advice}`);
+}
+
+function boardName(number: BoardNumber, view: TopicsView): string {
+  return view.board(number)?.name ?? String(number);
+}
+
+function belowMinIsr({ partitions, settings }: Topic): readonly string[] {
+  const numbers = partitions.flatMap((each, number) =>
+    each.leader !== null && each.isr.length < minIsrOf(settings, each) ? [number] : [],
+  );
+  if (numbers.length === 0) return [];
+  return [
+    `The ISR of ${partitionsText(numbers)} is below min.insync.replicas: acks=all is refused, and the high watermark stands still.`,
+  ];
+}
+
+const noLeader = `No leader of Raft answers: check with "${adrift} status".`;
+
+function outdated({ isOutdated }: Metadata): readonly string[] {
+  return isOutdated ? [`${noLeader} This is one board's copy, which may be outdated.`] : [];
+}
+
+function unknownRanges(topics: readonly Topic[], found: Ranges): readonly string[] {
+  if (found.isOutdated) return outdated(found);
+  return topics.flatMap(({ name, partitions }) => {
+    const leaders = new Set(partitions.filter((each) => !found.ranges.has(each)).map(({ leader }) => leader));
+    return Array.from(leaders, (leader) => {
+      const numbers = partitions.flatMap((each, at) => (each.leader === leader && !found.ranges.has(each) ? [at] : []));
+      const reason =
+        leader === null
+          ? "no replica that may lead is available"
+          : `the leader ${boardName(leader, found.view)} has not reported them on its port`;
+      return `The offsets of ${name}, ${partitionsText(numbers)}, are unknown: ${reason}.`;
+    });
+  });
+}
+
+function partitionsText(numbers: readonly number[]): string {
+  return `${numbers.length === 1 ? "partition" : "partitions"} ${listed(numbers.map(String))}`;
+}
+
+function byName(one: { readonly name: string }, other: { readonly name: string }): number {
+  return one.name < other.name ? -1 : 1;
+}
+
+function table(headings: readonly string[], rows: readonly (readonly (string | number)[])[]): readonly string[] {
+  const cells = [headings, ...rows].map((row) => row.map((cell) => printable(String(cell))));
+  const widths = headings.map((_, column) => Math.max(...cells.map((row) => row[column]?.length ?? 0)));
+  return cells.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
+      .join("  ")
+      .trimEnd(),
+  );
+}

@@ -1,0 +1,45 @@
+/** Declares `adrift topics`, with its help. */
+
+import { Argument, type Command, InvalidArgumentError } from "commander";
+import { splitAddress } from "../../../cluster/access.ts";
+import { adrift } from "../../../invocation.ts";
+import type { Shell } from "../../../shell.ts";
+import { addOptions } from "../../client/commands.ts";
+import { repeatedOption, wholeNumber } from "../../options.ts";
+import type { ExitWith } from "../../program.ts";
+import { type Action, actionNames, type TopicsOptions } from "./options.ts";
+import type { Address } from "./ports.ts";
+
+/** The cluster checks its own, lower limits. This one is that of the fields in a request. */
+const amountOption = wholeNumber(1, 32_767);
+
+/** Adds the command to the program. */
+export function addTopicsCommand(program: Command, shell: Shell, exitWith: ExitWith): void {
+  const command = program
+    .command("topics")
+    .description("list, create, describe or delete the topics that Kafka's clients see; show a group's lag")
+    .addArgument(new Argument("[action]", "what to do").choices(actionNames).default("list"))
+    .argument("[name]", "the topic; for lag, the group")
+    .option("--partitions <count>", "for create (default: the bench's, or 1)", amountOption)
+    .option("--replicas <count>", "for create: the copies of each partition (default: the bench's, or 3)", amountOption)
+    .option("--config <setting>", "for create: NAME=VALUE, under Kafka's name; may be repeated", repeatedOption)
+    .option("--address <address>", "with --broker: a board's port for Kafka's clients; may be repeated", addressOption);
+  addOptions(command)
+    .addHelpText("after", examples)
+    .action((action: Action, name: string | undefined, options: TopicsOptions) =>
+      exitWith(import("./topics.ts").then(({ topics }) => topics(shell, action, name, options))),
+    );
+}
+
+function addressOption(text: string, earlier: readonly Address[] = []): readonly Address[] {
+  const { host, port = 0 } = splitAddress(text);
+  if (port >= 1 && port <= 65_535) return [...earlier, { host, port }];
+  throw new InvalidArgumentError("It must be HOST:PORT, such as 127.0.0.1:9092.");
+}
+
+const examples = `
+Examples:
+  ${adrift} topics create orders --partitions 3 --config retention.ms=3600000
+  ${adrift} topics describe orders    each partition's leader, replicas and offsets; the settings
+  ${adrift} topics groups             the groups of consumers
+  ${adrift} topics lag billing        how many records this group has yet to commit`;
