@@ -103,10 +103,13 @@ exec "${process.execPath}" "$command" "$@"`;
     const upFile = join(this.#folder, ".adrift/up.json");
     const up = existsSync(upFile) ? readFileSync(upFile, "utf8") : "";
     const [, port = "1883"] = /:(\d+)"/.exec(up) ?? [];
-    const redisPorts = /"redis": \[[^\]]*/.exec(up)?.[0].match(/\d+(?="\s*\})/g) ?? [];
+    const [redisPorts = [], kafkaPorts = []] = ["redis", "kafka"].map(
+      (protocol) => new RegExp(`"${protocol}": \\[[^\\]]*`).exec(up)?.[0].match(/\d+(?="\s*\})/g) ?? [],
+    );
     return text
       .replaceAll(/\b1883\b/g, port)
       .replaceAll("127.0.0.1:8000", `127.0.0.1:${this.#webPort}`)
+      .replaceAll(/-b 127\.0\.0\.1:(\d+)/g, (_, usual) => `-b 127.0.0.1:${kafkaPorts[usual - 9_092] ?? 0}`)
       .replaceAll(/redis-cli(?: -p (\d+))?/g, (_, usual = 6_379) => `redis-cli -p ${redisPorts[usual - 6_379] ?? 0}`);
   }
 
@@ -145,7 +148,7 @@ exec "${process.execPath}" "$command" "$@"`;
 }
 
 // One document at a time: an idle cluster uses a third of a core for as long as its commands wait for the others.
-describe.skipIf(lacks("mosquitto_pub", "mosquitto_sub", "redis-cli", "python3"))(
+describe.skipIf(lacks("mosquitto_pub", "mosquitto_sub", "redis-cli", "kcat", "python3"))(
   "the live examples of each document",
   () => {
     for (const { path, examples } of documents) {
@@ -173,9 +176,9 @@ function testBlock(block: Block, lines: readonly string[], shell: DocumentShell)
   }
 }
 
-/** redis-cli succeeds after an error reply too. So its lines have the replies as their comment, separated by commas. */
+/** redis-cli and kcat succeed with wrong output too. So their lines have it as their comment, separated by commas. */
 function repliesAfter(line: string, { text }: Block): readonly string[] | undefined {
-  const written = line.includes("redis-cli") ? text.split("\n").find((each) => each.startsWith(line)) : undefined;
+  const written = /redis-cli|kcat/.test(line) ? text.split("\n").find((each) => each.startsWith(line)) : undefined;
   return written?.split(/\s+# /)[1]?.split(", ");
 }
 
