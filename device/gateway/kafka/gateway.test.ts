@@ -194,6 +194,14 @@ describe("producing and fetching", () => {
     expect(error).toBe(errors.transactionalIdAuthorizationFailed);
     expect(cluster.warnings).toEqual([expect.stringContaining("transactions are not supported")]);
   });
+
+  test("a transaction's coordinator is refused only to clients that show the reason", () => {
+    const client = new TestCluster().createTopic("t");
+    const find = () => client.call("findCoordinator", { key: "x", keyType: 1 }, 2).error;
+    expect(find()).toBe(errors.none);
+    client.call("apiVersions", { softwareName: "librdkafka" });
+    expect(find()).toBe(errors.transactionalIdAuthorizationFailed);
+  });
 });
 
 test("Raft's leader coordinates the groups, and its successor has their offsets", () => {

@@ -29,6 +29,8 @@ type Pass = {
   endOffset: number;
   /** Tombstones below this offset have stayed long enough. */
   readonly expiredOffset: number;
+  /** The last committed record stays, as in Kafka. Without it, some consumers would never reach the end of the log. */
+  readonly lastOffset: number;
   keptTombstones: boolean;
 };
 
@@ -70,6 +72,7 @@ export class Compactor {
       keyBytes: 0,
       endOffset: this.cleanOffset,
       expiredOffset,
+      lastOffset: round.highWatermark - 1,
       keptTombstones: false,
     };
     const boundOffset = this.#boundOffset(round);
@@ -196,7 +199,7 @@ export class Compactor {
   }
 
   #isObsolete({ key, value, offset }: BatchRecord, pass: Pass): boolean {
-    if (key === null) return false;
+    if (key === null || offset === pass.lastOffset) return false;
     if ((pass.keys.get(textOf(key)) ?? -1) > offset) return true;
     if (value !== null || offset >= this.#stuckOffset) return false;
     if (offset < pass.expiredOffset) return true;

@@ -23,8 +23,8 @@ function topicWith(settings: Readonly<Record<string, string>>) {
   return { cluster, client, amend, produce, fetch, described, changed };
 }
 
-function keyed(key: string, value: string, timestamp = startMs): Uint8Array {
-  return writeBatch([{ timestamp, key: encodeUtf8(key), value: encodeUtf8(value) }]);
+function keyed(key: string, value: string | null, timestamp = startMs): Uint8Array {
+  return writeBatch([{ timestamp, key: encodeUtf8(key), value: value === null ? null : encodeUtf8(value) }]);
 }
 
 test("an incremental change sets, extends, reduces or restores one setting, and keeps the others", () => {
@@ -103,4 +103,13 @@ test("compaction keeps all records until min.compaction.lag.ms has passed", () =
   expect(valuesIn(fetch())).toEqual(["old", "new"]);
   cluster.pass(5_000);
   expect(valuesIn(fetch())).toEqual(["new"]);
+});
+
+test("after compaction, each fetch below the end returns a record", () => {
+  const settings = { "segment.bytes": "1", "min.cleanable.dirty.ratio": "0", "delete.retention.ms": "0" };
+  const { cluster, produce, fetch } = topicWith({ "cleanup.policy": "compact", ...settings });
+  for (const batch of [keyed("a", "old"), keyed("a", "new"), keyed("b", null), keyed("c", null)]) produce(batch);
+  cluster.pass(6_000);
+  const firstWithRecords = (offset: number) => [...batchesIn(fetch(offset))].find(({ header }) => header.recordCount);
+  expect([0, 1, 2, 3].map((offset) => firstWithRecords(offset)?.header.baseOffset)).toEqual([1, 1, 3, 3]);
 });

@@ -14,6 +14,9 @@ type WantedTopic = RequestBody<"fetch">["topics"][number];
 type Answer = ResponseInput<"fetch">["topics"][number]["partitions"][number];
 type Wanted = WantedTopic["partitions"][number];
 
+/** A partition to read from `offset`, which is the wanted one or lies behind batches without records. */
+type Unread = { readonly topic: Topic | undefined; readonly wanted: Wanted; readonly offset: number };
+
 const firstVersionWithIds = 13;
 
 /** The topic that a Fetch names. */
@@ -29,7 +32,7 @@ export class FetchPass {
   readonly #context: Context;
   readonly #request: Request;
   /** The partitions that are not read yet, the next one last. */
-  readonly #unread: { readonly topic: Topic | undefined; readonly wanted: Wanted }[];
+  readonly #unread: Unread[];
   readonly #answers = new Map<Wanted, Answer>();
   #bytes = 0;
   /** Whether waiting cannot improve the response: it has an error, or has reached a limit. */
@@ -40,7 +43,7 @@ export class FetchPass {
     this.#request = request;
     const all = request.body.topics.flatMap((each) => {
       const topic = topicOf(context, request, each);
-      return each.partitions.map((wanted) => ({ topic, wanted }));
+      return each.partitions.map((wanted) => ({ topic, wanted, offset: wanted.fetchOffset }));
     });
     // Begin anywhere: our limit is below the clients', so a busy first partition could keep the others from being read.
     const first = all.length > 1 ? context.host.random.between(0, all.length) : 0;
@@ -57,7 +60,7 @@ export class FetchPass {
     while (!this.isWaiting) {
       const next = this.#unread.pop();
       if (next === undefined) return true;
-      this.#read(next.topic, next.wanted);
+      this.#read(next);
     }
     return false;
   }
@@ -70,7 +73,8 @@ export class FetchPass {
     };
   }
 
-  #read(topic: Topic | undefined, wanted: Wanted): void {
+  #read(unread: Unread): void {
+    const { topic, wanted, offset } = unread;
     const found = locate(this.#context, topic, wanted.partition, wanted.currentLeaderEpoch);
     const range = found.error === null ? found.partitions.offsets(found.at) : found;
     const leftBytes = Math.min(this.#request.body.maxBytes, limits.fetchBytes) - this.#bytes;
@@ -78,18 +82,19 @@ export class FetchPass {
     if (range.error !== null) {
       const isUnknownId = range.error === "unknownPartition" && !topic && this.#request.version >= firstVersionWithIds;
       this.#fail(wanted, isUnknownId ? errors.unknownTopicId : this.#codeOf(range.error));
-    } else if (wanted.fetchOffset === range.highWatermark) {
+    } else if (offset === range.highWatermark) {
       this.#answer(wanted, range, []);
     } else if (this.#bytes > 0 && bytesMax === 0) {
       this.#isFinal = true;
       this.#answer(wanted, range, []);
     } else if (found.error === null) {
       this.isWaiting = true;
-      found.partitions.read(found.at, wanted.fetchOffset, bytesMax, (result) => this.#take(wanted, bytesMax, result));
+      found.partitions.read(found.at, offset, bytesMax, (result) => this.#take(unread, bytesMax, result));
     }
   }
 
-  #take(wanted: Wanted, bytesMax: number, result: Outcome<Batches>): void {
+  #take(unread: Unread, bytesMax: number, result: Outcome<Batches>): void {
+    const { wanted } = unread;
     this.isWaiting = false;
     if (result.error !== null) {
       this.#fail(wanted, this.#codeOf(result.error));
@@ -98,6 +103,11 @@ export class FetchPass {
     const bytes = result.batches.reduce((sum, { length }) => sum + length, 0);
     const last = result.batches.at(-1);
     const lastOffset = last === undefined ? null : (readBatchHeader(last)?.lastOffset ?? null);
+    // Compaction leaves empty batches. If a response has no others, kafkajs never gets past them, and kafka-python throws.
+    if (lastOffset !== null && result.batches.every((batch) => readBatchHeader(batch)?.recordCount === 0)) {
+      this.#unread.push({ ...unread, offset: lastOffset + 1 });
+      return;
+    }
     this.#isFinal ||= bytes > bytesMax || (lastOffset !== null && lastOffset + 1 < result.highWatermark);
     // Only the response's first batch may exceed the limits. Without that, its consumer would never get past it.
     const fits = bytes <= bytesMax || this.#bytes === 0;

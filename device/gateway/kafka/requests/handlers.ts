@@ -12,8 +12,13 @@ import { initProducerId, produce } from "./produce.ts";
 
 /** Creates the handlers of one gateway. */
 export function createHandlers(context: Context, fetches: Fetches, groups: Coordinator): Handlers {
+  /** The connections whose clients have named their software. These show the messages of errors. */
+  const modern = new WeakSet<object>();
   return {
-    apiVersions: ({ respond }) => respond({ error: errors.none, apis: offeredVersions }),
+    apiVersions({ body, connection, respond }) {
+      if (body.softwareName !== "") modern.add(connection);
+      respond({ error: errors.none, apis: offeredVersions });
+    },
     metadata: (request) => metadata(context, request),
     produce: (request) => produce(context, request),
     initProducerId: (request) => initProducerId(context, request),
@@ -28,7 +33,12 @@ export function createHandlers(context: Context, fetches: Fetches, groups: Coord
     alterConfigs: (request) => alterConfigs(context, request, "configure"),
     incrementalAlterConfigs: (request) => alterConfigs(context, request, "amend"),
 
-    findCoordinator: (request) => groups.findCoordinator(request.body, callerOf(request)),
+    findCoordinator(request) {
+      const { body, connection, version } = request;
+      // kafkajs hides every error of this request, so its transaction is refused at the next one, InitProducerId.
+      const isDeferred = body.keyType === 1 && version < 3 && !modern.has(connection);
+      groups.findCoordinator(isDeferred ? { ...body, keyType: 0 } : body, callerOf(request));
+    },
     joinGroup: (request) => groups.joinGroup(request.body, callerOf(request), context.nowUs),
     syncGroup: (request) => groups.syncGroup(request.body, callerOf(request), context.nowUs),
     heartbeat: (request) => groups.heartbeat(request.body, callerOf(request), context.nowUs),
