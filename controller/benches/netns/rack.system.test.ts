@@ -82,6 +82,13 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
       expect(rack.hardware.deaths).toEqual([]);
     },
   );
+
+  it("serves adrift topics at the addresses in its file", { retry: 0 }, async () => {
+    const topics = (...args: readonly string[]) =>
+      rack.adrift("topics", ...args, "--bench", "bench.yaml", "--as", "controller");
+    expect(await topics("create", "orders", "--timeout", "1m")).toEqual({ status: 0, out: "ok\n", err: "" });
+    expect(await topics("describe", "orders", "--timeout", "1m")).toMatchObject({ status: 0, err: "" });
+  });
 });
 
 /** How often the experiments start a board. */
