@@ -185,6 +185,14 @@ describe("the clients of the event log", () => {
     expect(refused.map(({ process }) => process.slice(0, 2))).toEqual(["c2"]);
   });
 
+  it("are served soon after a cut, however long the session and the time between commits are", () => {
+    const run = new Run({ sessionTimeoutMs: 60_000, commitEveryMs: 60_000 });
+    run.cluster.a.isCut = true;
+    run.pass(2_000);
+    run.finish();
+    expect(run.lost).toEqual([]);
+  });
+
   it.each([1, 2])("are served with any versions, restarts and deletions (seed %i)", (seed) => {
     const variety = { staticMembers: true, restartEveryMs: 3_000, deletesRecords: true, keys: 3 };
     const run = new Run({ partitions: 2, consumers: 3, commitEveryMs: 100, variety }, seed);

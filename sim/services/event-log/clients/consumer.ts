@@ -25,13 +25,16 @@ const membershipErrors: ReadonlySet<number> = new Set([
 
 /** The time that a request may wait for Raft's log. */
 const loggedMs = 500;
+/** However long the session is, a group must recover soon after the faults. */
+const rebalanceMsMax = 5_000;
+const heartbeatMsMax = 500;
 
 /**
  * One member, with one request to the coordinator at a time. It keeps reading while the coordinator is out of reach, as
  * stock consumers do for a while. Only its next answered commit or heartbeat shows that it was removed.
  */
 export class Consumer {
-  /** Called at each heartbeat at which the member has read and committed all of its partitions. */
+  /** Called at each heartbeat at which all of its partitions are read and committed. While set, commits are always due. */
   onCaughtUp: (() => void) | null = null;
   readonly #context: Context;
   readonly #metadata: Metadata;
@@ -95,15 +98,19 @@ export class Consumer {
     return { groupId, generation: this.#generation, memberId: this.#memberId, instanceId: this.#instanceId };
   }
 
+  get #rebalanceMs(): number {
+    return Math.min(this.#context.workload.settings.sessionTimeoutMs, rebalanceMsMax);
+  }
+
   #join(): void {
     const { workload, topic } = this.#context;
     const { sessionTimeoutMs } = workload.settings;
     const protocols = [{ name: "roundrobin", metadata: subscriptionPayload.encode(0, { topics: [topic] }) }];
-    const timeouts = { sessionTimeoutMs, rebalanceTimeoutMs: sessionTimeoutMs };
+    const timeouts = { sessionTimeoutMs, rebalanceTimeoutMs: this.#rebalanceMs };
     const request = { ...this.#identity, ...timeouts, protocolType: "consumer", protocols };
     const retry = (): void => this.#join();
     this.#revoke();
-    this.#ask("joinGroup", request, sessionTimeoutMs + loggedMs, retry, (response) => {
+    this.#ask("joinGroup", request, this.#rebalanceMs + loggedMs, retry, (response) => {
       const { error, memberId, generation, members } = response;
       if (error === errors.none || error === errors.memberIdRequired) this.#memberId = memberId;
       if (error === errors.memberIdRequired) return retry();
@@ -122,7 +129,7 @@ export class Consumer {
       return { memberId, assignment: assignmentPayload.encode(0, { topics: [{ name, partitions }] }) };
     });
     const retry = (): void => this.#sync(memberIds);
-    const parkedMs = workload.settings.sessionTimeoutMs + loggedMs;
+    const parkedMs = this.#rebalanceMs + loggedMs;
     this.#ask("syncGroup", { ...this.#identity, assignments }, parkedMs, retry, ({ error, assignment }) => {
       if (error !== errors.none) this.#recover(error, retry);
       else if (this.#assigned.generation === this.#generation) this.#read();
@@ -158,7 +165,7 @@ export class Consumer {
 
   #tick(): void {
     const { place, workload } = this.#context;
-    if (place.queue.nowUs < this.#commitDueUs) {
+    if (place.queue.nowUs < this.#commitDueUs && this.onCaughtUp === null) {
       this.#heartbeat();
       return;
     }
@@ -174,7 +181,7 @@ export class Consumer {
     this.#ask("heartbeat", this.#identity, 0, retry, ({ error }) => {
       if (error === errors.rebalanceInProgress) return this.#handOver();
       if (error !== errors.none) return this.#recover(error, retry);
-      this.#next.set(Math.min(200 * sessionTimeoutMs, 1_000 * commitEveryMs), retry);
+      this.#next.set(Math.min(200 * sessionTimeoutMs, 1_000 * commitEveryMs, 1_000 * heartbeatMsMax), retry);
       if (this.#uncommitted.length === 0 && this.#assigned.readers.every(({ isAtEnd }) => isAtEnd)) this.onCaughtUp?.();
     });
   }
