@@ -12,7 +12,7 @@ export function dataStories(follower: Target): readonly LeaderStory[] {
     diesBeforeAnswering,
     clientsAreCutOff,
     powerFails,
-    ...followerStories.map((story) => story(follower)),
+    lastReplicaFails(follower), returnsSlowly(follower),
   ];
 }
 
@@ -42,24 +42,31 @@ const powerFails: LeaderStory = (random, { bench }, beginUs) =>
     once({ kind: "power-cut", target: named(name) }, beginUs, 10_000 + place * random.between(0, 200_000)),
   );
 
-const followerStories: readonly ((follower: Target) => LeaderStory)[] = [
-  // One follower after the other falls behind. Then the last replica standing fails.
-  (follower) =>
-    (random, { target }, beginUs) => {
-      const kind = random.pick(["isolate", "pause", "disk-full", "disk-stall"] as const);
-      const last = random.pick(["power-cut", "power-cut", "isolate", "wipe"] as const);
-      return [
-        once({ kind, target: follower }, beginUs, 2_600_000),
-        ...(random.chance(1, 2) ? [once({ kind, target: follower }, beginUs + 1_200_000, 1_400_000)] : []),
-        once({ kind: last, target }, beginUs + 2_500_000, random.between(10_000, 1_200_000)),
-      ];
-    },
-  // Followers restart with slow disks, so the leader learns of their return before it receives their first messages.
-  (follower) => (random, _election, beginUs) => {
-    const target = random.pick<Target>([follower, follower, { kind: "minority" }]);
+/** One follower after the other falls behind. Then the last replica standing fails. */
+function lastReplicaFails(follower: Target): LeaderStory {
+  return (random, { target }, beginUs) => {
+    const kind = random.pick(["isolate", "pause", "disk-full", "disk-stall"] as const);
+    const last = random.pick(["power-cut", "power-cut", "isolate", "wipe"] as const);
     return [
-      once({ kind: "disk-slow", target, flushUs: random.between(100_000, 250_000) }, beginUs, 2_000_000),
-      once({ kind: "power-cut", target }, beginUs + 1, 10_000),
+      once({ kind, target: follower }, beginUs, 2_600_000),
+      ...(random.chance(1, 2) ? [once({ kind, target: follower }, beginUs + 1_200_000, 1_400_000)] : []),
+      once({ kind: last, target }, beginUs + 2_500_000, random.between(10_000, 1_200_000)),
     ];
-  },
-];
+  };
+}
+
+/**
+ * While one follower is away, the other returns with a slow disk. So the leader learns of that return before it receives
+ * the follower's first message.
+ */
+function returnsSlowly(follower: Target): LeaderStory {
+  return (random, _election, beginUs) => {
+    const kind = random.pick(["pause", "pause", "pause", "power-cut"] as const);
+    const secondUs = beginUs + 1_000_000;
+    return [
+      once({ kind: "crash", target: follower }, beginUs, 3_000_000),
+      once({ kind: "disk-slow", target: follower, flushUs: random.between(200_000, 400_000) }, secondUs, 2_000_000),
+      once({ kind, target: follower }, secondUs + 1, kind === "pause" ? 900_000 : 10_000),
+    ];
+  };
+}
