@@ -40,6 +40,13 @@ describe("metadata", () => {
     expect(cluster.topics.boards.map(({ timeoutMs }) => timeoutMs)).toEqual([2_100, 2_100, 2_100]);
   });
 
+  test("a client may do all that Kafka defines for a topic and for the cluster", () => {
+    const { topics, authorizedOperations } = new TestCluster().createTopic("t").call("metadata", { topics: null });
+    const bitsOf = (mask = 0) => Array.from({ length: 32 }, (_, bit) => bit).filter((bit) => (mask >> bit) & 1);
+    expect(bitsOf(topics[0]?.authorizedOperations)).toEqual([3, 4, 5, 6, 7, 8, 10, 11]);
+    expect(bitsOf(authorizedOperations)).toEqual([5, 7, 8, 9, 10, 11, 12]);
+  });
+
   test("no topic is created with an invalid name, or against the wish of the client or the board", () => {
     const errorOf = (cluster: TestCluster, name: string, allowAutoTopicCreation: boolean) =>
       cluster.connect().call("metadata", { topics: [{ name }], allowAutoTopicCreation }).topics[0]?.error;

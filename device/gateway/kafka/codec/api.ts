@@ -38,5 +38,8 @@ export const throttleMs = int32.or(0);
 /** The leader epoch of a partition; -1 if unknown. */
 export const leaderEpoch = int32.or(-1);
 
-/** What a client's ACLs allow. The lowest number means that the response does not say. */
-export const authorizedOperations = int32.or(-0x8000_0000);
+/**
+ * What a client may do with a resource, as one bit for each operation. Boards have no ACLs, so these are all that Kafka
+ * defines for it. kafka-python 2.3 throws at Kafka's number for "not stated".
+ */
+export const allOperations = { cluster: int32.or(0x1fa0), topic: int32.or(0xdf8), group: int32.or(0x148) };

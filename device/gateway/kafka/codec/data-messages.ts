@@ -1,6 +1,6 @@
 /** The messages with which clients find partitions, and write and read their records. */
 
-import { api, authorizedOperations, error, leaderEpoch, throttleMs } from "./api.ts";
+import { allOperations, api, error, leaderEpoch, throttleMs } from "./api.ts";
 import {
   array,
   batches,
@@ -53,9 +53,9 @@ export const metadata = api(
         isr: array(int32),
         offlineReplicas: array(int32).from(5).or([]),
       }),
-      authorizedOperations: authorizedOperations.from(8),
+      authorizedOperations: allOperations.topic.from(8),
     }),
-    authorizedOperations: authorizedOperations.from(8),
+    authorizedOperations: allOperations.cluster.from(8),
   },
 );
 

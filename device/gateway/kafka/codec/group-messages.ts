@@ -1,6 +1,6 @@
 /** The messages of consumer groups. */
 
-import { api, authorizedOperations, error, leaderEpoch, message, throttleMs } from "./api.ts";
+import { allOperations, api, error, leaderEpoch, message, throttleMs } from "./api.ts";
 import {
   array,
   boolean,
@@ -162,7 +162,7 @@ export const describeGroups = api(
         metadata: bytes,
         assignment: bytes,
       }),
-      authorizedOperations: authorizedOperations.from(3),
+      authorizedOperations: allOperations.group.from(3),
     }),
   },
 );
