@@ -67,7 +67,8 @@ function judge(run: SimulatedRun, scenario: Scenario): Pick<SeedResult, "failure
   }
   const verdict = checkerOf(services, scenario)(historyOf(run.history), { limits });
   if (verdict.verdict === "invalid") {
-    return { failure: { by: "linearizable", detail: verdict.reason, atUs: null }, undecided: false };
+    const by = verdict.checks.find((check) => check.verdict === "invalid")?.name ?? "linearizable";
+    return { failure: { by, detail: verdict.reason, atUs: null }, undecided: false };
   }
   const undecided = verdict.verdict === "unknown";
   if (run.liveness === null) return { failure: null, undecided };

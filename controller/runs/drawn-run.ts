@@ -1,8 +1,7 @@
 /** Stored runs of campaigns. Each version of Adrift may draw another scenario from a seed. */
 
 import { asWritable, formatExperiment } from "../experiment/file/format.ts";
-import { parsePromise } from "../experiment/file/promises.ts";
-import { kindOf } from "../experiment/file/workload.ts";
+import { defaultExpectations } from "../experiment/file/workload.ts";
 import type { Experiment } from "../experiment/model.ts";
 import type { SimulatedRecord } from "../experiment/run-result.ts";
 import { keptScenario } from "../fuzz/kept-run.ts";
@@ -13,8 +12,7 @@ import type { KeptRun } from "./run-folder.ts";
 export function writtenExperiment({ experiment, service }: Scenario): Experiment {
   if (service?.workload === undefined) return asWritable(experiment);
   const workload = { ...experiment.workload, ...service.workload };
-  const expect = kindOf(workload).expect.map((word) => ({ promise: parsePromise(word), outcome: "kept" as const }));
-  return asWritable({ ...experiment, workload, expect });
+  return asWritable({ ...experiment, workload, expect: defaultExpectations(workload) });
 }
 
 /** Whether a run is of a campaign, and its seed now gives another scenario than that in its files. */

@@ -47,7 +47,9 @@ describe.concurrent("the ready experiments on local benches", () => {
     }
     const { cache } = last.services ?? {};
     expect(cache !== undefined && cache.acknowledged > 0).toBe(experiment.startsWith("cache-"));
-    for (const { cause } of cache?.losses ?? []) expect(cause).not.toBeNull();
+    const log = last.services?.["event-log"];
+    expect(log !== undefined && log.acknowledged > 0).toBe(experiment.startsWith("log-"));
+    for (const { cause } of (cache ?? log)?.losses ?? []) expect(cause).not.toBeNull();
   });
 });
 
@@ -114,7 +116,9 @@ type Document = {
   readonly findings: readonly unknown[];
   readonly history: { readonly ok: number };
   readonly cuts: readonly { readonly commandedUs: number; readonly seenUs: number; readonly ledAgainUs: number }[];
-  readonly services?: { readonly cache?: { acknowledged: number; losses: readonly { cause: string | null }[] } };
+  readonly services?: Partial<
+    Record<"cache" | "event-log", { acknowledged: number; losses: { cause: string | null }[] }>
+  >;
   readonly run: string;
 };
 

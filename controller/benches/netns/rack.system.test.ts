@@ -23,6 +23,10 @@ const accepted = [
   "long-partition-snapshot",
   "trunk-split",
   "cache-majority",
+  "log-acks-one",
+  "log-acks-all",
+  "log-last-replica",
+  "log-consumer-cut",
 ];
 /** This one needs a rack whose cache has another mode. */
 const withOtherSettings = "cache-best-effort";

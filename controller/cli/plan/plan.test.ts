@@ -178,8 +178,8 @@ describe("adrift run --dry-run", () => {
     // No person can pull a cable fast enough, and these racks cannot switch the boards' power.
     expect(done.filter((each) => each.endsWith(" impossible"))).toEqual([
       ...["rack-hands", "rack-trunks"].map((rack) => `flapping-cable on ${rack}: impossible`),
-      ...["rack-gpio", "rack-hands", "rack-relays", "rack-trunks"].map(
-        (rack) => `power-cut-all on ${rack}: impossible`,
+      ...["log-last-replica", "power-cut-all"].flatMap((name) =>
+        ["rack-gpio", "rack-hands", "rack-relays", "rack-trunks"].map((rack) => `${name} on ${rack}: impossible`),
       ),
     ]);
     expect(done).toContain("trunk-split on rack-trunks: possible");

@@ -8,6 +8,8 @@ import type { ExperimentWorkload } from "../../bench.ts";
 import { boundedDurationUs, type DurationBounds } from "../../services/bounded-duration.ts";
 import { serviceOf, type WorkloadKind } from "../../services/service.ts";
 import { services, workloadKinds } from "../../services/services.ts";
+import type { Expectation } from "./expectations.ts";
+import { parsePromise } from "./promises.ts";
 import type { ExperimentFile } from "./schema.ts";
 
 /** Below these bounds, no answer can arrive in time, or clients only send repeated requests. */
@@ -33,6 +35,11 @@ const operations: WorkloadKind = {
 /** The description of a workload's `kind`. */
 export function kindOf({ kind = "" }: Pick<Written, "kind"> = {}): WorkloadKind {
   return workloadKinds.get(kind) ?? operations;
+}
+
+/** What a run of this workload must keep unless its experiment has `expect`. */
+export function defaultExpectations(workload: Pick<Written, "kind">): readonly Expectation[] {
+  return kindOf(workload).expect.map((word) => ({ promise: parsePromise(word), outcome: "kept" }));
 }
 
 /** Applies the defaults, and reports settings that do not fit together. */

@@ -6,7 +6,7 @@ import type { EventLogSettings } from "../../../sim/services/event-log/settings.
 import type { Verdict } from "../../check/check.ts";
 import { lossSentence, type RecordLoss, type Tally, tallyOf } from "../../check/logs/logs.ts";
 import type { StoryLine } from "../../story-line.ts";
-import { count, grouped, listed, seconds } from "../../words.ts";
+import { capitalized, count, grouped, listed, seconds } from "../../words.ts";
 import type { AnalysedRun, Block, Figure, Findings, Judged, Lane, Section } from "../findings.ts";
 import { type LeaderSpan, leadersOf } from "./leaders.ts";
 
@@ -37,7 +37,7 @@ export function analyse(events: readonly EventLogEvent[], run: AnalysedRun<Event
     ...lossLines,
   ];
   return {
-    promises: judgePromises(tally, run.check),
+    promises: judgePromises(tally, withLeaderless(run.check, events, nameOf)),
     story: story.filter(({ atUs }) => atUs >= run.fromUs),
     lanes: shown.map(([partition, spans]) => laneOf(partition, spans, nameOf(partition))),
     sections: leadersSection(leaders, lossLines),
@@ -47,6 +47,17 @@ export function analyse(events: readonly EventLogEvent[], run: AnalysedRun<Event
       return { board, fromUs, toUs, cause, answers: records.map(({ by }) => by) };
     }),
   };
+}
+
+/** Adds why the final read could not finish, if a partition has ended without any replica that may lead. */
+function withLeaderless(check: Verdict, events: readonly EventLogEvent[], nameOf: (at: number) => string): Verdict {
+  const last = new Map(events.filter((event) => event.kind === "partition").map((each) => [each.partition, each]));
+  const stranded = [...last.values()].find(({ isr, elr }) => isr.length + elr.length === 0);
+  if (check.verdict !== "unknown" || stranded === undefined) return check;
+  const why =
+    `${capitalized(nameOf(stranded.partition))} has no leader, since no replica is known to have all committed records. ` +
+    'With "uncleanElections: true", one may lead anyway.';
+  return { ...check, reason: `${check.reason} ${why}` };
 }
 
 function judgePromises(tally: Tally, { verdict, reason }: Verdict): Record<(typeof promises)[number], Judged> {

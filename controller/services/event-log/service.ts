@@ -66,7 +66,9 @@ export const eventLog = {
   },
   watch: watchMetadata,
   eventKinds: ["partition", "replicaLog", "generation", "groupOffset", "partitionReached", "assigned", "readToEnd"],
-  checkerOf: (run) => (history, options) => judgeWithLogs({ terms: openTerms(settingsOf(run)), ...history }, options),
+  // A history lacks its terms only inside the simulator, where the invariants judge the causes of losses.
+  checkerOf: (run) => (history, options) =>
+    judgeWithLogs({ terms: openTerms(settingsOf(run), false), ...history }, options),
   termsOf: (events, run) => termsOf(events, settingsOf(run), run),
   analyse,
   withoutPast,

@@ -1,7 +1,7 @@
 /** Predicts from a run's settings and faults which acknowledged records may be lost, as the table in the reference does. */
 
 import { groupBy } from "../../../device/lists.ts";
-import { defaultReplicationSettings } from "../../../device/partitions/replication/settings.ts";
+import { defaultReplicationSettings, slownessOf } from "../../../device/partitions/replication/settings.ts";
 import type { EventLogEvent, PartitionEvent } from "../../../sim/services/event-log/events.ts";
 import type { EventLogSettings } from "../../../sim/services/event-log/settings.ts";
 import type { AllowedLoss, Terms } from "../../check/history/terms.ts";
@@ -10,8 +10,6 @@ import { boardsHitBy, causeOf } from "../causes.ts";
 import type { ActiveFault, FaultyRun, Period } from "../findings.ts";
 import { leadersOf } from "./leaders.ts";
 
-/** A follower may be this far behind and still count as in sync. */
-const lagUs = 1_000 * defaultReplicationSettings.lagMaxMs;
 /** After a heal, a board may need this long to connect to its broker again. */
 const reconnectUs = 2_000_000;
 /** Without `flushFirst`, a log is flushed after 30 s. */
@@ -19,11 +17,11 @@ const unflushedUs = 32_000_000;
 
 /** The faults that destroy flushed records, and those that destroy only the others. */
 const diskWords: Readonly<Record<string, string>> = {
-  wipe: "lost its disk",
-  replace: "lost its disk",
-  "remove-member": "was removed",
+  wipe: "lost a disk",
+  replace: "lost a disk",
+  "remove-member": "left the cluster",
   "bit-rot": "had a damaged disk",
-  "lost-flush": "lost what it had flushed",
+  "lost-flush": "lost flushed data",
 };
 const memoryWords: Readonly<Record<string, string>> = {
   "power-cut": "lost power before a flush",
@@ -56,13 +54,16 @@ export function termsOf(events: readonly EventLogEvent[], settings: EventLogSett
 }
 
 /** The terms while the faults are not known. They refuse only what no fault could explain. */
-export function openTerms(settings: EventLogSettings): Terms {
+export function openTerms(settings: EventLogSettings, doubtful = true): Terms {
   const { acks, idempotent, topic, variety } = settings;
   const losesReads = topic.uncleanElections || !topic.flushFirst || topic.minIsr < 2 || settings.replicas < 2;
   return {
     repeats: !idempotent || acks !== "all",
     deletes: variety !== undefined,
-    losses: anyLoss(settings, losesReads, "and the faults of that time are not known"),
+    losses: anyLoss(settings, losesReads, "and the faults of that time are not known").map((loss) => ({
+      ...loss,
+      doubtful,
+    })),
   };
 }
 
@@ -70,8 +71,14 @@ function anyLoss({ acks }: EventLogSettings, read: boolean, cause: string): read
   return read || acks === 1 ? [{ fromUs: 0, toUs: Number.MAX_SAFE_INTEGER, read, doubtful: true, cause }] : [];
 }
 
-function troublesOf({ faults, bench, endUs }: Run): readonly Trouble[] {
-  const aftermathUs = 4_000 * bench.timing.electionMaxMs + reconnectUs + lagUs;
+/** A follower may be this far behind and still count as in sync. */
+function lagUsOf({ bench }: Run): number {
+  return Math.round(1_000 * defaultReplicationSettings.lagMaxMs * slownessOf(1_000 * bench.timing.electionMaxMs));
+}
+
+function troublesOf(run: Run): readonly Trouble[] {
+  const { faults, bench, endUs } = run;
+  const aftermathUs = 4_000 * bench.timing.electionMaxMs + reconnectUs + lagUsOf(run);
   const troubles: { readonly fromUs: number; toUs: number; readonly faults: ActiveFault[] }[] = [];
   for (const fault of faults.toSorted((one, other) => one.fromUs - other.fromUs)) {
     const toUs = lasting.includes(fault.fault.kind) ? endUs : fault.toUs + aftermathUs;
@@ -94,7 +101,7 @@ function unreplicatedLosses(trouble: Trouble, run: Run): readonly AllowedLoss[] 
     const periods = [...own.map(({ fromUs }, at) => ({ fromUs, toUs: own[at + 1]?.fromUs ?? trouble.toUs })), trouble];
     return periods.map(({ fromUs, toUs }, at): AllowedLoss => {
       const why = causeOf(board, { fromUs, toUs: own[at]?.fromUs ?? toUs }, 0, run);
-      const allowed = { board, fromUs: fromUs - lagUs, toUs };
+      const allowed = { board, fromUs: fromUs - lagUsOf(run), toUs };
       if (why.kind === "fault") return { ...allowed, cause: `alone (acks=1), ${why.text}` };
       return { ...allowed, doubtful: true, cause: "alone (acks=1), but the faults of that time hit other boards" };
     });
@@ -117,7 +124,10 @@ function destroyedLosses(trouble: Trouble, run: Run): readonly AllowedLoss[] {
   if (complete !== undefined) {
     const [first = ""] = complete;
     const what = [...new Set(complete.map((board) => destroyed.get(board)))].join(" or ");
-    const who = complete.length === 1 ? `${first}, the last in-sync replica,` : `each of ${listed(complete)}`;
+    const who =
+      complete.length === 1
+        ? `${first}, the last in-sync replica,`
+        : `all replicas that could lead (${complete.join(", ")})`;
     return [{ ...period, cause: `and then ${who} ${what}` }];
   }
   if (run.isSimulated) return [];
@@ -157,7 +167,7 @@ function destroyedIn({ faults }: Trouble, { settings }: Run): ReadonlyMap<string
 /** A replica may lack the records from this time on. */
 function oldestDestroyedUs(trouble: Trouble, run: Run): number {
   if (trouble.faults.some(({ fault }) => Object.hasOwn(diskWords, fault.kind))) return 0;
-  return trouble.fromUs - (destroyedIn(trouble, run).size > 0 ? unflushedUs : lagUs);
+  return trouble.fromUs - (destroyedIn(trouble, run).size > 0 ? unflushedUs : lagUsOf(run));
 }
 
 /** For each partition, its roles at the start of a period, and their changes during it. */
