@@ -74,7 +74,7 @@ describe("a broken rule makes the history invalid, also without the invariants",
       cut.replace("3s", "5s"),
       /gone: .* neither the settings nor a fault/,
     ],
-    ["serves-above-the-high-watermark", "acks: 1, consumers: 1", unfetched, /but later the log did not/],
+    ["serves-above-the-high-watermark", "acks: 1, consumers: 1", unfetched, /must not give out the same offset/],
     ["forgets-producers-at-failover", "acks: all", unanswered, /Does a retry append it again/],
   ])("%s", async (mutant, keys, faults, reason) => {
     const concluded = run(`duration: 7s\nworkload: { kind: event-log, ${keys} }\nfaults: [${faults}]`, { mutant });
