@@ -4,6 +4,7 @@ import type { Check } from "./check.ts";
 import { broadcastCheck } from "./checks/broadcast.ts";
 import { cacheCheck } from "./checks/cache.ts";
 import { electionCheck, judgeLeaders, judgeWaking } from "./checks/election.ts";
+import { cablesCheck, rowCheck } from "./checks/event-log.ts";
 import { fenceCheck } from "./checks/fence.ts";
 import { leaseCheck } from "./checks/lease.ts";
 import { lieCheck } from "./checks/lie.ts";
@@ -52,6 +53,10 @@ export const browserChecks = {
   "few-lost": cacheCheck("few-lost"),
   "quick-answers": cacheCheck("quick-answers"),
   "no-lost-order": cacheCheck("no-lost-order"),
+  "acks-0": rowCheck(0),
+  "acks-1": rowCheck(1),
+  "acks-all": rowCheck("all"),
+  "only-cables": cablesCheck,
   consistent: lieCheck(false),
   agreement: lieCheck(true),
 } satisfies Record<string, Check>;

@@ -91,6 +91,28 @@ export type Write = {
   readonly uncopied: number;
 };
 
+// Lab 12: acknowledged records
+
+/** A partition with replicas on n1, n2 and n3. At first n1 leads, and all three are in sync. */
+export type LogBench = {
+  /** A producer beside the leader sends it a record. A tenth of a second passes: enough for copies and an answer. */
+  send(value: string): void;
+  /** Cuts a board's cable. */
+  cut(id: string): void;
+  /** Heals all cables. */
+  heal(): void;
+  /** Two seconds pass: enough to notice a silent board, and to elect another leader. */
+  wait(): void;
+  /** Destroys a board with its disk. Allowed only once. */
+  destroy(id: string): void;
+};
+
+/** `"safe"` if no record can be lost that the producer counts as written; otherwise a fault that loses one. */
+export type LossCell = "safe" | ((bench: LogBench) => void);
+
+/** A row for each `acks` of the producer, and a column for each `min.insync.replicas` of the topic. */
+export type LossTable = Record<"acks=0" | "acks=1" | "acks=all", Record<"minIsr1" | "minIsr2" | "minIsr3", LossCell>>;
+
 // Lab 15: order
 
 /** One node's clock. */
