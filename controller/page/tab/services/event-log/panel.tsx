@@ -1,0 +1,76 @@
+/** The event log at the shown moment: the replicas of its partitions, and its groups. */
+
+import { useMemo } from "preact/hooks";
+import type { EventLogEvent } from "../../../../../sim/services/event-log/events.ts";
+import { withoutPast } from "../../../../services/event-log/leaders.ts";
+import { count } from "../../../../words.ts";
+import { Sections } from "../sections.tsx";
+import type { ContentProps, ServicePanel } from "../service-panel.ts";
+import { Group } from "./group.tsx";
+import { Partition } from "./partition.tsx";
+import { EventLogState } from "./state.ts";
+
+export const eventLogPanel: ServicePanel<EventLogEvent> = {
+  name: "event-log",
+  title: "Event log",
+  subject: "partitions and groups",
+  Content,
+  withoutPast,
+};
+
+/** A live bench can have a thousand partitions, and the panel is drawn in each frame. */
+const shownMax = 12;
+
+function Content({ player, film, events }: ContentProps<EventLogEvent>) {
+  const nowUs = player.nowUs.value;
+  const state = useMemo(() => new EventLogState(), []).moveTo(events, nowUs);
+  if (events.length > 0 && !events.some(({ kind }) => kind === "partition")) {
+    return (
+      <>
+        <p>The replicas are unknown: the boards' log had begun before this run.</p>
+        <Sections sections={film.summary.sections[eventLogPanel.name] ?? []} />
+      </>
+    );
+  }
+  const isReal = player.isRecorded.value || player.live !== null;
+  const partitions = [...state.partitions].slice(-shownMax);
+  const groups = [...state.groups].slice(-shownMax);
+  const [morePartitions, moreGroups] = [state.partitions.size - partitions.length, state.groups.size - groups.length];
+  return (
+    <div class="event-log">
+      {partitions.length === 0 && <p>No topic has been seen yet.</p>}
+      {partitions.map(([name, partition]) => (
+        <Partition key={name} partition={partition} film={film} nowUs={nowUs} />
+      ))}
+      {morePartitions > 0 && <p>{`Not shown: ${count(morePartitions, "older partition")}.`}</p>}
+      {groups.map(([name, group]) => (
+        <Group key={name} name={name} group={group} partitions={partitions} />
+      ))}
+      {moreGroups > 0 && <p>{`Not shown: ${count(moreGroups, "older group")}.`}</p>}
+      {partitions.length > 0 && <Key />}
+      {isReal && <p>On real boards a log is observed when it is fetched, so that of a cut-off board may be longer.</p>}
+    </div>
+  );
+}
+
+function Key() {
+  const marks = [
+    ["safe", "below the high watermark: all in-sync replicas have it, and consumers may read it"],
+    ["above", "above the high watermark: it can still be lost"],
+    ["doomed", "the leader lacks it: the replica will delete it"],
+  ];
+  return (
+    <>
+      <h2>A record is</h2>
+      <ul>
+        {marks.map(([look, text]) => (
+          <li>
+            <span class={look} />
+            {text}
+          </li>
+        ))}
+      </ul>
+      <p>A partition's leader need not be Raft's leader, which is the one in the picture.</p>
+    </>
+  );
+}
