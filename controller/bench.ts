@@ -5,6 +5,7 @@ import type { KeyValueOperation } from "../device/client/key-value-call.ts";
 import type { ProtocolName } from "../device/gateway/protocols.ts";
 import type { Keys } from "../device/mqtt/keys.ts";
 import type { BoardStatus, BoardTime, FlightRecord } from "../device/transport/envelope.ts";
+import type { GatewayHead } from "../device/transport/gateway-codec.ts";
 import type { PeerMessage } from "../device/transport/protocol.ts";
 import type { Bench } from "../hardware/bench.ts";
 import type { Workload } from "../sim/cluster/workload.ts";
@@ -102,6 +103,8 @@ export type BenchWatcher = {
   status(board: string, status: BoardStatus): void;
   /** A message between boards that has reached its broker or, in the simulator, the end of its flight. */
   message(message: PeerMessage, end?: { readonly flightUs: number; readonly fate: "arrived" | "lost" }): void;
+  /** A message between the gateways of real boards. These can be large, so watch them only if they are needed. */
+  gatewayMessage(head: GatewayHead): void;
 };
 
 /** What remained after a bench was closed, as sentences for people; usually nothing. */

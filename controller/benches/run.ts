@@ -107,6 +107,8 @@ class RealTimeRun {
     const message = this.#service?.watch(
       () => this.#nowUs,
       (event) => this.#recordOfService(event),
+      undefined,
+      this.#bench,
     );
     if (message !== undefined) this.#bench.watch({ message });
     this.#statusesAtStart = await awaitFirstLeader(this.#bench, time, () => {

@@ -149,10 +149,11 @@ export class ClusterObserver {
   }
 
   /** Reports what happens on the boards, as it happens. */
-  watch({ record, status, message }: Partial<BenchWatcher>): void {
+  watch({ record, status, message, gatewayMessage }: Partial<BenchWatcher>): void {
     if (record !== undefined) this.#client.onEvent(record);
     if (status !== undefined) this.#client.onStatus(({ from, status: said }) => said !== null && status(from, said));
     if (message !== undefined) this.#client.onPeerMessage(message);
+    if (gatewayMessage !== undefined) this.#client.onGatewayMessage(gatewayMessage);
   }
 
   /** Calls `onChange` when the connection to a broker is made or lost. */

@@ -6,7 +6,7 @@ import type { PeerMessage } from "../../device/transport/protocol.ts";
 import type { NodeName } from "../../hardware/model.ts";
 import type { Problems } from "../../hardware/yaml-file.ts";
 import type { ClientPlace, PortWorkload, ServiceClient } from "../../sim/services/client.ts";
-import type { ExperimentWorkload } from "../bench.ts";
+import type { ExperimentWorkload, ShownBench } from "../bench.ts";
 import type { CheckOptions, Verdict } from "../check/check.ts";
 import type { History } from "../check/history/operations.ts";
 import type { Terms } from "../check/history/terms.ts";
@@ -41,8 +41,14 @@ export type Service<Written = object, Settings = unknown, Event extends AnyEvent
    * Derives events from the messages between real boards. In the simulator, the `SimService` emits them.
    *
    * @param lengthMax The limit of all its events, in characters. Default: its share of `events.jsonl`.
+   * @param bench Lets it watch the messages between gateways too.
    */
-  watch(nowUs: () => number, emit: (event: Event) => void, lengthMax?: number): (message: PeerMessage) => void;
+  watch(
+    nowUs: () => number,
+    emit: (event: Event) => void,
+    lengthMax: number | undefined,
+    bench: Pick<ShownBench, "watch">,
+  ): (message: PeerMessage) => void;
 };
 
 /** Gives the verdict on a history. Later events must never make an invalid history valid. */

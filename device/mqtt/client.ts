@@ -16,6 +16,7 @@ import { messageOf } from "../errors.ts";
 import { createRandom } from "../random.ts";
 import type { FlightRecord } from "../transport/envelope.ts";
 import { decodeEvent } from "../transport/event-codec.ts";
+import { decodeGatewayHead, type GatewayHead } from "../transport/gateway-codec.ts";
 import { decodePeer } from "../transport/peer-codec.ts";
 import type { PeerMessage } from "../transport/protocol.ts";
 import { decodeReplies } from "../transport/reply-codec.ts";
@@ -66,6 +67,8 @@ export type ConnectedClient = ClusterClient & {
   onEvent(listener: EventListener): void;
   /** Subscribes to the messages between boards, which only the controller may do on a bench with keys. */
   onPeerMessage(listener: PeerMessageListener): void;
+  /** Likewise for the messages between the boards' gateways. The listener receives them without their bodies. */
+  onGatewayMessage(listener: (head: GatewayHead) => void): void;
 };
 
 /** Called when a broker connects or disconnects. */
@@ -99,6 +102,7 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
   const brokerListeners = new Set<BrokerListener>();
   const eventListeners: EventListener[] = [];
   const messageListeners: PeerMessageListener[] = [];
+  const gatewayListeners: ((head: GatewayHead) => void)[] = [];
   let answeredBy: string | null = null;
   const clientBrokers = new ClientBrokers({
     cluster,
@@ -140,6 +144,9 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
       const decoded = decodePeer(payload, parsed);
       if (!decoded.ok) return;
       for (const message of decoded.value.messages) for (const listener of messageListeners) listener(message);
+    } else if (parsed?.kind === "gateway") {
+      const decoded = decodeGatewayHead(payload, parsed);
+      if (decoded.ok) for (const listener of gatewayListeners) listener(decoded.value);
     }
   }
 
@@ -158,6 +165,10 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
     onPeerMessage(listener: PeerMessageListener) {
       messageListeners.push(listener);
       clientBrokers.subscribe(topicsOf(cluster).allRaft);
+    },
+    onGatewayMessage(listener: (head: GatewayHead) => void) {
+      gatewayListeners.push(listener);
+      clientBrokers.subscribe(topicsOf(cluster).allGateways);
     },
   });
   if (await isUpInTime(client, connectWithinMs)) return client;

@@ -24,6 +24,9 @@ export type GatewayEnvelope = Origin & {
   readonly body: Uint8Array;
 };
 
+/** What an observer reads of a `GatewayEnvelope`. */
+export type GatewayHead = Pick<GatewayEnvelope, "from" | "to" | "protocol" | "header">;
+
 const firstLineBytesMax = 512 * 1_024;
 
 const lineFeed = 0x0a;
@@ -41,6 +44,17 @@ export function encodeGatewayHead({
 }: GatewayEnvelope): string {
   const covered = `${toAsciiJson({ from, boot, connection, seq, to, protocol, header }).slice(1)}\n`;
   return beginningWith(combineCrc32c(crc32cOfText(covered, 0), crc32c(body, 0, body.length), body.length)) + covered;
+}
+
+/** Decodes only the first line of a payload, for displays. The checksum is not verified, since it covers the body too. */
+export function decodeGatewayHead(
+  payload: string,
+  { from, to }: Pick<GatewayHead, "from" | "to">,
+): Decoded<GatewayHead> {
+  const opened = openPayload(payload.split("\n", 1)[0] ?? "", firstLineBytesMax);
+  if (!opened.ok) return opened;
+  const fields = opened.value;
+  return validated(fields, { from, to, protocol: fields.name("protocol"), header: fields.value("header") });
 }
 
 /** Decodes a payload from the topic on which `expected.from` sends to `expected.to`. The body is not copied. */

@@ -27,6 +27,7 @@ export type Topics = {
   /** Messages from the gateways of one board to those of another, on the inbox of `to`. */
   gateway(to: string, from: string): string;
   gatewayInbox(to: string): string;
+  readonly allGateways: string;
   /** A client's requests to the leader. */
   request(client: string): string;
   readonly allRequests: string;
@@ -56,6 +57,7 @@ export function topicsOf(cluster: string): Topics {
     raftInbox: (to) => `${root}/raft/${to}/+`,
     gateway: (to, from) => `${root}/gateway/${to}/${from}`,
     gatewayInbox: (to) => `${root}/gateway/${to}/+`,
+    allGateways: `${root}/gateway/+/+`,
     request: (client) => `${root}/request/${client}`,
     allRequests: `${root}/request/+`,
     boardRequest: (board, client) => `${root}/board/${board}/request/${client}`,

@@ -84,7 +84,7 @@ export class LiveRecorder {
           emit(event);
         };
         // The film is limited by time.
-        return service.watch(() => this.nowUs, onEvent, Number.POSITIVE_INFINITY);
+        return service.watch(() => this.nowUs, onEvent, Number.POSITIVE_INFINITY, bench);
       });
     bench.watch({
       record: (board, { happening }) => {

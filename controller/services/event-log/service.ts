@@ -9,7 +9,7 @@ import type { Service } from "../service.ts";
 import { analyse, promises } from "./analyse.ts";
 import { withoutPast } from "./leaders.ts";
 import { openTerms, termsOf } from "./terms.ts";
-import { watchMetadata } from "./watch.ts";
+import { watchEventLog } from "./watch.ts";
 import { producing, type Written, workloadKeys } from "./workload.ts";
 
 export const eventLog = {
@@ -64,7 +64,7 @@ export const eventLog = {
       },
     });
   },
-  watch: watchMetadata,
+  watch: watchEventLog,
   eventKinds: ["partition", "replicaLog", "generation", "groupOffset", "partitionReached", "assigned", "readToEnd"],
   // A history lacks its terms only inside the simulator, where the invariants judge the causes of losses.
   checkerOf: (run) => (history, options) =>
