@@ -100,6 +100,7 @@ function isLost({ services }: World): boolean {
 /** Heals the other boards too, since a leader rightly keeps appends in flight to a board that does not answer. */
 function demandRest(world: World, part: readonly SimBoard[]): LivenessFailure | null {
   if (part.length < world.boards.length) healPart(world, world.boards);
+  for (const each of world.services.parts) each.rest?.();
   const pending = (): readonly string[] => pendingIn(world);
   if (runUntil(world, () => pending().length === 0, restWithinUs)) return null;
   const detail = `${pending().join(", ")}; ${describe(world)}`;

@@ -91,6 +91,8 @@ export type ServicePart = {
   healed?(): void;
   /** Checks that its clients make progress with these healed boards, then stops them. */
   demandProgress?(healed: readonly SimBoard[], runUntil: RunUntil): LivenessFailure | null;
+  /** Its clients are done, and everything pending must end. So it stops its gateways' periodic requests. */
+  rest?(): void;
 };
 
 /** The clients of a workload, by their index. */

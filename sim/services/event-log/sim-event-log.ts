@@ -39,6 +39,7 @@ export class SimEventLog implements ServicePart, Watch {
   readonly gateway: ServiceGateway;
   readonly needsAllBoards = true;
   readonly partitions = new Map<string, PartitionChecks>();
+  isResting = false;
   readonly #world: ServiceWorld<EventLogEvent>;
   readonly #rules: EventLogRules;
   readonly #campaign: BoardSettings | undefined;
@@ -119,6 +120,11 @@ export class SimEventLog implements ServicePart, Watch {
   demandProgress(_healed: readonly SimBoard[], runUntil: RunUntil): LivenessFailure | null {
     const members = () => membersOf(this.#world.boards, this.#boards);
     return demandRecovery({ partitions: [...this.partitions.values()], members, running: this.#running }, runUntil);
+  }
+
+  /** On a campaign's slow network, the heartbeats of the boards overlap, so that a read is always pending. */
+  rest(): void {
+    this.isResting = this.#campaign !== undefined;
   }
 
   #follow(board: string, view: TopicsView): void {

@@ -25,6 +25,8 @@ import { ReplicaChecks } from "./replica-checks.ts";
 export type Watch = {
   /** By the name of the logs. */
   readonly partitions: ReadonlyMap<string, PartitionChecks>;
+  /** Whether the boards send nothing further to the controller. */
+  readonly isResting: boolean;
   recordOf(board: string): BoardRecord;
   /** Called for each replica at the end of each turn. */
   settled(board: string, replica: ReplicaChecks): void;
@@ -102,7 +104,7 @@ export class WatchedPartitions extends BoardPartitions {
       replica.settled(partition);
       this.#watch.settled(this.host.board, replica);
     }
-    return effects;
+    return this.#watch.isResting ? { ...effects, commands: [], heartbeat: null } : effects;
   }
 
   #requested(command: TopicsCommand): void {
