@@ -12,7 +12,8 @@ export function dataStories(follower: Target): readonly LeaderStory[] {
     diesBeforeAnswering,
     clientsAreCutOff,
     powerFails,
-    lastReplicaFails(follower), returnsSlowly(follower),
+    lastReplicaFails(follower),
+    returnsSlowly(follower),
   ];
 }
 

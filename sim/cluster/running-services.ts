@@ -91,11 +91,7 @@ export class RunningServices {
     return this.parts.map((part) => part.boardOf?.(target)).find(Boolean) ?? null;
   }
 
-  #connector(
-    world: Host,
-    { name, tcp }: { name: string; tcp: Tcp },
-    network: StreamNetwork,
-  ): ServiceWorld["connect"] {
+  #connector(world: Host, { name, tcp }: { name: string; tcp: Tcp }, network: StreamNetwork): ServiceWorld["connect"] {
     const portOf = (board: SimBoard) => this.#opened.get(board)?.portOf(name) ?? null;
     return (from, board, client) => {
       this.#streams += 1;

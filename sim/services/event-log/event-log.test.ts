@@ -6,7 +6,6 @@ import { World } from "../../cluster/world.ts";
 import type { WorldEvent } from "../../cluster/world-settings.ts";
 import { type Laws, lawful } from "../../laws.ts";
 import { mutantNamed } from "../../mutants.ts";
-import { eventLogRules } from "./rules.ts";
 import { defaultEventLogSettings } from "./settings.ts";
 import { targets } from "./sim-event-log.ts";
 
@@ -35,7 +34,8 @@ const recovered = { liveness: null, violation: null };
 /** The end of the first leader's log before and after a fault of all boards. */
 function endsAround(world: World, events: readonly WorldEvent[], fault: "crash" | "powerCut"): readonly number[] {
   const leader = leaderOf(world);
-  const ends = () => events.flatMap((each) => (each.kind === "replicaLog" && each.board === leader ? each.endOffset : []));
+  const ends = () =>
+    events.flatMap((each) => (each.kind === "replicaLog" && each.board === leader ? each.endOffset : []));
   const before = ends();
   for (const { name } of world.boards) world[fault](name);
   expect(recover(world)).toEqual(recovered);
@@ -73,10 +73,12 @@ describe("given clients of the event log on a simulated bench", () => {
     expect(samples[0]).toMatchObject({ endOffset: 0 });
   });
 
-  test("when a controller trusts an unflushed log after a power cut, then a check fails", () => {
-    const laws = { ...lawful, services: { "event-log": { ...eventLogRules, survivesRestart: () => true } } };
-    const { world } = start({ flushFirst: false }, laws);
-    for (const { name } of world.boards) world.powerCut(name);
+  test("when all disks lose flushed records without a trace, then a check fails", () => {
+    const { world } = start({});
+    for (const { name, disk } of world.boards) {
+      world.powerCut(name);
+      disk.folder(`kafka ${name}`).wipe();
+    }
     expect(recover(world).violation).toMatchObject({
       invariant: "a committed record is on every later leader, at the same offset",
     });

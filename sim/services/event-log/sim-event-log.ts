@@ -77,7 +77,14 @@ export class SimEventLog implements ServicePart, Watch {
 
   recordOf(board: string): BoardRecord {
     const known = this.#records.get(board);
-    const record = known ?? { endedUs: -1, diskLostUs: -1, disk: null, wallMsMax: 0, fetchedWithEpoch: 0 };
+    const record = known ?? {
+      endedUs: -1,
+      diskLostUs: -1,
+      disk: null,
+      wallMsMin: Infinity,
+      wallMsMax: 0,
+      fetchedWithEpoch: 0,
+    };
     this.#records.set(board, record);
     return record;
   }

@@ -11,7 +11,7 @@ import {
 } from "../../../../device/partitions/batch/index.ts";
 import { readAscii } from "../../../../device/storage/ascii.ts";
 import { type Appended, type BatchTree, describeBatch, type LogRange, lastUpTo, leadsTo } from "./batch-tree.ts";
-import type { Report } from "./context.ts";
+import type { BoardRecord, Report } from "./context.ts";
 
 /** The content of one partition. */
 export class ContentChecks {
@@ -76,13 +76,15 @@ export class ContentChecks {
     board: string,
     log: LogRange & { readonly sizeBytes: number },
     settings: TopicSettings,
-    wallMs: number,
+    { wallMsMin, wallMsMax }: BoardRecord,
   ): void {
     const report = this.#report;
     const { retentionMs, retentionBytes, cleanup } = settings;
     const deleted = lastUpTo(log.startOffset, this.#tree.lastOf(log));
     if (log.startOffset <= this.deletedBelow || deleted === null) return;
-    const isOld = retentionMs >= 0 && deleted.header.maxTimestamp < wallMs - retentionMs;
+    // A record without a timestamp ages from when the board first sees it.
+    const { maxTimestamp } = deleted.header;
+    const isOld = retentionMs >= 0 && wallMsMax - (maxTimestamp < 0 ? wallMsMin : maxTimestamp) > retentionMs;
     const isLarge = retentionBytes >= 0 && log.sizeBytes >= retentionBytes;
     if (deleted.isCommitted && cleanup !== "compact" && (isOld || isLarge)) return;
     report("retention deletes only committed records beyond its limits", board, `${describeBatch(deleted)} is gone`);

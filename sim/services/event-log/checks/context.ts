@@ -13,7 +13,8 @@ export type BoardRecord = {
   diskLostUs: number;
   /** The identity of its disk. */
   disk: string | null;
-  /** The highest time that its wall clock has shown to retention. */
+  /** The lowest and the highest time that its wall clock has shown to retention. */
+  wallMsMin: number;
   wallMsMax: number;
   /** The highest board epoch in any of its fetches that has arrived. */
   fetchedWithEpoch: number;

@@ -39,7 +39,11 @@ export function demandRecovery(healed: Healed, runUntil: RunUntil): LivenessFail
   if (!runUntil(() => lagging().length === 0, withinUs)) {
     const describe = ({ id, topicName, partition }: PartitionChecks): string =>
       `${topicName}/${id.partition} has the ISR [${partition.isr}] of [${partition.replicas}]`;
-    return { demand: "all replicas of a partition return to its ISR", withinUs, detail: lagging().map(describe).join(", ") };
+    return {
+      demand: "all replicas of a partition return to its ISR",
+      withinUs,
+      detail: lagging().map(describe).join(", "),
+    };
   }
   const unread = new Set(healed.partitions.flatMap((checks) => replicasInSync(checks, healed) ?? []));
   for (const replica of [...unread]) replica.readAll(() => unread.delete(replica));

@@ -5,6 +5,7 @@ import { batchesIn } from "../../../../device/partitions/batch/index.ts";
 import type { FetchPart, ReplicaState } from "../../../../device/partitions/index.ts";
 import type { Log } from "../../../../device/partitions/log/index.ts";
 import { leadsTo } from "./batch-tree.ts";
+import type { BoardRecord } from "./context.ts";
 import type { PartitionChecks } from "./partition-checks.ts";
 
 /** One replica. */
@@ -26,7 +27,7 @@ export class ReplicaChecks {
   }
 
   /** Call whenever the replica may have changed, and before it answers a client. */
-  observe(state: ReplicaState, wallMsMax: number): void {
+  observe(state: ReplicaState, record: BoardRecord): void {
     const { checks } = this;
     const before = this.state;
     this.state = state;
@@ -40,7 +41,7 @@ export class ReplicaChecks {
     }
     if (isNew || state.highWatermark !== before.highWatermark) checks.committed(this.#board, state);
     if (!isNew && state.startOffset > before.startOffset)
-      checks.content.started(this.#board, this.#log, checks.settings, wallMsMax);
+      checks.content.started(this.#board, this.#log, checks.settings, record);
   }
 
   /** This replica has handled a follower's fetch. */

@@ -93,7 +93,9 @@ export class WatchedPartitions extends BoardPartitions {
   }
 
   override drain(nowUs: number): PartitionsEffects {
-    this.#record.wallMsMax = Math.max(this.#record.wallMsMax, this.host.wallMs());
+    const wallMs = this.host.wallMs();
+    this.#record.wallMsMin = Math.min(this.#record.wallMsMin, wallMs);
+    this.#record.wallMsMax = Math.max(this.#record.wallMsMax, wallMs);
     const effects = super.drain(nowUs);
     for (const command of effects.commands) this.#requested(command);
     const view = this.host.topics();
@@ -122,7 +124,7 @@ export class WatchedPartitions extends BoardPartitions {
     if (state === null || checks === undefined) return undefined;
     const replica = this.replicas.get(name) ?? new ReplicaChecks(this.host.board, this.host.logs.log(name), checks);
     this.replicas.set(name, replica);
-    replica.observe(state, this.#record.wallMsMax);
+    replica.observe(state, this.#record);
     return replica;
   }
 }
