@@ -166,7 +166,9 @@ describe.concurrent("groups", () => {
     await Promise.all(others.map((member) => member.close()));
     await expect.poll(() => sharesIn(topic), slowly).toEqual([4]);
     await kafkajs.write(log, topic, recordsOf(keys.slice(40)));
-    await expect.poll(read).toEqual(keys.toSorted());
+    await expect.poll(() => new Set(read())).toEqual(new Set(keys));
+    // Such a fetch may also repeat new records, but none from before the committed offsets.
+    expect(read().filter((key) => keys.indexOf(key) < 40)).toHaveLength(40);
   });
 
   test.skipIf(confluent.isMissing)("a static member with a pattern returns to its partitions", async (context) => {

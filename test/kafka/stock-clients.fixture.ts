@@ -209,7 +209,7 @@ export const platformatic: Library = {
       const numbers = { partition, offset: Number(offset), timestamp: Number(timestamp) };
       records.push({ ...numbers, key: key ?? null, value: value ?? null, headers: Object.fromEntries(headers) });
     });
-    return { records, close: () => consumer.close(true) };
+    return { records, close: () => Promise.resolve(consumer.close(true)) };
   },
   async find(target, name, timestamp) {
     const admin = new Admin(platformaticOptions(target));
