@@ -3,11 +3,15 @@ import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync,
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, test, vi } from "vitest";
+import { keyFiles } from "../../../device/mqtt/read-keys.ts";
+import { controllerName } from "../../../device/transport/topics.ts";
+import { controllerNode, parseBench } from "../../../hardware/bench.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { readyExperiment, readyExperimentNames } from "../../ready.ts";
+import { readyBench, readyExperiment, readyExperimentNames } from "../../ready.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
 import { limitConcurrency, runUntilValid } from "../runs.fixture.ts";
 import { netnsLeftovers, sweepNetnsLeftovers } from "./leftovers.ts";
+import { addressOf, planNetwork } from "./plan-network.ts";
 import { netnsParts } from "./requirements.fixture.ts";
 import { type Document, output, WatchedRun } from "./run.fixture.ts";
 
@@ -43,6 +47,7 @@ duration: 110s
 faults:
   - { fault: cut, target: leader, at: 1s, for: 100s }
 `,
+  "board-cut.yaml": "duration: 110s\nfaults: [{ fault: cut, target: pi-1, at: 6s, for: 100s }]\n",
   "quiet.yaml": "duration: 12s\n",
   "machine-faults.yaml": `
 duration: 32s
@@ -138,6 +143,34 @@ describe.skipIf(isSkipped)("a bench of network namespaces", () => {
         happening: expect.objectContaining({ kind: "carrier", interface: "eth0", up: false }),
       }),
     );
+    await run.isGone();
+  });
+
+  test.skipIf(lacks("kcat"))("given that a partition's leader is cut off, then kcat finds the next one", async () => {
+    const run = watch(["board-cut.yaml", "--bench", "netns:three-boards", "--json"]);
+    const plan = planNetwork(parseBench(readyBench("three-boards")?.text ?? "", "three-boards"));
+    const address = (board: string): string => `${addressOf(plan, board, controllerNode)}:9092`;
+    const runFolder = await vi.waitUntil(() => run.namespaces.has("switch") && run.folders()[0], patience);
+    const keys = keyFiles(join(tmpdir(), runFolder, "keys"), controllerName);
+    const settings = [
+      "enable.idempotence=true",
+      "socket.timeout.ms=5000",
+      "security.protocol=ssl",
+      `ssl.ca.location=${keys.authority}`,
+      `ssl.certificate.location=${keys.certificate}`,
+      `ssl.key.location=${keys.privateKey}`,
+    ].flatMap((setting) => ["-X", setting]);
+    const kcat = (input: string, ...args: string[]): string => {
+      const command = ["netns", "exec", run.namespaceOf(controllerNode), "kcat", "-b", address("pi-2")];
+      return spawnSync("ip", [...command, ...settings, ...args], { input, encoding: "utf8", timeout: 60_000 }).stdout;
+    };
+    await vi.waitUntil(() => kcat("", "-L").includes(address("pi-3")), patience);
+    kcat("before\n", "-P", "-t", "new");
+    await run.portClosed("switch");
+    await vi.waitUntil(() => /leader [23],/.test(kcat("", "-L")), patience);
+    kcat("during\n", "-P", "-t", "new");
+    expect(kcat("", "-C", "-t", "new", "-e")).toBe("before\nduring\n");
+    run.interrupt();
     await run.isGone();
   });
 
