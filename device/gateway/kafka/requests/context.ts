@@ -62,8 +62,9 @@ export function whenCurrent(context: Context, done: (isCurrent: boolean) => void
 function registeredByUs(context: Context): number {
   const { host, usedUs } = context;
   const [topic] = topicsOf(context).topics();
-  if (topic !== undefined || usedUs === null || host.machine("topics") === undefined) return 0;
-  return usedUs + Math.round(limits.registrationUs * slownessOf(host.cluster().electionTimeoutMaxUs));
+  if (topic !== undefined || usedUs === null) return 0;
+  const slowness = host.machine("topics") === undefined ? 1 : slownessOf(host.cluster().electionTimeoutMaxUs);
+  return usedUs + Math.round(limits.registrationUs * slowness);
 }
 
 /** Where a client reaches a board; `null` if that is unknown. */
