@@ -117,7 +117,11 @@ function python(name: string, modules: readonly string[]): Library {
 }
 
 /** Starts a consumer that prints a line for each record, until a signal (kcat) or the end of its input. */
-async function startMember(program: string, args: readonly string[], parse: (line: string) => Received): Promise<Member> {
+async function startMember(
+  program: string,
+  args: readonly string[],
+  parse: (line: string) => Received,
+): Promise<Member> {
   const child = spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] });
   const records: Received[] = [];
   const closed = once(child, "close");
