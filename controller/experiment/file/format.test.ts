@@ -4,6 +4,7 @@ import { readyExperiment, readyExperimentNames } from "../../ready.ts";
 import { parseExperiment } from "../experiment.ts";
 import type { Experiment } from "../model.ts";
 import { asWritable, formatExperiment } from "./format.ts";
+import { formatWorkload } from "./workload.ts";
 
 /** Ignores line numbers, and the drift bound without lease reads, which has no effect. */
 function comparable({ faults, raft, ...rest }: Experiment) {
@@ -25,7 +26,10 @@ describe("formatting an experiment", () => {
     for (let seed = 1; seed <= seeds; seed += 1) {
       const experiment = asWritable(drawScenario(seed).experiment);
       const again = parseExperiment(formatExperiment(experiment), "again.yaml");
-      expect(comparable(again)).toEqual(comparable(experiment));
+      // A campaign gives a service's clients more settings than a file has keys for.
+      const workload = experiment.workload.kind === undefined ? experiment.workload : again.workload;
+      expect(formatWorkload(again.workload)).toEqual(formatWorkload(experiment.workload));
+      expect(comparable(again)).toEqual(comparable({ ...experiment, workload }));
     }
   });
 });

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../experiment.schema.json
-# Three consumers share three partitions, and commit every 3 s. One is cut off. When its session ends, the group rebalances, and at
-# that moment a second one is cut off. Each partition's next owner begins at the last commit. How many records arrive twice?
+# Three consumers share three partitions, and commit every 3 s. One is cut off, and when its session ends, the group rebalances.
+# A second one is cut off by then, so the rebalance waits for it, and no partition is consumed. Then the next owner begins at the
+# last commit. How many records arrive twice?
 # Then try `commitEvery: 100ms`. No interval makes it exactly once.
 name: log-consumer-cut
 description: A consumer is cut off while its group rebalances; no record is lost, but the group receives some twice.
@@ -9,7 +10,7 @@ duration: 20s
 workload: { kind: event-log, clients: 5, operationsPerSecond: 50, partitions: 3, consumers: 3, commitEvery: 3s }
 faults:
   - { fault: cut, target: pi-3, at: 5s, for: 4s }
-  - { fault: cut, target: consumer, at: 7s, for: 5s }
+  - { fault: cut, target: consumer, at: 6400ms, for: 5s }
 expect:
   - explained-loss
   - no-loss
