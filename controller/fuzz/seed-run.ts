@@ -70,7 +70,7 @@ function judge(run: SimulatedRun, scenario: Scenario): Pick<SeedResult, "failure
     const by = verdict.checks.find((check) => check.verdict === "invalid")?.name ?? "linearizable";
     return { failure: { by, detail: verdict.reason, atUs: null }, undecided: false };
   }
-  // Without the faults, a service's checker cannot tell whether weak settings allow a loss. Its invariants have decided that.
+  // The checker lacks the faults, which decide whether weak settings allow a loss. The service's invariants have judged that.
   const undecided = verdict.verdict === "unknown" && scenario.service?.runsWorkload !== true;
   if (run.liveness === null) return { failure: null, undecided };
   const { demand, detail } = run.liveness;
