@@ -100,6 +100,17 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await service.getByRole("table").first().waitFor({ state: "detached" });
   });
 
+  test("given acks=1 and a leader that is cut off, then its records are shown as doomed, and later as deleted", async () => {
+    const page = await open(`${address}#five-boards/log-acks-one?seed=1&at=8.5`);
+    const service = page.getByRole("region", { name: "Event log" });
+    await service.getByText(/^pi-\d has \d+ records that the new leader lacks/).waitFor();
+    await service.getByRole("row", { name: /^pi-\d out of sync \d+$/ }).waitFor();
+    await service.getByRole("row", { name: /^events, 0 \d+ \d+ records?$/ }).waitFor();
+    await (await barrierFinder(page))("the event log");
+    await page.goto(`${address}#five-boards/log-acks-one?seed=1&at=11`);
+    await service.getByText(/pi-\d deleted \d+ records from offset \d+ on, to match the leader/).waitFor();
+  });
+
   test("given the address of a moment, then another browser shows the same", async () => {
     const page = await open(address);
     await button(page, "Cut cable pi-3").click();

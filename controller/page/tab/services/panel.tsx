@@ -22,7 +22,6 @@ export function Panel({ player, film }: PanelProps) {
       <button type="button" class="quiet" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         {isOpen ? "hide" : subjects}
       </button>
-      {isOpen && <Figures figures={film.summary.figures ?? []} />}
       {isOpen &&
         shown.map(({ name, Content }) =>
           Content === null ? (
@@ -31,6 +30,7 @@ export function Panel({ player, film }: PanelProps) {
             <Content key={name} player={player} film={film} events={film.serviceEvents[name] ?? []} />
           ),
         )}
+      {isOpen && <Figures figures={film.summary.figures ?? []} />}
     </section>
   );
 }

@@ -9,7 +9,7 @@ export function Sections({ sections }: { readonly sections: readonly Section[] }
 
 export function Figures({ figures }: { readonly figures: readonly Figure[] }) {
   if (figures.length === 0) return null;
-  const columns = [{ heading: "" }, { heading: "" }];
+  const columns = [{ heading: "figure" }, { heading: "value" }];
   const table: Block = { kind: "table", columns, rows: figures.map(({ label, text }) => [label, text]) };
   return <Sections sections={[{ title: "The whole run", blocks: [table] }]} />;
 }

@@ -55,13 +55,13 @@ function Content({ player, film, events }: ContentProps<EventLogEvent>) {
 
 function Key() {
   const marks = [
-    ["safe", "below the high watermark: all in-sync replicas have it, and consumers may read it"],
-    ["above", "above the high watermark: it can still be lost"],
-    ["doomed", "the leader lacks it: the replica will delete it"],
+    ["safe", "below the high watermark: all in-sync replicas have them, and consumers may read them"],
+    ["above", "above the high watermark (the line): they can still be lost"],
+    ["doomed", "the leader lacks them: the replica will delete them"],
   ];
   return (
     <>
-      <h2>A record is</h2>
+      <h2>The records in a log</h2>
       <ul>
         {marks.map(([look, text]) => (
           <li>
@@ -70,7 +70,7 @@ function Key() {
           </li>
         ))}
       </ul>
-      <p>A partition's leader need not be Raft's leader, which is the one in the picture.</p>
+      <p>The picture shows Raft, which decides these roles. It has its own leader and its own log.</p>
     </>
   );
 }

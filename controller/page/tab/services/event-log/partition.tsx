@@ -25,15 +25,14 @@ export function Partition({ partition, film, nowUs }: PartitionProps) {
           <tr>
             <th scope="col">replica</th>
             <th scope="col">role</th>
-            <th scope="col" colSpan={2}>
-              end of its log
-            </th>
+            <th scope="col">log</th>
+            <th scope="col">ends at</th>
           </tr>
         </thead>
         <tbody>
           {replicas.map((board) => {
             const role = roleOf(partition, board);
-            const end = partition.logs.get(board)?.endOffset;
+            const end = partition.endOf(board);
             const isOff = film.placeOf(board) !== -1 && spanAt(film.spansOf(board), nowUs).state === "down";
             return (
               <tr key={board} class={isOff ? "off" : ""}>

@@ -47,6 +47,15 @@ export class PartitionNow {
     this.#readLeader();
   }
 
+  /** The end of a replica's log. A sample may be older than the high watermark, which the whole ISR has reached. */
+  endOf(board: string): number | undefined {
+    const log = this.logs.get(board);
+    const { leader, isr } = this.roles;
+    const leaders = this.logs.get(leader ?? "");
+    const isOutdated = log !== undefined && leaders !== undefined && log.atUs < leaders.atUs && isr.includes(board);
+    return isOutdated ? Math.max(log.endOffset, leaders.highWatermark) : log?.endOffset;
+  }
+
   /** The offset from which the leader lacks a replica's records. It is the end of the log if the leader has all. */
   sharedEndOf({ lastEpoch, endOffset }: ReplicaLogEvent): number {
     return Math.min(endOffset, this.#epochs.find(({ epoch }) => epoch > lastEpoch)?.startOffset ?? endOffset);
