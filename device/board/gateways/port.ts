@@ -25,7 +25,7 @@ export type GatewayPortSettings = {
 /** The maximum number of connections to each listening socket. */
 const connectionsMax = 16_384;
 
-/** After its client has stopped sending, a connection is closed when nothing was written to it for this long. */
+/** After one side has ended it, a connection is closed when nothing was written to it for this long. */
 const halfOpenMs = 20_000;
 
 /** The sockets of one gateway's clients. */
@@ -95,7 +95,11 @@ export class GatewayPort {
       socket?.write(bytes);
       if (socket !== undefined && socket.writableLength > waitingBytesLimit) resetSocket(socket);
     }
-    for (const id of close) this.#sockets.get(id)?.destroySoon();
+    for (const id of close) {
+      const socket = this.#sockets.get(id);
+      // A client that does not read its last bytes would keep the socket and its buffer for ever.
+      socket?.setTimeout(halfOpenMs, () => socket.destroy()).destroySoon();
+    }
     if (this.#waiting.size === 0) return;
     for (const id of this.#waiting) {
       if (!this.#settings.gateway.mayRead(id)) continue;

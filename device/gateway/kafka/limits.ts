@@ -23,7 +23,7 @@ export const limits = {
   sliceBytes: 262_144,
   /** While all connections hold more, fetches and pipelining wait, and connections that stall are closed. */
   scarceBytes: 32 * mebibyte,
-  stalledUs: 5_000_000,
+  stalledUs: 2_000_000,
   /** Above this, the connection that holds the most is closed. */
   totalBytes: 64 * mebibyte,
   /** As Kafka's `connections.max.idle.ms`. */

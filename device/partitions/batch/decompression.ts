@@ -5,8 +5,8 @@ import { joinBytes } from "../../bytes.ts";
 import type { Decompressor, Decompressors } from "../../decompressors.ts";
 import type { Compression } from "./header.ts";
 
-/** The default limit for the records of one batch after decompression. */
-export const expandedBytesMax = 16 * 1_024 * 1_024;
+/** The limit for the records of one batch after decompression, which takes one step. Most clients stop at 1 MB. */
+export const expandedBytesMax = 4 * 1_024 * 1_024;
 
 /** Returns the records of a batch without compression, or why that is impossible. */
 export function expand(

@@ -94,6 +94,18 @@ test("unfinished requests stay within the limit of all connections, and stalled 
   expect(stalled.filter(({ isClosed }) => !isClosed)).toEqual([]);
 });
 
+test("consumers that do not read hold bounded memory, and delay another one only briefly", () => {
+  const cluster = new TestCluster();
+  const consumer = cluster.createTopic("t");
+  consumer.call("produce", produceOf("t", batchOf(["x".repeat(1_000_000)])));
+  const slow = Array.from({ length: 40 }, () => Object.assign(cluster.connect(consumer.board), { isCongested: true }));
+  for (const client of slow) client.send("fetch", fetchOf("t"), 12);
+  const response = consumer.send("fetch", fetchOf("t"), 12);
+  cluster.pass(2_500);
+  expect(response()?.topics[0]?.partitions[0]?.error).toBe(0);
+  expect(slow.filter(({ isClosed }) => !isClosed).length).toBeLessThan(10);
+});
+
 test("an idle connection is closed after ten minutes", () => {
   const cluster = new TestCluster();
   const client = cluster.connect();

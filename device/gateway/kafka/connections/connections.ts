@@ -19,7 +19,7 @@ export type ConnectionsSettings = Pick<GatewayHost, "isCongested" | "hasTime" | 
 
 /** How often idle connections are looked for, and how often stalled ones while memory is scarce. */
 const sweepUs = 60_000_000;
-const scarceSweepUs = 1_000_000;
+const scarceSweepUs = 250_000;
 
 /** The connections of one board. The methods mean what those of `Gateway` do. */
 export class Connections {
