@@ -37,6 +37,7 @@ const light = [
   "test/page/live.system.test.ts",
   "test/upgrades/rolling.system.test.ts",
   "test/{redis,zookeeper}/faults.system.test.ts",
+  "test/kafka/safety/{faults,limits}.system.test.ts",
 ];
 const alone = [
   "controller/benches/netns/netns.system.test.ts",
