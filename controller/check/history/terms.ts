@@ -2,6 +2,7 @@
 
 import { isObject, type Json } from "../../../device/json.ts";
 
+/** The exceptions to the rules for logs. Plain JSON. */
 export type Terms = {
   /** Whether a retry may append a record again. */
   readonly repeats: boolean;

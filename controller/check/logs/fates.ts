@@ -22,6 +22,7 @@ export type Undone = Sighting & {
   readonly isLost: boolean;
 };
 
+/** What the answers show about one log. */
 export type Fates = {
   readonly log: string;
   readonly operations: readonly Operation[];

@@ -66,9 +66,7 @@ export const eventLog = {
   },
   watch: watchEventLog,
   eventKinds: ["partition", "replicaLog", "generation", "groupOffset", "partitionReached", "assigned", "readToEnd"],
-  // A history lacks its terms only inside the simulator, where the invariants judge the causes of losses.
-  checkerOf: (run) => (history, options) =>
-    judgeWithLogs({ terms: openTerms(settingsOf(run), false), ...history }, options),
+  checkerOf: (run) => (history, options) => judgeWithLogs({ terms: openTerms(settingsOf(run)), ...history }, options),
   termsOf: (events, run) => termsOf(events, settingsOf(run), run),
   analyse,
   withoutPast,

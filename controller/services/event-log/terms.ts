@@ -54,16 +54,13 @@ export function termsOf(events: readonly EventLogEvent[], settings: EventLogSett
 }
 
 /** The terms while the faults are not known. They refuse only what no fault could explain. */
-export function openTerms(settings: EventLogSettings, doubtful = true): Terms {
+export function openTerms(settings: EventLogSettings): Terms {
   const { acks, idempotent, topic, variety } = settings;
   const losesReads = topic.uncleanElections || !topic.flushFirst || topic.minIsr < 2 || settings.replicas < 2;
   return {
     repeats: !idempotent || acks !== "all",
     deletes: variety !== undefined,
-    losses: anyLoss(settings, losesReads, "and the faults of that time are not known").map((loss) => ({
-      ...loss,
-      doubtful,
-    })),
+    losses: anyLoss(settings, losesReads, "and the faults of that time are not known"),
   };
 }
 
