@@ -77,6 +77,10 @@ export class ClientBrokers {
     for (const { connection } of this.#links) connection.subscribe(topics);
   }
 
+  unsubscribe(topics: string): void {
+    for (const { connection } of this.#links) connection.unsubscribe(topics);
+  }
+
   async close(): Promise<void> {
     await Promise.all(this.#links.map(({ connection }) => connection.close()));
   }

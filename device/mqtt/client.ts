@@ -16,7 +16,7 @@ import { messageOf } from "../errors.ts";
 import { createRandom } from "../random.ts";
 import type { FlightRecord } from "../transport/envelope.ts";
 import { decodeEvent } from "../transport/event-codec.ts";
-import { decodeGatewayHead, type GatewayHead } from "../transport/gateway-codec.ts";
+import type { GatewayHead } from "../transport/gateway-codec.ts";
 import { decodePeer } from "../transport/peer-codec.ts";
 import type { PeerMessage } from "../transport/protocol.ts";
 import { decodeReplies } from "../transport/reply-codec.ts";
@@ -27,6 +27,7 @@ import { ClientLibrary, type ClientLimits, type ClusterClient } from "./client-l
 import { createNodePort } from "./client-port.ts";
 import { Statuses, type StatusListener } from "./client-statuses.ts";
 import { secureContextOf } from "./connection.ts";
+import { GatewayWatch } from "./gateway-watch.ts";
 import type { Keys } from "./keys.ts";
 import { commonNameOf } from "./read-keys.ts";
 
@@ -67,7 +68,7 @@ export type ConnectedClient = ClusterClient & {
   onEvent(listener: EventListener): void;
   /** Subscribes to the messages between boards, which only the controller may do on a bench with keys. */
   onPeerMessage(listener: PeerMessageListener): void;
-  /** Likewise for the messages between the boards' gateways. The listener receives them without their bodies. */
+  /** Likewise for the messages between the boards' gateways. The listener receives no bodies, and under load only samples. */
   onGatewayMessage(listener: (head: GatewayHead) => void): void;
 };
 
@@ -102,7 +103,9 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
   const brokerListeners = new Set<BrokerListener>();
   const eventListeners: EventListener[] = [];
   const messageListeners: PeerMessageListener[] = [];
-  const gatewayListeners: ((head: GatewayHead) => void)[] = [];
+  const gatewayWatch = new GatewayWatch((isSubscribed) => {
+    clientBrokers[isSubscribed ? "subscribe" : "unsubscribe"](topicsOf(cluster).allGateways);
+  });
   let answeredBy: string | null = null;
   const clientBrokers = new ClientBrokers({
     cluster,
@@ -137,6 +140,7 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
 
   function receiveOther(topic: string, payload: string): void {
     const parsed = parseTopic(cluster, topic);
+    gatewayWatch.tick(performance.now());
     if (parsed?.kind === "event") {
       const decoded = decodeEvent(payload, parsed);
       if (decoded.ok) for (const listener of eventListeners) listener(parsed.board, decoded.value.record);
@@ -144,10 +148,7 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
       const decoded = decodePeer(payload, parsed);
       if (!decoded.ok) return;
       for (const message of decoded.value.messages) for (const listener of messageListeners) listener(message);
-    } else if (parsed?.kind === "gateway") {
-      const decoded = decodeGatewayHead(payload, parsed);
-      if (decoded.ok) for (const listener of gatewayListeners) listener(decoded.value);
-    }
+    } else if (parsed?.kind === "gateway") gatewayWatch.receive(payload, parsed);
   }
 
   const client = Object.assign(library, {
@@ -166,10 +167,7 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
       messageListeners.push(listener);
       clientBrokers.subscribe(topicsOf(cluster).allRaft);
     },
-    onGatewayMessage(listener: (head: GatewayHead) => void) {
-      gatewayListeners.push(listener);
-      clientBrokers.subscribe(topicsOf(cluster).allGateways);
-    },
+    onGatewayMessage: (listener: (head: GatewayHead) => void) => gatewayWatch.addListener(listener),
   });
   if (await isUpInTime(client, connectWithinMs)) return client;
   await client.close();
