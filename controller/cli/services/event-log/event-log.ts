@@ -153,7 +153,7 @@ export class EventLog {
     );
   }
 
-  /** Sends a change only once: a repetition could not tell its own effect from another client's. */
+  /** Sends a change only once: a repetition could not distinguish its own effect from another client's. */
   async #change(done: string, send: (to: Address) => Promise<{ readonly topics: readonly Refusal[] }>): Promise<void> {
     const { board } = await this.#withDirectory(async (directory) => directory);
     const [result] = (await send(board).catch(ignoreNoAnswer))?.topics ?? [];
