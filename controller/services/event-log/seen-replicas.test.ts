@@ -10,11 +10,13 @@ function createWatcher() {
   const topic = { name: "events", partitions: [partition] } as unknown as Topic;
   const view = { topic: (id: number) => (id === 7 ? topic : undefined) } as TopicsView;
   const ends: Record<string, number[]> = {};
+  const watermarks: Record<string, number> = {};
   let nowUs = 0;
   const replicas = new SeenReplicas(
     view,
     () => nowUs,
-    ({ board, endOffset }) => {
+    ({ board, endOffset, highWatermark }) => {
+      watermarks[board] = highWatermark;
       ends[board] = [...(ends[board] ?? []), endOffset].filter((end, at, all) => end !== all[at - 1]);
     },
   );
@@ -31,7 +33,7 @@ function createWatcher() {
       isOverdue: false,
       parts: [[topicId, 0, epoch, end, lastEpoch, end, 0, 0, 1]],
     });
-  return { partition, ends, send, fetch };
+  return { partition, ends, watermarks, send, fetch };
 }
 
 test("when a former leader returns, then its fetches show its longer log, and then the truncation", () => {
@@ -59,4 +61,10 @@ test("given a malformed header, an unknown topic or an earlier epoch, then the l
   fetch("b", "a", 2, 10, 2, 8);
   fetch("b", "a", 0, 10, 0);
   expect(ends).toEqual({ b: [10] });
+});
+
+test("when the leader's responses were missed, then a follower's fetch shows its high watermark", () => {
+  const { watermarks, send } = createWatcher();
+  send("b", "a", { fetch: 1, epoch: 1, isOverdue: true, parts: [[7, 0, 0, 10, 0, 10, 9, 0, 1]] });
+  expect(watermarks).toEqual({ a: 9, b: 9 });
 });

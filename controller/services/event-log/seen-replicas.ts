@@ -38,7 +38,12 @@ export class SeenReplicas {
       for (const part of message.parts) {
         const [, , leaderEpoch, endOffset, lastEpoch, , highWatermark, startOffset] = part;
         this.#update(part, from, () => ({ startOffset, highWatermark, endOffset, lastEpoch }));
-        if (lastEpoch === leaderEpoch) this.#updateLeader(part, to, (log) => reaching(log, endOffset, leaderEpoch));
+        if (lastEpoch !== leaderEpoch) continue;
+        // The response with the latest high watermark may have been missed, and an idle leader does not repeat it.
+        this.#updateLeader(part, to, (log) => ({
+          ...reaching(log, endOffset, leaderEpoch),
+          highWatermark: Math.max(log.highWatermark, highWatermark),
+        }));
       }
     } else {
       for (const part of message.parts) {
