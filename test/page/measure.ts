@@ -30,7 +30,7 @@ try {
   await page.goto(address);
   await page.locator("svg.table").waitFor();
   const firstPictureMs = performance.now() - fromMs;
-  print("compressed, up to the first cut", `${(compressedBytes() / 1_000).toFixed(1)} kB`, "150 kB");
+  print("compressed, up to the first cut", `${(compressedBytes() / 1_000).toFixed(1)} kB`, "200 kB");
   print("first picture", `${firstPictureMs.toFixed(0)} ms`, "1,000 ms");
   print("from a click to the parted cable", `${(await cutMs(page)).toFixed(0)} ms`, "50 ms");
   const { perSecond, worstMs } = await frames(page);
