@@ -17,6 +17,8 @@ export type Bench = {
   /** The cluster's name in MQTT topics (`adrift/<cluster>/...`). */
   readonly cluster: string;
   readonly timing: Timing;
+  /** An experiment's own setting wins. Missing: the leader pushes. */
+  readonly raft?: { readonly replication: Replication } | undefined;
   /** Missing: emulated hardware acts at once. */
   readonly delays?: Delays | undefined;
   /** The size beyond which the state may not grow. Missing: what the smallest board's memory allows. */
@@ -35,6 +37,9 @@ export type Bench = {
   /** Missing: the default for an Uno. */
   readonly panel?: Panel | undefined;
 };
+
+/** Whether the leader pushes entries to its followers, or they pull them. */
+export type Replication = "push" | "pull";
 
 /** An enabled protocol, as written: the protocol itself has the defaults. */
 export type ProtocolChoice = { readonly port: number | null; readonly settings: Readonly<Record<string, unknown>> };

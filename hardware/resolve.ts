@@ -64,6 +64,7 @@ export function resolveBench(file: BenchFile, fileName: string, problems: Proble
     name,
     cluster,
     timing,
+    ...(file.raft === undefined ? {} : { raft: file.raft }),
     ...resolveDelays(file),
     ...quota,
     ...protocols,

@@ -69,6 +69,11 @@ const timing = z
   )
   .describe("Raft's timers: lan (heartbeat 50 ms, election 300-600 ms), sd-card (150 ms, 1000-2000 ms) or numbers");
 
+/** The setting `raft.replication` of benches and experiments. */
+export const replication = z
+  .enum(["push", "pull"])
+  .describe("Whether the leader pushes entries to its followers (the default), or they pull them");
+
 const delayMs = count(0, 60_000, "of milliseconds");
 const delays = z
   .union(
@@ -202,6 +207,7 @@ export const benchFile = z
     name: name.optional().describe("The bench's name; by default the name of the file"),
     cluster: name.optional().describe("The cluster's name in MQTT topics; by default the name of the bench"),
     timing: timing.optional(),
+    raft: z.strictObject({ replication }).optional().describe("Raft's settings; an experiment's own win"),
     delays: delays.optional(),
     quotaMegabytes: count(1, 1_000_000, "of megabytes")
       .optional()

@@ -51,7 +51,7 @@ export function simulateInRealTime(
     workload,
     onEvent,
     services: simServices,
-    replica: replicaOptionsOf({ ...bench, raft, rejoinAfterDamage: true }),
+    replica: replicaOptionsOf({ ...bench, raft: { ...bench.raft, ...raft }, rejoinAfterDamage: true }),
     watch: {
       sent: (message) => sentUs.set(message, world.nowUs),
       arrived: (message) => onFlightEnd(message, "arrived"),

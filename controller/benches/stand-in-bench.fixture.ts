@@ -51,7 +51,7 @@ export function createStandIn(
     bench,
     seed: 1,
     services: simServices,
-    replica: replicaOptionsOf({ ...bench, raft: experiment.raft, rejoinAfterDamage: true }),
+    replica: replicaOptionsOf({ ...bench, raft: { ...bench.raft, ...experiment.raft }, rejoinAfterDamage: true }),
     workload: experiment.workload,
     onEvent: record,
     watch: { arrived: (message) => watchers.map((watcher) => watcher.message?.(message)) },

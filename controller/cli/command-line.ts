@@ -21,6 +21,7 @@ import {
   pagePort,
   portOption,
   type RunOptions,
+  replicationOption,
   seedOption,
   servePort,
   wholeOption,
@@ -59,6 +60,7 @@ export function createCommandLine(shell: Shell): CommandLine {
     .command("demo")
     .description("five simulated boards, the leader's cable cut, a timeline and a verdict")
     .option("--seed <number>", "the seed of the run, a whole number", seedOption, 1)
+    .addOption(replicationOption("push"))
     .option("--open", "on a terminal: then show the run on the page, until Ctrl-C")
     .action((options: DemoOptions) => exitWith(import("./demo.ts").then(({ demo }) => demo(shell, options))));
 
@@ -70,6 +72,7 @@ export function createCommandLine(shell: Shell): CommandLine {
     .option("--bench <bench>", `a bench.yaml or the name of a ready bench, simulated; or ${realBenches}`)
     .option("--seed <number>", "the seed of a simulated run, a whole number", seedOption)
     .option("--mutant <name>", "break this rule of Raft on purpose, until a client observes a wrong answer")
+    .addOption(replicationOption("the experiment's or the bench's setting, or else push"))
     .option("--open", "also show a run in real time on the web page, while it runs")
     .option("--dry-run", "print what each fault would cut, and with which cutter; cut nothing")
     .option("--json", "print one JSON document and nothing else")
@@ -162,6 +165,7 @@ export function createCommandLine(shell: Shell): CommandLine {
       "--mutant <name>",
       "break a rule on purpose and look for a seed that catches it: the name of a mutant, or all",
     )
+    .addOption(replicationOption("both"))
     .option("--json", "print one JSON document and nothing else")
     .action((options: FuzzOptions) => exitWith(import("./fuzz.ts").then(({ fuzz }) => fuzz(shell, options))));
 

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { ReadStream } from "node:tty";
+import type { Replication } from "../../hardware/model.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { SimulatedRun } from "../experiment/run-result.ts";
 import { adrift } from "../invocation.ts";
@@ -19,21 +20,20 @@ import { statusOf } from "./status.ts";
 const file = new URL("./demo.yaml", import.meta.url);
 
 /** The options of `adrift demo`. */
-export type DemoOptions = { readonly seed: number; readonly open?: true };
+export type DemoOptions = { readonly seed: number; readonly open?: true; readonly replication?: Replication };
 
 /** Runs the demonstration and prints what happened. */
 export async function demo(shell: Shell, options: DemoOptions): Promise<ExitStatus> {
   const { out } = shell;
   const paint = painter(out.isColoured);
-  const prepared = prepare({ name: "demo.yaml", text: readFileSync(file, "utf8") }, "simulated", () =>
-    findBench("five-boards", shell.folder),
-  );
+  const experimentFile = { name: "demo.yaml", text: readFileSync(file, "utf8") };
+  const prepared = prepare(experimentFile, "simulated", () => findBench("five-boards", shell.folder), options);
   const simulation = { ...prepared, settings: { seed: options.seed } };
   const { concluded, folder } = await simulateAndKeep(simulation, shell);
   const kept = folder === null ? null : relative(shell.folder, folder);
   const columns = Math.min(out.columns, columnsMax);
   const lines = [
-    ...wrapped(opening, columns - 1),
+    ...wrapped(options.replication === "pull" ? pullOpening : opening, columns - 1),
     "",
     runText(concluded, { columns, paint, linesMax: 40 }),
     ...closing(options.seed, kept),
@@ -61,6 +61,10 @@ const columnsMax = 120;
 const opening =
   "Five boards on one switch run Raft. The one that leads takes every write, and keeps it safe with a majority of the " +
   "others before it answers. Now the leader's cable is cut.";
+
+const pullOpening =
+  "Five boards on one switch run Raft with pull replication. The one that leads takes every write, and answers when a " +
+  "majority has fetched it. Now the leader's cable is cut.";
 
 function closing(seed: number, kept: string | null): readonly string[] {
   return [

@@ -1,6 +1,7 @@
 /** `adrift fuzz`: many random runs on all cores; or, for a mutant, the search for a seed that catches it. */
 
 import { plainWord } from "../../device/spelling/words.ts";
+import type { Replication } from "../../hardware/model.ts";
 import { mutants } from "../../sim/mutants.ts";
 import { withFormerLosses } from "../report/former-fields.ts";
 import { painter } from "../report/paint.ts";
@@ -16,6 +17,7 @@ export type FuzzOptions = {
   readonly from: number;
   readonly minutes?: number;
   readonly mutant?: string;
+  readonly replication?: Replication;
   readonly json?: true;
 };
 

@@ -1,7 +1,8 @@
 /** Parsers for the values of options. Their errors state the allowed values. */
 
-import { InvalidArgumentError } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import { characterAdvice, plainWord } from "../../device/spelling/words.ts";
+import type { Replication } from "../../hardware/model.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
 
 const minutesMax = 7 * 24 * 60;
@@ -28,6 +29,12 @@ export const benchHere = [
   "--bench <bench>",
   "a bench.yaml, or the name of a ready bench (default: ./bench.yaml, or else five-boards)",
 ] as const;
+
+/** The flag `--replication`. `otherwise` says what applies without it. */
+export function replicationOption(otherwise: string): Option {
+  const description = `whether Raft's leader pushes entries, or its followers pull them (default: ${otherwise})`;
+  return new Option("--replication <kind>", description).choices(["push", "pull"]);
+}
 
 /** A duration in minutes. */
 export function minutesOption(text: string): number {
@@ -105,6 +112,7 @@ export type RunOptions = {
   readonly bench?: string;
   readonly seed?: number;
   readonly mutant?: string;
+  readonly replication?: Replication;
   readonly json?: true;
   readonly dryRun?: true;
   readonly open?: true;

@@ -78,13 +78,13 @@ export function repeat(
   shell: Shell,
   onEvent: (event: RunEvent) => void,
 ): Promise<SimulatedRun> {
-  const { source, seed, interrupted, virtualUs } = kept.record;
+  const { source, seed, interrupted, virtualUs, replication } = kept.record;
   if (source.kind === "fuzz" && !isDrawnDifferently(kept)) {
     const { onlyFaults, mutant } = source;
     const laws = mutant === null ? {} : { laws: findMutant(mutant).laws };
     return Promise.resolve(runSeed(seed, { onlyFaults, onEvent, ...laws }).run);
   }
-  const { experiment, bench } = prepare(kept.experiment, "simulated", () => kept.bench);
+  const { experiment, bench } = prepare(kept.experiment, "simulated", () => kept.bench, { replication });
   const mutant = typeof source.mutant === "string" ? findMutant(source.mutant) : undefined;
   const simulation = { experiment, bench, settings: { seed }, mutant };
   return simulateWithProgress(simulation, shell, onEvent, interrupted ? virtualUs : null);

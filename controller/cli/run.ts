@@ -8,6 +8,7 @@ import { damageOf } from "../experiment/damage.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import type { Experiment } from "../experiment/model.ts";
 import { hasProgram } from "../experiment/program-experiment.ts";
+import { replicationOf } from "../experiment/replication.ts";
 import { adrift } from "../invocation.ts";
 import { defaultBench, readyExperiment, readyExperimentNames, simulatedExperimentNames } from "../ready.ts";
 import { painter } from "../report/paint.ts";
@@ -49,7 +50,7 @@ export async function run(shell: Shell, given: string | undefined, options: RunO
   const experimentFile = findExperiment(given ?? experimentFor(mutant), shell.folder);
   const benchFileOf = ({ bench }: Experiment) =>
     findBench(choice.bench ?? bench ?? defaultBenchOf(choice.kind), shell.folder);
-  const prepared = prepare(experimentFile, choice.kind, benchFileOf, options.dryRun);
+  const prepared = prepare(experimentFile, choice.kind, benchFileOf, options);
   if (options.dryRun === true) {
     const { dryRun } = await import("./plan/dry-run.ts");
     return dryRun(shell, prepared, choice.kind, options.json === true);
@@ -123,6 +124,7 @@ function printDocument({ concluded, folder, leftovers }: StoredRun, seed: number
     fingerprint: isSimulated ? run.fingerprint : null,
     experiment: experiment.name,
     bench: bench.name,
+    replication: replicationOf(experiment, bench),
     virtualSeconds: isSimulated ? seconds : null,
     realSeconds: isSimulated ? null : seconds,
     run: folder === null ? null : relative(base, folder),
@@ -141,7 +143,8 @@ function print(
   const paint = painter(out.isColoured);
   const isSimulated = run.kind === "simulated";
   const where = isSimulated ? bench.name : `${bench.name} (${run.kind})`;
-  out.write(`${paint("bold", experiment.name)} on ${where}, seed ${seed}\n`);
+  const how = replicationOf(experiment, bench) === "pull" ? ", pull replication" : "";
+  out.write(`${paint("bold", experiment.name)} on ${where}, seed ${seed}${how}\n`);
   if (experiment.description !== "") out.write(`${asOneLine(experiment.description)}\n`);
   if (mutant !== undefined) {
     const { name, consequence, section } = mutant;

@@ -64,6 +64,7 @@ function resolveRaft(file: ExperimentFile, problems: Problems): RaftSettings {
     problems.add(["raft", "clockDriftPercentMax"], message);
   }
   return {
+    ...(written.replication === undefined ? {} : { replication: written.replication }),
     leaseReads: written.leaseReads ?? false,
     clockDriftPpmMax: written.clockDriftPercentMax === undefined ? null : percentToPpm(written.clockDriftPercentMax),
     snapshotAfterEntries: written.snapshotAfterEntries ?? null,

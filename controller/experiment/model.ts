@@ -1,5 +1,6 @@
 /** The model of an experiment, with defaults applied and times in whole microseconds. */
 
+import type { Replication } from "../../hardware/model.ts";
 import type { ExperimentWorkload } from "../bench.ts";
 import type { BrokerLoss, Manner, NoiseSettings } from "../bench-action.ts";
 import type { RoleName } from "../services/services.ts";
@@ -23,6 +24,8 @@ export type Experiment = {
 
 /** An experiment's settings for Raft; `null` selects the default. */
 export type RaftSettings = {
+  /** Missing: the bench's setting, or else push. */
+  readonly replication?: Replication;
   /** Whether the leader answers lease reads by its own clock (§6.4.1). */
   readonly leaseReads: boolean;
   /** With lease reads: the largest clock drift to allow for, in parts per million. */

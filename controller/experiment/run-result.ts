@@ -1,6 +1,7 @@
 /** The results of a run on any kind of bench: its events, history and figures. */
 
 import type { Happening } from "../../device/board/telemetry/happening.ts";
+import type { Replication } from "../../hardware/model.ts";
 import type { Situation } from "../../sim/checks/situations.ts";
 import type { LivenessFailure, Violation } from "../../sim/checks/violation.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
@@ -169,6 +170,8 @@ type AnyRecord = {
   readonly experimentFile: string;
   readonly benchFile: string;
   readonly seed: number;
+  /** Overrides the two files, as `--replication` did. Missing if neither that option nor the experiment chose. */
+  readonly replication?: Replication;
   /** Whether the run was stopped early. */
   readonly interrupted: boolean;
   readonly startedAt: string;

@@ -91,7 +91,7 @@ export class Session {
   constructor(experiment: Experiment, bench: Bench, settings: SimulationSettings, parts: Parts) {
     const { seed, laws = lawful, showsDamage = false, adversarial = false } = settings;
     const replica = {
-      ...replicaOptionsOf({ ...bench, raft: experiment.raft, rejoinAfterDamage: true }),
+      ...replicaOptionsOf({ ...bench, raft: { ...bench.raft, ...experiment.raft }, rejoinAfterDamage: true }),
       ...settings.replica,
     };
     this.#settings = settings;

@@ -2,6 +2,7 @@
 
 import { shellWord } from "../../device/printable.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
+import { replicationOf } from "../experiment/replication.ts";
 import type { RunRecord, SimulatedRun } from "../experiment/run-result.ts";
 import { adrift, asCalled } from "../invocation.ts";
 import type { Block, Column } from "../services/findings.ts";
@@ -43,7 +44,7 @@ ${run.services.flatMap(({ sections }) => sections).map(sectionHtml)}
 }
 
 function facts(concluded: ConcludedRun, record: RunRecord): Markup {
-  const { run } = concluded;
+  const { experiment, bench, run } = concluded;
   const mutant = record.kind === "simulated" ? record.source.mutant : null;
   const ofKind: readonly Row[] =
     record.kind === "simulated"
@@ -56,6 +57,7 @@ function facts(concluded: ConcludedRun, record: RunRecord): Markup {
     ["bench", record.bench],
     ["kind of bench", record.kind],
     ["seed", String(record.seed)],
+    ...(replicationOf(experiment, bench) === "pull" ? [["replication", "pull"] as const] : []),
     ...(typeof mutant === "string" ? [["mutant", mutant] as const] : []),
     ...ofKind,
     madeAt(record.startedAt),
@@ -137,7 +139,8 @@ function again(record: RunRecord, folder: string): Markup {
   const typed = shellWord(`runs/${folder}`);
   const check = markup`<p>Check whether the clients' history is linearizable:</p><pre class="command">${adrift} check ${typed}/history.jsonl</pre>`;
   if (record.kind !== "simulated") {
-    const files = `adrift run ${typed}/experiment.yaml --bench ${record.kind}:${typed}/bench.yaml`;
+    const option = record.replication === undefined ? "" : ` --replication ${record.replication}`;
+    const files = `adrift run ${typed}/experiment.yaml --bench ${record.kind}:${typed}/bench.yaml${option}`;
     // A rack's keys are stored next to the original bench file.
     const command = record.kind === "rack" ? record.commandLine : files;
     return markup`<p>Repeat the experiment; in real time, no two runs are the same:</p><pre class="command">${asCalled(command)}</pre>

@@ -119,6 +119,7 @@ function recordOf({ concluded, files, source, seed, startedAt, shell }: RunEndin
     experimentFile: basename(files.experimentFile.name),
     benchFile: basename(files.benchFile.name),
     seed,
+    ...(experiment.raft.replication === undefined ? {} : { replication: experiment.raft.replication }),
     interrupted: run.interrupted,
     ...originOf(startedAt, shell),
   } as const;

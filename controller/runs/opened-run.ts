@@ -11,6 +11,7 @@ import { forEmulatedBoards } from "../benches/qemu/emulation.ts";
 import { commandText } from "../command-text.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { preferNames } from "../experiment/file/target.ts";
+import { withReplication } from "../experiment/replication.ts";
 import type { RunEvent, RunResult, RunSource, SimulatedRecord } from "../experiment/run-result.ts";
 import { simulate } from "../experiment/simulate.ts";
 import { keptScenario } from "../fuzz/kept-run.ts";
@@ -108,6 +109,7 @@ function nameOf({ path }: KeptRun): string {
 
 function inputsOf(kept: KeptRun) {
   const bench = parseBench(kept.bench.text, kept.bench.name);
-  const inputs = { experiment: preferNames(parseExperiment(kept.experiment.text, kept.experiment.name), bench), bench };
+  const written = preferNames(parseExperiment(kept.experiment.text, kept.experiment.name), bench);
+  const inputs = { experiment: withReplication(written, kept.record.replication), bench };
   return kept.record.kind === "qemu" ? forEmulatedBoards(inputs) : inputs;
 }

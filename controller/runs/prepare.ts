@@ -1,6 +1,7 @@
 /** Parses an experiment and its bench, and checks that the bench supports the experiment. */
 
 import { type Bench, parseBench, YamlFileError } from "../../hardware/bench.ts";
+import type { Replication } from "../../hardware/model.ts";
 import type { BenchKind } from "../bench.ts";
 import { forEmulatedBoards } from "../benches/qemu/emulation.ts";
 import { systemProblems } from "../benches/system-limits.ts";
@@ -8,6 +9,7 @@ import { parseExperiment } from "../experiment/experiment.ts";
 import { problems, workloadProblem } from "../experiment/feasibility/problems.ts";
 import { preferNames } from "../experiment/file/target.ts";
 import type { Experiment } from "../experiment/model.ts";
+import { withReplication } from "../experiment/replication.ts";
 import type { TextFile } from "../ready.ts";
 
 /** An experiment and its bench, with their files. */
@@ -18,24 +20,28 @@ export type Prepared = {
   readonly benchFile: TextFile;
 };
 
-/**
- * @param isDryRun Accepts faults that the bench's wiring does not allow: a dry run shows them.
- * @throws {YamlFileError} if a file is invalid, or the bench or its kind does not support the experiment.
- */
+/** What the command line adds to the files. */
+type Choices = {
+  /** Accepts faults that the bench's wiring does not allow: a dry run shows them. */
+  readonly dryRun?: boolean;
+  readonly replication?: Replication | undefined;
+};
+
+/** @throws {YamlFileError} if a file is invalid, or the bench or its kind does not support the experiment. */
 export function prepare(
   experimentFile: TextFile,
   kind: BenchKind,
   benchFileOf: (experiment: Experiment) => TextFile,
-  isDryRun = false,
+  { dryRun = false, replication }: Choices = {},
 ): Prepared {
   const written = parseExperiment(experimentFile.text, experimentFile.name);
   const benchFile = benchFileOf(written);
   const bench = parseBench(benchFile.text, benchFile.name);
-  const experiment = preferNames(written, bench);
+  const experiment = withReplication(preferNames(written, bench), replication);
   const workload = workloadProblem(experiment, kind);
   const found = [
     ...(workload === null ? [] : [{ line: 1, message: workload }]),
-    ...problems(experiment, bench, kind).filter(({ isWiring }) => !(isDryRun && isWiring)),
+    ...problems(experiment, bench, kind).filter(({ isWiring }) => !(dryRun && isWiring)),
     ...experiment.faults.flatMap(({ fault, line }) =>
       systemProblems(fault, kind).map((message) => ({ line, message })),
     ),

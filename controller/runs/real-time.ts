@@ -207,7 +207,7 @@ export async function startBench(
   return openBench({
     bench,
     folder: dirname(resolve(shell.folder, benchFile.name)),
-    raft: experiment.raft,
+    raft: { ...bench.raft, ...experiment.raft },
     protocols: experiment.workload.protocols ?? {},
     person,
     run: randomBytes(6).toString("hex"),

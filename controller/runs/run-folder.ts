@@ -300,6 +300,8 @@ function parseRecord(text: string, path: string): RunRecord {
   // Formats 1 and 2 both have the label 1. The next format has the label 3.
   if (record["format"] !== 1) throw reject(`has the format ${JSON.stringify(record["format"])}, not 1`);
   if (!Number.isSafeInteger(record["seed"])) throw reject("has no valid seed");
+  const { replication = "push" } = record;
+  if (replication !== "push" && replication !== "pull") throw reject("has no valid replication");
   for (const field of ["experimentFile", "benchFile"]) {
     if (typeof record[field] !== "string") throw reject(`has no "${field}"`);
   }

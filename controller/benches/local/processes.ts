@@ -190,7 +190,7 @@ function configurationOf(
     serves: own === undefined ? null : { broker: own.name, ...layout.endpointOf(own) },
     timing: bench.timing,
     quotaMegabytes: bench.quotaMegabytes,
-    raft: settings.raft ?? noRaftSettings,
+    raft: { ...noRaftSettings, ...bench.raft, ...settings.raft },
     rejoinAfterDamage: settings.rejoinAfterDamage ?? false,
     keys: keys === null ? null : keyFiles(resolve(keys), name),
     metricsPort: null,

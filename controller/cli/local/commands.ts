@@ -2,7 +2,15 @@
 
 import { type Command, Option } from "commander";
 import type { Shell } from "../../shell.ts";
-import { benchHere, folderOption, leaseOption, nameOption, portOption, wholeNumber } from "../options.ts";
+import {
+  benchHere,
+  folderOption,
+  leaseOption,
+  nameOption,
+  portOption,
+  replicationOption,
+  wholeNumber,
+} from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BrokerOptions } from "./broker.ts";
 import type { CutOptions, PartitionOptions } from "./faults.ts";
@@ -32,6 +40,7 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
       "the size beyond which the state may not grow (default: by the memory)",
       wholeNumber(1, 1_000_000),
     )
+    .addOption(replicationOption("the bench's setting, or else push"))
     .action((options: UpOptions) => exitWith(import("./up.ts").then(({ up }) => up(shell, options))));
   for (const { name, setting, choices, description } of protocolOptions) {
     upCommand.addOption(new Option(`--${name} <${setting}>`, description).choices(choices));

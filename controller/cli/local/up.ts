@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { type Bench, controllerNode, parseBench } from "../../../hardware/bench.ts";
+import type { Replication } from "../../../hardware/model.ts";
 import { BenchFailure, type ExperimentBench } from "../../bench.ts";
 import { carryOutRequest } from "../../benches/local/control.ts";
 import { ControlServer, controlAddress } from "../../benches/local/control-server.ts";
@@ -34,6 +35,8 @@ export type UpOptions = ProtocolOptions & {
   readonly keys?: string;
   /** In megabytes. Overrides the bench's. */
   readonly quota?: number;
+  /** Overrides the bench's. */
+  readonly replication?: Replication;
 };
 
 /** Runs a bench until Ctrl-C, and prints what happens on it. */
@@ -43,6 +46,7 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
   const bench = {
     ...withProtocols(withAllProtocols(parseBench(text, name)), protocolsChosenBy(options)),
     ...(options.quota === undefined ? {} : { quotaMegabytes: options.quota }),
+    ...(options.replication === undefined ? {} : { raft: { replication: options.replication } }),
   };
   await requireNoneRunning(shell.folder);
   const keys = options.keys === undefined ? null : resolve(shell.folder, options.keys);
@@ -166,8 +170,9 @@ function printInstructions(
   const cable =
     bench.cables.find(({ ends }) => ends.some(({ node }) => node === bench.boards[0]?.name)) ?? bench.cables[0];
   const as = keys === null ? "" : asOption(keys, bench);
+  const how = bench.raft?.replication === "pull" ? ", with pull replication" : "";
   const lines = [
-    `${paint("bold", bench.name)}: ${counts(bench)}, as processes of this machine`,
+    `${paint("bold", bench.name)}: ${counts(bench)}, as processes of this machine${how}`,
     "",
     ...brokers.map(({ name, url }) => `  ${name.padEnd(width)}  ${paint("cyan", url)}`),
     "",

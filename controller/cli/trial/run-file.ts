@@ -47,7 +47,9 @@ export async function runProgramFile(shell: Shell, file: TextFile, options: RunO
   });
 }
 
-function refuseOptions({ mutant, dryRun, open }: RunOptions): void {
+function refuseOptions({ mutant, dryRun, open, replication }: RunOptions): void {
+  if (replication !== undefined)
+    throw new UserError("--replication is a setting of Adrift's Raft, but this experiment runs your own nodes.");
   if (mutant !== undefined)
     throw new UserError("--mutant breaks a rule of Raft, but this experiment runs your own nodes.");
   if (dryRun === true) throw new UserError("--dry-run is for cuts on a rack, but this experiment runs your own nodes.");

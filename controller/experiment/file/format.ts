@@ -20,6 +20,7 @@ export function formatExperiment(experiment: Experiment): string {
     ...(seed === null ? {} : { seed }),
     workload: formatWorkload(workload),
     raft: {
+      ...(raft.replication === undefined ? {} : { replication: raft.replication }),
       leaseReads,
       ...(leaseReads && clockDriftPpmMax !== null ? { clockDriftPercentMax: percent(clockDriftPpmMax) } : {}),
       ...(snapshotAfterEntries === null ? {} : { snapshotAfterEntries }),

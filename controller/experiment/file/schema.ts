@@ -5,6 +5,7 @@
 
 import * as z from "zod";
 import { protocolsEntry } from "../../../hardware/protocols.ts";
+import { replication } from "../../../hardware/schema.ts";
 import { jsonSchemaText } from "../../../hardware/yaml-file.ts";
 import { isDuration, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import { manners } from "../../bench-action.ts";
@@ -102,6 +103,7 @@ const workload = z.strictObject({
 });
 
 const raft = z.strictObject({
+  replication: replication.optional(),
   leaseReads: flag.optional().describe("Let the leader answer lease reads by its own clock"),
   clockDriftPercentMax: number(0, 99).optional().describe("With lease reads: the largest clock drift to allow for"),
   snapshotAfterEntries: wholeNumber(1, 1_000_000)

@@ -82,6 +82,7 @@ export const boardFile = mapping({
   ),
   raft: z._default(
     mapping({
+      replication: z.optional(word(["push", "pull"])),
       leaseReads: z._default(flag(), false),
       clockDriftPpmMax: orNull(count(0, 999_999, "of parts in a million")),
       snapshotAfterEntries: orNull(count(1, 1_000_000_000, "of entries")),

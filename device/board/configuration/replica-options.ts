@@ -6,6 +6,8 @@ import { defaultReplicaOptions, type ReplicaOptions, raftTimersOf, type Timing }
 export type ReplicaChoices = {
   readonly timing: Timing;
   readonly raft: {
+    /** Missing: push. */
+    readonly replication?: "push" | "pull" | undefined;
     readonly leaseReads: boolean;
     readonly clockDriftPpmMax: number | null;
     readonly snapshotAfterEntries: number | null;
@@ -26,6 +28,7 @@ export function replicaOptionsOf(choices: ReplicaChoices, defaults = defaultRepl
     raft: {
       ...defaults.raft,
       ...raftTimersOf(timing),
+      replication: raft.replication ?? "push",
       leaseReads: raft.leaseReads,
       clockDriftMaxPpm: raft.clockDriftPpmMax ?? defaults.raft.clockDriftMaxPpm,
       ...(raft.entriesInFlightMax === undefined
