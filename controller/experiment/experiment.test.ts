@@ -143,8 +143,8 @@ describe("the ready experiments", () => {
       path: new URL(folder + file, import.meta.url),
     }));
 
-  it("include twenty for every bench", () => {
-    expect(filesIn("ready/")).toHaveLength(20);
+  it("include 24 for every bench", () => {
+    expect(filesIn("ready/")).toHaveLength(24);
   });
 
   it.each([...filesIn("ready/"), ...filesIn("simulated/")])(
