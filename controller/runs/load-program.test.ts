@@ -48,3 +48,9 @@ test("given await outside of a function, then the program runs, with a warning t
     warnings: [expect.stringContaining("all nodes share")],
   });
 });
+
+test("given a strict tsconfig.json beside the program, as in a learner's labs, then the program runs", async () => {
+  writeFileSync(join(folder, "tsconfig.json"), '{ "compilerOptions": { "strict": true } }');
+  const { values } = await answersOf("export default () => ({ read: () => ({ value: 7 }) });");
+  expect(values).toEqual([7, 7]);
+});

@@ -44,7 +44,7 @@ const asFactory: BuildOptions = {
   banner: {
     js: `import { createRequire as __createRequire } from "node:module";
 const __importMeta = import.meta, require = __createRequire(import.meta.url);
-export default (module = { exports: {} }, exports = module.exports) => {`,
+export default () => { const module = { exports: {} }, { exports } = module;`,
   },
   footer: { js: "return module.exports; };" },
 };
