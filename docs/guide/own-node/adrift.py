@@ -40,9 +40,19 @@ class Node:
     def send(self, to, body):
         print(json.dumps({"src": self.id, "dest": to, "body": body}), flush=True)
 
+    def reply(self, to, request, answer):
+        """Answers the body `request` after its handler has returned. Without a type, the answer is `<type>_ok`."""
+        self.send(to, {"type": request["type"] + "_ok", **answer, "in_reply_to": request["msg_id"]})
+
     def after(self, ms, then):
-        """Calls `then()` after this time."""
-        self._timers.append((self.now_ms + max(1, ms), len(self._timers), then))
+        """Calls `then()` after this time. Returns a timer for `cancel`."""
+        self._timers.append((self.now_ms + max(1, ms), object(), then))
+        return self._timers[-1]
+
+    def cancel(self, timer):
+        """Has no effect on None, or on a timer that has fired."""
+        if timer in self._timers:
+            self._timers.remove(timer)
 
     def save(self, state):
         """Stores a state that survives a crash. The messages of this turn leave once it is stored."""
@@ -61,8 +71,8 @@ class Node:
             self.now_ms = message["at"] if self._turns and message else time.monotonic() * 1000
             while self._started:
                 self._started.pop(0)()
-            for timer in sorted(self._timers, key=lambda timer: timer[:2]):
-                if timer[0] <= self.now_ms:
+            for timer in sorted(self._timers, key=lambda timer: timer[0]):
+                if timer[0] <= self.now_ms and timer in self._timers:
                     self._timers.remove(timer)
                     timer[2]()
             if body.get("type") in self._handlers:
@@ -78,7 +88,7 @@ class Node:
         except Refusal as refusal:
             answer = {"type": "error", "code": refusal.code, "text": str(refusal)}
         if answer is not None and "msg_id" in body:
-            self.send(src, {"type": body["type"] + "_ok", **answer, "in_reply_to": body["msg_id"]})
+            self.reply(src, body, answer)
 
     def _wake_ms(self):
         return min((timer[0] for timer in self._timers), default=None)
