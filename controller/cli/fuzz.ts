@@ -52,6 +52,7 @@ function documentOf({ from, totals, failures, strength, interrupted, wallSeconds
     failures,
     strength,
     undecided: totals.undecided,
+    allowedLosses: totals.allowedLosses,
     interrupted,
     virtualSeconds: totals.virtualSeconds,
     wallSeconds,

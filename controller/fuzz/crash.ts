@@ -42,6 +42,7 @@ export function emptySummary(seed: number, busyMs: number): SeedSummary {
     failure: null,
     crashed: false,
     undecided: false,
+    lostRecords: 0,
     fingerprint: "",
     virtualUs: 0,
     busyMs,

@@ -35,6 +35,7 @@ export type SeedSummary = {
   /** The simulation itself threw an error, crashed or did not end, so it is not safe to repeat. */
   readonly crashed: boolean;
   readonly undecided: boolean;
+  readonly lostRecords: number;
   readonly fingerprint: string;
   readonly virtualUs: number;
   /** How long a core worked on it. */

@@ -11,6 +11,12 @@ test("given applications with sessions, then more than one entry fits into a rou
   }
 });
 
+test("given the event log, then no quota refuses its topic or its group", () => {
+  const scenarios = Array.from({ length: 1_000 }, (_, seed) => drawScenario(seed));
+  const limited = scenarios.filter(({ replica }) => replica.quotaBytes !== undefined);
+  expect(new Set(limited.map(({ service }) => service?.name))).toEqual(new Set([undefined, "coordination", "cache"]));
+});
+
 test("given 1,000 seeds, then every trigger is drawn, and noise that delays or duplicates every message", () => {
   const faults = Array.from({ length: 1_000 }, (_, seed) => drawScenario(seed).experiment.faults).flat();
   const drawn = faults.flatMap(({ schedule }) => (schedule.kind === "triggered" ? [schedule.on] : []));

@@ -41,7 +41,7 @@ export function drawScenario(seed: number): Scenario {
   const subject = drawSubject(random.fork("focus"));
   const focus = typeof subject === "object" ? "service" : (subject ?? null);
   const { workload, written, ...conditions } = drawSettings(random.fork("settings"), bench, focus);
-  const { quotaBytes } = conditions.replica;
+  const { quotaBytes, ...withoutQuota } = conditions.replica;
   const service = typeof subject === "object" ? drawService(random, subject, quotaBytes !== undefined) : null;
   const durationUs = drawDurationUs(random.fork("duration"), workload, conditions.raft, service !== null);
   const draw: FaultDraw = { bench, driftPpmMax: written.clockDriftPpmMax, hasLeases: written.leaseReads };
@@ -68,8 +68,9 @@ export function drawScenario(seed: number): Scenario {
     faults: inOrder(faults.filter((fault) => firstStartUs(fault) < durationUs)),
     expect: [],
   };
-  const differences = drawDifferences(random.fork("differences"), bench, quotaBytes, durationUs);
-  return { seed, bench, experiment, ...conditions, differences, service };
+  const replica: Settings["replica"] = service?.needsRoom === true ? withoutQuota : conditions.replica;
+  const differences = drawDifferences(random.fork("differences"), bench, replica.quotaBytes, durationUs);
+  return { seed, bench, experiment, ...conditions, replica, differences, service };
 }
 
 /** Later services take only seeds without a subject, so a new service changes no seed that has one. */

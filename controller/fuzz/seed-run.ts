@@ -3,11 +3,12 @@
 import { createDiskTrials } from "../../sim/checks/disks/disk-trials.ts";
 import { watchLimits } from "../../sim/checks/limit-watch.ts";
 import { demandRepairOfLoss } from "../../sim/cluster/unnoticed-loss.ts";
-import { historyOf } from "../check/index.ts";
+import { type History, historyOf } from "../check/history/operations.ts";
 import type { SimulatedRun } from "../experiment/run-result.ts";
 import type { Conditions } from "../experiment/session.ts";
 import { type RunSettings, simulate } from "../experiment/simulate.ts";
 import { checkerOf } from "../services/check-history.ts";
+import { serviceOf } from "../services/service.ts";
 import { services } from "../services/services.ts";
 import { drawScenario, type Scenario } from "./scenario.ts";
 
@@ -24,6 +25,8 @@ export type SeedResult = {
   readonly failure: Failure | null;
   /** The checker reached its limit before a verdict. */
   readonly undecided: boolean;
+  /** The acknowledged records that are gone, as the settings allow. 0 if the seed has failed. */
+  readonly lostRecords: number;
   readonly scenario: Scenario;
   readonly run: SimulatedRun;
 };
@@ -40,7 +43,10 @@ export function runSeed(seed: number, { onlyFaults, ...settings }: SeedOptions =
     demandMore: demandRepairOfLoss,
     ...settings,
   });
-  return { seed, scenario, run, ...judge(run, scenario) };
+  const history = historyOf(run.history);
+  const { failure, undecided } = judge(run, history, scenario);
+  const countLost = failure === null ? serviceOf(services, scenario.experiment.workload)?.countLost : undefined;
+  return { seed, scenario, run, failure, undecided, lostRecords: countLost?.(history, scenario) ?? 0 };
 }
 
 /** The conditions that a scenario adds to its experiment. */
@@ -60,12 +66,12 @@ export function withFaults(scenario: Scenario, numbers: readonly number[]): Scen
 /** Usually a few hundred configurations suffice. Without this limit, a single history could take many minutes. */
 const limits = { configurationsMax: 3_000_000 };
 
-function judge(run: SimulatedRun, scenario: Scenario): Pick<SeedResult, "failure" | "undecided"> {
+function judge(run: SimulatedRun, history: History, scenario: Scenario): Pick<SeedResult, "failure" | "undecided"> {
   if (run.violation !== null) {
     const { invariant, board, detail, atUs } = run.violation;
     return { failure: { by: invariant, detail: `${board}: ${detail}`, atUs }, undecided: false };
   }
-  const verdict = checkerOf(services, scenario)(historyOf(run.history), { limits });
+  const verdict = checkerOf(services, scenario)(history, { limits });
   if (verdict.verdict === "invalid") {
     const by = verdict.checks.find((check) => check.verdict === "invalid")?.name ?? "linearizable";
     return { failure: { by, detail: verdict.reason, atUs: null }, undecided: false };

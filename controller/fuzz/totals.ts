@@ -11,6 +11,8 @@ export type Totals = {
   readonly seeds: number;
   /** The seeds whose history the checker could not decide within its limits, in ascending order. */
   readonly undecided: readonly number[];
+  /** The acknowledged records that weak settings have lost, and the seeds with such a loss. */
+  readonly allowedLosses: Readonly<Record<"seeds" | "records", number>>;
   readonly virtualSeconds: number;
   /** The sum of all cores' working time on simulated benches. */
   readonly busySeconds: number;
@@ -44,6 +46,7 @@ export type MessageTotals = {
 export class Tally {
   #seeds = 0;
   readonly #undecided: number[] = [];
+  readonly #allowedLosses = { seeds: 0, records: 0 };
   #virtualUs = 0;
   #busyMs = 0;
   readonly #hostile = { seeds: 0, schedules: 0, steps: 0, busySeconds: 0 };
@@ -59,6 +62,8 @@ export class Tally {
   add(summary: SeedSummary): void {
     this.#seeds += 1;
     if (summary.undecided) this.#undecided.push(summary.seed);
+    if (summary.lostRecords > 0) this.#allowedLosses.seeds += 1;
+    this.#allowedLosses.records += summary.lostRecords;
     this.#virtualUs += summary.virtualUs;
     if (summary.hostile === undefined) this.#busyMs += summary.busyMs;
     else this.#addHostile(summary.hostile, summary.busyMs);
@@ -94,6 +99,7 @@ export class Tally {
     return {
       seeds: this.#seeds,
       undecided: this.#undecided.toSorted((one, other) => one - other),
+      allowedLosses: { ...this.#allowedLosses },
       virtualSeconds: this.#virtualUs / 1_000_000,
       busySeconds: this.#busyMs / 1_000,
       hostile: { ...this.#hostile },

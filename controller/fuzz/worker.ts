@@ -46,13 +46,14 @@ function summaryOf({ seed, mutant }: Extract<Job, { readonly kind: "seed" }>): S
       const figures = { fingerprint, elections, hostile: { schedules, steps } };
       return { ...emptySummary(seed, performance.now() - startedMs), ...figures, failure: failureOf(run) };
     }
-    const { run, failure, undecided } = runSeed(seed, { laws: lawsOf(mutant) });
+    const { run, failure, undecided, lostRecords } = runSeed(seed, { laws: lawsOf(mutant) });
     return {
       kind: "seed",
       seed,
       failure,
       crashed: false,
       undecided,
+      lostRecords,
       fingerprint: run.fingerprint,
       virtualUs: run.durationUs,
       busyMs: performance.now() - startedMs,

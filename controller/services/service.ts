@@ -8,7 +8,7 @@ import type { Problems } from "../../hardware/yaml-file.ts";
 import type { ClientPlace, PortWorkload, ServiceClient } from "../../sim/services/client.ts";
 import type { ExperimentWorkload, ShownBench } from "../bench.ts";
 import type { CheckOptions, Verdict } from "../check/check.ts";
-import type { History } from "../check/history/operations.ts";
+import type { History, History } from "../check/history/operations.ts";
 import type { Terms } from "../check/history/terms.ts";
 import type { Analyst, AnyEvent, FaultyRun, PlannedRun } from "./findings.ts";
 
@@ -35,6 +35,8 @@ export type Service<Written = object, Settings = unknown, Event extends AnyEvent
   createClient(workload: PortWorkload<Settings>, place: ClientPlace<Event>): ServiceClient;
   /** Replaces the search for one order of all operations, if a run of its workloads promises something else. */
   checkerOf?(run: PlannedRun): Checker | null;
+  /** How many acknowledged records are gone at the end of a run of its workloads. */
+  countLost?(history: History, run: PlannedRun): number;
   /** What the faults of a run of its workloads allow. The history carries these terms, so that it can be checked alone. */
   termsOf?(events: readonly Event[], run: PlannedRun & FaultyRun): Terms;
   /**

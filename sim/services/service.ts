@@ -45,6 +45,8 @@ export type Drawn<Settings> = {
   readonly workload?: Partial<Workload>;
   /** Whether the seed runs that workload. Otherwise the service adds its own clients to those of the seed. */
   readonly runsWorkload?: boolean;
+  /** Whether the seed must not have a campaign's quota, since the service's first commands would exceed it. */
+  readonly needsRoom?: boolean;
 };
 
 /** What the world offers to one service. */

@@ -10,6 +10,7 @@ const summary = (seed: number): SeedSummary => ({
   failure: null,
   crashed: false,
   undecided: false,
+  lostRecords: 0,
   fingerprint: `f${seed}`,
   virtualUs: seed * 1_000_000,
   busyMs: 10,
@@ -63,6 +64,14 @@ describe("the report of a campaign", () => {
     const text = textOf({ ...clean, totals: tally.totals() });
     expect(text).toMatch(/^UNDECIDED/);
     expect(text).toContain("\nThe checker could not decide the history of 2 seeds within its limits: 7, 9.\n");
+  });
+
+  it("given losses that the settings allow, then it is clean, and counts them", () => {
+    const tally = new Tally();
+    for (const lostRecords of [16, 0, 1]) tally.add({ ...summary(lostRecords), lostRecords });
+    const text = textOf({ ...clean, totals: tally.totals() });
+    expect(text).toMatch(/^CLEAN/);
+    expect(text).toMatch(/losses +17 acknowledged records in 2 seeds whose weak settings/);
   });
 
   it("given a failure, then it prints the check, the faults that it needs, and the command that reproduces it", () => {

@@ -56,6 +56,7 @@ export function campaignText(campaign: Campaign, paint: Paint, columns: number):
     ],
     ["faults", faultsText(totals)],
     ["situations", situationsText(totals)],
+    ["losses", lossesText(totals)],
     ["core alone", hostileText(totals)],
     ["fingerprint", totals.fingerprint],
   ];
@@ -101,6 +102,11 @@ function situationsText({ situations }: Totals): string {
   const rare = rarest === undefined ? "" : `; the rarest in ${count(rarest[1], "seed")}: ${rarest[0]}`;
   const never = missing.length === 0 ? rare : `; not reached: ${missing.join(", ")}`;
   return `${reached.length} of ${allSituations.length} reached${never}`;
+}
+
+function lossesText({ allowedLosses: { seeds, records } }: Totals): string {
+  if (seeds === 0) return "no acknowledged record";
+  return `${count(records, "acknowledged record")} in ${count(seeds, "seed")} whose weak settings allow that`;
 }
 
 function hostileText({ hostile: { seeds, schedules, steps, busySeconds } }: Totals): string {

@@ -3,7 +3,7 @@
 import { EventLogClient } from "../../../sim/services/event-log/clients/index.ts";
 import type { EventLogEvent } from "../../../sim/services/event-log/events.ts";
 import { defaultEventLogSettings, type EventLogSettings } from "../../../sim/services/event-log/settings.ts";
-import { judgeWithLogs } from "../../check/logs/logs.ts";
+import { judgeWithLogs, tallyOf } from "../../check/logs/logs.ts";
 import type { PlannedRun } from "../findings.ts";
 import type { Service } from "../service.ts";
 import { analyse, promises } from "./analyse.ts";
@@ -67,6 +67,7 @@ export const eventLog = {
   watch: watchEventLog,
   eventKinds: ["partition", "replicaLog", "generation", "groupOffset", "partitionReached", "assigned", "readToEnd"],
   checkerOf: (run) => (history, options) => judgeWithLogs({ terms: openTerms(settingsOf(run)), ...history }, options),
+  countLost: (history, run) => tallyOf({ terms: openTerms(settingsOf(run)), ...history }).lost,
   termsOf: (events, run) => termsOf(events, settingsOf(run), run),
   analyse,
   withoutPast,

@@ -8,7 +8,7 @@ import type { EventLogSettings } from "./settings.ts";
 import { type BoardSettings, targets } from "./sim-event-log.ts";
 
 /** Half of the seeds have the settings with which no record may be lost. */
-export function drawCampaign(random: Random, hasQuota: boolean): Drawn<BoardSettings> {
+export function drawCampaign(random: Random): Drawn<BoardSettings> {
   const isWeak = random.chance(1, 2);
   const acks = isWeak ? random.pick([0, 1, 1, "all", "all", "all"] as const) : "all";
   const cleanup = random.chance(1, 2) ? drawCleanup(random) : null;
@@ -42,12 +42,12 @@ export function drawCampaign(random: Random, hasQuota: boolean): Drawn<BoardSett
       lagMaxMs: random.pick([600, 1_000, 3_000]),
       initialDelayMs: 200,
       memoryBytesMax: random.pick([4_096, 1_048_576]),
-      hasQuota,
     },
     timeoutUs: 1_000 * sessionTimeoutMs,
     leader: targets.leader,
     follower: targets.follower,
     runsWorkload: true,
+    needsRoom: true,
     workload: {
       kind: "event-log",
       clients: 5,

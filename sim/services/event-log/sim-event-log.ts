@@ -27,8 +27,6 @@ export type BoardSettings = {
   readonly initialDelayMs: number;
   /** With little memory, reads go to the disk. */
   readonly memoryBytesMax: number;
-  /** Whether the cluster's quota may leave no room for the topic or the group. */
-  readonly hasQuota: boolean;
 };
 
 /** The targets of faults. All concern partition 0. */
@@ -119,7 +117,6 @@ export class SimEventLog implements ServicePart, Watch {
   }
 
   isLost(): boolean {
-    if (this.#campaign?.hasQuota === true) return true;
     const members = membersOf(this.#world.boards, this.#boards);
     return members !== null && [...this.partitions.values()].some((checks) => isStranded(checks, members));
   }
