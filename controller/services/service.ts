@@ -8,7 +8,7 @@ import type { Problems } from "../../hardware/yaml-file.ts";
 import type { ClientPlace, PortWorkload, ServiceClient } from "../../sim/services/client.ts";
 import type { ExperimentWorkload, ShownBench } from "../bench.ts";
 import type { CheckOptions, Verdict } from "../check/check.ts";
-import type { History, History } from "../check/history/operations.ts";
+import type { History } from "../check/history/operations.ts";
 import type { Terms } from "../check/history/terms.ts";
 import type { Analyst, AnyEvent, FaultyRun, PlannedRun } from "./findings.ts";
 
