@@ -2,7 +2,7 @@
 
 import { isJoint } from "./configuration.ts";
 import type { RaftEvent, ReadResult, Save } from "./effects.ts";
-import type { Configuration, Entry, HardState, MemberId, Message } from "./types.ts";
+import type { Configuration, Entry, Fetch, HardState, MemberId, Message } from "./types.ts";
 
 /** An entry as `index/term` and its content. */
 export function describeEntry(entry: Entry): string {
@@ -65,6 +65,16 @@ function details(message: Message): string {
       return `, as of ${message.snapshotIndex}/${message.snapshotTerm}: ${message.isLast ? "last part" : "part"} ${message.part}, "${message.data}"`;
     case "snapshotReply":
       return `, as of ${message.snapshotIndex}: holds ${message.heldParts} parts`;
+    case "announce":
+      return `, round ${message.round}`;
+    case "fetch":
+      return `, after ${message.prevIndex}/${message.prevTerm}, round ${message.round}, commit ${message.commit}${wanted(message)}`;
+    case "fetchReply":
+      return `, after ${message.prevIndex}/${message.prevTerm}: ${entries(message.entries)}, round ${message.round}, commit ${message.commit}, match ${message.match}`;
+    case "fetchDiverged":
+      return `: not ${message.prevIndex}/${message.prevTerm}; term ${message.divergingTerm} ends at ${message.endIndex}`;
+    case "redirect":
+      return message.leader === null ? ": no leader is known" : `: ${message.leader} leads`;
     case "timeoutNow":
       return ": campaign now";
     case "readIndex":
@@ -74,6 +84,11 @@ function details(message: Message): string {
     default:
       return message satisfies never;
   }
+}
+
+function wanted({ isFlushing, snapshotIndex, heldParts }: Fetch): string {
+  if (isFlushing) return ": still flushing";
+  return heldParts === 0 ? "" : `: part ${heldParts} of the snapshot as of ${snapshotIndex}`;
 }
 
 function entries(list: readonly Entry[]): string {

@@ -11,7 +11,14 @@ export type {
   Tally,
 } from "./effects.ts";
 export { InvariantViolation, LostEntries } from "./invariant.ts";
-export { assertOptions, defaultRaftOptions, type RaftOptions } from "./options.ts";
+export { acknowledgementOf, confirmedRoundOf, entriesOf, replicationOf, startedRoundOf } from "./messages.ts";
+export {
+  assertOptions,
+  defaultRaftOptions,
+  type RaftOptions,
+  type ReplicationKind,
+  replicationKinds,
+} from "./options.ts";
 export type { Pending } from "./pending.ts";
 export { type FollowerStatus, type Proposed, Raft, type RaftSettings } from "./raft.ts";
 export { type Rules, rules } from "./rules.ts";

@@ -2,9 +2,17 @@
 
 import type { DurationUs } from "./types.ts";
 
+/** The kinds of replication: the leader sends entries as in the paper, or followers fetch them as in Kafka's KRaft. */
+export const replicationKinds = ["push", "pull"] as const;
+
+/** A kind of replication. */
+export type ReplicationKind = (typeof replicationKinds)[number];
+
 /** Settings of the core. Durations are in microseconds, sizes in bytes. */
 export type RaftOptions = {
-  /** How often a leader sends heartbeats. */
+  /** Must be the same on all members. The data on disk is the same for both kinds. */
+  readonly replication: ReplicationKind;
+  /** How often a leader sends heartbeats. With pull, the longest time for which it parks a fetch. */
   readonly heartbeatUs: DurationUs;
   /** The shortest election timeout (§3.4). */
   readonly electionTimeoutMinUs: DurationUs;
@@ -17,7 +25,7 @@ export type RaftOptions = {
   readonly firstElectionTimeoutMinUs: DurationUs;
   /** The largest command, in bytes. */
   readonly entryBytesMax: number;
-  /** The most entries and bytes in one append. */
+  /** The most entries and bytes in one append, or in one answer to a fetch. */
   readonly appendEntriesMax: number;
   readonly appendBytesMax: number;
   /** The interval between small appends to a follower that commits do not need (`thrift.ts`). 0: send them at once. */
@@ -49,6 +57,7 @@ export type RaftOptions = {
 
 /** Settings for a wired LAN, with limits that suit a Raspberry Pi. */
 export const defaultRaftOptions: RaftOptions = {
+  replication: "push",
   heartbeatUs: 50_000,
   electionTimeoutMinUs: 300_000,
   electionTimeoutMaxUs: 600_000,
@@ -87,6 +96,9 @@ export function nextRetryTimeoutUs(
 
 /** Throws a `RangeError` if a setting is invalid. Its `cause` is the text of what is wrong. */
 export function assertOptions(options: RaftOptions): void {
+  if (!replicationKinds.includes(options.replication)) {
+    throw invalid(`replication is ${JSON.stringify(options.replication)}; it must be "push" or "pull"`);
+  }
   for (const [name, value] of Object.entries(options)) {
     if (typeof value !== "number" || name === "clockDriftMaxPpm") continue;
     const least = name === "batchIntervalUs" ? 0 : 1;

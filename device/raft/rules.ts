@@ -5,6 +5,7 @@
  * the simulator then shows why the rule exists.
  */
 
+import { pullRules } from "./pull/rules.ts";
 import type {
   Configuration,
   DurationUs,
@@ -48,9 +49,16 @@ function mustBeDurableFirst(message: Message): boolean {
       return true;
     case "voteReply":
       return message.granted;
+    case "fetch":
+      return !message.isFlushing;
     default:
       return false;
   }
+}
+
+/** A board restarts as a follower, even if it led this term: it may have lost entries that it had sent (§3.3). */
+function leadsAfterRestart(_hasVotedForItself: boolean): boolean {
+  return false;
 }
 
 // Votes (§3.4, §3.6.1)
@@ -169,6 +177,11 @@ function hasLostParts(heldParts: number, acknowledgedParts: number): boolean {
   return heldParts === 0 && acknowledgedParts > 0;
 }
 
+/** A snapshot includes its last entry, so the state machines continue with the next one (§5.1). */
+function appliedIndexAfterSnapshot(snapshotIndex: LogIndex): LogIndex {
+  return snapshotIndex;
+}
+
 /** A leader counts itself only for entries on its disk, which it writes in parallel with its followers (§10.2.1). */
 function leaderMatchIndex(durableIndex: LogIndex, _lastIndex: LogIndex): LogIndex {
   return durableIndex;
@@ -280,6 +293,7 @@ export const rules = {
   mustStepDown,
   hardStateToSave,
   mustBeDurableFirst,
+  leadsAfterRestart,
   isLogUpToDate,
   isVoteFree,
   isLeaderProtected,
@@ -298,6 +312,7 @@ export const rules = {
   isLogKept,
   isSameSnapshot,
   hasLostParts,
+  appliedIndexAfterSnapshot,
   leaderMatchIndex,
   mayCommitByCounting,
   appliableIndex,
@@ -313,6 +328,7 @@ export const rules = {
   isCaughtUp,
   isConfigurationRemoved,
   snapshotConfiguration,
+  ...pullRules,
 } as const;
 
 /** The set of rules that a core uses. `rules` is the correct one. */

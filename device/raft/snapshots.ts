@@ -146,7 +146,7 @@ function install(state: State, snapshot: Snapshot): void {
   state.unsavedFrom = snapshot.index + 1;
   state.unsavedSnapshot = snapshot;
   state.commitIndex = snapshot.index;
-  state.appliedIndex = snapshot.index;
+  state.appliedIndex = state.rules.appliedIndexAfterSnapshot(snapshot.index);
   state.outbox.restore = snapshot;
   emit(state, { type: "snapshotReceived", index: snapshot.index });
   emitConfiguration(state);

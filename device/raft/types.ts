@@ -149,6 +149,61 @@ export type SnapshotReply = MessageHeader & {
   readonly heldParts: number;
 };
 
+/** Pull: a leader announces itself to a member that does not fetch from it (Kafka's BeginQuorumEpoch). */
+export type Announcement = MessageHeader & { readonly type: "announce"; readonly round: number };
+
+/**
+ * Pull: a follower's request for entries, its acknowledgement and its heartbeat. The answer is a `FetchReply`, a
+ * `FetchDiverged` or a `SnapshotPart`; from a board that does not lead that term, a `Redirect`.
+ */
+export type Fetch = MessageHeader & {
+  readonly type: "fetch";
+  /** The entry before the wanted ones. If the leader's log has it, the fetch acknowledges the log up to there. */
+  readonly prevIndex: LogIndex;
+  readonly prevTerm: Term;
+  /** The follower's commit index. */
+  readonly commit: LogIndex;
+  /** The latest round that the follower received in this term, or 0. Its first fetch with a round is sent at once. */
+  readonly round: number;
+  /** Whether the follower waits for its disk. The fetch then only returns the round: it acknowledges and requests nothing. */
+  readonly isFlushing: boolean;
+  /** The snapshot that the follower is receiving, and the number of its parts on disk, which is the wanted part. Else 0 and 0. */
+  readonly snapshotIndex: LogIndex;
+  readonly heldParts: number;
+};
+
+/** Pull: the answer to a fetch. Without entries, it only carries the commit index and the round. */
+export type FetchReply = MessageHeader & {
+  readonly type: "fetchReply";
+  /** Those of the fetch. The leader's log has that entry if `entries` is not empty. */
+  readonly prevIndex: LogIndex;
+  readonly prevTerm: Term;
+  readonly entries: readonly Entry[];
+  /** The leader's commit index. */
+  readonly commit: LogIndex;
+  /** The follower's match index: the last entry that it has acknowledged. */
+  readonly match: LogIndex;
+  /** The leader's latest round, which the next fetch returns. */
+  readonly round: number;
+};
+
+/** Pull: the answer to a fetch after an entry that the leader's log lacks. The follower fetches from an earlier one. */
+export type FetchDiverged = MessageHeader & {
+  readonly type: "fetchDiverged";
+  /** Those of the fetch. */
+  readonly prevIndex: LogIndex;
+  readonly prevTerm: Term;
+  /** The last entry of the leader's log that the follower may share: its term, and where that term ends. */
+  readonly divergingTerm: Term;
+  readonly endIndex: LogIndex;
+  /** The leader's commit index and its latest round. */
+  readonly commit: LogIndex;
+  readonly round: number;
+};
+
+/** Pull: the sender's term and its leader, for a board that fetched from the wrong one, or that leads an earlier term. */
+export type Redirect = MessageHeader & { readonly type: "redirect"; readonly leader: MemberId | null };
+
 /** The leader asks a follower to campaign immediately (§3.10). */
 export type TimeoutNow = MessageHeader & { readonly type: "timeoutNow" };
 
@@ -161,17 +216,19 @@ export type ReadIndexReply = MessageHeader & {
   readonly index: LogIndex | null;
 };
 
+/** The messages that only push uses. */
+export type PushMessage = Append | AppendAccepted | AppendRejected | Heartbeat | HeartbeatReply | SnapshotReply;
+
+/** The messages that only pull uses. */
+export type PullMessage = Announcement | Fetch | FetchReply | FetchDiverged | Redirect;
+
 /** All consensus messages between boards. */
 export type Message =
   | VoteRequest
   | VoteReply
-  | Append
-  | AppendAccepted
-  | AppendRejected
-  | Heartbeat
-  | HeartbeatReply
+  | PushMessage
+  | PullMessage
   | SnapshotPart
-  | SnapshotReply
   | TimeoutNow
   | ReadIndexRequest
   | ReadIndexReply;

@@ -51,6 +51,19 @@ export function mixMessage(fingerprint: Fingerprint, message: PeerMessage): void
       fingerprint.mixNumber(message.term * 16 + 12);
       fingerprint.mixNumber(message.read);
       return;
+    case "announce":
+      fingerprint.mixNumber(message.term * 16 + 13);
+      return;
+    case "fetch":
+    case "fetchReply":
+    case "fetchDiverged":
+      fingerprint.mixNumber(message.term * 16 + (message.type === "fetch" ? 14 : 15));
+      fingerprint.mixNumber(message.prevIndex);
+      fingerprint.mixNumber(message.commit * 1024 + (message.round % 1024));
+      return;
+    case "redirect":
+      fingerprint.mixNumber(message.term * 16);
+      return;
     case "join":
     case "joinOffer":
       fingerprint.mixText(message.from);

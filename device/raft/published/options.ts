@@ -14,7 +14,7 @@ export type ChunkOptions = {
 /** Settings of the core. Durations are in microseconds, sizes in bytes. Missing ones have their defaults. */
 export type RaftOptions = Loose<
   core.RaftOptions,
-  keyof ChunkOptions | "batchIntervalUs" | "snapshotPartsInFlightMax" | "logBytesMax" | "applyBytesMax"
+  keyof ChunkOptions | "replication" | "batchIntervalUs" | "snapshotPartsInFlightMax" | "logBytesMax" | "applyBytesMax"
 >;
 
 /**
