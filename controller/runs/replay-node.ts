@@ -1,6 +1,7 @@
 /** Repeats one node of a stored trial alone: it receives the same messages, and what it prints is compared. */
 
 import type { Message, Turn } from "../../device/node/index.ts";
+import { isReport } from "../../device/node/raft-reports.ts";
 import type { Death } from "../../sim/nodes/node-host.ts";
 import type { Flight, NodeEvent } from "../../sim/nodes/nodes.ts";
 import { messageIds } from "../benches/programs/message-ids.ts";
@@ -55,7 +56,7 @@ export async function replayNode(
       onReady: () => notify(),
       onAnswer: () => undefined,
       onMessage: (_node, message) => {
-        printed.push(message);
+        if (!isReport(message)) printed.push(message);
         notify();
       },
       onFailure: (error) => {
@@ -68,7 +69,7 @@ export async function replayNode(
   const act = async (atMs: number, message: Message | null) => {
     const turn = await new Promise<Turn | Death>((resolve) => host.turn({ atMs, clockMs: atMs, message }, resolve));
     if ("error" in turn) throw turn.error;
-    printed.push(...turn.messages);
+    printed.push(...turn.messages.filter((each) => !isReport(each)));
     ({ wakeMs } = turn);
   };
   /** In real time: waits until the program has printed `count` messages. */

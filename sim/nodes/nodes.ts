@@ -7,6 +7,7 @@
 
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Body, Message } from "../../device/node/index.ts";
+import { isReport, MalformedReport, type RaftReport, ReportReader } from "../../device/node/raft-reports.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import type { BoardClock } from "../kernel/clock.ts";
 import { type DiskTiming, SimDisk } from "../kernel/disk.ts";
@@ -33,6 +34,7 @@ export type NodeWorldSettings = {
    */
   readonly onDeparture?: (by: string, flights: readonly Flight[]) => void;
   readonly onMessage?: MessageLog | undefined;
+  readonly onReport?: (event: ReportEvent) => void;
   /** Whether `onDeparture` also gets the messages that a node sends to itself. Default: no. */
   readonly holdsOwnMessages?: boolean;
 };
@@ -43,11 +45,20 @@ export type MessageLog = (step: "send" | "recv", message: Message, atUs: number)
 /** What happened, in order. */
 export type NodeEvent =
   | Flight
+  | ReportEvent
   | { readonly kind: "starts" | "dies" | "pauses" | "resumes"; readonly atUs: number; readonly node: string }
   | { readonly kind: "fails"; readonly atUs: number; readonly node: string; readonly error: unknown }
   /** `direction`: the only one that is cut, if not both. */
   | { readonly kind: "cut"; readonly atUs: number; readonly cable: string; readonly direction?: CutDirection }
   | { readonly kind: "heal"; readonly atUs: number; readonly cable: string };
+
+/** A report of a learner's Raft. A node's log is empty when it starts, and a `raft_log` has only what has changed. */
+export type ReportEvent = {
+  readonly kind: "report";
+  readonly atUs: number;
+  readonly node: string;
+  readonly report: RaftReport;
+};
 
 /** A message on its way. */
 export type Flight = {
@@ -91,6 +102,7 @@ export class NodeWorld {
   readonly #latency: Random;
   readonly #nodes: ReadonlyMap<string, SimNode>;
   readonly #neighbours = new Map<string, Neighbour>();
+  readonly #reports: ReportReader;
   /** Events that will happen soon: everything except timers. */
   #pending = 0;
   #isWaiting = false;
@@ -102,6 +114,7 @@ export class NodeWorld {
     this.#settings = settings;
     this.#topology = new Topology(wiring);
     this.#latency = random.fork("latency");
+    this.#reports = new ReportReader(ids);
     this.#nodes = new Map(ids.map((id) => [id, this.#createNode(id, random.fork(`disk ${id}`), timing)]));
     for (const id of ids) this.start(id);
   }
@@ -172,6 +185,22 @@ export class NodeWorld {
     return flight;
   }
 
+  /** Notes a message for which `isReport` holds. A malformed one is noted as a failure of the node. */
+  report(node: string, message: Message): void {
+    const { nowUs: atUs } = this;
+    this.#settings.onMessage?.("send", message, atUs);
+    try {
+      const report = this.#reports.read(node, message.body);
+      if (report === null) return;
+      const event = { kind: "report", atUs, node, report } as const;
+      this.log.push(event);
+      this.#settings.onReport?.(event);
+    } catch (error) {
+      if (!(error instanceof MalformedReport)) throw error;
+      this.log.push({ kind: "fails", atUs, node, error });
+    }
+  }
+
   /** Lets a message travel. It is lost if its path is cut now or at its arrival, or if its receiver is dead then. */
   travel(flight: Flight): void {
     const { by } = flight;
@@ -198,7 +227,9 @@ export class NodeWorld {
 
   /** Starts a dead node with the state that it saved. */
   start(id: string): void {
-    if (this.#node(id).start()) this.log.push({ kind: "starts", atUs: this.nowUs, node: id });
+    if (!this.#node(id).start()) return;
+    this.#reports.restart(id);
+    this.log.push({ kind: "starts", atUs: this.nowUs, node: id });
   }
 
   /** Cuts a node's power. It loses what it had not saved; messages that have left still arrive. */
@@ -283,7 +314,8 @@ export class NodeWorld {
   /** Sends the messages of a node's turn. Those to other nodes wait for `onDeparture`, if there is one. */
   #sendFrom(id: string, messages: readonly Message[]): void {
     const { onDeparture, holdsOwnMessages = false } = this.#settings;
-    const flights = messages.map((message) => this.depart(message, id));
+    for (const message of messages) if (isReport(message)) this.report(id, message);
+    const flights = messages.filter((message) => !isReport(message)).map((message) => this.depart(message, id));
     const isHeld = ({ message: { dest } }: Flight) =>
       onDeparture !== undefined && this.#nodes.has(dest) && (dest !== id || holdsOwnMessages);
     for (const flight of flights) if (!isHeld(flight)) this.travel(flight);

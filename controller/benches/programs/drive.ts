@@ -2,6 +2,7 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
+import { MalformedReport } from "../../../device/node/raft-reports.ts";
 import type { Host, HostStart } from "../../../sim/nodes/node-host.ts";
 import { guarded, Interrupted } from "./guarded.ts";
 import { Trial } from "./trial.ts";
@@ -171,6 +172,7 @@ export class TrialDriver {
 /** Converts an error that a process reported, or that an in-process program threw. */
 function failureOf(node: string, error: unknown): Error {
   if (error instanceof NodeFailure || error instanceof OutsideWorld) return error;
+  if (error instanceof MalformedReport) return new NodeFailure(error.message);
   const stack = error instanceof Error ? (error.stack ?? "") : "";
   const places = stack
     .split("\n")

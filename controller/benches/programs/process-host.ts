@@ -2,6 +2,7 @@
 
 import { ExactNumber, parseExact, stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body, Message, Turn } from "../../../device/node/index.ts";
+import { isReport } from "../../../device/node/raft-reports.ts";
 import type { Death, Host, HostStart, TurnInput } from "../../../sim/nodes/node-host.ts";
 import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
@@ -100,7 +101,7 @@ export class ProcessHost implements Host {
     const { id } = this.#start;
     const message = parseMessage(id, line, this.#command);
     if (message instanceof NodeFailure) this.#fail(message);
-    else if (message.dest === "bench") this.#receiveForBench(message.body);
+    else if (message.dest === "bench" && !isReport(message)) this.#receiveForBench(message.body);
     else if (message.dest === initiator) this.#begin(message);
     else if (this.#keepsTurns) this.#open?.messages.push(message);
     else this.#listener.onMessage(id, message);

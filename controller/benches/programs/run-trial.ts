@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Program } from "../../../device/node/index.ts";
+import { isReport } from "../../../device/node/raft-reports.ts";
 import { hostOf } from "../../../sim/nodes/node-host.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
 import { LogFile } from "../local/log-file.ts";
@@ -139,7 +140,7 @@ async function probe(
           return;
         }
         const { dest, body } = message;
-        if (dest === "bench") hasTurns = true;
+        if (dest === "bench" && !isReport(message) && body.type !== "save") hasTurns = true;
         if (typeof body["obstacle"] === "string") reject(new OutsideWorld(body["obstacle"]));
         if (body.type === "turn") resolve(true);
         else if (dest === initiator && !hasTurns && body["turns"] !== true) resolve(false);

@@ -2,6 +2,7 @@
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/index.ts";
+import { isReport } from "../../../device/node/raft-reports.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import type { StartNode } from "../../../sim/nodes/node-host.ts";
 import { NodeWorld } from "../../../sim/nodes/nodes.ts";
@@ -83,6 +84,10 @@ export class Trial {
 
   /** Sends a message that a node printed between turns. */
   printed(node: string, message: Message): void {
+    if (isReport(message)) {
+      this.world.report(node, message);
+      return;
+    }
     const flight = this.world.depart(message, node);
     if (this.nodes.includes(message.dest)) this.#traffic.fromNode(flight);
     else this.world.travel(flight);

@@ -157,6 +157,8 @@ function spansOf({ bench, events }: TrialRecording): readonly (readonly FilmSpan
     if (event.kind === "message") {
       const lane = lanes.get(event.by);
       lane?.change(event.atUs, { term: Math.max(lane.now.term, termOf(event)) });
+    } else if (event.kind === "report") {
+      if (event.report.type === "raft_role") lanes.get(event.node)?.change(event.atUs, { term: event.report.term });
     } else if ("node" in event) {
       lanes.get(event.node)?.change(event.atUs, { state: states[event.kind] });
     } else {

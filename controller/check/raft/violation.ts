@@ -1,0 +1,43 @@
+/** What a learner's Raft can do wrong. */
+
+import type { ReportEvent } from "../../../sim/nodes/nodes.ts";
+
+/** The first five are those of Figure 3 of the Raft paper. */
+export type RaftProperty =
+  | "election safety"
+  | "leader append-only"
+  | "log matching"
+  | "leader completeness"
+  | "state machine safety"
+  | "one vote in a term"
+  | "terms never fall"
+  | "a node is in the latest term that it has seen"
+  | "a leader has the votes of a majority"
+  | "votes are for logs that are up to date"
+  | "a committed entry is on a majority"
+  | "a committed entry is never removed"
+  | "only entries of the leader's term are committed by counting"
+  | "the term survives a crash"
+  | "the vote survives a crash"
+  | "the log survives a crash"
+  | "the committed log explains the answers"
+  | "every node reports"
+  | "a leader is elected"
+  | "a leader stays"
+  | "clients are answered"
+  | "all nodes catch up";
+
+/** A broken property. Plain JSON. */
+export type RaftViolation = {
+  readonly property: RaftProperty;
+  /** When it became visible, since the start of the nodes. */
+  readonly atUs: number;
+  /** The first one is the node that showed it. */
+  readonly nodes: readonly string[];
+  /** What happened, in whole sentences. */
+  readonly problem: string;
+  /** The rule of Figure 2 that was probably broken, in whole sentences. */
+  readonly rule: string;
+  /** The reports that show it. */
+  readonly reports: readonly ReportEvent[];
+};
