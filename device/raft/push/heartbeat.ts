@@ -1,8 +1,8 @@
 /** Heartbeat rounds: they keep followers from campaigning, and the replies confirm the leader (§3.4, §6.4). */
 
+import { type Leadership, type State, send } from "../state.ts";
+import type { Heartbeat } from "../types.ts";
 import type { Progress } from "./progress.ts";
-import { type Leadership, type State, send } from "./state.ts";
-import type { Heartbeat } from "./types.ts";
 
 /** Starts a round to all followers and assigns it to the reads that wait for one. */
 export function beginRound(state: State, leadership: Leadership): void {

@@ -6,8 +6,8 @@
  * sends its state in parts.
  */
 
-import { assertInvariant } from "./invariant.ts";
-import type { DurationUs, LogIndex, MemberId, Snapshot, TimeUs } from "./types.ts";
+import { assertInvariant } from "../invariant.ts";
+import type { DurationUs, LogIndex, MemberId, Snapshot, TimeUs } from "../types.ts";
 
 /** An append that was sent and is not acknowledged yet. */
 export type InFlight = { readonly lastIndex: LogIndex; readonly bytes: number; readonly sentAt: TimeUs };

@@ -1,10 +1,10 @@
 /** The follower's side of replication: checks, overwrites, appends and acknowledges entries (§3.5). */
 
-import { commitThrough } from "./commitment.ts";
+import { commitThrough } from "../commitment.ts";
+import { assertInvariant, LostEntries } from "../invariant.ts";
+import { emit, emitConfiguration, type State, send } from "../state.ts";
+import type { Append, Entry, Heartbeat, LogIndex, Message } from "../types.ts";
 import { noRound } from "./heartbeat.ts";
-import { assertInvariant, LostEntries } from "./invariant.ts";
-import { emit, emitConfiguration, type State, send } from "./state.ts";
-import type { Append, Entry, Heartbeat, LogIndex, Message } from "./types.ts";
 
 /** Handles AppendEntries (Figure 2). */
 export function onAppend(state: State, message: Append): void {

@@ -6,12 +6,12 @@
  * them once they are durable, so a slow disk slows the transfer down.
  */
 
-import { commitThrough } from "./commitment.ts";
-import { assertInvariant } from "./invariant.ts";
-import { hangTimeoutUs, nextRetryTimeoutUs } from "./options.ts";
+import { commitThrough } from "../commitment.ts";
+import { assertInvariant } from "../invariant.ts";
+import { hangTimeoutUs, nextRetryTimeoutUs } from "../options.ts";
+import { emit, emitConfiguration, type State, send } from "../state.ts";
+import type { LogIndex, Message, Snapshot, SnapshotPart, SnapshotReply } from "../types.ts";
 import type { Progress, SnapshotSending } from "./progress.ts";
-import { emit, emitConfiguration, type State, send } from "./state.ts";
-import type { LogIndex, Message, Snapshot, SnapshotPart, SnapshotReply } from "./types.ts";
 
 /** Describes a snapshot as of `index`, which must be applied and in the log. */
 export function snapshotAsOf({ log, rules, initial }: State, index: LogIndex): Snapshot {

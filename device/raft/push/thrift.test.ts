@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { simpleConfiguration } from "./configuration.ts";
-import { Cluster } from "./scripted/cluster.ts";
+import { simpleConfiguration } from "../configuration.ts";
+import { Cluster } from "../scripted/cluster.ts";
 
 /** a leads. The acknowledgement of `needed` committed the last entry, before that of the other follower arrived. */
 function startCluster(needed = "b"): Cluster {

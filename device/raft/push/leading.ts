@@ -1,16 +1,16 @@
 /** The leader's side of replication: sends entries and tracks each follower's match index (§3.5). */
 
-import { advanceCommit } from "./commitment.ts";
-import { assertInvariant } from "./invariant.ts";
-import { sizeOf } from "./log.ts";
-import { nextRetryTimeoutUs } from "./options.ts";
+import { advanceCommit } from "../commitment.ts";
+import { assertInvariant } from "../invariant.ts";
+import { sizeOf } from "../log.ts";
+import { nextRetryTimeoutUs } from "../options.ts";
+import { confirmReads } from "../reads.ts";
+import { emit, type Leadership, type State, send } from "../state.ts";
+import { finishTransferIfCaughtUp } from "../transfer.ts";
+import type { AppendAccepted, AppendRejected, HeartbeatReply, LogIndex } from "../types.ts";
 import { beginProbe, beginReplicate, type Progress, type Replicating, updateMatch } from "./progress.ts";
-import { confirmReads } from "./reads.ts";
 import { beginSnapshot, isStalled, resendPartsIfOverdue } from "./snapshots.ts";
-import { emit, type Leadership, type State, send } from "./state.ts";
 import { batchDueAt } from "./thrift.ts";
-import { finishTransferIfCaughtUp } from "./transfer.ts";
-import type { AppendAccepted, AppendRejected, HeartbeatReply, LogIndex } from "./types.ts";
 
 /** Sends every follower the entries that its limits allow. */
 export function replicate(state: State, leadership: Leadership): void {

@@ -6,9 +6,9 @@
  * See `docs/decisions/0031-spare-followers-get-batches.md`.
  */
 
+import type { Leadership, State } from "../state.ts";
+import type { TimeUs } from "../types.ts";
 import type { Progress } from "./progress.ts";
-import type { Leadership, State } from "./state.ts";
-import type { TimeUs } from "./types.ts";
 
 /** This many entries are worth an append of their own. */
 const fullBatchEntries = 16;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { accepted, aLeads } from "../scripted/absent-boards.ts";
+import type { Cluster } from "../scripted/cluster.ts";
+import type { Append } from "../types.ts";
 import { beginProbe, beginReplicate, createProgress, updateMatch } from "./progress.ts";
-import { accepted, aLeads } from "./scripted/absent-boards.ts";
-import type { Cluster } from "./scripted/cluster.ts";
-import type { Append } from "./types.ts";
 
 const three = ["a", "b", "c"];
 
