@@ -17,6 +17,8 @@ export type ClientBrokersSettings = {
   readonly keys: Keys | null;
   /** The URL of the broker that runs on the leader's board, if it is known. */
   readonly leadersBroker: () => string | null;
+  /** The boards that have reported to be online. */
+  readonly boards: () => readonly string[];
   readonly handlers: ClientBrokersHandlers;
 };
 
@@ -39,7 +41,7 @@ const payloadBytesMax = 256 * 1024;
 
 /**
  * Sends a request to the broker on the leader's board. If that broker is unknown or down, sends it to the broker that
- * delivered the last reply. A repeated request goes to all brokers.
+ * delivered the last reply. A repeated request goes to all brokers, and a repeated stale read also to every board.
  */
 export class ClientBrokers {
   readonly #settings: ClientBrokersSettings;
@@ -71,6 +73,7 @@ export class ClientBrokers {
     for (const payload of this.#payloadsOf(requests)) {
       for (const { connection } of links) connection.publish(topic, payload);
     }
+    if (board === null && again) this.#askEveryBoard(requests.filter(isStaleRead));
   }
 
   subscribe(topics: string): void {
@@ -83,6 +86,11 @@ export class ClientBrokers {
 
   async close(): Promise<void> {
     await Promise.all(this.#links.map(({ connection }) => connection.close()));
+  }
+
+  /** Only a leader subscribes to the topic of requests, and there may be none. */
+  #askEveryBoard(reads: readonly AnyRequest[]): void {
+    if (reads.length > 0) for (const board of this.#settings.boards()) this.publish(reads, { board, again: true });
   }
 
   #preferredLink(): Link | null {
@@ -143,4 +151,8 @@ export class ClientBrokers {
     const half = Math.ceil(requests.length / 2);
     return [...this.#encode(requests.slice(0, half)), ...this.#encode(requests.slice(half))];
   }
+}
+
+function isStaleRead(request: AnyRequest): boolean {
+  return request.type === "query" && request.mode === "stale";
 }

@@ -29,6 +29,12 @@ export class Statuses {
     return this.#leadersBroker;
   }
 
+  /** The boards that are online according to any broker. */
+  get onlineBoards(): readonly string[] {
+    const statuses = [...this.#latest.values()].flatMap((byBoard) => [...byBoard.values()]);
+    return [...new Set(statuses.filter(({ online }) => online).map(({ from }) => from))];
+  }
+
   /** Handles a payload; ignores one that is not a status. Returns whether it announces a new leader. */
   receive(topic: string, payload: string, from: StatusOrigin): boolean {
     const { brokerUrl } = from;

@@ -113,6 +113,7 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
     name,
     keys,
     leadersBroker: () => statuses.leadersBroker,
+    boards: () => statuses.onlineBoards,
     handlers: {
       reply(payload) {
         const decoded = decodeReplies(payload, { client: name });
