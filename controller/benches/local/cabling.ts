@@ -27,6 +27,7 @@ export class Cabling {
   readonly #paths: Path[] = [];
   readonly #cuts = new Map<string, Lease>();
   readonly #withoutPower = new Set<NodeName>();
+  readonly #withoutProcess = new Set<NodeName>();
   readonly #onEvent: (event: CableEvent) => void;
 
   constructor(bench: Bench, onEvent: (event: CableEvent) => void) {
@@ -95,6 +96,13 @@ export class Cabling {
     }
   }
 
+  /** Notes whether the process of a board or broker runs. Its machine refuses connections while it does not. */
+  setRunning(node: NodeName, isRunning: boolean): void {
+    if (isRunning) this.#withoutProcess.delete(node);
+    else this.#withoutProcess.add(node);
+    this.#updateForwarders();
+  }
+
   async close(): Promise<void> {
     for (const { timer } of this.#cuts.values()) clearTimeout(timer);
     await Promise.all(this.#paths.map(({ forwarder }) => forwarder.close()));
@@ -113,6 +121,7 @@ export class Cabling {
         toBroker: this.#topology.reaches(here, there),
         toClient: this.#topology.reaches(there, here),
       });
+      forwarder.setServed(!this.#withoutProcess.has(to));
     }
   }
 }

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { errorCode } from "../../../device/errors.ts";
 import { Forwarder } from "./forwarder.ts";
 import { createTestServer, dial, type TestServer, type TestSocket } from "./sockets.fixture.ts";
 
@@ -57,6 +58,21 @@ async function settle(): Promise<void> {
 }
 
 describe("a whole path", () => {
+  test("refuses connections while no process runs at its far end, unless a cut hides that", async () => {
+    const outcome = async (): Promise<unknown> => {
+      await settle();
+      return connectThrough().then(() => "accepted", errorCode);
+    };
+    forwarder.setServed(false);
+    expect(await outcome()).toBe("ECONNREFUSED");
+    forwarder.setDirections(cut);
+    expect(await outcome()).toBe("accepted");
+    forwarder.setDirections(whole);
+    expect(await outcome()).toBe("ECONNREFUSED");
+    forwarder.setServed(true);
+    expect(await outcome()).toBe("accepted");
+  });
+
   test("forwards both directions, in order", async () => {
     const { client, server } = await pair();
     for (const word of ["one ", "two ", "three"]) client.socket.write(word);

@@ -5,7 +5,12 @@ import { BrokerConnections } from "../../../device/broker/broker-connections.ts"
 import { type Directions, type EndName, Link } from "./link.ts";
 import { listen } from "./ports.ts";
 
-/** Forwards the open directions. While the path is cut, it accepts new connections but does not forward them. */
+const listenAgainMs = 100;
+
+/**
+ * Forwards the open directions. While the path is cut, it accepts new connections but does not forward them. While the path is
+ * whole and no process runs at its far end, it refuses them, as that machine would.
+ */
 export class Forwarder {
   readonly port: number;
   readonly #server: Server;
@@ -13,6 +18,10 @@ export class Forwarder {
   /** The broker's own limits for connections, since a flood of them would also delay the boards' messages here. */
   readonly #connections = new BrokerConnections(() => {});
   #directions: Directions = { toBroker: true, toClient: true };
+  #isServed = true;
+  #isClosed = false;
+  /** The last change between listening and refusing. Each waits for the one before. */
+  #changing: Promise<void> = Promise.resolve();
 
   /** Listens on a port of 127.0.0.1, or a free one for 0. @throws an error with code EADDRINUSE if it is taken. */
   static async open(port: number, brokerPort: number): Promise<Forwarder> {
@@ -41,6 +50,25 @@ export class Forwarder {
     if (directions.toBroker === this.#directions.toBroker && directions.toClient === this.#directions.toClient) return;
     this.#directions = directions;
     for (const link of this.#links) link.setDirections(directions);
+    this.#listenOrRefuse();
+  }
+
+  /** Whether the process at the far end runs. */
+  setServed(isServed: boolean): void {
+    this.#isServed = isServed;
+    this.#listenOrRefuse();
+  }
+
+  #listenOrRefuse(): void {
+    this.#changing = this.#changing.then(async () => {
+      const { toBroker, toClient } = this.#directions;
+      const shouldListen = this.#isServed || !toBroker || !toClient;
+      if (this.#isClosed || shouldListen === this.#server.listening) return;
+      // Closing the server leaves its connections open.
+      if (!shouldListen) this.#server.close();
+      // Another program may have taken the port meanwhile.
+      else await listen(this.#server, this.port).catch(() => setTimeout(() => this.#listenOrRefuse(), listenAgainMs));
+    });
   }
 
   /** The machine at this end lost its power. The other end gets a reset once the path is whole. */
@@ -49,6 +77,8 @@ export class Forwarder {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#changing;
     this.#connections.resetAll();
     for (const link of this.#links) link.destroy();
     await new Promise<void>((resolve) => this.#server.close(() => resolve()));

@@ -77,7 +77,11 @@ export function startLocalBench(settings: LocalBenchSettings): Promise<LocalBenc
       commandOn: () => [],
       setPower: async (node, on) => cabling.setPower(node, on),
     };
-    const machines = await startMachines({ ...settings, onEvent }, layout, atEnd);
+    const onMachineEvent = (event: MachineEvent): void => {
+      if (event.kind === "process") cabling.setRunning(event.name, !["stopped", "died"].includes(event.change.kind));
+      onEvent(event);
+    };
+    const machines = await startMachines({ ...settings, onEvent: onMachineEvent }, layout, atEnd);
     const removeAtEnd = (file: string) => warden.removeIfOwned(file);
     return {
       bench,
