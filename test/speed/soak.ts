@@ -22,6 +22,7 @@ if (!(minutes >= 1) || !(inFlight >= 1)) throw new Error("--minutes and --in-fli
 const contestant = await startAdrift({
   version,
   layout: "one-broker",
+  replication: "push",
   protocol: "mqtt",
   cables: false,
   historyFile: null,

@@ -1,9 +1,11 @@
 /** Three boards as processes of this machine, with their brokers and default settings. */
 
+import { setTimeout as pause } from "node:timers/promises";
 import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { controllerNode, parseBench } from "../../../hardware/bench.ts";
+import type { Replication } from "../../../hardware/model.ts";
 import { askStatus } from "../../cluster/questions.ts";
 import { type LocalBench, startLocalBench } from "../local/local-bench.ts";
 import { type NeededProtocols, servedProtocols, withProtocols } from "../protocol-ports.ts";
@@ -17,6 +19,7 @@ import { monotonicUs } from "./load/orders.ts";
 export type AdriftSettings = {
   readonly version: string;
   readonly layout: Layout;
+  readonly replication: Replication;
   /** The protocol of the load process. */
   readonly protocol: Protocol;
   /** Whether cables can be cut. Each adds a hop. */
@@ -26,6 +29,9 @@ export type AdriftSettings = {
   readonly inFlightMax: number;
 };
 
+/** Enough to connect and subscribe to all brokers. */
+const subscribeMs = 500;
+
 const benches: { readonly [Each in Layout]: string } = {
   "one-broker": "boards: 3",
   "inbox-per-board": `boards: 3
@@ -33,10 +39,15 @@ brokers: [{ name: inbox-1, board: pi-1 }, { name: inbox-2, board: pi-2 }, { name
 };
 
 /** Starts three boards that serve these protocols. With `cables`, forwarders take the place of cables. */
-export function startBoards(layout: Layout, protocols: NeededProtocols, cables: boolean): Promise<LocalBench> {
+export function startBoards(
+  layout: Layout,
+  protocols: NeededProtocols,
+  cables: boolean,
+  replication: Replication = "push",
+): Promise<LocalBench> {
   const bench = parseBench(`name: speed\ntiming: lan\n${benches[layout]}\n`, `${layout}.yaml`);
   return startLocalBench({
-    bench: withProtocols(bench, protocols),
+    bench: { ...withProtocols(bench, protocols), raft: { replication } },
     folder: null,
     forwarders: cables,
     firstPort: null,
@@ -46,8 +57,8 @@ export function startBoards(layout: Layout, protocols: NeededProtocols, cables: 
 
 /** Starts the boards, waits for a leader, and connects a load process. */
 export async function startAdrift(settings: AdriftSettings): Promise<Contestant> {
-  const { layout, protocol, cables } = settings;
-  const local = await startBoards(layout, protocol === "mqtt" ? {} : { [protocol]: {} }, cables);
+  const { layout, protocol, cables, replication } = settings;
+  const local = await startBoards(layout, protocol === "mqtt" ? {} : { [protocol]: {} }, cables, replication);
   let watch: StatusWatch | null = null;
   let load: LoadProcess | null = null;
 
@@ -63,11 +74,12 @@ export async function startAdrift(settings: AdriftSettings): Promise<Contestant>
     const target = await targetOf(local, await boards.leader(), settings);
     load = await LoadProcess.start(target, settings.historyFile);
     return {
-      name: `adrift ${settings.version}, ${settings.layout}`,
+      name: `adrift ${settings.version}, ${layout}${replication === "pull" ? ", pull" : ""}`,
       load,
       folder: local.folder,
       members: () => pidsOf(local),
       restart: () => restart(local, boards),
+      messageRate: (forMs) => messageRate(local, forMs),
       faults: settings.cables
         ? { cut: () => causeFault("cut", local, boards) }
         : { kill: () => causeFault("kill", local, boards) },
@@ -98,6 +110,23 @@ async function targetOf(
 /** The process ids of the running boards, by name. */
 export function pidsOf(local: LocalBench): ReadonlyMap<string, number> {
   return new Map(local.machines.boards.flatMap(({ name, pid }) => (pid === null ? [] : [[name, pid]])));
+}
+
+/** Counts with a connection of its own, since a subscriber slows the broker down. */
+async function messageRate({ bench, brokers }: LocalBench, forMs: number): Promise<number> {
+  const client = await connect({ cluster: bench.cluster, brokers: brokers.map(({ url }) => url) });
+  try {
+    let messages = 0;
+    client.onPeerMessage(() => {
+      messages += 1;
+    });
+    await pause(subscribeMs);
+    const [before, beganMs] = [messages, performance.now()];
+    await pause(forMs);
+    return (1_000 * (messages - before)) / (performance.now() - beganMs);
+  } finally {
+    await client.close();
+  }
 }
 
 async function causeFault(fault: FaultName, local: LocalBench, boards: StatusWatch): Promise<Fault> {

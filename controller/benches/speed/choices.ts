@@ -6,8 +6,8 @@ export const partNames = ["start", "writes", "reads", "kill", "cut"] as const;
 /** One of `partNames`. */
 export type PartName = (typeof partNames)[number];
 
-/** The names of the peers. */
-export const peerNames = ["etcd", "zookeeper", "redis", "kafka"] as const;
+/** The names of the peers. `push` is Adrift itself: the measured boards then use pull replication. */
+export const peerNames = ["etcd", "zookeeper", "redis", "kafka", "push"] as const;
 
 /** One of `peerNames`. */
 export type PeerName = (typeof peerNames)[number];

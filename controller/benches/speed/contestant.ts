@@ -14,6 +14,8 @@ export type Contestant = {
   members(): ReadonlyMap<string, number>;
   /** Kills all members and starts them again. Returns the time from their start until one leads, in microseconds. */
   readonly restart: () => Promise<number>;
+  /** Counts the messages between members for this long, and returns their number per second. */
+  readonly messageRate?: (forMs: number) => Promise<number>;
   /** The supported faults of the leader. */
   readonly faults: { readonly [Name in FaultName]?: () => Promise<Fault> };
   /** Ends all processes, and removes their files. */

@@ -122,6 +122,21 @@ export async function measureStarts(contest: Contest, times: number, onStep: OnS
   return rowsOf(contest, row, (contestant) => starts.of(contestant));
 }
 
+/** Measures the messages between members while no client works. */
+export async function measureIdle(
+  contest: Contest,
+  settings: MeasureSettings,
+  onStep: OnStep,
+): Promise<readonly Row[]> {
+  const rates = new Results<number | null>();
+  for (const contestant of contestantsOf(contest)) {
+    onStep(`messages when idle: ${contestant.name}`);
+    rates.add(contestant, (await contestant.messageRate?.(1_000 * settings.seconds)) ?? null);
+  }
+  const row = { what: "messages when idle", inFlight: null, unit: "operations a second" } as const;
+  return rowsOf(contest, row, (contestant) => rates.of(contestant));
+}
+
 /** The results of each contestant, in the order of its rounds. */
 class Results<Value> {
   readonly #values = new Map<Contestant, Value[]>();

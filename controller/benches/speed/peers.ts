@@ -1,6 +1,8 @@
 /** The systems that Adrift can be compared with. */
 
+import type { Replication } from "../../../hardware/model.ts";
 import { UserError } from "../../shell.ts";
+import { type AdriftSettings, startAdrift } from "./adrift-cluster.ts";
 import type { PeerName } from "./choices.ts";
 import type { OwnComparison } from "./comparison.ts";
 import type { Contestant, Protocol } from "./contestant.ts";
@@ -17,7 +19,10 @@ export type Peer = {
   readonly protocol: Protocol;
   /** How clients of both systems connect, in one sentence. */
   readonly note: string;
-  start(): Promise<Contestant>;
+  /** Set if the peer is Adrift itself: the replication of the boards beside it. */
+  readonly against?: Replication;
+  /** `like`: the settings of the boards beside it. */
+  start(like: AdriftSettings): Promise<Contestant>;
 };
 
 /** Finds an installed peer. @throws {UserError} if it is not installed */
@@ -53,4 +58,11 @@ const peers = {
   },
   redis: findRedis,
   kafka: findKafka,
+  push: (): Peer => ({
+    title: "push",
+    protocol: "mqtt",
+    note: "Both are Adrift with the same layout: ours with pull replication, the peer with push.",
+    against: "pull",
+    start: (like) => startAdrift({ ...like, replication: "push", historyFile: null }),
+  }),
 } as const;

@@ -11,6 +11,7 @@ import {
   type Contest,
   inFlightLevels,
   measureFailOvers,
+  measureIdle,
   measureStarts,
   measureThroughput,
   type OnStep,
@@ -49,6 +50,9 @@ export async function measureSpeed(settings: SpeedSettings, onStep: OnStep): Pro
   const names = { adrift: `adrift ${settings.version}`, peer: peer?.title ?? null };
   if (peer !== null && "measure" in peer) return { ...names, rows: await peer.measure(settings, onStep), verdicts: [] };
 
+  // Adrift as a peer has a layout too, so each layout is a contest of its own.
+  const against = peer?.against;
+  const groups = against === undefined ? [settings.layouts] : settings.layouts.map((layout) => [layout]);
   for (const [at, cables] of [false, true].entries()) {
     const here = parts.filter((part) => (part === "cut") === cables);
     if (here.length === 0) continue;
@@ -58,9 +62,15 @@ export async function measureSpeed(settings: SpeedSettings, onStep: OnStep): Pro
       files.push(file);
       return file;
     };
-    await withContest({ settings, peer, cables, historyFileOf, onStep }, async (contest) => {
-      rows.push(...(await measureParts(contest, here, settings, onStep)));
-    });
+    for (const layouts of groups) {
+      await withContest(
+        { settings: { ...settings, layouts }, peer, cables, historyFileOf, onStep },
+        async (contest) => {
+          if (against !== undefined && !cables) rows.push(...(await measureIdle(contest, settings, onStep)));
+          rows.push(...(await measureParts(contest, here, settings, onStep)));
+        },
+      );
+    }
   }
 
   const verdicts: { file: string; verdict: Verdict }[] = [];
@@ -68,7 +78,7 @@ export async function measureSpeed(settings: SpeedSettings, onStep: OnStep): Pro
     onStep(`judging ${file}`);
     verdicts.push({ file, verdict: await checkHistoryFile(file) });
   }
-  return { ...names, rows, verdicts };
+  return { ...names, ...(against === undefined ? {} : { adrift: against }), rows, verdicts };
 }
 
 type ContestSettings = {
@@ -79,28 +89,32 @@ type ContestSettings = {
   readonly onStep: OnStep;
 };
 
-/** Starts the clusters, measures, and ends them. The peer has no cables, so it is left out if cables are cut. */
+/** Starts the clusters, measures, and ends them. Another system has no cables, so it is left out if cables are cut. */
 async function withContest(
   { settings, peer: system, cables, historyFileOf, onStep }: ContestSettings,
   measure: (contest: Contest) => Promise<void>,
 ): Promise<void> {
   const running: Contestant[] = [];
   try {
-    const inFlightMax = Math.max(...inFlightLevels);
+    const common = {
+      version: settings.version,
+      protocol: system?.protocol ?? "mqtt",
+      replication: system?.against ?? "push",
+      cables,
+      inFlightMax: Math.max(...inFlightLevels),
+    };
     const adrift = new Map<Layout, Contestant>();
     for (const layout of settings.layouts) {
       onStep(`starting three boards, ${layout}`);
-      const historyFile = historyFileOf(layout);
-      const protocol = system?.protocol ?? "mqtt";
-      const { version } = settings;
-      const cluster = await startAdrift({ version, layout, protocol, cables, historyFile, inFlightMax });
+      const cluster = await startAdrift({ ...common, layout, historyFile: historyFileOf(layout) });
       running.push(cluster);
       adrift.set(layout, cluster);
     }
     let peer: Contestant | null = null;
-    if (system !== null && !cables) {
+    if (system !== null && (!cables || system.against !== undefined)) {
+      const [layout = "one-broker"] = settings.layouts;
       onStep(`starting three members of ${system.title}`);
-      peer = await system.start();
+      peer = await system.start({ ...common, layout, historyFile: null });
       running.push(peer);
     }
     await measure({ adrift, peer });
@@ -123,7 +137,11 @@ async function measureParts(
   if (parts.includes("reads")) rows.push(...(await measureThroughput(contest, "read", settings, onStep)));
   for (const fault of ["kill", "cut"] satisfies FaultName[]) {
     if (!parts.includes(fault)) continue;
-    const times = { adrift: settings.faults, peer: Math.min(settings.faults, peerFaultsMax) };
+    const isAdrift = settings.peer !== null && "against" in settings.peer;
+    const times = {
+      adrift: settings.faults,
+      peer: isAdrift ? settings.faults : Math.min(settings.faults, peerFaultsMax),
+    };
     rows.push(...(await measureFailOvers(contest, fault, times, onStep)));
   }
   return rows;
