@@ -3,13 +3,16 @@
 import { dirname, resolve } from "node:path";
 import { ConnectError } from "../../../device/mqtt/client.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
+import type { Replication } from "../../../hardware/model.ts";
 import { BenchFailure } from "../../bench.ts";
 import { findPrograms } from "../../benches/local/programs.ts";
 import { type RackAccess, rackAccess } from "../../cluster/access.ts";
+import { type BoardStatuses, leaderOf } from "../../cluster/agreement.ts";
 import { ClusterObserver } from "../../cluster/observer.ts";
+import { replicationIn } from "../../cluster/replication.ts";
 import { type Hosts, rackHosts } from "../../cutters/hosts/command-host.ts";
 import { BoardProgram } from "../../setup/deploy/board-program.ts";
-import { type BoardOutcome, deploy } from "../../setup/deploy/deploy.ts";
+import { type BoardOutcome, deploy, switchReplication } from "../../setup/deploy/deploy.ts";
 import { inOrder, isLeader, whyNotWithout } from "../../setup/deploy/order.ts";
 import { type Program, readProgram } from "../../setup/deploy/program.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
@@ -49,20 +52,26 @@ export async function deployToRack(
   try {
     const program = await readProgram(file);
     cluster = await ClusterObserver.connect({ bench: rack.bench, ...rack.access });
-    if (options.dryRun === true) return await showPlan(shell, rack, program, cluster, options);
+    const switchTo = replicationToSwitchTo(rack, await cluster.statuses());
+    // While the cluster uses the other replication, each board keeps it, so that it can follow after its update.
+    const rolling = switchTo === null ? rack : { ...rack, bench: { ...rack.bench, raft: undefined } };
+    if (switchTo !== null) shell.err.write(switchText(switchTo));
+    if (options.dryRun === true) return await showPlan(shell, rolling, program, cluster, options);
     if (options.yes !== true && !(await isConfirmed(shell, rack, program))) {
       shell.err.write("Nothing was changed.\n");
       return exitStatus.failed;
     }
     const interruption = shell.noteInterruption();
-    const outcomes = await deploy(rack.boards, {
+    const parts = {
       program,
       cluster,
-      programs: programsOf(rack),
       followMsMax,
-      log: (sentence) => shell.err.write(`${sentence}\n`),
+      log: (sentence: string) => shell.err.write(`${sentence}\n`),
       isInterrupted: () => interruption.isRequested,
-    });
+    };
+    let outcomes = await deploy(rack.boards, { ...parts, programs: programsOf(rolling) });
+    if (switchTo !== null && isDone(outcomes))
+      outcomes = await switchReplication({ ...parts, programs: programsOf(rack) });
     return report(shell, rack, program, outcomes, options);
   } catch (error) {
     if (!(error instanceof BenchFailure || error instanceof ConnectError)) throw error;
@@ -91,6 +100,26 @@ function findRack(shell: Shell, named: readonly string[], file: string): Rack {
   return { bench, access: accessTo(bench, dirname(resolve(shell.folder, name))), boards, hosts: rackHosts(bench) };
 }
 
+/**
+ * The bench's replication, if the cluster as a whole uses the other one; otherwise `null`.
+ *
+ * @throws {UserError} if only some boards are named
+ */
+function replicationToSwitchTo({ bench, boards }: Rack, statuses: BoardStatuses): Replication | null {
+  const wanted = bench.raft?.replication;
+  const leader = leaderOf(statuses);
+  const deciding = leader === null ? [...statuses.values()] : [leader];
+  if (wanted === undefined || deciding.every((status) => replicationIn(status) === wanted)) return null;
+  if (boards.length === bench.boards.length) return wanted;
+  throw new UserError(
+    `The bench's file asks for ${wanted} replication, to which all boards must change together: name no boards.`,
+  );
+}
+
+function switchText(replication: Replication): string {
+  return `After the update, all boards restart together with ${replication} replication. No client is served meanwhile.\n`;
+}
+
 function accessTo(bench: Bench, folder: string): RackAccess {
   try {
     return rackAccess(bench, folder);
@@ -111,15 +140,26 @@ async function showPlan(
   options: DeployOptions,
 ): Promise<ExitStatus> {
   const statuses = await cluster.statuses();
-  const programs = programsOf(rack);
+  const ports = programsOf({ ...rack, bench: { ...rack.bench, raft: undefined } });
+  const replications = programsOf({ ...rack, bench: { ...rack.bench, protocols: undefined } });
   const ordered = inOrder(rack.boards, statuses);
   const steps = await Promise.all(
     ordered.map(async (board) => {
-      const current = (await programs.get(board)?.sha256()) ?? "";
-      const changesPorts = (await programs.get(board)?.hasOtherPorts()) ?? false;
-      const why = current === program.sha256 && !changesPorts ? null : whyNotWithout(board, statuses);
+      const current = (await ports.get(board)?.sha256()) ?? "";
+      const changesPorts = (await ports.get(board)?.hasOtherSettings()) ?? false;
+      const changesReplication = (await replications.get(board)?.hasOtherSettings()) ?? false;
+      const why =
+        current === program.sha256 && !changesPorts && !changesReplication ? null : whyNotWithout(board, statuses);
       const leads = isLeader(board, statuses);
-      return { board, current, runsIt: current === program.sha256, changesPorts, handsOver: leads, obstacle: why };
+      return {
+        board,
+        current,
+        runsIt: current === program.sha256,
+        changesPorts,
+        changesReplication,
+        handsOver: leads,
+        obstacle: why,
+      };
     }),
   );
   const { sha256, version } = program;
@@ -127,8 +167,12 @@ async function showPlan(
     out.write(`${JSON.stringify({ bench: rack.bench.name, program: { sha256, version }, plan: steps })}\n`);
   } else {
     out.write(`${rack.bench.name}: ${version} (${sha256.slice(0, 12)})\n`);
-    for (const { board, current, runsIt, changesPorts, handsOver, obstacle } of steps) {
-      const changes = [...(runsIt ? [] : [`from ${current.slice(0, 12)}`]), ...(changesPorts ? ["its ports"] : [])];
+    for (const { board, current, runsIt, changesPorts, changesReplication, handsOver, obstacle } of steps) {
+      const changes = [
+        ...(runsIt ? [] : [`from ${current.slice(0, 12)}`]),
+        ...(changesPorts ? ["its ports"] : []),
+        ...(changesReplication ? ["its replication"] : []),
+      ];
       const change = changes.length === 0 ? "already runs it" : `changes ${changes.join(" and changes ")}`;
       const first = handsOver && changes.length > 0 ? "hands over, then " : "";
       out.write(`  ${board}: ${first}${change}${obstacle === null ? "" : `; not now: ${obstacle}`}\n`);
@@ -160,8 +204,11 @@ function report(
       out.write(`${board}: ${words[outcome]}${detail === "" ? "" : `: ${detail}`}\n`);
     }
   }
-  const isDone = outcomes.every(({ outcome }) => outcome === "updated" || outcome === "already");
-  return isDone ? exitStatus.done : exitStatus.failed;
+  return isDone(outcomes) ? exitStatus.done : exitStatus.failed;
+}
+
+function isDone(outcomes: readonly BoardOutcome[]): boolean {
+  return outcomes.every(({ outcome }) => outcome === "updated" || outcome === "already");
 }
 
 const words: Readonly<Record<BoardOutcome["outcome"], string>> = {

@@ -1,11 +1,11 @@
-/** The program on one board and the ports in its configuration, replaced over SSH. */
+/** The program on one board and the ports and the replication in its configuration, replaced over SSH. */
 
 import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
-import { withPortsOf } from "./ports.ts";
 import type { Program } from "./program.ts";
+import { withSettingsOf } from "./settings.ts";
 
 const commandMsMax = 30_000;
 const copyMsMax = 120_000;
@@ -21,7 +21,7 @@ export class BoardProgram {
   readonly #host: CommandHost;
   readonly #bench: Bench;
   /** Whether the last `copy` included a configuration. */
-  #changesPorts = false;
+  #changesSettings = false;
 
   constructor(host: CommandHost, bench: Bench) {
     this.#host = host;
@@ -33,15 +33,15 @@ export class BoardProgram {
     return (await this.#run("sha256sum <board.mjs")).slice(0, 64);
   }
 
-  /** Whether the board's ports differ from the `protocols` of the bench. */
-  async hasOtherPorts(): Promise<boolean> {
+  /** Whether the board's configuration differs from the `protocols` or the `raft` of the bench. */
+  async hasOtherSettings(): Promise<boolean> {
     return (await this.#nextConfiguration()) !== null;
   }
 
-  /** Copies a program and the bench's ports to the board, and keeps the present ones for `restore`. */
+  /** Copies a program and the bench's settings to the board, and keeps the present ones for `restore`. */
   async copy({ text, sha256 }: Program): Promise<void> {
     const configuration = await this.#nextConfiguration();
-    this.#changesPorts = configuration !== null;
+    this.#changesSettings = configuration !== null;
     if (configuration !== null) {
       // The copies keep the file's group, by which the board may read it.
       const copies = `cp -p ${settings}.yaml ${settings}.previous.yaml; cp -p ${settings}.yaml ${settings}.next.yaml`;
@@ -58,19 +58,19 @@ export class BoardProgram {
 
   /** Restarts the board with what it had before. */
   async restore(): Promise<void> {
-    const ports = this.#changesPorts ? `; cp -p ${settings}.previous.yaml ${settings}.next.yaml` : "";
+    const ports = this.#changesSettings ? `; cp -p ${settings}.previous.yaml ${settings}.next.yaml` : "";
     await this.#run(`${stop}; cp board.previous.mjs board.next.mjs${ports}; ${this.#activate}; ${start}`);
   }
 
   get #activate(): string {
-    return `mv board.next.mjs board.mjs${this.#changesPorts ? `; mv ${settings}.next.yaml ${settings}.yaml` : ""}`;
+    return `mv board.next.mjs board.mjs${this.#changesSettings ? `; mv ${settings}.next.yaml ${settings}.yaml` : ""}`;
   }
 
-  /** The board's configuration with the bench's ports; `null` if it has them already. */
+  /** The board's configuration with the bench's settings; `null` if it has them already. */
   async #nextConfiguration(): Promise<string | null> {
-    if (this.#bench.protocols === undefined) return null;
+    if (this.#bench.protocols === undefined && this.#bench.raft === undefined) return null;
     const text = await this.#run(`cat ${settings}.yaml`);
-    const next = withPortsOf(this.#bench, text);
+    const next = withSettingsOf(this.#bench, text);
     return next === text ? null : next;
   }
 

@@ -48,6 +48,34 @@ export async function deploy(boards: readonly string[], parts: DeployParts): Pro
   return boards.map((board) => ({ board, ...(outcomes.get(board) ?? { outcome: "left", detail: "" }) }));
 }
 
+/**
+ * Restarts all boards at the same time, with the bench's replication. One after the other would not work, since a board
+ * cannot follow a leader of the other kind. If one of them does not follow afterwards, all get their settings back.
+ */
+export async function switchReplication(parts: DeployParts): Promise<readonly BoardOutcome[]> {
+  const boards = [...parts.programs];
+  const forAll = (outcome: Outcome) => boards.map(([board]) => ({ board, ...outcome }));
+  try {
+    if (parts.isInterrupted()) throw new BenchFailure("Stopped, as you asked.");
+    for (const [, onBoard] of boards) await onBoard.copy(parts.program);
+  } catch (error) {
+    return forAll({ outcome: "left", detail: `The replication was not changed. ${reasonOf(error)}` });
+  }
+  parts.log("restarting all boards with the other replication");
+  const changes = await Promise.allSettled(boards.map(([, onBoard]) => onBoard.change()));
+  try {
+    for (const change of changes) if (change.status === "rejected") throw change.reason;
+    for (const [board] of boards) await awaitFollowing(board, parts);
+    return forAll({ outcome: "updated", detail: "" });
+  } catch (error) {
+    const failure = reasonOf(error);
+    parts.log(`restoring the previous replication (${failure})`);
+    return await Promise.all(
+      boards.map(async ([board, onBoard]) => ({ board, ...(await restore(board, onBoard, failure, parts)) })),
+    );
+  }
+}
+
 async function updateBoard(board: string, parts: DeployParts): Promise<Outcome> {
   const { program, log } = parts;
   const onBoard = parts.programs.get(board);
@@ -55,7 +83,7 @@ async function updateBoard(board: string, parts: DeployParts): Promise<Outcome> 
   try {
     if (parts.isInterrupted()) throw new BenchFailure("Stopped, as you asked.");
     const runsIt = (await onBoard.sha256()) === program.sha256;
-    if (runsIt && !(await onBoard.hasOtherPorts())) return { outcome: "already", detail: "" };
+    if (runsIt && !(await onBoard.hasOtherSettings())) return { outcome: "already", detail: "" };
     log(`${board}: copying ${program.version}`);
     await onBoard.copy(program);
     await awaitOthers(board, parts);

@@ -1,4 +1,4 @@
-/** Applies the `protocols` of a bench's file to the `board.yaml` of a board that already runs. */
+/** Applies the `protocols` and the `raft` of a bench's file to the `board.yaml` of a board that already runs. */
 
 import { isDeepStrictEqual } from "node:util";
 import { parseDocument } from "yaml";
@@ -7,13 +7,13 @@ import { BenchFailure } from "../../bench.ts";
 import { configurePorts, onAllInterfaces } from "../../benches/protocol-ports.ts";
 
 /**
- * Returns the text with the ports that the bench names; the same text if it has them already. Comments, all other
+ * Returns the text with the ports and the replication that the bench names; the same text if it has them already. Comments, all other
  * settings, and the `host` and `listeners` of an open port stay. A new port listens on all interfaces only if the board
  * has keys.
  *
  * @throws {BenchFailure} if the text is not YAML
  */
-export function withPortsOf(bench: Bench, text: string): string {
+export function withSettingsOf(bench: Bench, text: string): string {
   const document = parseDocument(text);
   const [error] = document.errors;
   if (error !== undefined) throw new BenchFailure(`Its board.yaml cannot be read: ${error.message}`);
@@ -31,5 +31,10 @@ export function withPortsOf(bench: Bench, text: string): string {
   for (const [name, choice] of Object.entries(bench.protocols ?? {})) {
     if (choice === null && (document.get(name) ?? null) !== null) document.delete(name);
   }
+  // A board that pushes gets no such key, which older versions would refuse.
+  const replication = bench.raft?.replication;
+  if (replication === "pull") document.setIn(["raft", "replication"], replication);
+  else if (replication === "push" && document.hasIn(["raft", "replication"]))
+    document.deleteIn(["raft", "replication"]);
   return isDeepStrictEqual(document.toJS(), before) ? text : document.toString({ lineWidth: 0 });
 }
