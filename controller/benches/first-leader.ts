@@ -1,7 +1,9 @@
 /** The wait before a run in real time begins. */
 
+import type { Replication } from "../../hardware/model.ts";
 import { BenchFailure, type ExperimentBench, type RealKind } from "../bench.ts";
 import { type BoardStatuses, describe, isAgreed } from "../cluster/agreement.ts";
+import { whyNotReplicating } from "../cluster/replication.ts";
 import { adrift } from "../invocation.ts";
 import { allBrokersLost } from "./broker-outages.ts";
 import { type Time, waitUntil } from "./time.ts";
@@ -18,10 +20,11 @@ const hints: { readonly [Kind in RealKind]: string } = {
 /**
  * Waits until all boards follow one leader, or `isInterrupted` holds. Returns the boards' last statuses.
  *
- * @throws {BenchFailure} if they do not elect a leader.
+ * @throws {BenchFailure} if they use another replication, or do not elect a leader.
  */
 export async function awaitFirstLeader(
   bench: ExperimentBench,
+  replication: Replication,
   time: Time,
   isInterrupted: () => boolean,
 ): Promise<BoardStatuses> {
@@ -31,6 +34,8 @@ export async function awaitFirstLeader(
     const lost = allBrokersLost(bench, 0, time.nowUs());
     if (lost !== null) throw new BenchFailure(lost.detail);
     statuses = await bench.statuses();
+    const obstacle = whyNotReplicating([...statuses.values()], replication);
+    if (obstacle !== null) throw new BenchFailure(obstacle);
     return isAgreed(statuses);
   };
   if (await waitUntil(isLed, leaderWithinUs, time)) return statuses;

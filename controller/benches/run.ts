@@ -16,6 +16,7 @@ import type { BenchAction } from "../bench-action.ts";
 import type { BoardStatuses } from "../cluster/agreement.ts";
 import { createFaultInjector, type FaultInjector } from "../experiment/fault-injector.ts";
 import type { Experiment, FaultKind } from "../experiment/model.ts";
+import { replicationOf } from "../experiment/replication.ts";
 import type { HardwareFailure, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
 import { planExperiment, type Step } from "../experiment/schedule.ts";
 import { faultActions } from "../planner/fault-actions.ts";
@@ -111,7 +112,8 @@ class RealTimeRun {
       this.#bench,
     );
     if (message !== undefined) this.#bench.watch({ message });
-    this.#statusesAtStart = await awaitFirstLeader(this.#bench, time, () => {
+    const replication = replicationOf(this.#experiment, this.#bench.bench);
+    this.#statusesAtStart = await awaitFirstLeader(this.#bench, replication, time, () => {
       progress?.({ kind: "starting" });
       return isInterrupted();
     });

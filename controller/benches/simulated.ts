@@ -6,12 +6,14 @@ import { keyValueCall } from "../../device/client/key-value-call.ts";
 import type { BoardStatus } from "../../device/transport/envelope.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
 import type { Bench } from "../../hardware/bench.ts";
+import type { Replication } from "../../hardware/model.ts";
 import type { SimBoard } from "../../sim/cluster/sim-board.ts";
 import { World } from "../../sim/cluster/world.ts";
 import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
 import { simServices } from "../../sim/services/services.ts";
 import type { BenchWatcher, ExperimentBench, ShownBench } from "../bench.ts";
 import type { Experiment } from "../experiment/model.ts";
+import { replicationOf } from "../experiment/replication.ts";
 import { carryOut, viewOf } from "../experiment/simulated-bench.ts";
 import type { Time } from "./time.ts";
 
@@ -66,7 +68,7 @@ export function simulateInRealTime(
       const passedUs = time.nowUs() - lastUs;
       lastUs += passedUs;
       world.runUntil(world.nowUs + Math.min(passedUs, stepUsMax));
-      for (const [board, status] of world.boards.flatMap(statusOf)) {
+      for (const [board, status] of world.boards.flatMap((each) => statusOf(each, replicationOf({ raft }, bench)))) {
         for (const watcher of watchers) watcher.status?.(board, status);
       }
     }
@@ -104,9 +106,12 @@ export function simulateInRealTime(
 }
 
 /** The name and status of a board that runs; nothing for others. */
-export function statusOf({ name, replica, state }: SimBoard): readonly [string, BoardStatus][] {
+export function statusOf(
+  { name, replica, state }: SimBoard,
+  replication: Replication,
+): readonly [string, BoardStatus][] {
   const raft = replica?.raft;
   if (replica === null || raft === undefined || raft === null || state !== "running") return [];
   const { voters, learners } = raft.configuration;
-  return [[name, { ...replica.status, voters, learners, version: "0", carrier: null }]];
+  return [[name, { ...replica.status, voters, learners, replication, version: "0", carrier: null }]];
 }

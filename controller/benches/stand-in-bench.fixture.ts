@@ -8,6 +8,7 @@ import { simServices } from "../../sim/services/services.ts";
 import type { BenchWatcher, BoardRecord, Death, ExperimentBench } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { Experiment } from "../experiment/model.ts";
+import { replicationOf } from "../experiment/replication.ts";
 import { carryOut, viewOf } from "../experiment/simulated-bench.ts";
 import { statusOf } from "./simulated.ts";
 import type { Time } from "./time.ts";
@@ -98,12 +99,15 @@ export function createStandIn(
           close: () => Promise.resolve(),
         }),
       accessTo: () => Promise.reject(new Error("A stand-in has no sockets.")),
-      statuses: () => Promise.resolve(new Map(world.boards.flatMap(statusOf))),
+      statuses: () =>
+        Promise.resolve(new Map(world.boards.flatMap((each) => statusOf(each, replicationOf(experiment, bench))))),
       // As on real benches, records can be duplicated and out of order.
       flightRecords: () => Promise.resolve([...records.slice(0, 20), ...records.toReversed()]),
       watch(watcher) {
         watchers.push(watcher);
-        for (const board of world.boards) for (const [name, status] of statusOf(board)) watcher.status?.(name, status);
+        for (const board of world.boards)
+          for (const [name, status] of statusOf(board, replicationOf(experiment, bench)))
+            watcher.status?.(name, status);
       },
       deaths,
       observeCable: (name) => (cut.has(name) ? "cut" : "whole"),

@@ -2,6 +2,7 @@
 
 import { createFirstMachines } from "../../device/machine/first-machines.ts";
 import { type Applied, createMachineHost, type MachineHost } from "../../device/machine/host.ts";
+import { entriesOf, isFromLeader } from "../../device/raft/messages.ts";
 import type { Entry } from "../../device/raft/types.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
 
@@ -35,14 +36,16 @@ export class SeenLog {
   }
 
   add(message: PeerMessage, nowUs: number): void {
-    if (message.type === "append") {
-      const { prevIndex, prevTerm, entries } = message;
+    if (!("term" in message)) return;
+    const carried = entriesOf(message);
+    if (carried !== null) {
+      const { prevIndex, prevTerm, entries } = carried;
       if (entries.length > 0 && this.#applied === null) this.#begin(prevIndex, prevTerm);
       // The first entry of a term is empty, so it is known even if the message with it was missed during an outage.
       if (this.#termOf(prevIndex - 1) < prevTerm) this.#keep({ kind: "empty", index: prevIndex, term: prevTerm });
       for (const entry of entries) this.#keep(entry);
     }
-    if (message.type === "append" || message.type === "heartbeat") this.#applyUntil(message.commit, nowUs);
+    if (isFromLeader(message) && "commit" in message) this.#applyUntil(message.commit, nowUs);
   }
 
   /** Each leader begins with an empty entry. If there were more entries before, some of them may have changed the machines. */

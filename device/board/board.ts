@@ -65,7 +65,7 @@ export type BoardHandlers = {
   unreachable(broker: string, reason: string): void;
   /** Another board's version cannot do what this one needs from it. */
   outdated(board: string, reason: string): void;
-  /** A gateway has a warning for the operator. */
+  /** The board or a gateway has a warning for the operator. */
   readonly warn: GatewayHost["warn"];
   /** An invariant was violated or the disk failed: the process must exit. */
   stopped(reason: string): void;
@@ -117,6 +117,7 @@ export class Board {
       configuration,
       boot,
       machines: createMachines().map(({ name }) => name),
+      replication: this.#options.raft.replication,
       hasGateways: enabledPorts(configuration).length > 0,
       keys,
       ownBroker,
@@ -133,6 +134,7 @@ export class Board {
         connection: (broker, up) => this.record({ kind: "connection", broker, up }),
         failed: handlers.unreachable,
         outdated: handlers.outdated,
+        otherReplication: (peer, reason) => handlers.warn("another board uses another replication", { peer, reason }),
       },
     });
     this.#gateways = new Gateways({
@@ -176,6 +178,7 @@ export class Board {
         quotaBytes: this.#replica.quota?.bytes ?? this.#options.quotaBytes,
         ownQuotaBytes: this.#options.quotaBytes,
       },
+      replication: this.#options.raft.replication,
       version,
       carrier: this.#settings.carrier(),
     };

@@ -1,12 +1,12 @@
 /**
- * The encoding of an append's entries, one line of JSON each:
+ * The encoding of the entries in an append or in the answer to a fetch, one line of JSON each:
  *
  *     {"term":2,"command":{"client":"c1","session":4,"request":2,...}}
  *     {"term":2,"empty":true}
  *     {"term":2,"configuration":{"voters":["pi-1","pi-2","pi-3"],...}}
  *     {"term":2,"text":"any other text"}
  *
- * Their indexes follow from the append's `prevIndex`. A command is copied from and to the log as text, without parsing
+ * Their indexes follow from the message's `prevIndex`. A command is copied from and to the log as text, without parsing
  * it. Commands that are not a JSON object in one line are encoded as `text`.
  */
 
@@ -18,8 +18,8 @@ import { Fields, parseObject } from "./fields.ts";
 /** Encoded entries: their lines, each preceded by a line feed, and the checksum of these. */
 export type EntryBlock = { readonly lines: string; readonly checksum: number };
 
-/** Encodes the entries of an append, which must have at least one. */
-export function blockOf({ entries, prevIndex }: Append): EntryBlock {
+/** Encodes the entries of a message, which must have at least one. */
+export function blockOf({ entries, prevIndex }: Pick<Append, "entries" | "prevIndex">): EntryBlock {
   const [first] = entries;
   const last = entries.at(-1);
   if (first?.index !== prevIndex + 1 || last?.index !== prevIndex + entries.length) {
@@ -35,7 +35,7 @@ export function blockOf({ entries, prevIndex }: Append): EntryBlock {
   return block;
 }
 
-/** Decodes the entries after a payload's first line, one append at a time. */
+/** Decodes the entries after a payload's first line, one message at a time. */
 export class EntryLines {
   readonly #text: string;
   /** The position of the line feed before the next line. */

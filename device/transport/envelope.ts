@@ -91,6 +91,8 @@ export type BoardStatus = {
   readonly pinned?: readonly string[];
   /** How full the board is. Omitted by versions without a quota. */
   readonly space?: Space;
+  /** Omitted by versions that can only push. */
+  readonly replication?: "push" | "pull";
   /** The version of the board's software. */
   readonly version: string;
   /** Whether its network interface has a carrier; `null` if unknown. */

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { anyText } from "../any-text.suite.ts";
-import type { Configuration, Entry } from "../raft/types.ts";
+import type { Append, Configuration, Entry } from "../raft/types.ts";
 import type {
   AnyRequest,
   EventEnvelope,
@@ -87,6 +87,7 @@ function messageOf(from: string, to: string): fc.Arbitrary<PeerMessage> {
     term: whole,
   };
   const vote = { lastIndex: whole, lastTerm: whole, transfer: fc.boolean() };
+  const fetched = { ...addressed, prevIndex: whole, prevTerm: whole, commit: whole, round: whole };
   return fc.oneof(
     fc.record({ type: fc.constantFrom("vote" as const, "preVote" as const), ...addressed, ...vote }),
     fc.record({
@@ -123,6 +124,19 @@ function messageOf(from: string, to: string): fc.Arbitrary<PeerMessage> {
       part: whole,
       heldParts: whole,
     }),
+    fc.record({ type: fc.constant("announce" as const), ...addressed, round: whole }),
+    fc.record({
+      type: fc.constant("fetch" as const),
+      ...fetched,
+      isFlushing: fc.boolean(),
+      snapshotIndex: whole,
+      heldParts: whole,
+    }),
+    fc
+      .tuple(append(addressed), whole, whole)
+      .map(([carried, match, round]) => ({ ...carried, type: "fetchReply" as const, match, round })),
+    fc.record({ type: fc.constant("fetchDiverged" as const), ...fetched, divergingTerm: whole, endIndex: whole }),
+    fc.record({ type: fc.constant("redirect" as const), ...addressed, leader: fc.option(member) }),
     fc.record({ type: fc.constant("timeoutNow" as const), ...addressed }),
     fc.record({ type: fc.constant("readIndex" as const), ...addressed, read: whole }),
     fc.record({ type: fc.constant("readIndexReply" as const), ...addressed, read: whole, index: fc.option(whole) }),
@@ -149,7 +163,7 @@ function messageOf(from: string, to: string): fc.Arbitrary<PeerMessage> {
 }
 
 /** Appends with indexes without a gap, and terms that never decrease and do not exceed the leader's. */
-function append(addressed: { from: fc.Arbitrary<string>; to: fc.Arbitrary<string> }): fc.Arbitrary<PeerMessage> {
+function append(addressed: { from: fc.Arbitrary<string>; to: fc.Arbitrary<string> }): fc.Arbitrary<Append> {
   return fc
     .record({
       from: addressed.from,
@@ -241,6 +255,7 @@ const statusWithoutPlace = fc.record({
       lastIndex: whole,
       voters: sortedMembers,
       learners: sortedMembers,
+      replication: fc.constantFrom("push", "pull"),
       version: shortText,
       carrier: fc.option(fc.boolean()),
       space: fc.record({ stateBytes: whole, quotaBytes: whole, ownQuotaBytes: whole }),

@@ -5,7 +5,8 @@
  */
 
 import type { Json, JsonObject } from "../json.ts";
-import type { MemberId, SnapshotPart } from "../raft/types.ts";
+import { entriesOf } from "../raft/messages.ts";
+import type { Fetch, MemberId, SnapshotPart } from "../raft/types.ts";
 import type { EntryLines } from "./entry-lines.ts";
 import type { Fields } from "./fields.ts";
 import { readChunk, readChunkReply } from "./format-1.ts";
@@ -26,6 +27,11 @@ const types = [
   "heartbeatReply",
   "snapshot",
   "snapshotReply",
+  "announce",
+  "fetch",
+  "fetchReply",
+  "fetchDiverged",
+  "redirect",
   "timeoutNow",
   "readIndex",
   "readIndexReply",
@@ -39,6 +45,11 @@ const types = [
 export function boardOf(member: MemberId): string {
   const dot = member.indexOf(".");
   return dot === -1 ? member : member.slice(0, dot);
+}
+
+/** The entries that a message carries, in an append or in the answer to a fetch; otherwise `null`. */
+export function entriesIn(message: PeerMessage): ReturnType<typeof entriesOf> {
+  return "term" in message ? entriesOf(message) : null;
 }
 
 /** Encodes a message in a payload from board `from` to board `to`. */
@@ -60,6 +71,14 @@ function bodyOf(message: PeerMessage): JsonObject {
       const { type, term, commit, match, round } = message;
       return { type, term, commit, match, round };
     }
+    case "fetch": {
+      const { type, term, prevIndex, prevTerm, commit, round, isFlushing, snapshotIndex, heldParts } = message;
+      return { type, term, prevIndex, prevTerm, commit, round, isFlushing, snapshotIndex, heldParts };
+    }
+    case "fetchReply": {
+      const { type, term, prevIndex, prevTerm, entries, commit, match, round } = message;
+      return { type, term, prevIndex, prevTerm, entries: entries.length, commit, match, round };
+    }
     // Requests and replies have the same form as on the clients' topics, which name the client.
     case "forward":
       return { type: message.type, request: withoutClient(message.request), client: message.request.client };
@@ -74,7 +93,7 @@ function bodyOf(message: PeerMessage): JsonObject {
   }
 }
 
-/** Reads a message in a payload from `board` to `receiver`. `lines` contains the entries of its appends. */
+/** Reads a message in a payload from `board` to `receiver`. `lines` contains the entries that it carries. */
 export function readMessage(fields: Fields, board: string, receiver: string, lines: EntryLines): PeerMessage {
   const type = fields.oneOf("type", types);
   const from = fields.has("from") ? fields.member("from") : board;
@@ -131,12 +150,50 @@ export function readMessage(fields: Fields, board: string, receiver: string, lin
       if (!fields.has("part")) return { type, from, to, term, snapshotIndex, ...readChunkReply(fields) };
       return { type, from, to, term, snapshotIndex, part: fields.whole("part"), heldParts: fields.whole("heldParts") };
     }
+    case "announce":
+      return { type, from, to, term, round: fields.whole("round") };
+    case "fetch":
+    case "fetchReply":
+    case "fetchDiverged":
+      return readFetch(type, fields, { from, to, term }, lines);
+    case "redirect":
+      return { type, from, to, term, leader: fields.memberOrNull("leader") };
     case "timeoutNow":
       return { type, from, to, term };
     case "readIndex":
       return { type, from, to, term, read: fields.whole("read") };
     case "readIndexReply":
       return { type, from, to, term, read: fields.whole("read"), index: fields.wholeOrNull("index") };
+  }
+}
+
+/** Reads a fetch or one of its answers. */
+function readFetch(
+  type: "fetch" | "fetchReply" | "fetchDiverged",
+  fields: Fields,
+  { from, to, term }: Pick<Fetch, "from" | "to" | "term">,
+  lines: EntryLines,
+): PeerMessage {
+  const prevIndex = fields.whole("prevIndex");
+  const prevTerm = fields.whole("prevTerm");
+  const commit = fields.whole("commit");
+  const round = fields.whole("round");
+  switch (type) {
+    case "fetch": {
+      const isFlushing = fields.boolean("isFlushing");
+      const snapshotIndex = fields.whole("snapshotIndex");
+      const heldParts = fields.whole("heldParts");
+      return { type, from, to, term, prevIndex, prevTerm, commit, round, isFlushing, snapshotIndex, heldParts };
+    }
+    case "fetchReply": {
+      const entries = lines.take(fields.whole("entries"), prevIndex, prevTerm, term);
+      return { type, from, to, term, prevIndex, prevTerm, entries, commit, match: fields.whole("match"), round };
+    }
+    case "fetchDiverged": {
+      const divergingTerm = fields.whole("divergingTerm");
+      const endIndex = fields.whole("endIndex");
+      return { type, from, to, term, prevIndex, prevTerm, divergingTerm, endIndex, commit, round };
+    }
   }
 }
 

@@ -5,7 +5,7 @@
  *     {"term":2,"command":{"client":"c1","session":4,"request":2,...}}
  *     {"term":2,"command":{"client":"c1","session":4,"request":3,...}}
  *
- * Each line is JSON. The lines after the first are the entries of the appends in `messages`, in order (see
+ * Each line is JSON. The lines after the first are the entries that `messages` carry, in order (see
  * `entry-lines.ts`). `crc` is the CRC-32C of everything after it, up to the end of the payload.
  */
 
@@ -16,7 +16,7 @@ import { type Decoded, dropped } from "./decoded.ts";
 import { blockOf, EntryLines } from "./entry-lines.ts";
 import type { PeerEnvelope } from "./envelope.ts";
 import { Fields, parseObject } from "./fields.ts";
-import { boardOf, readMessage, writeMessage } from "./message-codec.ts";
+import { boardOf, entriesIn, readMessage, writeMessage } from "./message-codec.ts";
 import { tooLong, validated, wrongSender } from "./payload.ts";
 import { wireVersion } from "./topics.ts";
 
@@ -36,8 +36,9 @@ export function encodePeer({ from, boot, connection, seq, atMs, messages }: Peer
   let checksum = crc32cOfText(head, 0);
   let lines = "";
   for (const message of messages) {
-    if (message.type !== "append" || message.entries.length === 0) continue;
-    const block = blockOf(message);
+    const carried = entriesIn(message);
+    if (carried === null || carried.entries.length === 0) continue;
+    const block = blockOf(carried);
     checksum = combineCrc32c(checksum, block.checksum, block.lines.length);
     lines += block.lines;
   }

@@ -73,6 +73,7 @@ export function readStatus(fields: Fields): BoardStatus {
     learners: fields.members("learners"),
     ...(fields.has("pinned") ? { pinned: fields.members("pinned") } : {}),
     ...(fields.has("space") ? { space: readSpace(fields.object("space")) } : {}),
+    ...(fields.has("replication") ? { replication: fields.oneOf("replication", ["push", "pull"] as const) } : {}),
     version: fields.text("version", 64),
     carrier: fields.isNull("carrier") ? null : fields.boolean("carrier"),
   };

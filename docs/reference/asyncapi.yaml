@@ -111,7 +111,7 @@ components:
       contentType: application/x-ndjson
       description: >-
         Lines of JSON without a line feed at the end. `payload` describes the first line; `x-following-lines` describes the
-        others, which are the entries of the appends in `messages`, in order. `crc` is the CRC-32C, in eight hexadecimal
+        others, which are the entries that `messages` carry, in order. `crc` is the CRC-32C, in eight hexadecimal
         digits, of the payload after the comma that follows it; the bytes before `crc` are the same in every payload. At
         most 1,560,000 bytes.
       payload: { $ref: "#/components/schemas/raftFirstLine" }
@@ -412,6 +412,72 @@ components:
             part: { $ref: "#/components/schemas/whole" }
             heldParts: { $ref: "#/components/schemas/whole" }
             offset: { $ref: "#/components/schemas/whole", description: The bytes that it has. Only for a leader of format 1. }
+        - description: Pull. A leader announces itself to a member that does not fetch.
+          type: object
+          additionalProperties: false
+          required: [type, term, round]
+          properties:
+            type: { const: announce }
+            from: { $ref: "#/components/schemas/member" }
+            to: { $ref: "#/components/schemas/member" }
+            term: { $ref: "#/components/schemas/whole" }
+            round: { $ref: "#/components/schemas/whole" }
+        - description: Pull. A follower requests the entries after `prevIndex`, and acknowledges those up to there.
+          type: object
+          additionalProperties: false
+          required: [type, term, prevIndex, prevTerm, commit, round, isFlushing, snapshotIndex, heldParts]
+          properties:
+            type: { const: fetch }
+            from: { $ref: "#/components/schemas/member" }
+            to: { $ref: "#/components/schemas/member" }
+            term: { $ref: "#/components/schemas/whole" }
+            prevIndex: { $ref: "#/components/schemas/whole" }
+            prevTerm: { $ref: "#/components/schemas/whole" }
+            commit: { $ref: "#/components/schemas/whole" }
+            round: { $ref: "#/components/schemas/whole" }
+            isFlushing: { type: boolean }
+            snapshotIndex: { $ref: "#/components/schemas/whole" }
+            heldParts: { $ref: "#/components/schemas/whole" }
+        - description: Pull. The answer to a fetch. Its entries are on separate lines; `entries` is their number.
+          type: object
+          additionalProperties: false
+          required: [type, term, prevIndex, prevTerm, entries, commit, match, round]
+          properties:
+            type: { const: fetchReply }
+            from: { $ref: "#/components/schemas/member" }
+            to: { $ref: "#/components/schemas/member" }
+            term: { $ref: "#/components/schemas/whole" }
+            prevIndex: { $ref: "#/components/schemas/whole" }
+            prevTerm: { $ref: "#/components/schemas/whole" }
+            entries: { $ref: "#/components/schemas/whole" }
+            commit: { $ref: "#/components/schemas/whole" }
+            match: { $ref: "#/components/schemas/whole" }
+            round: { $ref: "#/components/schemas/whole" }
+        - description: Pull. The answer to a fetch after an entry that the leader's log lacks.
+          type: object
+          additionalProperties: false
+          required: [type, term, prevIndex, prevTerm, divergingTerm, endIndex, commit, round]
+          properties:
+            type: { const: fetchDiverged }
+            from: { $ref: "#/components/schemas/member" }
+            to: { $ref: "#/components/schemas/member" }
+            term: { $ref: "#/components/schemas/whole" }
+            prevIndex: { $ref: "#/components/schemas/whole" }
+            prevTerm: { $ref: "#/components/schemas/whole" }
+            divergingTerm: { $ref: "#/components/schemas/whole" }
+            endIndex: { $ref: "#/components/schemas/whole" }
+            commit: { $ref: "#/components/schemas/whole" }
+            round: { $ref: "#/components/schemas/whole" }
+        - description: Pull. The answer of a board that does not lead the term of a fetch.
+          type: object
+          additionalProperties: false
+          required: [type, term, leader]
+          properties:
+            type: { const: redirect }
+            from: { $ref: "#/components/schemas/member" }
+            to: { $ref: "#/components/schemas/member" }
+            term: { $ref: "#/components/schemas/whole" }
+            leader: { oneOf: [{ $ref: "#/components/schemas/member" }, { type: "null" }] }
         - type: object
           additionalProperties: false
           required: [type, term]
@@ -747,6 +813,9 @@ components:
               description: The quota from this board's configuration, or else from its memory.
               $ref: "#/components/schemas/whole"
         version: { description: The version of the board's software., type: string, maxLength: 64 }
+        replication:
+          description: The board's setting. Missing in versions that can only push. Boards of different kinds exchange no Raft messages.
+          enum: [push, pull]
         carrier:
           description: Whether the board's network interface has a carrier; null if unknown.
           anyOf: [{ type: boolean }, { type: "null" }]

@@ -3,6 +3,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { RunningCluster } from "../../cluster/access.ts";
 import { type BoardRow, BoardTable } from "../../cluster/board-table.ts";
+import { mixedReplication } from "../../cluster/replication.ts";
 import { painter } from "../../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
 import { isLeading, spaceOf, tableOf } from "./board-text.ts";
@@ -34,7 +35,11 @@ function print(
   { out, err }: Shell,
   options: ClientOptions,
 ): void {
+  const statuses = rows.flatMap(({ presence, status }) => (presence === "online" ? (status ?? []) : []));
+  const mixed = mixedReplication(statuses);
+  const warning = mixed === null ? "" : `The boards differ in their replication: ${mixed.what}.\n${mixed.cure}\n`;
   if (options.json === true) {
+    if (mixed !== null) err.write(warning);
     out.write(`${JSON.stringify({ cluster, boards: rows }, null, 2)}\n`);
     return;
   }
@@ -45,5 +50,7 @@ function print(
   out.write(`${tableOf(rows, painter(out.isColoured), out.columns).join("\n")}\n`);
   const space = spaceOf(rows);
   if (space !== null) out.write(`${space}\n`);
+  if (mixed !== null) err.write(warning);
+  else if (statuses[0]?.replication === "pull") out.write("The boards use pull replication.\n");
   if (!rows.some(isLeading)) err.write("No board leads.\n");
 }

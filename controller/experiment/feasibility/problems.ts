@@ -71,7 +71,9 @@ export function limitations(experiment: Experiment, kind: BenchKind): readonly s
   if (workload.besideBoards && !isBesideBoards(workload, kind)) {
     inPart.push(`On a ${kind} bench the clients run on this machine, so none reaches a board whose cable is cut.`);
   }
-  const asksForMore = Object.values(experiment.raft).some((setting) => setting !== null && setting !== false);
+  // A run refuses boards with another replication.
+  const { replication: _, ...others } = experiment.raft;
+  const asksForMore = Object.values(others).some((setting) => setting !== null && setting !== false);
   return kind === "rack" && asksForMore ? [...inPart, ownSettings] : inPart;
 }
 

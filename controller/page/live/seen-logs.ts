@@ -1,5 +1,6 @@
 /** Derives the boards' logs from the messages between them: a leader sends entries, and followers acknowledge them. */
 
+import { acknowledgementOf, entriesOf } from "../../../device/raft/messages.ts";
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import { forgetOldest } from "../../../sim/kernel/forget-oldest.ts";
 import type { FilmBuilder } from "../film/builder.ts";
@@ -19,25 +20,24 @@ export class SeenLogs {
   }
 
   add(message: PeerMessage, atUs: number): void {
-    switch (message.type) {
-      case "append": {
-        for (const { index, term } of message.entries) this.#setTerm(index, term);
-        const last = message.entries.at(-1)?.index ?? message.prevIndex;
-        this.#update(message.from, { last, committed: message.commit }, message.term, atUs);
-        return;
-      }
-      case "heartbeat": {
-        const { from, to, term, commit, match } = message;
-        this.#update(from, { last: commit, committed: commit }, term, atUs);
-        this.#update(to, { last: match, committed: Math.min(commit, match) }, term, atUs);
-        return;
-      }
-      case "appendAccepted":
-        this.#update(message.from, { last: message.matchIndex, committed: 0 }, message.term, atUs);
-        return;
-      default:
-        return;
+    if (!("term" in message)) return;
+    const { from, to, term } = message;
+    const carried = entriesOf(message);
+    const acknowledged = acknowledgementOf(message);
+    if (carried !== null) {
+      for (const entry of carried.entries) this.#setTerm(entry.index, entry.term);
+      const last = carried.entries.at(-1)?.index ?? carried.prevIndex;
+      this.#update(from, { last, committed: carried.commit }, term, atUs);
+    } else if ("match" in message) {
+      this.#update(from, { last: message.commit, committed: message.commit }, term, atUs);
     }
+    if ("match" in message) {
+      this.#update(to, { last: message.match, committed: Math.min(message.commit, message.match) }, term, atUs);
+    }
+    if (acknowledged === null) return;
+    // A fetch after an entry that the leader may lack acknowledges nothing.
+    const { index, ifTerm } = acknowledged;
+    if (ifTerm === null || ifTerm === term) this.#update(from, { last: index, committed: 0 }, term, atUs);
   }
 
   /** A log grows, except that the first message of a later term may show that entries were removed. */

@@ -5,6 +5,7 @@ import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { BoardRow } from "../../cluster/board-table.ts";
+import { mixedReplication } from "../../cluster/replication.ts";
 import { adrift } from "../../invocation.ts";
 import { listed, megabytesOf } from "../../words.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
@@ -83,6 +84,8 @@ export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[
     const cure = `Bring all to one version: "${adrift} deploy --bench FILE".`;
     findings.push(warning("versions", `boards run different ones (${listed(each)})`, cure));
   }
+  const mixed = mixedReplication(answering.flatMap(({ status }) => status ?? []));
+  if (mixed !== null) findings.push(wrong("replication", mixed.what, mixed.cure));
   const leader = leaderOf(
     new Map(answering.flatMap(({ board, status }) => (status === null ? [] : [[board, status]]))),
   );

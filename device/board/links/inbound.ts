@@ -28,7 +28,7 @@ export type InboundSettings = {
 
 /** Callbacks for valid payloads. */
 export type InboundHandlers = {
-  peer(messages: readonly PeerMessage[]): void;
+  peer(messages: readonly PeerMessage[], from: BoardId): void;
   gateway?(envelope: GatewayEnvelope): void;
   /** A client sent requests. They are decoded later, since decoding counts towards the client's share of time. */
   requests(payload: RequestPayload): void;
@@ -36,6 +36,7 @@ export type InboundHandlers = {
   gone(board: BoardId): void;
   /** A board's status has named its own quota. */
   quota(board: BoardId, bytes: number): void;
+  status?(status: StatusEnvelope): void;
 };
 
 /** Dispatches payloads by their topics. */
@@ -104,7 +105,7 @@ export class Inbound {
     const decoded = decodePeer(payload.toString("latin1"), { from, to: board });
     const refused = decoded.ok ? gate.accept(decoded.value, nowMs()) : decoded.reason;
     if (refused !== null) this.#drop(refused);
-    else if (decoded.ok) handlers.peer(decoded.value.messages);
+    else if (decoded.ok) handlers.peer(decoded.value.messages, from);
   }
 
   /** Gateways have their own deadlines, so no payload is dropped for its delay. */
@@ -141,6 +142,7 @@ export class Inbound {
       return;
     }
     this.#statuses.set(board, status);
+    handlers.status?.(status);
     if (!status.online) handlers.gone(board);
     if (status.status?.space !== undefined) handlers.quota(board, status.status.space.ownQuotaBytes);
   }

@@ -35,6 +35,20 @@ test("given a follower whose disk is stalled, then its heartbeat reply lets the 
   expect(sent.at(-1)).toBe("append c");
 });
 
+test("given pull, then a fetch that repeats an old round does not let the next large answer go, but a new round does", () => {
+  const { messages, sent } = createSender();
+  const answerTo = (to: string) => ({ ...appendTo(to), type: "fetchReply", match: 4, round: 7 }) as const;
+  const position = { term: 1, prevIndex: 4, prevTerm: 1, commit: 0, snapshotIndex: 0, heldParts: 0 };
+  const fetch = { type: "fetch", from: "b", to: "a", ...position, isFlushing: false } as const;
+  for (const to of ["b", "c", "b"]) messages.send(to, answerTo(to));
+  messages.send("b", { ...answerTo("b"), entries: [] });
+  messages.received({ ...fetch, round: 7 });
+  messages.send("b", { ...answerTo("b"), entries: [], round: 8 });
+  expect(sent).not.toContain("fetchReply c");
+  messages.received({ ...fetch, round: 8, isFlushing: true });
+  expect(sent).toEqual(["fetchReply b", "fetchReply b", "fetchReply b", "fetchReply c"]);
+});
+
 test("given a follower that is dead, then small messages do not wait, and large ones only for a while", () => {
   const { messages, sent, clock } = createSender();
   for (const to of ["b", "c"]) messages.send(to, appendTo(to));

@@ -8,6 +8,7 @@
  */
 
 import type { Json } from "../../json.ts";
+import { acknowledgementOf, confirmedRoundOf, isFromLeader, startedRoundOf } from "../../raft/messages.ts";
 import type { BoardId } from "../../replica/identity.ts";
 import type { PeerMessage } from "../../transport/protocol.ts";
 
@@ -30,13 +31,15 @@ const staggerMs = 150;
 /** A command counts as a first one after this long without any. */
 const burstGapMs = 3_000;
 
-type LargeMessage = Extract<PeerMessage, { readonly type: "append" | "forward" }>;
+type LargeMessage = Extract<PeerMessage, { readonly type: "append" | "fetchReply" | "forward" }>;
 
 type Transfer = { readonly board: BoardId; readonly message: LargeMessage; readonly dueMs: number };
 
 type SentTransfer = Transfer & {
   readonly atMs: number;
-  /** The round of the first heartbeat behind it; `null` before that. Its reply does not wait for the follower's disk. */
+  /** The latest round that its receiver may have got before it. */
+  readonly roundBefore: number;
+  /** The first new round behind it; `null` before that. Its reply does not wait for the follower's disk. */
   round: number | null;
 };
 
@@ -47,6 +50,8 @@ export class LargeMessages {
   readonly #position: number;
   /** The last large command that this board has forwarded. */
   #forwarded: Pick<Transfer, "board" | "dueMs"> | null = null;
+  /** The round in the latest message that had one. */
+  #round = 0;
   /** The transfers that were not sent yet, the oldest first. The limits of Raft and of the gateway bound them. */
   #waiting: Transfer[] = [];
   /** The transfers that were sent, until they are answered or count as lost. */
@@ -64,16 +69,16 @@ export class LargeMessages {
   /** Sends a message: a small one at once, a large one in its turn. */
   send(board: BoardId, message: PeerMessage): void {
     this.#advance();
+    const round = "term" in message ? startedRoundOf(message) : 0;
+    if (round > 0) this.#round = round;
     if (isLarge(message)) {
       const isCopy = (known: Transfer): boolean => isSame(known.message, message);
       if (!this.#waiting.some(isCopy) && !this.#unanswered.some(isCopy)) this.#add(board, message);
       this.#advance();
       return;
     }
-    // A heartbeat of round 0 gets no reply.
-    if (this.#underWay?.board === board && message.type === "heartbeat" && message.round > 0) {
-      this.#underWay.round ??= message.round;
-    }
+    // With pull, messages repeat a round. Only a new one shows that the transfer before it has arrived.
+    if (this.#underWay?.board === board && round > this.#underWay.roundBefore) this.#underWay.round ??= round;
     this.#send(board, message);
   }
 
@@ -102,7 +107,7 @@ export class LargeMessages {
     this.#unanswered = this.#unanswered.filter(({ atMs }) => nowMs - atMs < answerMsMax);
     if (this.#underWay !== null && nowMs - this.#underWay.atMs < arrivalMsMax) return;
     const next = nowMs >= (this.#waiting[0]?.dueMs ?? nowMs) ? this.#waiting.shift() : undefined;
-    this.#underWay = next === undefined ? null : { ...next, atMs: nowMs, round: null };
+    this.#underWay = next === undefined ? null : { ...next, atMs: nowMs, roundBefore: this.#round, round: null };
     if (this.#underWay === null) return;
     this.#unanswered.push(this.#underWay);
     this.#send(this.#underWay.board, this.#underWay.message);
@@ -110,8 +115,8 @@ export class LargeMessages {
 }
 
 function isLarge(message: PeerMessage): message is LargeMessage {
-  if (message.type === "append") {
-    // A large entry is alone in its append.
+  if (message.type === "append" || message.type === "fetchReply") {
+    // A large entry is alone in its message.
     const [entry] = message.entries;
     return entry?.kind === "command" && entry.data.length >= largeBytesMin;
   }
@@ -129,8 +134,8 @@ function estimatedBytesOf(value: Json | undefined): number {
 
 function isSame(one: LargeMessage, other: LargeMessage): boolean {
   if (one.to !== other.to) return false;
-  if (one.type === "append") {
-    return other.type === "append" && one.term === other.term && one.prevIndex === other.prevIndex;
+  if (one.type !== "forward") {
+    return other.type !== "forward" && one.term === other.term && one.prevIndex === other.prevIndex;
   }
   return other.type === "forward" && isSameRequest(one.request, other.request);
 }
@@ -140,15 +145,17 @@ function isAnswer(reply: PeerMessage, message: LargeMessage): boolean {
   if (message.type === "forward") {
     return reply.type === "forwardReply" && reply.from === message.to && isSameRequest(reply.reply, message.request);
   }
-  if (reply.type === "heartbeat" && reply.term > message.term) return true;
-  if (reply.from !== message.to || !("term" in reply) || reply.term !== message.term) return false;
-  if (reply.type === "appendAccepted") return reply.matchIndex > message.prevIndex;
+  if (!("term" in reply)) return false;
+  if (isFromLeader(reply) && reply.term > message.term) return true;
+  if (reply.from !== message.to || reply.term !== message.term) return false;
+  const acknowledged = acknowledgementOf(reply);
+  if (acknowledged !== null) return acknowledged.index > message.prevIndex;
   return reply.type === "appendRejected" && reply.prevIndex === message.prevIndex;
 }
 
-/** Whether `reply` answers a heartbeat that followed a transfer. */
+/** Whether `reply` confirms a round that followed a transfer. */
 function isBehind(reply: PeerMessage, { message, round }: SentTransfer): boolean {
-  return reply.type === "heartbeatReply" && reply.from === message.to && round !== null && reply.round >= round;
+  return "term" in reply && reply.from === message.to && round !== null && confirmedRoundOf(reply) >= round;
 }
 
 type RequestId = { readonly client: string; readonly request: number };

@@ -25,6 +25,7 @@ import type { OwnBroker } from "./own-broker.ts";
 import { ReplyOutbox } from "./reply-outbox.ts";
 import { ReplyRoutes } from "./reply-routes.ts";
 import type { RequestPayload } from "./request-queue.ts";
+import { SameReplication } from "./same-replication.ts";
 import { splitMessages } from "./split-messages.ts";
 
 /** Settings of `Links`. */
@@ -33,6 +34,7 @@ export type LinksSettings = {
   readonly boot: number;
   /** The names of the board's state machines. */
   readonly machines: readonly string[];
+  readonly replication: NonNullable<BoardStatus["replication"]>;
   /** Whether it serves the protocol of another system. */
   readonly hasGateways: boolean;
   readonly keys: Keys | null;
@@ -61,6 +63,8 @@ export type LinksHandlers = {
   failed(broker: string, reason: string): void;
   /** A board's version cannot take a message, which is therefore not sent. */
   outdated(board: BoardId, reason: string): void;
+  /** A board uses the other kind of replication. */
+  otherReplication(board: BoardId, reason: string): void;
 };
 
 type Link = {
@@ -86,6 +90,7 @@ export class Links {
   readonly #routes = new ReplyRoutes();
   readonly #peers = new Outboxes<BoardId, PeerMessage>((board, messages) => this.#sendToPeer(board, messages));
   readonly #large: LargeMessages;
+  readonly #sameReplication: SameReplication;
   readonly #replies = new ReplyOutbox({
     hasRoom: (via) => (this.#linkOf(via)?.connection.waitingBytes ?? 0) < replyBacklogBytesMax,
     send: (via, replies) => this.#sendReplies(via, replies),
@@ -100,6 +105,7 @@ export class Links {
     this.#topics = topicsOf(cluster);
     const position = boards.findIndex(({ name }) => name === board);
     this.#large = new LargeMessages((to, message) => this.#peers.add(to, message), nowMs, position);
+    this.#sameReplication = new SameReplication(settings.replication, handlers.otherReplication);
     const inboxes = new Map(boards.map(({ name, inbox }) => [name, inbox]));
     const inbound = new Inbound({
       board,
@@ -109,7 +115,9 @@ export class Links {
       drops,
       nowMs,
       handlers: {
-        peer: (messages) => {
+        status: (status) => this.#sameReplication.note(status),
+        peer: (messages, from) => {
+          if (!this.#sameReplication.includes(from)) return;
           for (const message of messages) this.#large.received(message);
           handlers.peer(messages);
         },
@@ -136,6 +144,7 @@ export class Links {
 
   /** Sends a message to a board's inbox, in one payload with all others of this turn. It may be lost or overtaken. */
   send(board: BoardId, message: PeerMessage): void {
+    if (!this.#sameReplication.includes(board)) return;
     const adapted = this.olderBoards.adapt(board, message);
     if (adapted !== null) this.#large.send(board, adapted);
   }

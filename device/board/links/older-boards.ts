@@ -83,6 +83,7 @@ function impossibleTask(message: PeerMessage, abilities: Abilities): string | nu
   const isFormat1 = abilities.format === 1;
   switch (message.type) {
     case "append":
+    case "fetchReply":
       return message.entries.map((entry) => impossibleEntry(entry, abilities)).find((task) => task !== null) ?? null;
     case "snapshot":
       if (isFormat1) return "receive a snapshot from this version";

@@ -25,7 +25,8 @@ export function* splitMessages(messages: readonly PeerMessage[]): Generator<read
 function estimatedBytesOf(message: PeerMessage): number {
   const envelopeBytes = 160;
   switch (message.type) {
-    case "append": {
+    case "append":
+    case "fetchReply": {
       let bytes = envelopeBytes;
       for (const entry of message.entries) bytes += 48 + (entry.kind === "command" ? entry.data.length : 256);
       return bytes;

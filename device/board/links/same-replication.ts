@@ -1,0 +1,44 @@
+/**
+ * Keeps boards that push and boards that pull apart. Their elections are the same, so a board could win the votes of followers
+ * that it cannot serve, lose its leadership, and win again. Without messages between the two kinds, the bench behaves as if it
+ * were split, which is safe: the kind with a majority works, and the other boards wait.
+ */
+
+import type { BoardId } from "../../replica/identity.ts";
+import type { BoardStatus, StatusEnvelope } from "../../transport/envelope.ts";
+
+type Replication = NonNullable<BoardStatus["replication"]>;
+
+/** The boards whose replication differs from this board's, according to their statuses. */
+export class SameReplication {
+  readonly #own: Replication;
+  readonly #report: (board: BoardId, reason: string) => void;
+  /** A board is removed when it goes offline, since it may return with another setting. */
+  readonly #others = new Set<BoardId>();
+
+  constructor(own: Replication, report: (board: BoardId, reason: string) => void) {
+    this.#own = own;
+    this.#report = report;
+  }
+
+  /** Whether messages may be exchanged with a board. Before its first status they may: the core ignores the other kind's. */
+  includes(board: BoardId): boolean {
+    return !this.#others.has(board);
+  }
+
+  /** Call with each status of another board. Reports a difference once for each time that the board comes online. */
+  note({ from, status }: StatusEnvelope): void {
+    if (status === null || (status.replication ?? "push") === this.#own) this.#others.delete(from);
+    else if (!this.#others.has(from)) {
+      this.#others.add(from);
+      this.#report(from, this.#reasonFor(from, status));
+    }
+  }
+
+  #reasonFor(board: BoardId, { replication }: BoardStatus): string {
+    const apart = `and this board uses ${this.#own}, so they exchange no messages`;
+    return replication === undefined
+      ? `${board} runs an older version of Adrift, which can only push, ${apart}: update it with "adrift deploy ${board}"`
+      : `${board} uses ${replication} replication, ${apart}: set the same raft.replication in every board.yaml, and restart the changed boards`;
+  }
+}
