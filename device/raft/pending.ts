@@ -14,15 +14,16 @@ export type Pending = {
   readonly memberChanges: number;
   /** Snapshots that are being sent or received. */
   readonly snapshotTransfers: number;
+  /** Appends, or answers to fetches, whose entries are not acknowledged. */
   readonly appendsInFlight: number;
   readonly bytesInFlight: number;
 };
 
 /** Counts the unfinished work of a board. */
-export function pendingOf({ role, log, commitIndex, incoming, forwardedReads }: State): Pending {
+export function pendingOf({ role, log, commitIndex, incoming, forwardedReads, replication }: State): Pending {
   const leadership = role.name === "leader" ? role : null;
-  const sendings = [...(leadership?.progress.values() ?? [])].map(({ sending }) => sending);
-  const pipelines = sendings.filter((sending) => sending.mode === "replicate");
+  const followers = [...(leadership?.progress.values() ?? [])];
+  const inFlight = followers.map((progress) => replication.unacknowledged(progress));
   const { configuration, configurationIndex } = log;
   return {
     saves: log.pendingSaves,
@@ -31,8 +32,9 @@ export function pendingOf({ role, log, commitIndex, incoming, forwardedReads }: 
     reads: forwardedReads.size + (leadership?.reads.length ?? 0),
     leadershipTransfers: leadership?.transfer ? 1 : 0,
     memberChanges: configurationIndex > commitIndex || (isJoint(configuration) && configuration.autoLeave) ? 1 : 0,
-    snapshotTransfers: sendings.filter(({ mode }) => mode === "snapshot").length + Number(incoming !== null),
-    appendsInFlight: pipelines.reduce((sum, { inFlight }) => sum + inFlight.length, 0),
-    bytesInFlight: pipelines.reduce((sum, { bytesInFlight }) => sum + bytesInFlight, 0),
+    snapshotTransfers:
+      followers.filter(({ sending }) => sending.mode === "snapshot").length + Number(incoming !== null),
+    appendsInFlight: inFlight.reduce((sum, { messages }) => sum + messages, 0),
+    bytesInFlight: inFlight.reduce((sum, { bytes }) => sum + bytes, 0),
   };
 }

@@ -1,9 +1,9 @@
-/** The follower's side of replication: checks, overwrites, appends and acknowledges entries (§3.5). */
+/** The follower's side of push: checks, overwrites, appends and acknowledges entries (§3.5). */
 
-import { commitThrough } from "../commitment.ts";
-import { assertInvariant, LostEntries } from "../invariant.ts";
-import { emit, emitConfiguration, type State, send } from "../state.ts";
-import type { Append, Entry, Heartbeat, LogIndex, Message } from "../types.ts";
+import { isFromLeader } from "../messages.ts";
+import { type State, send } from "../state.ts";
+import { assertNothingLost, followCommit, storeEntry } from "../storing.ts";
+import type { Append, Heartbeat, LogIndex, Message } from "../types.ts";
 import { noRound } from "./heartbeat.ts";
 
 /** Handles AppendEntries (Figure 2). */
@@ -27,9 +27,7 @@ export function onAppend(state: State, message: Append): void {
 /** Handles a heartbeat: commits the entries that the leader has committed and that this log shares with it. */
 export function onHeartbeat(state: State, message: Heartbeat): void {
   const { lastIndex } = state.log;
-  if (message.match > lastIndex) {
-    throw new LostEntries(`${message.from} has an acknowledgement for ${message.match}, this log ends at ${lastIndex}`);
-  }
+  assertNothingLost(message, lastIndex);
   followCommit(state, state.rules.followerCommitIndex(message.commit, message.match, lastIndex));
   if (message.round === noRound) return;
   send(state, { type: "heartbeatReply", from: state.id, to: message.from, term: state.term, round: message.round });
@@ -37,6 +35,7 @@ export function onHeartbeat(state: State, message: Heartbeat): void {
 
 /** Rejects a message from a leader of an earlier term. The reply carries the current term, so the leader steps down. */
 export function rejectStaleLeader(state: State, message: Message): void {
+  if (!isFromLeader(message)) return;
   send(state, {
     type: "appendRejected",
     from: state.id,
@@ -47,31 +46,6 @@ export function rejectStaleLeader(state: State, message: Message): void {
     conflictIndex: 0,
     lastIndex: 0,
   });
-}
-
-function storeEntry(state: State, entry: Entry): void {
-  const { log } = state;
-  const ownTerm = log.termAt(entry.index);
-  if (ownTerm !== null) {
-    if (!state.rules.isConflict(ownTerm, entry.term)) return;
-    assertInvariant(
-      state.rules.mayOverwrite(entry.index, state.commitIndex),
-      "committed entries are never overwritten",
-      () =>
-        `entry ${entry.index} of term ${ownTerm} by one of term ${entry.term}; committed up to ${state.commitIndex}`,
-    );
-    const configurationIndex = log.configurationIndex;
-    log.truncateFrom(entry.index);
-    state.unsavedFrom = Math.min(state.unsavedFrom, entry.index);
-    emit(state, { type: "truncated", from: entry.index });
-    if (log.configurationIndex !== configurationIndex) emitConfiguration(state);
-  }
-  log.append(entry);
-  if (entry.kind === "configuration") emitConfiguration(state);
-}
-
-function followCommit(state: State, index: LogIndex): void {
-  if (index > state.commitIndex) commitThrough(state, index);
 }
 
 function acknowledge(state: State, message: Append, matchIndex: LogIndex): void {

@@ -1,14 +1,13 @@
 /** Heartbeat rounds: they keep followers from campaigning, and the replies confirm the leader (§3.4, §6.4). */
 
+import { nextRound } from "../rounds.ts";
 import { type Leadership, type State, send } from "../state.ts";
-import type { Heartbeat } from "../types.ts";
-import type { Progress } from "./progress.ts";
+import type { Heartbeat, TimeUs } from "../types.ts";
+import type { PushProgress } from "./progress.ts";
+import { batchDueAt } from "./thrift.ts";
 
-/** Starts a round to all followers and assigns it to the reads that wait for one. */
-export function beginRound(state: State, leadership: Leadership): void {
-  nextRound(state, leadership);
-  leadership.lastFullRoundAt = state.now;
-  for (const read of leadership.reads) read.round ??= leadership.round;
+/** Sends the latest round to all followers. */
+export function sendRound(state: State, leadership: Leadership<PushProgress>): void {
   for (const progress of leadership.progress.values()) sendHeartbeat(state, leadership, progress);
 }
 
@@ -16,7 +15,7 @@ export function beginRound(state: State, leadership: Leadership): void {
  * Sends a heartbeat to each follower that was sent nothing for a heartbeat interval, since an append serves as a
  * heartbeat. Reads never wait for such a round: a follower that it skips does not answer it.
  */
-export function sendDueHeartbeats(state: State, leadership: Leadership): void {
+export function sendDueHeartbeats(state: State, leadership: Leadership<PushProgress>): void {
   const dueAt = state.now - state.options.heartbeatUs;
   let begun = false;
   for (const progress of leadership.progress.values()) {
@@ -27,16 +26,17 @@ export function sendDueHeartbeats(state: State, leadership: Leadership): void {
   }
 }
 
-function nextRound(state: State, leadership: Leadership): void {
-  const { pendingRounds } = leadership;
-  // Older rounds cannot renew a lease. While appends replace heartbeats, a majority may answer no round for hours.
-  const since = state.now - state.options.electionTimeoutMinUs;
-  while ((pendingRounds[0]?.startedAt ?? state.now) < since) pendingRounds.shift();
-  leadership.round += 1;
-  pendingRounds.push({ round: leadership.round, startedAt: state.now });
+/** When the next heartbeat or batch is due. */
+export function leaderDeadline(state: State, leadership: Leadership<PushProgress>): TimeUs {
+  let deadline = Number.POSITIVE_INFINITY;
+  for (const progress of leadership.progress.values()) {
+    const heartbeatAt = progress.lastSentAt + state.options.heartbeatUs;
+    deadline = Math.min(deadline, heartbeatAt, batchDueAt(state, progress) ?? heartbeatAt);
+  }
+  return deadline;
 }
 
-function sendHeartbeat(state: State, leadership: Leadership, progress: Progress): void {
+function sendHeartbeat(state: State, leadership: Leadership<PushProgress>, progress: PushProgress): void {
   send(state, heartbeatTo(state, progress, leadership.round));
 }
 
@@ -44,7 +44,7 @@ function sendHeartbeat(state: State, leadership: Leadership, progress: Progress)
 export const noRound = 0;
 
 /** Creates a heartbeat, which the caller must send now. */
-export function heartbeatTo(state: State, progress: Progress, round: number): Heartbeat {
+export function heartbeatTo(state: State, progress: PushProgress, round: number): Heartbeat {
   progress.lastSentAt = state.now;
   return {
     type: "heartbeat",

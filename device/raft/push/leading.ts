@@ -1,25 +1,24 @@
-/** The leader's side of replication: sends entries and tracks each follower's match index (§3.5). */
+/** The leader's side of push: sends entries and tracks each follower's match index (§3.5). */
 
-import { advanceCommit } from "../commitment.ts";
-import { assertInvariant } from "../invariant.ts";
+import { onAcknowledged, recordMatch } from "../commitment.ts";
 import { sizeOf } from "../log.ts";
 import { nextRetryTimeoutUs } from "../options.ts";
-import { confirmReads } from "../reads.ts";
+import { isStalled } from "../progress.ts";
+import { onRoundAnswered } from "../reads.ts";
 import { emit, type Leadership, type State, send } from "../state.ts";
-import { finishTransferIfCaughtUp } from "../transfer.ts";
 import type { AppendAccepted, AppendRejected, HeartbeatReply, LogIndex } from "../types.ts";
-import { beginProbe, beginReplicate, type Progress, type Replicating, updateMatch } from "./progress.ts";
-import { beginSnapshot, isStalled, resendPartsIfOverdue } from "./snapshots.ts";
+import { beginProbe, beginReplicate, type PushProgress, type Replicating, releaseAcknowledged } from "./progress.ts";
+import { beginSnapshot, resendPartsIfOverdue } from "./snapshots.ts";
 import { batchDueAt } from "./thrift.ts";
 
 /** Sends every follower the entries that its limits allow. */
-export function replicate(state: State, leadership: Leadership): void {
+export function replicate(state: State, leadership: Leadership<PushProgress>): void {
   for (const progress of leadership.progress.values()) {
     if (batchDueAt(state, progress) === null) sendEntries(state, progress);
   }
 }
 
-function sendEntries(state: State, progress: Progress): void {
+function sendEntries(state: State, progress: PushProgress): void {
   const { log, options } = state;
   while (progress.nextIndex <= log.lastIndex || progress.sending.mode === "probe") {
     const { sending } = progress;
@@ -60,7 +59,7 @@ function sendEntries(state: State, progress: Progress): void {
  * Whether a follower's limits for unacknowledged appends are reached. A follower behind the commit index may have twice
  * the bytes in flight: at the same rate as the others, it would not catch up while clients write at full speed.
  */
-function isFull({ commitIndex, options }: State, { matchIndex }: Progress, sending: Replicating): boolean {
+function isFull({ commitIndex, options }: State, { matchIndex }: PushProgress, sending: Replicating): boolean {
   const bytesMax = matchIndex < commitIndex ? 2 * options.inFlightBytesMax : options.inFlightBytesMax;
   return sending.inFlight.length >= options.inFlightAppendsMax || sending.bytesInFlight >= bytesMax;
 }
@@ -68,19 +67,13 @@ function isFull({ commitIndex, options }: State, { matchIndex }: Progress, sendi
 /** Handles an acknowledgement: updates the match index and advances the commit index. */
 export function onAppendAccepted(
   state: State,
-  leadership: Leadership,
-  progress: Progress,
+  leadership: Leadership<PushProgress>,
+  progress: PushProgress,
   message: AppendAccepted,
 ): void {
-  assertInvariant(
-    message.matchIndex <= state.log.lastIndex,
-    "no follower agrees with entries that its leader lacks",
-    () => `${message.from} agrees up to ${message.matchIndex}, the log ends at ${state.log.lastIndex}`,
-  );
   updateRetryTimeout(state, progress, message.matchIndex);
-  const hasAdvanced = message.matchIndex > progress.matchIndex;
-  updateMatch(progress, state.rules.matchIndexAfter(progress.member, progress.matchIndex, message.matchIndex));
-  if (progress.matchIndex >= state.commitIndex) progress.isRecovering = false;
+  const hasAdvanced = recordMatch(state, progress, message.matchIndex);
+  releaseAcknowledged(progress);
   const { sending } = progress;
   if (sending.mode === "probe") {
     beginReplicate(progress);
@@ -94,16 +87,14 @@ export function onAppendAccepted(
   // Nothing revives a stalled snapshot transfer, because the host has discarded its state: it must restart.
   const mustRestart = progress.sending.mode === "snapshot" && isStalled(state, progress);
   if (hasAdvanced && !mustRestart) progress.advancedAt = state.now;
-  if (progress.matchIndex > state.commitIndex) advanceCommit(state, leadership);
-  // Committing a configuration may have made this leader step down.
-  if (state.role === leadership) finishTransferIfCaughtUp(state, leadership);
+  onAcknowledged(state, leadership, progress);
 }
 
 /**
  * Handles a rejection: the logs differ at `prevIndex`. The leader skips its own entries of terms later than the
  * follower's term there. If it has no entry of that term, it skips the follower's entries of that term too (§3.5, end).
  */
-export function onAppendRejected(state: State, progress: Progress, message: AppendRejected): void {
+export function onAppendRejected(state: State, progress: PushProgress, message: AppendRejected): void {
   const { sending } = progress;
   if (sending.mode === "snapshot") return;
   const isStale =
@@ -122,25 +113,23 @@ export function onAppendRejected(state: State, progress: Progress, message: Appe
 /** Handles a heartbeat reply: confirms reads (§6.4) and resends what was lost. */
 export function onHeartbeatReply(
   state: State,
-  leadership: Leadership,
-  progress: Progress,
+  leadership: Leadership<PushProgress>,
+  progress: PushProgress,
   message: HeartbeatReply,
 ): void {
-  const round = state.rules.confirmedRound(message.round, leadership.round);
-  progress.answeredRound = Math.max(progress.answeredRound, round);
-  if (round > leadership.confirmedRound) confirmReads(state, leadership);
+  onRoundAnswered(state, leadership, progress, message.round);
   resendIfLost(state, progress);
 }
 
 /** Measures the follower's response time by the oldest append in flight. */
-function updateRetryTimeout({ now, options }: State, progress: Progress, matchIndex: LogIndex): void {
+function updateRetryTimeout({ now, options }: State, progress: PushProgress, matchIndex: LogIndex): void {
   const oldest = progress.sending.mode === "replicate" ? progress.sending.inFlight[0] : undefined;
   if (oldest === undefined || oldest.lastIndex > matchIndex) return;
   progress.retryTimeoutUs = Math.min(2 * (now - oldest.sentAt), options.electionTimeoutMaxUs);
 }
 
 /** Probes again if an acknowledgement is overdue although the follower answers heartbeats. */
-function resendIfLost(state: State, progress: Progress): void {
+function resendIfLost(state: State, progress: PushProgress): void {
   const { sending } = progress;
   if (sending.mode === "snapshot") {
     resendPartsIfOverdue(state, progress, sending);

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
+import { createProgress } from "../progress.ts";
 import { accepted, aLeads } from "../scripted/absent-boards.ts";
 import type { Cluster } from "../scripted/cluster.ts";
 import type { Append } from "../types.ts";
-import { beginProbe, beginReplicate, createProgress, updateMatch } from "./progress.ts";
+import { beginProbe, beginReplicate, type PushProgress, releaseAcknowledged, track } from "./progress.ts";
 
 const three = ["a", "b", "c"];
 
@@ -17,9 +18,14 @@ function exchangeHeartbeat(cluster: Cluster): void {
   cluster.inject({ type: "heartbeatReply", from: "b", to: "a", term: cluster.raft("a").term, round: 1 });
 }
 
+function updateMatch(progress: PushProgress, index: number): void {
+  progress.matchIndex = index;
+  releaseAcknowledged(progress);
+}
+
 describe("the leader's record of a follower", () => {
   test("acknowledged appends are no longer in flight, and the next index never decreases", () => {
-    const progress = createProgress("b", 0, 4, 0);
+    const progress = track(createProgress("b", 0, 0), 4);
     updateMatch(progress, 3);
     beginReplicate(progress);
     expect(progress).toMatchObject({ matchIndex: 3, nextIndex: 4 });
@@ -34,7 +40,7 @@ describe("the leader's record of a follower", () => {
   });
 
   test("a probe starts at the given index, but always after the match index", () => {
-    const progress = createProgress("b", 0, 9, 0);
+    const progress = track(createProgress("b", 0, 0), 9);
     updateMatch(progress, 4);
     beginProbe(progress, 2);
     expect(progress).toMatchObject({ nextIndex: 5, sending: { mode: "probe", askedAt: null } });

@@ -7,7 +7,8 @@
  */
 
 import { assertInvariant } from "../invariant.ts";
-import type { DurationUs, LogIndex, MemberId, Snapshot, TimeUs } from "../types.ts";
+import type { Progress } from "../progress.ts";
+import type { DurationUs, LogIndex, Snapshot, TimeUs } from "../types.ts";
 
 /** An append that was sent and is not acknowledged yet. */
 export type InFlight = { readonly lastIndex: LogIndex; readonly bytes: number; readonly sentAt: TimeUs };
@@ -36,71 +37,61 @@ export type SnapshotSending = {
   retryTimeoutUs: DurationUs;
 };
 
-/** A leader's record of one follower, for one term and while that follower is a member. */
-export type Progress = {
-  readonly member: MemberId;
-  /** The highest index up to which the follower's durable log is known to match the leader's. Only grows. */
-  matchIndex: LogIndex;
+/** What push adds to the leader's record of a follower. */
+export type PushProgress = Omit<Progress, "sending"> & {
   /** The next entry to send: after `matchIndex`. A probe may move it back. */
   nextIndex: LogIndex;
   /** Starts as `probe`. */
   sending: Sending;
-  /** Whether the follower was sent a snapshot and has not caught up since. */
-  isRecovering: boolean;
-  /** When the follower last acknowledged new entries or a new part of a snapshot. */
-  advancedAt: TimeUs;
   /**
    * How long the leader waits for an acknowledgement before it resends an append, but at least a heartbeat interval.
    * Twice the measured response time, because resent entries would delay a busy follower further.
    */
   retryTimeoutUs: DurationUs;
-  /** When the leader last sent anything to it, and last received a reply from it in this term. */
+  /** When the leader last sent anything to it. */
   lastSentAt: TimeUs;
-  lastContactAt: TimeUs;
   /** When the leader last sent it an append. */
   lastAppendAt: TimeUs;
   /** Whether the last commit did not need this follower, which then gets entries in batches. Each commit sets it. */
   isSpare: boolean;
   /** The host has asked for no batches before this time. */
   expeditedUntil: TimeUs;
-  /** The latest heartbeat round that the follower answered. Only grows. */
-  answeredRound: number;
 };
 
-/** Creates the record of a follower that has not replied yet. It counts as active for one election timeout. */
-export function createProgress(member: MemberId, matchIndex: LogIndex, nextIndex: LogIndex, now: TimeUs): Progress {
+/** Adds push's fields to a new record. The leader probes from `nextIndex`. */
+export function track(progress: Progress, nextIndex: LogIndex): PushProgress {
+  const { member, matchIndex, isRecovering, advancedAt, lastContactAt, answeredRound } = progress;
   return {
     member,
     matchIndex,
+    isRecovering,
+    advancedAt,
+    lastContactAt,
+    answeredRound,
     nextIndex,
     sending: { mode: "probe", askedAt: null },
-    isRecovering: false,
-    advancedAt: now,
     retryTimeoutUs: 0,
     lastSentAt: Number.NEGATIVE_INFINITY,
-    lastContactAt: now,
     lastAppendAt: Number.NEGATIVE_INFINITY,
     isSpare: false,
     expeditedUntil: Number.NEGATIVE_INFINITY,
-    answeredRound: 0,
   };
 }
 
 /** Starts probing from `nextIndex`, but not below the match index, after a rejection or a lost message. */
-export function beginProbe(progress: Progress, nextIndex: LogIndex): void {
+export function beginProbe(progress: PushProgress, nextIndex: LogIndex): void {
   progress.sending = { mode: "probe", askedAt: null };
   progress.nextIndex = Math.max(nextIndex, progress.matchIndex + 1);
 }
 
 /** Starts pipelining appends, because the match index is known. */
-export function beginReplicate(progress: Progress): void {
+export function beginReplicate(progress: PushProgress): void {
   progress.sending = { mode: "replicate", inFlight: [], bytesInFlight: 0 };
   progress.nextIndex = progress.matchIndex + 1;
 }
 
-/** Sets the match index and removes the acknowledged appends from `inFlight`. */
-export function updateMatch(progress: Progress, index: LogIndex): void {
-  progress.matchIndex = index;
+/** Removes the appends up to the match index from `inFlight`. */
+export function releaseAcknowledged(progress: PushProgress): void {
   progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
   const { sending } = progress;
   if (sending.mode !== "replicate") return;
