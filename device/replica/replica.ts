@@ -435,7 +435,9 @@ export class Replica {
         joining.accept(message);
         return;
       case "forward":
-        commitNotices.requested(message.from, this.#settings.clock.monotonicUs());
+        // With pull, the leader answers every parked fetch when the commit index moves.
+        if (this.#settings.options.raft.replication === "push")
+          commitNotices.requested(message.from, this.#settings.clock.monotonicUs());
         requests.handle(message.request, this.#viaOf(boardOf(message.from)));
         return;
       case "forwardReply":

@@ -17,11 +17,12 @@ import {
   describeSave,
   nameMessage,
 } from "../describe.ts";
-import type { Effects, PartToSend, RaftEvent, ReadResult } from "../effects.ts";
+import type { Effects } from "../effects.ts";
 import { defaultRaftOptions, type RaftOptions } from "../options.ts";
 import { type Proposed, Raft } from "../raft.ts";
 import { rules } from "../rules.ts";
-import type { Entry, MemberId, Message, Random } from "../types.ts";
+import type { MemberId, Message, Random } from "../types.ts";
+import { type Board, createBoard, withData } from "./board.ts";
 import { type ClusterSettings, steadyTimeouts } from "./cluster-settings.ts";
 import { type MemberView, memberView } from "./member-view.ts";
 import { commandsOf, MemoryDisk, withPart } from "./memory-disk.ts";
@@ -30,27 +31,6 @@ import { wrap } from "./wrap.ts";
 
 /** A queued message, numbered in the order of sending. */
 export type Sent = { readonly number: number; readonly message: Message };
-
-/** One board of the cluster. */
-export type Board = {
-  readonly id: MemberId;
-  raft: Raft;
-  /** Its own clock, in microseconds. */
-  now: number;
-  running: boolean;
-  isSlow: boolean;
-  readonly disk: MemoryDisk;
-  /** Its state machine: the commands that it applied, in order. */
-  state: string[];
-  /** The received part of an incoming snapshot. */
-  incoming: string;
-  /** The states that it is sending as snapshots, by receiver and index. */
-  readonly outgoing: Map<string, string>;
-  /** Every entry that it ever applied, also before restarts, for checks. */
-  readonly applied: Entry[];
-  readonly reads: ReadResult[];
-  readonly events: RaftEvent[];
-};
 
 /** A scripted cluster. */
 export class Cluster {
@@ -122,8 +102,10 @@ export class Cluster {
   timeout(id: MemberId): void {
     const board = this.board(id);
     this.#input(`${id}'s election timer runs out`);
-    // A candidate has an earlier deadline for repeating its requests. A board with a busy disk has none.
-    const isAsking = board.raft.role === "preCandidate" || board.raft.role === "candidate";
+    // A candidate has an earlier deadline for repeating its requests, and so has a board that fetches. A board with a busy
+    // disk has none.
+    const { role } = board.raft;
+    const isAsking = role === "preCandidate" || role === "candidate" || this.options.replication === "pull";
     const next = board.raft.nextDeadline();
     const isOver = isAsking || next === Number.POSITIVE_INFINITY;
     this.#tickAt(board, isOver ? board.now + this.options.electionTimeoutMaxUs : Math.max(board.now, next));
@@ -319,20 +301,7 @@ export class Cluster {
 
   #createBoard(id: MemberId): Board {
     const disk = new MemoryDisk(this.#settings.disks?.[id]);
-    return {
-      id,
-      raft: this.#createRaft(id, disk, 0),
-      now: 0,
-      running: true,
-      isSlow: this.#settings.slowDisks?.includes(id) ?? false,
-      disk,
-      state: disk.state,
-      incoming: "",
-      outgoing: new Map(),
-      applied: [],
-      reads: [],
-      events: [],
-    };
+    return createBoard(this.#createRaft(id, disk, 0), disk, this.#settings.slowDisks?.includes(id) ?? false);
   }
 
   #createRaft(id: MemberId, disk: MemoryDisk, now: number): Raft {
@@ -400,7 +369,10 @@ export class Cluster {
     }
     if (effects.save !== null) this.#effect(id, `saves (${effects.save.id}): ${describeSave(effects.save)}`);
     for (const message of effects.send) this.#send(message);
-    for (const part of effects.parts) this.#sendPart(board, part);
+    for (const part of effects.parts) {
+      const message = withData(board, part, this.#settings.partBytes);
+      if (message !== null) this.#send(message);
+    }
     for (const message of effects.held) {
       if (board.isSlow) this.#effect(id, `holds until save ${effects.heldUntil}: ${describeMessage(message)}`);
     }
@@ -445,19 +417,6 @@ export class Cluster {
     const isLost = this.#isolated.has(message.from) || this.#isolated.has(message.to);
     this.#effect(message.from, `sends #${this.#sent} ${describeMessage(message)}${isLost ? " (lost)" : ""}`);
     if (!isLost) this.queue.push({ number: this.#sent, message });
-  }
-
-  /** Adds the data to a part of a snapshot and sends it, unless it is beyond the last part. */
-  #sendPart(board: Board, message: PartToSend): void {
-    const { to, snapshotIndex, part } = message;
-    const { partBytes = Number.POSITIVE_INFINITY } = this.#settings;
-    const name = `${to} ${snapshotIndex}`;
-    const state = board.outgoing.get(name) ?? board.state.join(";");
-    board.outgoing.set(name, state);
-    const start = part === 0 ? 0 : part * partBytes;
-    if (part > 0 && start >= state.length) return;
-    const end = start + partBytes;
-    this.#send({ ...message, data: state.slice(start, end), isLast: end >= state.length });
   }
 
   #deliver({ number, message }: Sent): void {
