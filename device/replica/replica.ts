@@ -17,12 +17,12 @@ import {
   type Save,
   simpleConfiguration,
 } from "../raft/index.ts";
-import { assertInvariant } from "../raft/invariant.ts";
 import { type BootRecord, declareIncomplete, type Recovered, type Storage } from "../storage/index.ts";
 import { boardOf } from "../transport/message-codec.ts";
-import type { Administration, JoinRequest, PeerMessage, Reply, Request } from "../transport/protocol.ts";
+import type { Administration, JoinRequest, PeerMessage, Request } from "../transport/protocol.ts";
 import { CommitNotices } from "./commit-notices.ts";
 import { Compaction } from "./compaction.ts";
+import { Forwarding } from "./forwarding.ts";
 import type { ReplicaEvent, Status, Via } from "./host.ts";
 import { type BoardId, createIncarnation } from "./identity.ts";
 import { Joining } from "./joining.ts";
@@ -45,6 +45,7 @@ type Running = {
   readonly joining: Joining;
   readonly upkeep: Upkeep;
   readonly commitNotices: CommitNotices;
+  readonly forwarding: Forwarding;
 };
 
 /** Messages that wait until a save is durable. */
@@ -197,7 +198,7 @@ export class Replica {
    * the leader. Without a leader it is lost, and the client repeats it.
    */
   forward(request: Request): void {
-    this.#input(this.#onForward, request);
+    this.#input(onForward, request);
   }
 
   /** Handles a board's will, which a broker publishes when the process is gone. Shortens the wait for a new leader. */
@@ -283,12 +284,13 @@ export class Replica {
       onActive: (session, silentUs) => this.#settings.observer.sessionActive?.(session, silentUs),
     });
     const quota = new Quota(raft, machines, options, this.#reportedQuotas);
+    const forwarding = new Forwarding(raft, this.#settings);
     const requests = new Requests({
       raft,
       machines,
       quota,
       wire,
-      reply: (via, reply) => (via < 0 ? this.#replyToBoard(raft, via, reply) : wire.reply(via, reply)),
+      reply: (via, reply) => forwarding.reply(via, reply),
       recordActivity: (query) => upkeep.recordActivity(query),
       wallMs: () => clock.wallMs(),
       pending: { requestsMax: options.pendingRequestsMax, bytesMax: options.raft.uncommittedBytesMax },
@@ -307,7 +309,18 @@ export class Replica {
       clock.monotonicUs(),
     );
     const commitNotices = new CommitNotices(raft);
-    return { raft, storage, requests, quota, compaction, outgoingSnapshots, joining, upkeep, commitNotices };
+    return {
+      raft,
+      storage,
+      requests,
+      quota,
+      compaction,
+      outgoingSnapshots,
+      joining,
+      upkeep,
+      commitNotices,
+      forwarding,
+    };
   }
 
   /** Executes the effects of an input. This creates no new input for the core, so one drain is enough. */
@@ -426,7 +439,8 @@ export class Replica {
     upkeep.wake(nowUs);
   };
 
-  readonly #onMessage = ({ raft, joining, requests, commitNotices }: Running, message: PeerMessage): void => {
+  readonly #onMessage = (running: Running, message: PeerMessage): void => {
+    const { raft, joining, requests, commitNotices, forwarding } = running;
     switch (message.type) {
       case "join":
         this.#answerJoin(raft, message);
@@ -438,7 +452,7 @@ export class Replica {
         // With pull, the leader answers every parked fetch when the commit index moves.
         if (this.#settings.options.raft.replication === "push")
           commitNotices.requested(message.from, this.#settings.clock.monotonicUs());
-        requests.handle(message.request, this.#viaOf(boardOf(message.from)));
+        requests.handle(message.request, forwarding.viaOf(boardOf(message.from)));
         return;
       case "forwardReply":
         this.#settings.wire.forwardReply?.(message.reply);
@@ -448,26 +462,6 @@ export class Replica {
         raft.step(message);
     }
   };
-
-  readonly #onForward = ({ raft, requests }: Running, request: Request): void => {
-    const { board, wire } = this.#settings;
-    if (raft.role === "leader") requests.handle(request, this.#viaOf(board));
-    else if (raft.leader !== null)
-      wire.send(boardOf(raft.leader), { type: "forward", from: raft.id, to: raft.leader, request });
-  };
-
-  /** The route of replies to a board: a negative number. */
-  #viaOf(board: BoardId): Via {
-    return -1 - this.#settings.boards.indexOf(board);
-  }
-
-  #replyToBoard(raft: Raft, via: Via, reply: Reply): void {
-    const { board, boards, wire } = this.#settings;
-    const to = boards[-1 - via];
-    assertInvariant(to !== undefined, "a negative route is that of a board", () => `route ${via}`);
-    if (to === board) wire.forwardReply?.(reply);
-    else wire.send(to, { type: "forwardReply", from: raft.id, to, reply });
-  }
 
   #answerJoin(raft: Raft, request: JoinRequest): void {
     const { wire, options, clock, memberRules: rules } = this.#settings;
@@ -484,6 +478,10 @@ export class Replica {
 }
 
 function noInput(): void {}
+
+function onForward({ forwarding, requests }: Running, request: Request): void {
+  forwarding.forward(request, requests);
+}
 
 function onBoardGone({ raft }: Running, board: BoardId): void {
   if (raft.leader !== null && boardOf(raft.leader) === board) raft.forgetLeader(raft.leader);
