@@ -1,6 +1,7 @@
 /**
  * The core for both kinds of host. One keeps its state itself and adds it to the `parts` of the effects, as a board does. The
  * other passes its whole state to `compact`, and receives the leader's in `restore`. All members must be of one kind.
+ * Pull replication needs the first kind of host.
  */
 
 import * as core from "../index.ts";
@@ -45,6 +46,7 @@ export class Raft extends Core {
   /** Whether a chunk has arrived since the start. All replies to snapshots are then replies to chunks. */
   #receivesChunks = false;
   readonly #heartbeatUs: core.DurationUs;
+  readonly #pulls: boolean;
   /** The time last set. */
   #now: core.TimeUs;
 
@@ -61,6 +63,7 @@ export class Raft extends Core {
       rules: { ...core.rules, ...settings.rules },
     });
     this.#heartbeatUs = options.heartbeatUs;
+    this.#pulls = options.replication === "pull";
     this.#now = settings.now;
     this.#sender = new ChunkSender(this, options.snapshotChunkBytes);
     this.#receiver = new ChunkReceiver(this, options.snapshotBytesMax);
@@ -105,6 +108,11 @@ export class Raft extends Core {
     if (typeof second === "number") {
       this.#sender.latest = null;
       return super.compact(index, second, third);
+    }
+    if (this.#pulls) {
+      throw new RangeError(
+        "Whole snapshots need push replication. With pull, call compact(index, trailing, stateBytes).",
+      );
     }
     const trailing = Math.max(third, index - this.#sender.neededAfter);
     this.#sender.latest = { ...super.compact(index, trailing, Number.MAX_SAFE_INTEGER), data: second };
