@@ -1,19 +1,23 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
+import { entriesOf } from "./messages.ts";
+import { type ReplicationKind, replicationKinds } from "./options.ts";
 import { diskOf, electA } from "./scripted/absent-boards.ts";
 import { Cluster } from "./scripted/cluster.ts";
-import type { Append, Term } from "./types.ts";
+import type { Term } from "./types.ts";
 
-/** Replicates the log of leader a to follower b and returns the `prevIndex` of each append. */
+/** Replicates the log of leader a to follower b and returns the `prevIndex` of each message with entries. */
 function replicateLogs(
   leader: readonly Term[],
   follower: readonly Term[],
+  replication: ReplicationKind = "push",
 ): { readonly cluster: Cluster; readonly asked: readonly number[] } {
   const term = Math.max(0, ...leader, ...follower);
   const cluster = new Cluster({
     initial: simpleConfiguration(["a", "b", "c"]),
     boards: ["a", "b"],
+    options: { replication },
     recorded: false,
     disks: { a: diskOf(leader, term), b: diskOf(follower, term) },
   });
@@ -23,7 +27,7 @@ function replicateLogs(
   cluster.heartbeat("a");
   const asked: number[] = [];
   for (let round = 0; round < 100 && cluster.messages({ to: "b" }).length > 0; round += 1) {
-    for (const append of cluster.messages({ to: "b", type: "append" })) asked.push((append as Append).prevIndex);
+    asked.push(...cluster.messages({ to: "b" }).flatMap((message) => entriesOf(message)?.prevIndex ?? []));
     cluster.deliver({ to: "b" });
     cluster.deliver({ from: "b" });
   }
@@ -70,8 +74,8 @@ function growing(from: Term, steps: readonly number[], stride: number): readonly
 describe("fast back-up on conflict", () => {
   test("for any two logs that obey log matching, the leader finds the last common entry and the follower ends with the leader's log", () => {
     fc.assert(
-      fc.property(pairOfLogs, ({ leader, follower }) => {
-        const { cluster, asked } = replicateLogs(leader, follower);
+      fc.property(pairOfLogs, fc.constantFrom(...replicationKinds), ({ leader, follower }, replication) => {
+        const { cluster, asked } = replicateLogs(leader, follower, replication);
         const [a, b] = [cluster.raft("a"), cluster.raft("b")];
         expect(b.lastIndex).toBe(a.lastIndex);
         for (let index = 1; index <= a.lastIndex; index += 1) expect(b.termAt(index)).toBe(a.termAt(index));

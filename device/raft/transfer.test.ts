@@ -1,21 +1,33 @@
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
+import { replicationKinds } from "./options.ts";
 import { accepted } from "./scripted/absent-boards.ts";
 import { Cluster } from "./scripted/cluster.ts";
+import type { ClusterSettings } from "./scripted/cluster-settings.ts";
 
 const three = ["a", "b", "c"];
 
-function ledByA(settings = {}): Cluster {
+function electedA(settings: Partial<ClusterSettings>): Cluster {
   const cluster = new Cluster({ initial: simpleConfiguration(three), ...settings });
   cluster.elect("a");
   return cluster;
+}
+
+/** Exchanges `times` heartbeats. */
+function beat(cluster: Cluster, times: number): void {
+  for (let each = 0; each < times; each += 1) {
+    cluster.heartbeat("a");
+    cluster.settle();
+  }
 }
 
 function leaders(cluster: Cluster): readonly string[] {
   return [...cluster.boards.values()].filter(({ raft }) => raft.role === "leader").map(({ id }) => id);
 }
 
-describe("leadership transfer", () => {
+describe.each(replicationKinds)("leadership transfer with %s", (replication) => {
+  const ledByA = (settings: Partial<ClusterSettings> = {}) => electedA({ ...settings, options: { replication } });
+
   test("given a follower that is up to date, when it is chosen, then it is elected immediately, although the old leader is active", () => {
     const cluster = ledByA();
     expect(cluster.transfer("a", "b")).toBe(null);
@@ -37,8 +49,7 @@ describe("leadership transfer", () => {
     cluster.heal();
     cluster.transfer("a", "c");
     expect(cluster.messages({ type: "timeoutNow" })).toEqual([]);
-    cluster.heartbeat("a");
-    cluster.settle();
+    beat(cluster, 2);
     expect(leaders(cluster)).toEqual(["c"]);
     expect(cluster.raft("c").lastIndex).toBe(3);
   });
@@ -51,8 +62,7 @@ describe("leadership transfer", () => {
     cluster.compact("a");
     cluster.heal();
     cluster.transfer("a", "c");
-    cluster.heartbeat("a");
-    cluster.settle();
+    beat(cluster, 2);
     expect(leaders(cluster)).toEqual(["c"]);
     expect(cluster.board("c").state).toEqual(["x", "y"]);
   });
@@ -164,27 +174,21 @@ describe("leadership transfer", () => {
     cluster.inject({ type: "timeoutNow", from: "a", to: "b", term: 1 });
     expect(cluster.member("b")).toMatchObject({ role: "candidate", term: 2 });
   });
-
-  test("given an acknowledgement that both removes the leader and completes its transfer, when it arrives, then only one board is asked to campaign", () => {
-    const cluster = ledByA();
-    cluster.changeMembers("a", { voters: ["b", "c"], learners: [] });
-    cluster.drop();
-    cluster.transfer("a", "c");
-    cluster.inject(accepted(cluster, "b", 2));
-    cluster.inject(accepted(cluster, "c", 2));
-    expect(cluster.raft("a").role).toBe("follower");
-    expect(cluster.messages({ type: "timeoutNow" })).toHaveLength(1);
-  });
 });
 
-describe("a leader whose disk hangs", () => {
-  /** Exchanges `times` heartbeats. */
-  function beat(cluster: Cluster, times: number): void {
-    for (let each = 0; each < times; each += 1) {
-      cluster.heartbeat("a");
-      cluster.settle();
-    }
-  }
+test("given an acknowledgement that both removes the leader and completes its transfer, when it arrives, then only one board is asked to campaign", () => {
+  const cluster = electedA({});
+  cluster.changeMembers("a", { voters: ["b", "c"], learners: [] });
+  cluster.drop();
+  cluster.transfer("a", "c");
+  cluster.inject(accepted(cluster, "b", 2));
+  cluster.inject(accepted(cluster, "c", 2));
+  expect(cluster.raft("a").role).toBe("follower");
+  expect(cluster.messages({ type: "timeoutNow" })).toHaveLength(1);
+});
+
+describe.each(replicationKinds)("a leader whose disk hangs, with %s", (replication) => {
+  const ledByA = (settings: Partial<ClusterSettings> = {}) => electedA({ ...settings, options: { replication } });
 
   test("given followers that commit without it, when its disk has completed no save for ten election timeouts, then it hands over", () => {
     const cluster = ledByA({ slowDisks: ["a"] });
