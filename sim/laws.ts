@@ -7,6 +7,7 @@ import type { Rules } from "../device/raft/index.ts";
 import type { MemberRules } from "../device/replica/members.ts";
 import { correctRules } from "../device/replica/settings.ts";
 import type { UpkeepRules } from "../device/replica/upkeep.ts";
+import type { Replication } from "../hardware/model.ts";
 
 /** A set of rules; `lawful` is the correct one. */
 export type Laws = {
@@ -39,7 +40,14 @@ export type Mutant = {
   readonly laws: Laws;
   /** The service without which no world can catch it. */
   readonly service?: string;
+  /** The only kind of replication that has its rule. Missing if both have it. */
+  readonly replication?: Replication;
 };
+
+/** Whether the mutant's rule exists with this kind of replication. */
+export function appliesTo(mutant: Pick<Mutant, "replication">, replication: Replication): boolean {
+  return (mutant.replication ?? replication) === replication;
+}
 
 /** The correct rules. */
 export const lawful: Laws = {

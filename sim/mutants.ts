@@ -6,7 +6,8 @@
 import { type SessionRules, sessionRules } from "../device/machine/sessions.ts";
 import { type LogIndex, type MemberId, type Rules, rules } from "../device/raft/index.ts";
 import { type MemberRules, memberRules } from "../device/replica/members.ts";
-import { type Laws, lawful, type Mutant } from "./laws.ts";
+import type { Replication } from "../hardware/model.ts";
+import { appliesTo, type Laws, lawful, type Mutant } from "./laws.ts";
 import { simServices } from "./services/services.ts";
 
 /** Replaces rules of consensus. */
@@ -321,6 +322,11 @@ export const mutants: readonly Mutant[] = [
   },
   ...simServices.flatMap((service) => service.mutants.map((mutant) => ({ ...mutant, service: service.name }))),
 ];
+
+/** The mutants whose rules exist with this kind of replication; all without one. */
+export function mutantsFor(replication: Replication | undefined): readonly Mutant[] {
+  return mutants.filter((mutant) => replication === undefined || appliesTo(mutant, replication));
+}
 
 /** The mutant of that name, or `undefined`. */
 export function mutantNamed(name: string): Mutant | undefined {

@@ -208,10 +208,10 @@ export function labTable(): string {
 
 /** The table of mutants in docs/reference/invariants.md. */
 export function mutantTable(): string {
-  const rows = mutants.map(({ name, section, consequence }) => {
+  const rows = mutants.map(({ name, section, consequence, replication }) => {
     const damage = damageOf(name);
     const seen = damage === null ? "" : `${damage.observed} (\`${damage.experiment}\`)`;
-    return `| \`${name}\` | ${section} | ${consequence} | ${seen} |`;
+    return `| \`${name}\` | ${section}${replication === undefined ? "" : `, only ${replication}`} | ${consequence} | ${seen} |`;
   });
   const head = ["| mutant | breaks | what goes wrong | what a client observes |", "| --- | --- | --- | --- |"];
   return `${[...head, ...rows].join("\n")}\n`;

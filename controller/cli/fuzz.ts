@@ -2,14 +2,14 @@
 
 import { plainWord } from "../../device/spelling/words.ts";
 import type { Replication } from "../../hardware/model.ts";
-import { mutants } from "../../sim/mutants.ts";
+import { mutantsFor } from "../../sim/mutants.ts";
 import { withFormerLosses } from "../report/former-fields.ts";
 import { painter } from "../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../shell.ts";
 import { runCampaign } from "./campaign/campaign.ts";
 import { testMutants } from "./campaign/test-mutants.ts";
 import { type Campaign, campaignText } from "./campaign/text.ts";
-import { findMutant } from "./mutant.ts";
+import { findMutant, requireRule } from "./mutant.ts";
 
 /** The options of `adrift fuzz`. */
 export type FuzzOptions = {
@@ -25,10 +25,12 @@ const defaultSeeds = 100;
 
 /** Runs a campaign, or tests mutants, and prints the results. */
 export async function fuzz(shell: Shell, options: FuzzOptions): Promise<ExitStatus> {
-  const { mutant } = options;
+  const { mutant, replication } = options;
   if (mutant !== undefined) {
-    const names = plainWord(mutant) === "all" ? mutants.map(({ name }) => name) : [findMutant(mutant, ["all"]).name];
-    return testMutants(shell, names, options);
+    if (plainWord(mutant) === "all") return testMutants(shell, mutantsFor(replication), options);
+    const named = findMutant(mutant, ["all"]);
+    if (replication !== undefined) requireRule(named, replication);
+    return testMutants(shell, [named], options);
   }
   const { from, seeds, minutes } = options;
   const campaign = await runCampaign(shell, {
@@ -36,6 +38,7 @@ export async function fuzz(shell: Shell, options: FuzzOptions): Promise<ExitStat
     seedsMax: seeds ?? (minutes === undefined ? defaultSeeds : Number.POSITIVE_INFINITY),
     durationMs: minutes === undefined ? Number.POSITIVE_INFINITY : minutes * 60_000,
     mutant: null,
+    replication,
   });
   if (options.json === true) shell.out.write(`${JSON.stringify(documentOf(campaign), null, 2)}\n`);
   else shell.out.write(campaignText(campaign, painter(shell.out.isColoured), shell.out.columns));
@@ -44,10 +47,11 @@ export async function fuzz(shell: Shell, options: FuzzOptions): Promise<ExitStat
 }
 
 /** What `--json` prints. */
-function documentOf({ from, totals, failures, strength, interrupted, wallSeconds, cores }: Campaign) {
+function documentOf({ from, replication, totals, failures, strength, interrupted, wallSeconds, cores }: Campaign) {
   return {
     seeds: totals.seeds,
     from,
+    replication,
     failed: failures.length,
     failures,
     strength,

@@ -2,7 +2,8 @@
 
 import { findWord } from "../../device/spelling/words.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
-import type { Mutant } from "../../sim/laws.ts";
+import type { Replication } from "../../hardware/model.ts";
+import { appliesTo, type Mutant } from "../../sim/laws.ts";
 import { mutantNamed, mutants } from "../../sim/mutants.ts";
 import type { Prepared } from "../runs/prepare.ts";
 import { simulateWithProgress } from "../runs/simulated.ts";
@@ -16,6 +17,13 @@ export function findMutant(name: string, others: readonly string[] = []): Mutant
   const mutant = mutantNamed(findWord(name, known) ?? name);
   if (mutant !== undefined) return mutant;
   throw new UserError(`With --mutant ${name}: ${unknownName("mutant", name, known)}`);
+}
+
+/** @throws {UserError} if the mutant would change nothing with this kind of replication. */
+export function requireRule(mutant: Mutant, replication: Replication): void {
+  if (appliesTo(mutant, replication)) return;
+  const { name, replication: own } = mutant;
+  throw new UserError(`The mutant ${name} breaks a rule that only ${own} replication has. Use --replication ${own}.`);
 }
 
 /** Most mutants do damage only if a fault comes at the right moment, so several seeds are tried. */

@@ -82,7 +82,7 @@ export function repeat(
   if (source.kind === "fuzz" && !isDrawnDifferently(kept)) {
     const { onlyFaults, mutant } = source;
     const laws = mutant === null ? {} : { laws: findMutant(mutant).laws };
-    return Promise.resolve(runSeed(seed, { onlyFaults, onEvent, ...laws }).run);
+    return Promise.resolve(runSeed(seed, { onlyFaults, replication, onEvent, ...laws }).run);
   }
   const { experiment, bench } = prepare(kept.experiment, "simulated", () => kept.bench, { replication });
   const mutant = typeof source.mutant === "string" ? findMutant(source.mutant) : undefined;

@@ -22,7 +22,7 @@ import { simulateAndKeep } from "../runs/simulated.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
 import { asOneLine } from "../terminal.ts";
 import { chooseBench, defaultBenchOf, findBench, findExperiment } from "./files.ts";
-import { findDamage, findMutant } from "./mutant.ts";
+import { findDamage, findMutant, requireRule } from "./mutant.ts";
 import { enterNamespace, placeOfPage } from "./namespace.ts";
 import { pagePort, type RunOptions } from "./options.ts";
 import { statusOf } from "./status.ts";
@@ -50,7 +50,9 @@ export async function run(shell: Shell, given: string | undefined, options: RunO
   const experimentFile = findExperiment(given ?? experimentFor(mutant), shell.folder);
   const benchFileOf = ({ bench }: Experiment) =>
     findBench(choice.bench ?? bench ?? defaultBenchOf(choice.kind), shell.folder);
-  const prepared = prepare(experimentFile, choice.kind, benchFileOf, options);
+  const replication = options.replication ?? mutant?.replication;
+  if (mutant !== undefined && replication !== undefined) requireRule(mutant, replication);
+  const prepared = prepare(experimentFile, choice.kind, benchFileOf, { ...options, replication });
   if (options.dryRun === true) {
     const { dryRun } = await import("./plan/dry-run.ts");
     return dryRun(shell, prepared, choice.kind, options.json === true);

@@ -1,5 +1,6 @@
 /** The failure of a hostile seed as a campaign handles it: the steps of its schedule take the place of faults. */
 
+import type { Replication } from "../../hardware/model.ts";
 import { type Outcome, runHostileSeed } from "../../sim/hostile/run.ts";
 import type { Schedule } from "../../sim/hostile/steps.ts";
 import type { Laws } from "../../sim/laws.ts";
@@ -11,8 +12,8 @@ export function failureOf({ violation }: Outcome): Failure | null {
 }
 
 /** The schedule in which a seed fails, with only the steps of these numbers (from 1). */
-export function failingSchedule(seed: number, laws: Laws, numbers: readonly number[]): Schedule {
-  return withSteps(runHostileSeed(seed, laws.rules).last, numbers);
+export function failingSchedule(seed: number, laws: Laws, replication: Replication, numbers: readonly number[]): Schedule {
+  return withSteps(runHostileSeed(seed, laws.rules, replication).last, numbers);
 }
 
 /** The schedule with only the steps of these numbers. */

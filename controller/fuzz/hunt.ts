@@ -1,5 +1,6 @@
 /** Hunts a mutant: runs seeds with its broken rule until a check detects it. */
 
+import type { Replication } from "../../hardware/model.ts";
 import { lawful, type Mutant } from "../../sim/laws.ts";
 import { drawScenario } from "./scenario.ts";
 import { failureOfSeed, isHostileSeed } from "./seed.ts";
@@ -10,6 +11,7 @@ export type MutantReport = {
   readonly name: string;
   readonly section: string;
   readonly consequence: string;
+  readonly replication: Replication;
   readonly caught: boolean;
   /** The first seed that catches it, and the check that failed; `null` if none did. */
   readonly seed: number | null;
@@ -23,7 +25,7 @@ export type MutantReport = {
 };
 
 /** The seeds to try: at most `seedsMax` from `fromSeed` on, while `shouldContinue` returns `true`. */
-export type SeedRange = { readonly fromSeed: number; readonly seedsMax: number } & Supervision;
+export type SeedRange = { readonly fromSeed: number; readonly seedsMax: number; readonly replication: Replication } & Supervision;
 
 /**
  * Runs seeds with the mutant until one fails. `found` is `null` if none did. With `benchesFirst`, hostile seeds run only
@@ -31,7 +33,7 @@ export type SeedRange = { readonly fromSeed: number; readonly seedsMax: number }
  */
 export function firstFailure(
   mutant: Mutant,
-  { fromSeed, seedsMax, shouldContinue = () => true, onRun }: SeedRange,
+  { fromSeed, seedsMax, replication, shouldContinue = () => true, onRun }: SeedRange,
   benchesFirst = false,
 ): { readonly seeds: number; readonly found: { readonly seed: number; readonly failure: Failure } | null } {
   let seeds = 0;
@@ -41,7 +43,7 @@ export function firstFailure(
       seeds += 1;
       if (!usesRuleOf(mutant, seed)) continue;
       onRun?.(seed, null);
-      const failure = failureOfSeed(seed, mutant.laws);
+      const failure = failureOfSeed(seed, mutant.laws, replication);
       if (failure !== null) return { seeds, found: { seed, failure } };
     }
   }
@@ -58,7 +60,7 @@ function usesRuleOf({ laws, service }: Mutant, seed: number): boolean {
 export function hunt(mutant: Mutant, range: SeedRange): MutantReport {
   const { name, section, consequence, laws } = mutant;
   const { seeds, found } = firstFailure(mutant, range, true);
-  const about = { name, section, consequence, seeds };
+  const about = { name, section, consequence, replication: range.replication, seeds };
   if (found === null) {
     return { ...about, caught: false, seed: null, by: null, detail: null, faultNumbers: [], faults: [] };
   }

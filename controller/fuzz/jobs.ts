@@ -1,5 +1,6 @@
 /** The jobs of a campaign's workers, and their answers. */
 
+import type { Replication } from "../../hardware/model.ts";
 import type { Situation } from "../../sim/checks/situations.ts";
 import type { NetworkCounters } from "../../sim/network/network-types.ts";
 import type { FaultKind } from "../experiment/model.ts";
@@ -8,7 +9,7 @@ import type { Failure } from "./seed-run.ts";
 import type { Shrunk } from "./shrink.ts";
 
 /** A job for a worker. */
-export type Job =
+export type Job = { readonly replication: Replication } & (
   /** Runs one seed. */
   | { readonly kind: "seed"; readonly seed: number; readonly mutant: string | null }
   /** Shrinks the faults of a failing seed. */
@@ -16,7 +17,7 @@ export type Job =
   /** Finds the first seed that catches a mutant. */
   | { readonly kind: "hunt"; readonly mutant: string; readonly fromSeed: number; readonly seedsMax: number }
   /** Tests whether any of these seeds catches a mutant. */
-  | { readonly kind: "probe"; readonly mutant: string; readonly fromSeed: number; readonly seedsMax: number };
+  | { readonly kind: "probe"; readonly mutant: string; readonly fromSeed: number; readonly seedsMax: number });
 
 /** The answer to the job of the same kind. */
 export type Answer = SeedSummary | ShrunkFailure | HuntResult | ProbeResult;

@@ -1,5 +1,6 @@
 /** What determines the shrunk run of a seed, so that it can be stored, and repeated by the simulator in the page. */
 
+import type { Replication } from "../../hardware/model.ts";
 import { defaultExpectations } from "../experiment/file/workload.ts";
 import type { RunSource } from "../experiment/run-result.ts";
 import { drawScenario, type Scenario } from "./scenario.ts";
@@ -9,8 +10,9 @@ import { withFaults } from "./seed-run.ts";
 export function keptScenario(
   seed: number,
   { mutant, onlyFaults }: Omit<Extract<RunSource, { readonly kind: "fuzz" }>, "kind">,
+  replication: Replication | undefined,
 ): Scenario {
-  const scenario = withFaults(drawScenario(seed), onlyFaults);
+  const scenario = withFaults(drawScenario(seed, replication), onlyFaults);
   const name = mutant === null ? `seed-${seed}` : `${mutant}-seed-${seed}`;
   return {
     ...scenario,

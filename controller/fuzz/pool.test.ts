@@ -34,7 +34,7 @@ async function answersTo(jobs: readonly Job[], { program = worker, runMsMax = 60
   }
 }
 
-const seeds = (...numbers: readonly number[]): Job[] => numbers.map((seed) => ({ kind: "seed", seed, mutant: null }));
+const seeds = (...numbers: readonly number[]): Job[] => numbers.map((seed) => ({ kind: "seed", seed, mutant: null, replication: "push" }));
 
 describe("the workers of a campaign", () => {
   it("given seeds that end their worker, then these seeds fail and the others still run", async () => {
@@ -57,7 +57,7 @@ describe("the workers of a campaign", () => {
   });
 
   it("given a mutant that crashes a worker, then the seed that was running has caught it", async () => {
-    const range = { mutant: "any", fromSeed: 1, seedsMax: 9 };
+    const range = { mutant: "any", fromSeed: 1, seedsMax: 9, replication: "push" } as const;
     const jobs = (["probe", "hunt"] as const).map((kind) => ({ kind, ...range }));
     expect(await answersTo(jobs)).toMatchObject([
       { kind: "probe", caught: true },
@@ -66,8 +66,8 @@ describe("the workers of a campaign", () => {
   });
 
   it("given a crash during shrinking, then the original failure stands", async () => {
-    const shrink = { kind: "shrink", seed: 7, failure: found, mutant: null } as const;
-    expect(await answersTo([shrink, { kind: "hunt", mutant: "any", fromSeed: 6, seedsMax: 9 }])).toMatchObject([
+    const shrink = { kind: "shrink", seed: 7, failure: found, mutant: null, replication: "push" } as const;
+    expect(await answersTo([shrink, { kind: "hunt", mutant: "any", fromSeed: 6, seedsMax: 9, replication: "push" }])).toMatchObject([
       { kind: "hunt", crashed: true, report: { seed: 7, by: found.by, detail: found.detail } },
     ]);
   });

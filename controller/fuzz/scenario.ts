@@ -4,6 +4,7 @@
  * quiet periods.
  */
 
+import type { Replication } from "../../hardware/model.ts";
 import { hangTimeoutUs } from "../../device/raft/options.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
@@ -34,8 +35,8 @@ export type Scenario = Omit<Settings, "workload" | "written"> & {
 
 type DrawnService = Pick<ListedService, "name"> & ReturnType<ListedService["draw"]>;
 
-/** Draws the scenario of a seed. The result is the same on every machine. */
-export function drawScenario(seed: number): Scenario {
+/** Draws the scenario of a seed. It is the same on every machine, and for both kinds of replication. */
+export function drawScenario(seed: number, replication: Replication = "push"): Scenario {
   const random = createRandom(`scenario ${seed}`);
   const bench = drawBench(random.fork("bench"));
   const subject = drawSubject(random.fork("focus"));
@@ -64,7 +65,8 @@ export function drawScenario(seed: number): Scenario {
     durationUs,
     seed,
     workload: service?.runsWorkload === true ? { ...workload, ...service.workload } : workload,
-    raft: written,
+    // Stored runs are recognized by their files, which name only pull.
+    raft: replication === "push" ? written : { ...written, replication },
     faults: inOrder(faults.filter((fault) => firstStartUs(fault) < durationUs)),
     expect: [],
   };

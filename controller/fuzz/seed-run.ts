@@ -1,5 +1,6 @@
 /** Runs one seed of a campaign and checks invariants, liveness and the history. */
 
+import type { Replication } from "../../hardware/model.ts";
 import { createDiskTrials } from "../../sim/checks/disks/disk-trials.ts";
 import { watchLimits } from "../../sim/checks/limit-watch.ts";
 import { demandRepairOfLoss } from "../../sim/cluster/unnoticed-loss.ts";
@@ -15,6 +16,8 @@ import { drawScenario, type Scenario } from "./scenario.ts";
 export type SeedOptions = Pick<RunSettings, "laws" | "onEvent" | "shouldContinue"> & {
   /** The numbers (from 1) of the faults to apply; all by default. */
   readonly onlyFaults?: readonly number[];
+  /** Default: push. */
+  readonly replication?: Replication | undefined;
 };
 
 /** What was wrong with a run: the invariant, demand or check that failed, and details. */
@@ -32,8 +35,8 @@ export type SeedResult = {
 };
 
 /** Runs one seed. The same seed and options always give an identical result. */
-export function runSeed(seed: number, { onlyFaults, ...settings }: SeedOptions = {}): SeedResult {
-  const drawn = drawScenario(seed);
+export function runSeed(seed: number, { onlyFaults, replication, ...settings }: SeedOptions = {}): SeedResult {
+  const drawn = drawScenario(seed, replication);
   const scenario = onlyFaults === undefined ? drawn : withFaults(drawn, onlyFaults);
   const run = simulate(scenario.experiment, scenario.bench, {
     seed,

@@ -1,7 +1,8 @@
 /** The two kinds of seeds of a campaign: a whole simulated bench, or the core alone under a hostile scheduler. */
 
+import type { Replication } from "../../hardware/model.ts";
 import { runHostileSeed } from "../../sim/hostile/run.ts";
-import { type Laws, lawful } from "../../sim/laws.ts";
+import { type Laws, lawful, type Mutant } from "../../sim/laws.ts";
 import { failureOf } from "./hostile-seed.ts";
 import { type Failure, runSeed } from "./seed-run.ts";
 
@@ -10,7 +11,18 @@ export function isHostileSeed(seed: number): boolean {
   return seed % 4 === 0;
 }
 
+/** The replication of a seed in a campaign of both kinds. It changes after every four seeds, so hostile seeds have both too. */
+export function replicationOfSeed(seed: number): Replication {
+  return Math.ceil(seed / 4) % 2 === 1 ? "push" : "pull";
+}
+
+/** The replication with which a mutant runs, unless the user chooses one. */
+export function replicationOfMutant({ replication = "push" }: Mutant): Replication {
+  return replication;
+}
+
 /** Runs a seed of either kind; `null` if no check fails. */
-export function failureOfSeed(seed: number, laws: Laws = lawful): Failure | null {
-  return isHostileSeed(seed) ? failureOf(runHostileSeed(seed, laws.rules)) : runSeed(seed, { laws }).failure;
+export function failureOfSeed(seed: number, laws: Laws = lawful, replication = replicationOfSeed(seed)): Failure | null {
+  if (isHostileSeed(seed)) return failureOf(runHostileSeed(seed, laws.rules, replication));
+  return runSeed(seed, { laws, replication }).failure;
 }

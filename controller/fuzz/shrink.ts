@@ -1,8 +1,9 @@
 /** Reduces a failing seed to the few faults that it needs, by delta debugging (Zeller and Hildebrandt, 2002). */
 
+import type { Replication } from "../../hardware/model.ts";
 import { runHostileSeed, runSchedule } from "../../sim/hostile/run.ts";
 import { transcribe } from "../../sim/hostile/transcript.ts";
-import { type Laws, lawful } from "../../sim/laws.ts";
+import type { Laws } from "../../sim/laws.ts";
 import { describeFaults } from "./describe-fault.ts";
 import { failureOf, withSteps } from "./hostile-seed.ts";
 import { drawScenario, firstStartUs } from "./scenario.ts";
@@ -26,6 +27,9 @@ export type Supervision = {
   readonly onRun?: (seed: number, shrinks: Failure | null) => void;
 };
 
+/** What the boards of a seed run. */
+type Boards = { readonly laws: Laws; readonly replication: Replication };
+
 /** A failing run whose faults can be left out. */
 type Shrinkable = {
   /** The numbers of all faults, and of those that began before the failure. */
@@ -44,10 +48,10 @@ type Shrinkable = {
 export function shrink(
   seed: number,
   failure: Failure,
-  { laws = lawful, shouldContinue = () => true, onRun }: { readonly laws?: Laws } & Supervision,
+  { shouldContinue = () => true, onRun, ...boards }: Boards & Supervision,
 ): Shrunk {
   onRun?.(seed, failure);
-  const subject = isHostileSeed(seed) ? shrinkableSchedule(seed, laws) : shrinkableScenario(seed, failure, laws);
+  const subject = isHostileSeed(seed) ? shrinkableSchedule(seed, boards) : shrinkableScenario(seed, failure, boards);
   let runs = 0;
   let best = { faults: subject.numbers, failure };
 
@@ -78,7 +82,7 @@ export function shrink(
   return { faultNumbers: best.faults, faults: subject.describe(best.faults), failure: best.failure };
 }
 
-function shrinkableScenario(seed: number, { atUs }: Failure, laws: Laws): Shrinkable {
+function shrinkableScenario(seed: number, { atUs }: Failure, { laws, replication }: Boards): Shrinkable {
   const scenario = drawScenario(seed);
   const { faults } = scenario.experiment;
   const begun = faults.filter((fault) => firstStartUs(fault) <= (atUs ?? Number.POSITIVE_INFINITY));
@@ -86,13 +90,13 @@ function shrinkableScenario(seed: number, { atUs }: Failure, laws: Laws): Shrink
     numbers: faults.map(({ line }) => line),
     begun: begun.map(({ line }) => line),
     runsMax: 150,
-    run: (onlyFaults) => runSeed(seed, { onlyFaults, laws }).failure,
+    run: (onlyFaults) => runSeed(seed, { onlyFaults, laws, replication }).failure,
     describe: (numbers) => describeFaults(scenario, numbers),
   };
 }
 
-function shrinkableSchedule(seed: number, laws: Laws): Shrinkable {
-  const schedule = runHostileSeed(seed, laws.rules).last;
+function shrinkableSchedule(seed: number, { laws, replication }: Boards): Shrinkable {
+  const schedule = runHostileSeed(seed, laws.rules, replication).last;
   const numbers = schedule.steps.map((_, place) => place + 1);
   return {
     numbers,

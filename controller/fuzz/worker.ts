@@ -24,7 +24,7 @@ function answerTo(job: Job): Answer {
     case "seed":
       return summaryOf(job);
     case "shrink":
-      return { kind: "shrink", ...shrink(job.seed, job.failure, { laws: lawsOf(job.mutant), ...supervision }) };
+      return { kind: "shrink", ...shrink(job.seed, job.failure, { ...job, laws: lawsOf(job.mutant), ...supervision }) };
     case "hunt":
       return { kind: "hunt", report: hunt(find(job.mutant), { ...job, ...supervision }), crashed: false };
     case "probe": {
@@ -36,17 +36,17 @@ function answerTo(job: Job): Answer {
   }
 }
 
-function summaryOf({ seed, mutant }: Extract<Job, { readonly kind: "seed" }>): SeedSummary {
+function summaryOf({ seed, mutant, replication }: Extract<Job, { readonly kind: "seed" }>): SeedSummary {
   const startedMs = performance.now();
   onRun(seed, null);
   try {
     if (isHostileSeed(seed)) {
-      const run = runHostileSeed(seed, lawsOf(mutant).rules);
+      const run = runHostileSeed(seed, lawsOf(mutant).rules, replication);
       const { fingerprint, elections, schedules, steps } = run;
       const figures = { fingerprint, elections, hostile: { schedules, steps } };
       return { ...emptySummary(seed, performance.now() - startedMs), ...figures, failure: failureOf(run) };
     }
-    const { run, failure, undecided, lostRecords } = runSeed(seed, { laws: lawsOf(mutant) });
+    const { run, failure, undecided, lostRecords } = runSeed(seed, { laws: lawsOf(mutant), replication });
     return {
       kind: "seed",
       seed,

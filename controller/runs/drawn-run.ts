@@ -18,7 +18,7 @@ export function writtenExperiment({ experiment, service }: Scenario): Experiment
 /** Whether a run is of a campaign, and its seed now gives another scenario than that in its files. */
 export function isDrawnDifferently({ record, experiment }: KeptRun<SimulatedRecord>): boolean {
   if (record.source.kind !== "fuzz") return false;
-  const drawn = keptScenario(record.seed, record.source);
+  const drawn = keptScenario(record.seed, record.source, record.replication);
   // Earlier versions wrote the file without the service's workload.
   const forms = [writtenExperiment(drawn), asWritable(drawn.experiment)];
   return drawn.bench.name !== record.bench || !forms.some((form) => experiment.text.endsWith(formatExperiment(form)));

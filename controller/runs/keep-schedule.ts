@@ -88,7 +88,7 @@ const scheduleSchema = z.object({
     seed: z.string(),
     boards,
     voters: boards.min(1),
-    options: z.record(z.string(), z.union([amount, z.boolean()])),
+    options: z.record(z.string(), z.union([amount, z.boolean(), z.literal(["push", "pull"])])),
     snapshotParts: amount.min(1),
     trial: z.literal(trialNames),
   }),

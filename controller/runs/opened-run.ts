@@ -1,5 +1,6 @@
 /** Prepares stored runs for the page: it repeats simulated ones, and shows a film of those on real benches. */
 
+import type { Replication } from "../../hardware/model.ts";
 import { realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
@@ -38,22 +39,22 @@ export function openedRunOf(kept: KeptRun, isRepeatable = true): OpenedRun {
 }
 
 /** Whether a campaign's trials of disks, which the page does not have, have changed the course of this run. */
-function needsCampaign({ source, seed, fingerprint }: SimulatedRecord): boolean {
+function needsCampaign({ source, seed, fingerprint, replication }: SimulatedRecord): boolean {
   if (source.kind !== "fuzz") return false;
-  const { experiment, bench, conditions } = campaignInputs(seed, source);
+  const { experiment, bench, conditions } = campaignInputs(seed, source, replication);
   const laws = mutantNamed(source.mutant ?? "")?.laws ?? lawful;
   return simulate(experiment, bench, { seed, laws, ...conditions }).fingerprint !== fingerprint;
 }
 
-function simulated(kept: KeptRun, { source, seed, fingerprint }: SimulatedRecord): OpenedRun {
+function simulated(kept: KeptRun, { source, seed, fingerprint, replication }: SimulatedRecord): OpenedRun {
   const { mutant = null } = source;
-  const inputs = source.kind === "fuzz" ? campaignInputs(seed, source) : inputsOf(kept);
+  const inputs = source.kind === "fuzz" ? campaignInputs(seed, source, replication) : inputsOf(kept);
   return { kind: "simulated", run: { ...inputs, seed, mutant, acts: [], name: nameOf(kept) }, fingerprint };
 }
 
 /** Rebuilds a campaign run from its seed, since an experiment file cannot express all of its conditions. */
-function campaignInputs(seed: number, source: Extract<RunSource, { readonly kind: "fuzz" }>) {
-  const scenario = keptScenario(seed, source);
+function campaignInputs(seed: number, source: Extract<RunSource, { readonly kind: "fuzz" }>, replication?: Replication) {
+  const scenario = keptScenario(seed, source, replication);
   return { experiment: scenario.experiment, bench: scenario.bench, conditions: conditionsOf(scenario) };
 }
 

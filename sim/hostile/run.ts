@@ -8,6 +8,7 @@
 import { messageOf } from "../../device/errors.ts";
 import type { Rules } from "../../device/raft/index.ts";
 import { createRandom } from "../../device/random.ts";
+import type { Replication } from "../../hardware/model.ts";
 import type { BrokenInvariant } from "../checks/violation.ts";
 import { mixMessage } from "../cluster/message-fingerprint.ts";
 import { Fingerprint } from "../kernel/fingerprint.ts";
@@ -34,14 +35,14 @@ export type HostileRun = Outcome & { readonly schedules: number; readonly last: 
 const schedulesPerSeed = 40;
 
 /** Draws and runs the schedules of a seed, until one fails. `rules` is called at each start of a board. */
-export function runHostileSeed(seed: number, rules: () => Rules, schedulesMax: number = schedulesPerSeed): HostileRun {
+export function runHostileSeed(seed: number, rules: () => Rules, replication: Replication, schedulesMax: number = schedulesPerSeed): HostileRun {
   const fingerprint = new Fingerprint();
   let steps = 0;
   let elections = 0;
   for (let schedules = 1; ; schedules += 1) {
     const name = `hostile ${seed}/${schedules}`;
     const random = createRandom(name);
-    const setup = drawSetup(random, name);
+    const setup = drawSetup(random, name, replication);
     const cluster = new HostileCluster(setup, rules, null);
     const scheduler = new Scheduler(cluster, random);
     const outcome = conclude(cluster, () => scheduler.run(random.pick([300, 1_000, 2_000])));

@@ -5,6 +5,7 @@
 
 import { defaultRaftOptions, type RaftOptions } from "../../device/raft/index.ts";
 import type { Random } from "../../device/random.ts";
+import type { Replication } from "../../hardware/model.ts";
 import { type Setup, trialNames } from "./steps.ts";
 
 /** What the scheduler can do besides delivering, flushing and letting time pass. */
@@ -92,11 +93,12 @@ export function drawTemper(random: Random): Temper {
 }
 
 /** Draws the boards of a schedule. */
-export function drawSetup(random: Random, seed: string): Setup {
+export function drawSetup(random: Random, seed: string, replication: Replication): Setup {
   const boards = ["a", "b", "c", "d", "e", "f"].slice(0, random.pick([2, 3, 3, 3, 3, 4, 4, 5, 5, 5, 6]));
   const voters = random.chance(2, 3) ? boards : boards.slice(0, random.between(1, boards.length));
   const snapshotParts = random.pick([1, 1, 2, 3, 6]);
-  return { seed, boards, voters, options: drawOptions(random), snapshotParts, trial: random.pick(trialNames) };
+  const options = { ...drawOptions(random), replication };
+  return { seed, boards, voters, options, snapshotParts, trial: random.pick(trialNames) };
 }
 
 /** Each limit is often so small that a few entries reach it. */

@@ -68,7 +68,7 @@ describe("a campaign that finds something", () => {
 
   it("given a run that a trial of disks has changed, then the page shows its records, and repeats the others", async () => {
     for (let seed = 1; ; seed += 2) {
-      const run = (await keepSeed(shell, seed, { mutant: null, onlyFaults: [] })) ?? "nowhere";
+      const run = (await keepSeed(shell, seed, { mutant: null, onlyFaults: [] }, "push")) ?? "nowhere";
       if (openedRunOf(readRunFolder(run, test.folder)).kind === "recorded") break;
       expect(repeatOnPage(run).isSame).toBe(true);
     }

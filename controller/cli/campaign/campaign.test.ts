@@ -39,6 +39,7 @@ describe("the figures of a campaign", () => {
 describe("the report of a campaign", () => {
   const clean: Campaign = {
     from: 5,
+    replication: "both",
     totals: new Tally().totals(),
     failures: [],
     strength: null,
@@ -50,6 +51,7 @@ describe("the report of a campaign", () => {
     by: "election safety",
     detail: "two leaders",
     atUs: 1,
+    replication: "push" as const,
     command: "npx adrift fuzz --seeds 1 --from 7",
   };
   const textOf = (campaign: Campaign) => campaignText(campaign, painter(false), 80);
@@ -76,7 +78,7 @@ describe("the report of a campaign", () => {
 
   it("given a failure, then it prints the check, the faults that it needs, and the command that reproduces it", () => {
     const first = { ...failure, seed: 7, faults: ["at 1s: crash leader for 2s"], run: "runs/x" };
-    const text = textOf({ ...clean, failures: [first, { ...failure, seed: 9, faults: null, run: null }] });
+    const text = textOf({ ...clean, failures: [first, { ...failure, seed: 9, replication: "pull", faults: null, run: null }] });
     expect(text).toMatch(/^2 FAILED/);
     expect(text).toContain(
       "Seed 7: election safety\n  two leaders\n  It fails with 1 fault:\n    at 1s: crash leader for 2s\n",
@@ -84,6 +86,6 @@ describe("the report of a campaign", () => {
     expect(text).toContain(
       "  npx adrift fuzz --seeds 1 --from 7\n  npx adrift open runs/x\n  npx adrift replay runs/x\n",
     );
-    expect(text).toContain("Also failed:\n  seed 9: election safety\n");
+    expect(text).toContain("Also failed:\n  seed 9, with pull: election safety\n");
   });
 });

@@ -1,5 +1,6 @@
 /** Stores the run of a seed in its own folder, like any other run, so that it can be inspected and repeated. */
 
+import type { Replication } from "../../../hardware/model.ts";
 import { transcribe } from "../../../sim/hostile/transcript.ts";
 import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
@@ -25,14 +26,15 @@ export async function keepSeed(
   shell: Shell,
   seed: number,
   { mutant, onlyFaults }: Omit<Extract<RunSource, { readonly kind: "fuzz" }>, "kind">,
+  replication: Replication,
 ): Promise<string | null> {
   const startedAt = new Date();
   const laws = mutantNamed(mutant ?? "")?.laws ?? lawful;
   if (isHostileSeed(seed)) {
-    const schedule = failingSchedule(seed, laws, onlyFaults);
+    const schedule = failingSchedule(seed, laws, replication, onlyFaults);
     return keepSchedule({ seed, mutant, schedule, startedAt }, transcribe(schedule, laws.rules), shell);
   }
-  const scenario = keptScenario(seed, { mutant, onlyFaults });
+  const scenario = keptScenario(seed, { mutant, onlyFaults }, replication);
   const { bench, experiment } = scenario;
   const files = {
     experimentFile: { name: "experiment.yaml", text: `${preface}${formatExperiment(writtenExperiment(scenario))}` },
@@ -44,6 +46,7 @@ export async function keepSeed(
   const { run } = runSeed(seed, {
     onlyFaults,
     laws,
+    replication,
     onEvent: (event) => {
       chronicler.add(event);
       folder.addEvent(event);

@@ -3,7 +3,9 @@
  * the seeds and on the current code.
  */
 
-import { mutants } from "../../../sim/mutants.ts";
+import type { Replication } from "../../../hardware/model.ts";
+import { mutantsFor } from "../../../sim/mutants.ts";
+import { replicationOfMutant } from "../../fuzz/seed.ts";
 import type { WorkerPool } from "../../fuzz/pool.ts";
 
 /** The mutants that the seeds of a campaign catch. */
@@ -20,21 +22,27 @@ const seedsMin = 20;
 /** Most mutants are caught within a few seeds, so the first seeds of a long campaign suffice. */
 const seedsTriedMax = 300;
 
-/** Measures the strength of these seeds. `null` if there are too few, or if the caller stops the pool. */
+/**
+ * Measures the strength of these seeds, with each mutant as `--mutant` runs it. `null` if there are too few, or if the
+ * caller stops the pool.
+ */
 export async function measureStrength(
   pool: WorkerPool,
-  { from, seeds }: { readonly from: number; readonly seeds: number },
+  { from, seeds, replication }: { readonly from: number; readonly seeds: number; readonly replication: Replication | undefined },
   isInterrupted: () => boolean,
   show: (share: number) => void,
 ): Promise<Strength | null> {
   if (seeds < seedsMin || isInterrupted()) return null;
   const seedsMax = Math.min(seeds, seedsTriedMax);
-  const left = mutants.map(({ name }) => name);
+  const mutants = mutantsFor(replication);
+  const left = [...mutants];
   const verdicts = new Map<string, boolean | null>();
   await pool.work(
     () => {
       const mutant = isInterrupted() ? undefined : left.shift();
-      return mutant === undefined ? null : ({ kind: "probe", mutant, fromSeed: from, seedsMax } as const);
+      if (mutant === undefined) return null;
+      const range = { fromSeed: from, seedsMax, replication: replication ?? replicationOfMutant(mutant) };
+      return { kind: "probe", mutant: mutant.name, ...range } as const;
     },
     ({ mutant, caught }) => {
       verdicts.set(mutant, caught);

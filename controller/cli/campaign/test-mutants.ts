@@ -1,10 +1,13 @@
 /** `adrift fuzz --mutant`: runs a mutant with one seed after another, until a check catches it. */
 
+import type { Replication } from "../../../hardware/model.ts";
 import { relative } from "node:path";
 import { damageOf } from "../../experiment/damage.ts";
 import type { MutantReport } from "../../fuzz/hunt.ts";
 import type { HuntResult } from "../../fuzz/jobs.ts";
 import { WorkerPool } from "../../fuzz/pool.ts";
+import { replicationOfMutant } from "../../fuzz/seed.ts";
+import type { Mutant } from "../../../sim/laws.ts";
 import { adrift } from "../../invocation.ts";
 import { createProgressBar } from "../../progress.ts";
 import { type Paint, painter } from "../../report/paint.ts";
@@ -13,7 +16,7 @@ import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
 import { count } from "../../words.ts";
 import { commandFor } from "./campaign.ts";
 import { keepSeed } from "./keep.ts";
-import { faultLines, runLines } from "./text.ts";
+import { faultLines, runLines, withPull } from "./text.ts";
 
 /** Nearly all mutants are caught within this number of seeds. */
 const defaultSeeds = 2_000;
@@ -23,6 +26,7 @@ export type MutantOptions = {
   readonly from: number;
   readonly seeds?: number;
   readonly minutes?: number;
+  readonly replication?: Replication;
   readonly json?: true;
 };
 
@@ -37,9 +41,10 @@ type MutantResult = MutantReport & {
 };
 
 /** Tests mutants, one per core at a time, and prints the results. */
-export async function testMutants(shell: Shell, names: readonly string[], options: MutantOptions): Promise<ExitStatus> {
-  const { from, seeds: seedsMax = defaultSeeds, minutes } = options;
-  const { reports, interrupted } = await search(shell, names, { from, seedsMax, minutes });
+export async function testMutants(shell: Shell, mutants: readonly Mutant[], options: MutantOptions): Promise<ExitStatus> {
+  const { from, seeds: seedsMax = defaultSeeds, minutes, replication } = options;
+  const names = mutants.map(({ name }) => name);
+  const { reports, interrupted } = await search(shell, mutants, { from, seedsMax, minutes, replication });
   const sorted = [...reports.values()].toSorted(
     (one, other) => names.indexOf(one.report.name) - names.indexOf(other.report.name),
   );
@@ -70,30 +75,32 @@ export async function testMutants(shell: Shell, names: readonly string[], option
   return unfinished > 0 ? exitStatus.unknown : exitStatus.done;
 }
 
-type Search = { readonly from: number; readonly seedsMax: number; readonly minutes: number | undefined };
+type Search = { readonly from: number; readonly seedsMax: number; readonly minutes: number | undefined; readonly replication: Replication | undefined };
 
 async function search(
   shell: Shell,
-  names: readonly string[],
-  { from, seedsMax, minutes }: Search,
+  mutants: readonly Mutant[],
+  { from, seedsMax, minutes, replication }: Search,
 ): Promise<{ readonly reports: ReadonlyMap<string, HuntResult>; readonly interrupted: boolean }> {
   const interruption = shell.noteInterruption();
   const bar = createProgressBar(shell.err, "fuzz");
-  const pool = new WorkerPool(names.length);
+  const pool = new WorkerPool(mutants.length);
   const reports = new Map<string, HuntResult>();
   const startedMs = performance.now();
   const durationMs = minutes === undefined ? Number.POSITIVE_INFINITY : minutes * 60_000;
   const isOver = (): boolean => interruption.isRequested || performance.now() - startedMs > durationMs;
   const watch = setInterval(() => {
     if (isOver()) pool.stop();
-    bar.show(reports.size / names.length, `${reports.size} of ${count(names.length, "mutant")}`);
+    bar.show(reports.size / mutants.length, `${reports.size} of ${count(mutants.length, "mutant")}`);
   }, 100);
-  const left = [...names];
+  const left = [...mutants];
   try {
     await pool.work(
       () => {
         const mutant = isOver() ? undefined : left.shift();
-        return mutant === undefined ? null : { kind: "hunt", mutant, fromSeed: from, seedsMax };
+        if (mutant === undefined) return null;
+        const range = { fromSeed: from, seedsMax, replication: replication ?? replicationOfMutant(mutant) };
+        return { kind: "hunt", mutant: mutant.name, ...range };
       },
       (result) => reports.set(result.report.name, result),
     );
@@ -111,11 +118,11 @@ async function explain(
   shouldKeep: boolean,
   shell: Shell,
 ): Promise<Pick<MutantResult, "command" | "run">> {
-  const { name, seed, faultNumbers } = report;
+  const { name, seed, faultNumbers, replication } = report;
   if (seed === null) return { command: null, run: null };
-  const folder = shouldKeep ? await keepSeed(shell, seed, { mutant: name, onlyFaults: faultNumbers }) : null;
+  const folder = shouldKeep ? await keepSeed(shell, seed, { mutant: name, onlyFaults: faultNumbers }, replication) : null;
   const run = folder === null ? null : relative(shell.folder, folder);
-  return { command: commandFor(seed, name), run };
+  return { command: commandFor(seed, replication, name), run };
 }
 
 function textOf(report: MutantResult, paint: Paint, columns: number): string {
@@ -123,11 +130,11 @@ function textOf(report: MutantResult, paint: Paint, columns: number): string {
   const indented = (text: string): readonly string[] => wrapped(text, columns - 3).map((line) => `  ${line}`);
   const word = caught ? paint("green", "caught") : unfinished ? paint("yellow", "stopped") : paint("red", "MISSED");
   const head = `${word}  ${paint("bold", name)} (${section})`;
-  if (!caught) return [head, ...indented(consequence), `  Not found in ${count(seeds, "seed")}.`, ""].join("\n");
+  if (!caught) return [head, ...indented(consequence), `  Not found in ${count(seeds, "seed")}${withPull(report)}.`, ""].join("\n");
   return [
     head,
     ...indented(consequence),
-    ...indented(`Seed ${seed}: ${by}${detail === null ? "" : `: ${detail}`}`),
+    ...indented(`Seed ${seed}${withPull(report)}: ${by}${detail === null ? "" : `: ${detail}`}`),
     ...faultLines(seed, report.crashed ? null : faults),
     ...(command === null ? [] : [`  ${command}`]),
     ...runLines(run),

@@ -1,5 +1,6 @@
 /** The result of a campaign as text: a table of figures and, if a seed failed, its faults and how to reproduce it. */
 
+import type { Replication } from "../../../hardware/model.ts";
 import { situations as allSituations } from "../../../sim/checks/situations.ts";
 import { commandText } from "../../command-text.ts";
 import { isHostileSeed } from "../../fuzz/seed.ts";
@@ -14,6 +15,7 @@ import type { Strength } from "./strength.ts";
 /** The result of a campaign. */
 export type Campaign = {
   readonly from: number;
+  readonly replication: Replication | "both";
   readonly totals: Totals;
   /** By seed; the first one shrunk. */
   readonly failures: readonly FailureReport[];
@@ -28,6 +30,7 @@ export type Campaign = {
 /** A seed that failed, and how to reproduce it. */
 export type FailureReport = Failure & {
   readonly seed: number;
+  readonly replication: Replication;
   /** The faults that the failure needs; `null` if it was not shrunk. */
   readonly faults: readonly string[] | null;
   /** Reproduces the failure. */
@@ -38,10 +41,11 @@ export type FailureReport = Failure & {
 
 /** The table of figures, then the failures. */
 export function campaignText(campaign: Campaign, paint: Paint, columns: number): string {
-  const { totals, failures, wallSeconds, cores, from, interrupted } = campaign;
+  const { totals, failures, wallSeconds, cores, from, interrupted, replication } = campaign;
   const { virtualSeconds, busySeconds, operations, messages } = totals;
   const asked = operations.ok + operations.fail + operations.info;
   const rows: readonly (readonly [string, string])[] = [
+    ["replication", replication === "both" ? "push and pull, four seeds each in turn" : replication],
     ["virtual time", `${grouped(virtualSeconds)} s in ${wallSeconds.toFixed(1)} s`],
     [
       "speed-up",
@@ -134,7 +138,7 @@ function failureLines(failures: readonly FailureReport[], paint: Paint, columns:
   const [first, ...others] = failures;
   if (first === undefined) return [];
   const lines = [
-    `${paint("red", `Seed ${first.seed}`)}: ${first.by}`,
+    `${paint("red", `Seed ${first.seed}`)}${withPull(first)}: ${first.by}`,
     ...first.detail.split("\n").flatMap((line) => wrapped(line, columns - 3).map((part) => `  ${part}`)),
     ...faultLines(first.seed, first.faults),
     "",
@@ -142,9 +146,14 @@ function failureLines(failures: readonly FailureReport[], paint: Paint, columns:
     ...runLines(first.run),
   ];
   if (others.length === 0) return lines;
-  const shown = others.slice(0, seedsShownMax).map(({ seed, by }) => `  seed ${seed}: ${by}`);
+  const shown = others.slice(0, seedsShownMax).map((other) => `  seed ${other.seed}${withPull(other)}: ${other.by}`);
   const rest = others.length - seedsShownMax;
   return [...lines, "", "Also failed:", ...shown, ...(rest > 0 ? [`  and ${rest} more`] : [])];
+}
+
+/** Marks a seed that ran with pull replication. */
+export function withPull({ replication }: { readonly replication: Replication }): string {
+  return replication === "pull" ? ", with pull" : "";
 }
 
 /** The commands that show and repeat a stored run; none if it could not be stored. */
