@@ -39,6 +39,45 @@ function membership(broken: Partial<MemberRules>): Laws {
   return { ...lawful, memberRules: { ...memberRules, ...broken } };
 }
 
+const ofPull = { section: "fetches", replication: "pull" } as const;
+
+/** Mutants of the rules that pull adds. Most are bugs that Kafka's Raft has had. */
+const pullMutants: readonly Mutant[] = [
+  {
+    ...ofPull,
+    name: "counts-a-diverging-fetch",
+    consequence: "A leader commits entries that the follower lacks, since it is about to truncate its own.",
+    laws: consensus({ isAcknowledgement: () => true }),
+  },
+  {
+    ...ofPull,
+    name: "commits-before-it-truncates",
+    consequence: "A follower whose log diverges applies entries that were never committed (KAFKA-14704).",
+    laws: consensus({
+      commitIndexAfterDivergence: (commitIndex, leaderCommit, lastIndex) =>
+        Math.max(commitIndex, Math.min(leaderCommit, lastIndex)),
+    }),
+  },
+  {
+    ...ofPull,
+    name: "answers-without-the-snapshot",
+    consequence: "A follower never gets the state before the start of the leader's log (KAFKA-14240).",
+    laws: consensus({ needsSnapshot: () => false }),
+  },
+  {
+    ...ofPull,
+    name: "waits-for-an-announcement",
+    consequence: "A board that the leader's announcements miss never finds that leader, and keeps campaigning (KAFKA-17030).",
+    laws: consensus({ mustAskAround: () => false }),
+  },
+  {
+    ...ofPull,
+    name: "keeps-fetches-parked-at-a-commit",
+    consequence: "Nothing is lost, but followers apply each entry up to a heartbeat interval late.",
+    laws: consensus({ isCommitNews: () => false }),
+  },
+];
+
 /** All mutants: those of Raft and its sessions, then those of the services. */
 export const mutants: readonly Mutant[] = [
   {
@@ -320,6 +359,25 @@ export const mutants: readonly Mutant[] = [
         sessionRules.snapshotSessions(Array.from(all, (session) => ({ ...session, answers: new Map() }))),
     }),
   },
+  {
+    name: "leads-on-after-a-restart",
+    section: "§3.3",
+    consequence: "A leader that lost entries in a power cut creates others with the same index and term (KAFKA-10527).",
+    laws: consensus({ leadsAfterRestart: (hasVotedForItself) => hasVotedForItself }),
+  },
+  {
+    name: "never-resigns",
+    section: "§6.2",
+    consequence: "A leader without a majority keeps the boards on its side from finding the next one (KAFKA-13621).",
+    laws: consensus({ mustLeaderResign: () => false }),
+  },
+  {
+    name: "skips-the-entry-after-a-snapshot",
+    section: "§5.1",
+    consequence: "A board that installs a snapshot takes its end for one entry too late, and never applies that entry (KAFKA-14618).",
+    laws: consensus({ appliedIndexAfterSnapshot: (snapshotIndex) => snapshotIndex + 1 }),
+  },
+  ...pullMutants,
   ...simServices.flatMap((service) => service.mutants.map((mutant) => ({ ...mutant, service: service.name }))),
 ];
 

@@ -101,6 +101,10 @@ function triggerOfMessage(message: PeerMessage): Trigger | null {
       return message.granted ? "votes" : null;
     case "appendAccepted":
       return "acknowledges entries";
+    case "fetch":
+      if (message.isFlushing) return null;
+      if (message.heldParts > 0) return "acknowledges a part of a snapshot";
+      return message.prevIndex > message.commit ? "acknowledges entries" : null;
     case "snapshotReply":
       return "acknowledges a part of a snapshot";
     default:

@@ -7,7 +7,7 @@ import type { State } from "./state.ts";
 import type { Entry } from "./types.ts";
 
 /** For each such amount in a single command, a board waits one more election timeout. */
-const largeBytes = 256 * 1024;
+export const largeBytes = 256 * 1024;
 
 /** Call with the entries that this board saves or applies. */
 export function allowTimeFor(state: State, entries: readonly Entry[]): void {

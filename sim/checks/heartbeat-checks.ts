@@ -4,7 +4,7 @@
  * the leader was replaced, which is rare; these checks find it in every run.
  */
 
-import type { Configuration, MemberId, Raft, RaftOptions, Term, TimeUs } from "../../device/raft/index.ts";
+import type { Configuration, Fetch, MemberId, Raft, RaftOptions, Term, TimeUs } from "../../device/raft/index.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
 import { forgetOldest } from "../kernel/forget-oldest.ts";
 import { isQuorum, reachedByQuorum } from "./quorum.ts";
@@ -29,8 +29,8 @@ export class HeartbeatChecks {
   readonly #leaseLastsUs: number;
   readonly #rounds = new Map<MemberId, Rounds>();
   readonly #reads = new Map<string, PendingRead>();
-  /** The time of each follower's last heartbeat reply, by its own clock. */
-  readonly #answeredAt = new Map<MemberId, { readonly term: Term; readonly atUs: TimeUs }>();
+  /** The time of each follower's last answer to a round, by its own clock. */
+  readonly #answeredAt = new Map<MemberId, { readonly term: Term; readonly round: number; readonly atUs: TimeUs }>();
   /** By term: the candidates that campaigned because of a leadership transfer. Some votes for them arrive terms later. */
   readonly #successors = new Map<Term, Set<MemberId>>();
 
@@ -53,10 +53,15 @@ export class HeartbeatChecks {
   ): string | null {
     switch (message.type) {
       case "heartbeat":
+      case "announce":
+      case "fetchReply":
+      case "fetchDiverged":
         this.#roundOf(message.from, message.term, message.round, nowUs);
         return this.#checkLease(raft, configurationsOf(message.from));
       case "heartbeatReply":
-        this.#answeredAt.set(message.from, { term: message.term, atUs: nowUs });
+      case "fetch":
+        if (message.type === "fetch" && !this.#isNewRound(message)) return null;
+        this.#answeredAt.set(message.from, { term: message.term, round: message.round, atUs: nowUs });
         this.#confirm(message.to, message.from, message.term, message.round, configurationsOf(message.to));
         return null;
       case "vote":
@@ -104,6 +109,12 @@ export class HeartbeatChecks {
   /** Removes a refused read. A repeated request is a new read. */
   forget(request: string): void {
     this.#reads.delete(request);
+  }
+
+  /** A follower repeats its fetch even if it receives nothing. Only the first one with a round is a promise. */
+  #isNewRound({ from, term, round }: Fetch): boolean {
+    const last = this.#answeredAt.get(from);
+    return round > 0 && (last === undefined || term > last.term || (term === last.term && round > last.round));
   }
 
   #roundsOf({ id, term }: Raft): Rounds | undefined {

@@ -5,7 +5,7 @@
  */
 
 import type { Applied } from "../../device/machine/host.ts";
-import type { Configuration, Entry, LogIndex, MemberId, Save, Snapshot, Term } from "../../device/raft/index.ts";
+import { acknowledgementOf, type Configuration, type Entry, type LogIndex, type MemberId, type ReplicationKind, type Save, type Snapshot, startedRoundOf, type Term } from "../../device/raft/index.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { PeerMessage, Reply, Request } from "../../device/transport/protocol.ts";
@@ -14,6 +14,8 @@ import type { SimBoard } from "../cluster/sim-board.ts";
 import { AnswerChecks, checkReply } from "./answer-checks.ts";
 import { CommitChecks } from "./commit-checks.ts";
 import { situationsAtElection } from "./election-situations.ts";
+import { checkKind, FetchChecks } from "./fetch-checks.ts";
+import { ResignationChecks } from "./resignation-checks.ts";
 import { HeartbeatChecks } from "./heartbeat-checks.ts";
 import type { LimitWatch, WatchLimits } from "./limit-watch.ts";
 import { LogChecks } from "./log-checks.ts";
@@ -30,6 +32,7 @@ import { VoteChecks } from "./vote-checks.ts";
 export class Invariants {
   /** The situations that the run has reached. */
   readonly situations = new Set<Situation>();
+  readonly #replication: ReplicationKind;
   readonly #leaseReads: boolean;
   readonly #trailingEntries: number;
   readonly #nowUs: () => number;
@@ -44,6 +47,8 @@ export class Invariants {
   readonly #heartbeats: HeartbeatChecks;
   readonly #limits: LimitWatch | undefined;
   readonly #leadershipTransfers: TransferChecks;
+  readonly #resignations: ResignationChecks;
+  readonly #fetches: FetchChecks;
   readonly #snapshotTransfers = new SnapshotChecks();
   #violation: Violation | null = null;
 
@@ -56,6 +61,9 @@ export class Invariants {
     this.#heartbeats = new HeartbeatChecks(options.raft);
     this.#limits = watchLimits?.(options.raft, this.situations);
     this.#leadershipTransfers = new TransferChecks(options.raft);
+    this.#resignations = new ResignationChecks(options.raft);
+    this.#fetches = new FetchChecks(options.raft);
+    this.#replication = options.raft.replication;
     this.#leaseReads = options.raft.leaseReads;
     this.#trailingEntries = options.trailingEntries;
     this.#boards = boards;
@@ -134,7 +142,7 @@ export class Invariants {
         this.#commits.checkConfiguration(board);
         return;
       case "committed":
-        this.#commits.commit(board, event.index);
+        this.#committedUpTo(board, event.index);
         return;
       case "transfer":
         if (event.phase === "begun") {
@@ -158,25 +166,38 @@ export class Invariants {
   sent(board: SimBoard, message: PeerMessage): void {
     const raft = board.replica?.raft ?? null;
     this.#reportIfBroken(board, this.#logs.checkDurable(message.from, raft?.durableIndex ?? 0));
+    if (!("term" in message)) return;
+    this.#reportIfBroken(board, checkKind(message, this.#replication));
     if (raft !== null) {
       const clockUs = board.clock.monotonicUs(this.#nowUs());
       const wrong = this.#heartbeats.sent(message, clockUs, raft, this.#processes.configurationsOf);
       if (wrong !== null) this.report("a lease rests on promises that are kept", board.name, wrong);
-      if (message.type === "append") this.#limits?.sent(message, raft);
-      if (message.type === "heartbeat")
+      this.#limits?.sent(message, raft);
+      if (startedRoundOf(message) > 0) {
         this.#reportIfBroken(board, this.#leadershipTransfers.heartbeatSent(raft, clockUs));
+        this.#reportIfBroken(board, this.#resignations.roundSent(raft, clockUs));
+      }
+      this.#reportIfBroken(board, this.#fetches.sent(message, clockUs));
     }
-    if (message.type === "heartbeat") this.#checkMatch(board, message.term, message.to, message.match);
+    if (message.type === "heartbeat" || message.type === "fetchReply")
+      this.#checkMatch(board, message.term, message.to, message.match);
     if (message.type === "snapshot") this.#reportIfBroken(board, this.#snapshotTransfers.sent(message));
-    if (message.type === "snapshotReply") this.#reportIfBroken(board, this.#snapshotTransfers.replied(message));
+    if (message.type === "snapshotReply" || message.type === "fetch") this.#reportIfBroken(board, this.#snapshotTransfers.replied(message));
     this.#reportIfBroken(board, this.#votes.sent(message, this.#logs.logOf(message.from)));
-    if (message.type === "appendAccepted") this.#reportIfBroken(board, this.#logs.checkAcknowledged(message));
+    const acknowledged = acknowledgementOf(message);
+    if (acknowledged !== null) this.#reportIfBroken(board, this.#logs.checkAcknowledged(message, acknowledged));
   }
 
   /** Records a message that a board receives. */
   received(message: PeerMessage): void {
+    if (!("term" in message)) return;
     if (message.type === "snapshotReply") this.#snapshotTransfers.received(message);
+    if (message.type === "fetch") {
+      this.#snapshotTransfers.fetched(message);
+      this.#fetches.received(message);
+    }
     this.#votes.received(message);
+    this.#resignations.received(message);
   }
 
   saving(board: SimBoard, save: Save): void {
@@ -187,6 +208,7 @@ export class Invariants {
       this.#reportIfBroken(board, this.#votes.saving(member, raft.term, raft.votedFor, log));
     }
     this.#commits.saving(save);
+    this.#resignations.saving(save.entries);
     for (const part of save.parts) this.#snapshotTransfers.saving(part);
     this.#reportIfBroken(board, this.#logs.saving(member, save, raft));
   }
@@ -218,6 +240,12 @@ export class Invariants {
   }
 
   // Properties
+
+  #committedUpTo(board: SimBoard, index: LogIndex): void {
+    this.#commits.commit(board, index);
+    const raft = board.replica?.raft ?? null;
+    if (raft !== null) this.#fetches.committed(raft, index, board.clock.monotonicUs(this.#nowUs()));
+  }
 
   /** A follower holds the entries that its match index claims (§3.5). */
   #checkMatch(board: SimBoard, term: Term, follower: MemberId, matchIndex: LogIndex): void {

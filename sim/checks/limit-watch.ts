@@ -1,12 +1,10 @@
 /** Recognizes the situations in which a board reaches one of its limits, from what it sends and applies. */
 
 import { refusalErrors } from "../../device/machine/refusal.ts";
-import type { Raft, RaftOptions } from "../../device/raft/index.ts";
+import { entriesOf, type Message, type Raft, type RaftOptions } from "../../device/raft/index.ts";
 import { sizeOf } from "../../device/raft/log.ts";
-import type { PeerMessage, Reply } from "../../device/transport/protocol.ts";
+import type { Reply } from "../../device/transport/protocol.ts";
 import type { Situation } from "./situations.ts";
-
-type Append = Extract<PeerMessage, { readonly type: "append" }>;
 
 /** A board names the limit only in the text of its refusal. */
 const refusals: readonly (readonly [text: string, situation: Situation])[] = [
@@ -41,8 +39,11 @@ export class LimitWatch {
     for (const [text, situation] of refusals) if (outcome.error.includes(text)) this.#situations.add(situation);
   }
 
-  /** Call with each append that a leader sends. */
-  sent({ to, prevIndex, entries }: Append, raft: Raft): void {
+  /** Call with each message of consensus that a board sends. */
+  sent(message: Message, raft: Raft): void {
+    const carried = entriesOf(message);
+    if (carried === null) return;
+    const [{ to }, { prevIndex, entries }] = [message, carried];
     const { appendEntriesMax, appendBytesMax, inFlightBytesMax, promotionLagEntriesMax } = this.#options;
     const lastSent = prevIndex + entries.length;
     if (lastSent >= raft.lastIndex) return;

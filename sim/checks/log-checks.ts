@@ -3,7 +3,8 @@
  * and entries that a member counts or acknowledges are on its disk (§3.8).
  */
 
-import type { AppendAccepted, Entry, LogIndex, MemberId, Raft, Save, Snapshot, Term } from "../../device/raft/index.ts";
+import type { Entry, LogIndex, MemberId, Message, Raft, Save, Snapshot, Term } from "../../device/raft/index.ts";
+import type { Acknowledgement } from "../../device/raft/messages.ts";
 import { emptyChain, LogMirror } from "./log-mirror.ts";
 import type { Situation } from "./situations.ts";
 import type { BrokenInvariant } from "./violation.ts";
@@ -137,16 +138,18 @@ export class LogChecks {
   }
 
   /** Entries that a follower acknowledges are on its disk and equal to the leader's (§3.5). */
-  checkAcknowledged({ from, to, term, matchIndex }: AppendAccepted): BrokenInvariant | null {
+  checkAcknowledged({ from, to, term }: Message, { index: matchIndex, ifTerm }: Acknowledgement): BrokenInvariant | null {
     const { log, savedTerm } = this.#member(from);
     const leader = this.#member(to);
     // The acknowledgement waited for the disk; meanwhile the next leader may have replaced the entry.
     if (savedTerm > term) return null;
+    // A fetch after an entry that its leader lacks acknowledges nothing, and that entry may be truncated by now.
+    if (ifTerm !== null && ![log, leader.log].some((each) => each.termAt(matchIndex) === ifTerm)) return null;
     if (matchIndex > log.durableIndex) {
       const detail = `it acknowledged entry ${matchIndex}, its disk holds ${log.durableIndex}`;
       return { invariant: "what is acknowledged is on disk", detail };
     }
-    if (leader.savedTerm !== term || !log.differsFrom(leader.log, matchIndex)) return null;
+    if (ifTerm !== null || leader.savedTerm !== term || !log.differsFrom(leader.log, matchIndex)) return null;
     const detail = `it acknowledged entry ${matchIndex}, which is not the one of ${to}`;
     return { invariant: "what is acknowledged is the leader's log", detail };
   }

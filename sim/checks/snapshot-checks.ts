@@ -1,6 +1,6 @@
 /** Checks snapshot transfers: a follower acknowledges only parts that it has, and gets again those that it lost. */
 
-import type { LogIndex, SnapshotPart, SnapshotReply, Term } from "../../device/raft/index.ts";
+import type { Fetch, LogIndex, SnapshotPart, SnapshotReply, Term } from "../../device/raft/index.ts";
 import { forgetOldest } from "../kernel/forget-oldest.ts";
 import type { BrokenInvariant } from "./violation.ts";
 
@@ -10,6 +10,8 @@ type Transfer = {
   readonly index: LogIndex;
   /** Whether the leader was informed that the follower needs the first part. */
   needsFirst: boolean;
+  /** With pull, the furthest position from which the follower has fetched. A fetch from before it is late. */
+  fetchedIndex: LogIndex;
 };
 
 /** More transfers than can begin while a reply waits for a disk. */
@@ -25,8 +27,10 @@ export class SnapshotChecks {
   /** Checks a part that a leader sends. */
   sent({ from, to, term, snapshotIndex: index, part }: SnapshotPart): BrokenInvariant | null {
     const key = `${from} ${to}`;
-    const needsFirst = this.#transfers.get(key)?.needsFirst ?? false;
-    this.#transfers.set(key, { term, index, needsFirst: false });
+    const before = this.#transfers.get(key);
+    const needsFirst = before?.needsFirst ?? false;
+    const fetchedIndex = before?.term === term ? before.fetchedIndex : 0;
+    this.#transfers.set(key, { term, index, needsFirst: false, fetchedIndex });
     if (!needsFirst || part === 0) return null;
     const detail = `it sent part ${part} to ${to}, which had reported that it holds none`;
     return { invariant: "a follower gets the parts that it lacks", detail };
@@ -39,12 +43,20 @@ export class SnapshotChecks {
     forgetOldest(this.#savedParts, transfersKept);
   }
 
-  /** Checks a reply that a follower sends. */
-  replied({ from, term, snapshotIndex, heldParts }: SnapshotReply): BrokenInvariant | null {
+  /** Checks a message in which a follower states how many parts it holds. */
+  replied({ from, term, snapshotIndex, heldParts }: SnapshotReply | Fetch): BrokenInvariant | null {
     const saved = this.#savedParts.get(`${from} ${term} ${snapshotIndex}`) ?? 0;
     if (heldParts <= saved) return null;
     const detail = `it acknowledged ${heldParts} parts of the snapshot at ${snapshotIndex}, but has saved ${saved}`;
     return { invariant: "acknowledged parts are of that snapshot", detail };
+  }
+
+  /** Records a fetch that a leader receives. */
+  fetched({ from, to, term, prevIndex, isFlushing, snapshotIndex, heldParts }: Fetch): void {
+    const transfer = this.#transfers.get(`${to} ${from}`);
+    if (transfer?.term !== term || isFlushing || prevIndex < transfer.fetchedIndex) return;
+    transfer.fetchedIndex = prevIndex;
+    transfer.needsFirst = heldParts === 0 || snapshotIndex !== transfer.index;
   }
 
   /** Records a reply that a leader receives. */

@@ -3,7 +3,7 @@
  * and a term has at most one leader. Votes and promises are kept over restarts of a board, as its disk must keep them.
  */
 
-import type { Configuration, LogIndex, MemberId, Term, VoteRequest } from "../../device/raft/index.ts";
+import { acknowledgementOf, type Configuration, type LogIndex, type MemberId, type Term, type VoteRequest } from "../../device/raft/index.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
 import { forgetOldest } from "../kernel/forget-oldest.ts";
 import type { LogMirror } from "./log-mirror.ts";
@@ -13,7 +13,7 @@ import type { BrokenInvariant } from "./violation.ts";
 
 /** The votes and terms that one member has sent to others, which rely on them. */
 type Promises = {
-  /** The latest term in which it voted or acknowledged an append. */
+  /** The latest term in which it voted or acknowledged entries. */
   latestTerm: Term;
   /** The candidate that got its vote, by term. */
   readonly votes: Map<Term, MemberId>;
@@ -81,7 +81,8 @@ export class VoteChecks {
       case "voteReply":
         return message.granted ? this.#voted(message.from, message.term, message.to) : null;
       case "appendAccepted":
-        this.#promised(message.from, message.term);
+      case "fetch":
+        if (acknowledgementOf(message) !== null) this.#promised(message.from, message.term);
         return null;
       default:
         return null;

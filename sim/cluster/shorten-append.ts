@@ -3,11 +3,11 @@ import type { Random } from "../../device/random.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
 
 /**
- * Removes the last entries of some appends: any prefix is a valid append too. This tests followers at positions in the
+ * Removes the last entries of some appends and answers to fetches: any prefix is valid too. This tests followers at positions in the
  * middle of their logs, which a leader would rarely choose.
  */
 export function shortenAppend(message: PeerMessage, receiver: Raft | null, random: Random): PeerMessage {
-  if (message.type !== "append" || message.entries.length === 0) return message;
+  if ((message.type !== "append" && message.type !== "fetchReply") || message.entries.length === 0) return message;
   // The most delicate position: just before entries of an earlier leader, which the receiver must not acknowledge or commit.
   const hasOldTail = receiver !== null && receiver.lastTerm < message.term && receiver.lastIndex > message.prevIndex;
   if (hasOldTail && random.chance(1, 3)) return { ...message, entries: [] };

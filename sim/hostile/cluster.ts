@@ -1,6 +1,7 @@
 /** Cores without network or shared clock. Executes one step after another, and checks safety after each. */
 
 import {
+  acknowledgementOf,
   type Effects,
   type MemberId,
   type Message,
@@ -8,6 +9,7 @@ import {
   type Rules,
   simpleConfiguration,
 } from "../../device/raft/index.ts";
+import { checkKind } from "../checks/fetch-checks.ts";
 import { Board, type Sent, type View } from "./board.ts";
 import { report } from "./broken.ts";
 import { ElectionChecks } from "./election-checks.ts";
@@ -72,7 +74,7 @@ export class HostileCluster {
     this.elections.delivered(board, sent.message);
     this.reads.delivered(board, sent);
     board.raft.step(sent.message);
-    if (sent.message.type === "appendAccepted") this.logs.checkMatches(board);
+    if (acknowledgementOf(sent.message) !== null) this.logs.checkMatches(board);
   }
 
   #input(board: Board, step: Exclude<Step, { kind: "deliver" }>): void {
@@ -220,9 +222,12 @@ export class HostileCluster {
 
   #send(board: Board, sent: Sent): void {
     const { message } = sent;
+    const broken = checkKind(message, this.setup.options.replication);
+    if (broken !== null) report(broken.invariant, broken.detail);
     this.elections.sent(board, message);
     this.reads.sent(board, message);
-    if (message.type === "appendAccepted") this.logs.acknowledged(board, message);
+    const acknowledged = acknowledgementOf(message);
+    if (acknowledged !== null) this.logs.acknowledged(board, message.term, acknowledged);
     this.mail.add(sent);
   }
 }

@@ -1,6 +1,7 @@
 /** Checks logs, commitment and acknowledgements (Figure 3.2) against all logs and disks. */
 
-import type { AppendAccepted, Entry, LogIndex, MemberId, Term } from "../../device/raft/index.ts";
+import type { Entry, LogIndex, MemberId, Term } from "../../device/raft/index.ts";
+import type { Acknowledgement } from "../../device/raft/messages.ts";
 import { isQuorum } from "../checks/quorum.ts";
 import type { Board, View } from "./board.ts";
 import { report } from "./broken.ts";
@@ -64,7 +65,8 @@ export class LogChecks {
   }
 
   /** Checks an acknowledgement that leaves a board. */
-  acknowledged(board: Board, { term, matchIndex }: AppendAccepted): void {
+  acknowledged(board: Board, term: Term, { index: matchIndex, ifTerm }: Acknowledgement): void {
+    if (ifTerm !== null && !this.#hasEntry(term, matchIndex, ifTerm)) return;
     if (this.#holds(board, term, matchIndex)) return;
     const { log, hardState } = board.disk;
     const detail = `it acknowledges entry ${matchIndex} in term ${term}; its disk has ${endOf(log)} and term ${hardState.term}`;
@@ -78,6 +80,12 @@ export class LogChecks {
       if (follower !== undefined && this.#holds(follower, raft.term, matchIndex)) continue;
       report("a match index is true", `the disk of ${member} lacks its entry ${matchIndex}`);
     }
+  }
+
+  /** Whether the leader of `term` has that entry. Otherwise a fetch after it acknowledges nothing. */
+  #hasEntry(term: Term, index: LogIndex, entryTerm: Term): boolean {
+    const log = upTo(this.#terms.get(term)?.log ?? this.#prefixes.empty, index);
+    return log.index === index && log.term === entryTerm;
   }
 
   /** Whether a disk has the log of that term's leader up to `index`, and a term that protects it from earlier leaders. */

@@ -3,6 +3,7 @@
  * rest, serve requests, and then pass one more trial.
  */
 
+import type { Message } from "../../device/raft/index.ts";
 import { isQuorum } from "../checks/quorum.ts";
 import type { Board } from "./board.ts";
 import { report } from "./broken.ts";
@@ -30,6 +31,8 @@ export function demandRecovery(cluster: HostileCluster): void {
   awaitRest(run);
   trials[cluster.setup.trial](cluster, run, leader);
 }
+
+const heartbeatsAndEntries: readonly Message["type"][] = ["heartbeat", "append", "announce", "fetchReply"];
 
 const trials: Record<Trial, (cluster: HostileCluster, run: FairRun, leader: Board) => void> = {
   transfer(_cluster, run, leader) {
@@ -71,7 +74,7 @@ const trials: Record<Trial, (cluster: HostileCluster, run: FairRun, leader: Boar
   cutFollowers(_cluster, run, leader) {
     const others = run.boards.filter((board) => board !== leader);
     const failed = spareBoards(leader, others);
-    run.isCut = ({ type, to }) => (type === "heartbeat" || type === "append") && failed.some(({ id }) => id === to);
+    run.isCut = ({ type, to }) => heartbeatsAndEntries.includes(type) && failed.some(({ id }) => id === to);
     demandStability(run, leader);
     demandCommit(run, leader);
   },

@@ -1,24 +1,25 @@
 import { describe, expect, inject, test } from "vitest";
+import { replicationKinds } from "../../device/raft/index.ts";
 import { lawful } from "../laws.ts";
 import { mutantNamed } from "../mutants.ts";
 import { runHostileSeed, runSchedule } from "./run.ts";
 
-describe("the core under a hostile scheduler", () => {
+describe.each(replicationKinds)("the core with %s under a hostile scheduler", (replication) => {
   test("given the correct rules, then no check fails and every cluster recovers", () => {
     for (let seed = 1; seed <= (inject("isThorough") ? 30 : 1); seed += 1) {
-      const { violation, schedules, elections } = runHostileSeed(seed, lawful.rules);
+      const { violation, schedules, elections } = runHostileSeed(seed, lawful.rules, replication);
       expect(violation, `seed ${seed}`).toBeNull();
       expect(elections).toBeGreaterThan(3 * schedules);
     }
   });
 
   test("given a seed, then its run repeats exactly, also from its steps as JSON", () => {
-    const { last, ...outcome } = runHostileSeed(7, lawful.rules, 1);
-    expect(runHostileSeed(7, lawful.rules, 1)).toEqual({ last, ...outcome });
+    const { last, ...outcome } = runHostileSeed(7, lawful.rules, replication, 1);
+    expect(runHostileSeed(7, lawful.rules, replication, 1)).toEqual({ last, ...outcome });
     const repeated = runSchedule(JSON.parse(JSON.stringify(last)), lawful.rules);
     expect(repeated).toMatchObject({ steps: outcome.steps, elections: outcome.elections });
     expect(repeated).toEqual(runSchedule(last, lawful.rules));
-    expect(runHostileSeed(8, lawful.rules, 1).fingerprint).not.toBe(outcome.fingerprint);
+    expect(runHostileSeed(8, lawful.rules, replication, 1).fingerprint).not.toBe(outcome.fingerprint);
   });
 
   test.each([
@@ -37,13 +38,13 @@ describe("the core under a hostile scheduler", () => {
     ["a-save-covers-later-entries", "a board knows what is on its disk"],
   ])("given the mutant %s, then a schedule breaks: %s", (name, invariant) => {
     const { rules } = mutantNamed(name)?.laws ?? lawful;
-    const { violation, last } = runHostileSeed(1, rules, 400);
+    const { violation, last } = runHostileSeed(1, rules, replication, 400);
     expect(violation?.invariant).toBe(invariant);
     expect(runSchedule(last, rules).violation).toEqual(violation);
   });
 
   test("given a leader that never commits, then the cluster does not come to rest", () => {
-    const { violation } = runHostileSeed(1, () => ({ ...lawful.rules(), mayCommitByCounting: () => false }), 400);
+    const { violation } = runHostileSeed(1, () => ({ ...lawful.rules(), mayCommitByCounting: () => false }), replication, 400);
     expect(violation?.invariant).toBe("a healed cluster comes to rest");
   });
 });
