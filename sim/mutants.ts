@@ -67,7 +67,8 @@ const pullMutants: readonly Mutant[] = [
   {
     ...ofPull,
     name: "waits-for-an-announcement",
-    consequence: "A board that the leader's announcements miss never finds that leader, and keeps campaigning (KAFKA-17030).",
+    consequence:
+      "A board that the leader's announcements miss never finds that leader, and keeps campaigning (KAFKA-17030).",
     laws: consensus({ mustAskAround: () => false }),
   },
   {
@@ -260,12 +261,14 @@ export const mutants: readonly Mutant[] = [
   {
     name: "acknowledges-its-whole-log",
     section: "§3.5",
+    replication: "push",
     consequence: "A leader counts old entries of a follower that differ from its own.",
     laws: consensus({ acknowledgedIndex: (_verifiedIndex, lastIndex) => lastIndex }),
   },
   {
     name: "acknowledges-one-entry-too-many",
     section: "§3.5",
+    replication: "push",
     consequence: "A leader counts an entry that the follower has not received, or has from another leader.",
     laws: consensus({ acknowledgedIndex: (verifiedIndex, lastIndex) => Math.min(verifiedIndex + 1, lastIndex) }),
   },
@@ -374,7 +377,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: "skips-the-entry-after-a-snapshot",
     section: "§5.1",
-    consequence: "A board that installs a snapshot takes its end for one entry too late, and never applies that entry (KAFKA-14618).",
+    consequence:
+      "A board that installs a snapshot takes its end for one entry too late, and never applies that entry (KAFKA-14618).",
     laws: consensus({ appliedIndexAfterSnapshot: (snapshotIndex) => snapshotIndex + 1 }),
   },
   ...pullMutants,

@@ -1,8 +1,8 @@
 /** Finds mutants by name, and seeds with which a client observes the damage. */
 
 import { findWord } from "../../device/spelling/words.ts";
-import { unknownName } from "../../hardware/suggestion.ts";
 import type { Replication } from "../../hardware/model.ts";
+import { unknownName } from "../../hardware/suggestion.ts";
 import { appliesTo, type Mutant } from "../../sim/laws.ts";
 import { mutantNamed, mutants } from "../../sim/mutants.ts";
 import type { Prepared } from "../runs/prepare.ts";

@@ -20,7 +20,13 @@ export function answerAfterCrash(job: Job, progress: Progress, crash: Failure, b
     case "hunt": {
       const { section = "", consequence = "" } = mutantNamed(job.mutant) ?? {};
       const { by, detail } = progress.shrinks ?? crash;
-      const about = { name: job.mutant, section, consequence, replication: job.replication, seeds: seed - job.fromSeed + 1 };
+      const about = {
+        name: job.mutant,
+        section,
+        consequence,
+        replication: job.replication,
+        seeds: seed - job.fromSeed + 1,
+      };
       const report = { ...about, caught: true, seed, by, detail, faultNumbers: [], faults: [] };
       return { kind: "hunt", report, crashed: true };
     }

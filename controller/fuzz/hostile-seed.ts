@@ -12,7 +12,12 @@ export function failureOf({ violation }: Outcome): Failure | null {
 }
 
 /** The schedule in which a seed fails, with only the steps of these numbers (from 1). */
-export function failingSchedule(seed: number, laws: Laws, replication: Replication, numbers: readonly number[]): Schedule {
+export function failingSchedule(
+  seed: number,
+  laws: Laws,
+  replication: Replication,
+  numbers: readonly number[],
+): Schedule {
   return withSteps(runHostileSeed(seed, laws.rules, replication).last, numbers);
 }
 

@@ -25,7 +25,11 @@ export type MutantReport = {
 };
 
 /** The seeds to try: at most `seedsMax` from `fromSeed` on, while `shouldContinue` returns `true`. */
-export type SeedRange = { readonly fromSeed: number; readonly seedsMax: number; readonly replication: Replication } & Supervision;
+export type SeedRange = {
+  readonly fromSeed: number;
+  readonly seedsMax: number;
+  readonly replication: Replication;
+} & Supervision;
 
 /**
  * Runs seeds with the mutant until one fails. `found` is `null` if none did. With `benchesFirst`, hostile seeds run only

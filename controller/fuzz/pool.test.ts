@@ -34,7 +34,8 @@ async function answersTo(jobs: readonly Job[], { program = worker, runMsMax = 60
   }
 }
 
-const seeds = (...numbers: readonly number[]): Job[] => numbers.map((seed) => ({ kind: "seed", seed, mutant: null, replication: "push" }));
+const seeds = (...numbers: readonly number[]): Job[] =>
+  numbers.map((seed) => ({ kind: "seed", seed, mutant: null, replication: "push" }));
 
 describe("the workers of a campaign", () => {
   it("given seeds that end their worker, then these seeds fail and the others still run", async () => {
@@ -67,9 +68,9 @@ describe("the workers of a campaign", () => {
 
   it("given a crash during shrinking, then the original failure stands", async () => {
     const shrink = { kind: "shrink", seed: 7, failure: found, mutant: null, replication: "push" } as const;
-    expect(await answersTo([shrink, { kind: "hunt", mutant: "any", fromSeed: 6, seedsMax: 9, replication: "push" }])).toMatchObject([
-      { kind: "hunt", crashed: true, report: { seed: 7, by: found.by, detail: found.detail } },
-    ]);
+    expect(
+      await answersTo([shrink, { kind: "hunt", mutant: "any", fromSeed: 6, seedsMax: 9, replication: "push" }]),
+    ).toMatchObject([{ kind: "hunt", crashed: true, report: { seed: 7, by: found.by, detail: found.detail } }]);
   });
 
   it("given code that cannot be loaded, then the campaign ends with that error and blames no seed", async () => {

@@ -22,7 +22,11 @@ export function replicationOfMutant({ replication = "push" }: Mutant): Replicati
 }
 
 /** Runs a seed of either kind; `null` if no check fails. */
-export function failureOfSeed(seed: number, laws: Laws = lawful, replication = replicationOfSeed(seed)): Failure | null {
+export function failureOfSeed(
+  seed: number,
+  laws: Laws = lawful,
+  replication = replicationOfSeed(seed),
+): Failure | null {
   if (isHostileSeed(seed)) return failureOf(runHostileSeed(seed, laws.rules, replication));
   return runSeed(seed, { laws, replication }).failure;
 }

@@ -1,9 +1,9 @@
 /** Prepares stored runs for the page: it repeats simulated ones, and shows a film of those on real benches. */
 
-import type { Replication } from "../../hardware/model.ts";
 import { realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
+import type { Replication } from "../../hardware/model.ts";
 import { lawful } from "../../sim/laws.ts";
 import { mutantNamed } from "../../sim/mutants.ts";
 import { createNetworkCounters } from "../../sim/network/network-types.ts";
@@ -53,7 +53,11 @@ function simulated(kept: KeptRun, { source, seed, fingerprint, replication }: Si
 }
 
 /** Rebuilds a campaign run from its seed, since an experiment file cannot express all of its conditions. */
-function campaignInputs(seed: number, source: Extract<RunSource, { readonly kind: "fuzz" }>, replication?: Replication) {
+function campaignInputs(
+  seed: number,
+  source: Extract<RunSource, { readonly kind: "fuzz" }>,
+  replication?: Replication,
+) {
   const scenario = keptScenario(seed, source, replication);
   return { experiment: scenario.experiment, bench: scenario.bench, conditions: conditionsOf(scenario) };
 }

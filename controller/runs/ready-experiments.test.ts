@@ -2,20 +2,16 @@ import { describe, expect, inject, test } from "vitest";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
 import { simulate } from "../experiment/simulate.ts";
-import {
-  defaultBench,
-  readyBench,
-  readyExperiment,
-  readyExperimentNames,
-  simulatedExperimentNames,
-} from "../ready.ts";
+import { defaultBench, readyBench, readyExperiment, readyExperimentNames, simulatedExperimentNames } from "../ready.ts";
 import { services } from "../services/services.ts";
 import { prepare } from "./prepare.ts";
 
 /** One for each service, and one with snapshots. */
 const few = ["zookeeper-follower-cut", "cache-majority", "log-acks-all", "smaller-cluster"];
 const cases = inject("isThorough")
-  ? (["push", "pull"] as const).map((kind) => [kind, [...readyExperimentNames(), ...simulatedExperimentNames()]] as const)
+  ? (["push", "pull"] as const).map(
+      (kind) => [kind, [...readyExperimentNames(), ...simulatedExperimentNames()]] as const,
+    )
   : [["pull", few] as const];
 
 describe.each(cases)("given %s replication", (replication, names) => {

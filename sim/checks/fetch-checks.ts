@@ -3,7 +3,16 @@
  * asks for one. Breaking the last two only slows a cluster down, so no demand of liveness would notice.
  */
 
-import { type Fetch, type LogIndex, type MemberId, type Message, type Raft, type RaftOptions, type ReplicationKind, replicationOf } from "../../device/raft/index.ts";
+import {
+  type Fetch,
+  type LogIndex,
+  type MemberId,
+  type Message,
+  type Raft,
+  type RaftOptions,
+  type ReplicationKind,
+  replicationOf,
+} from "../../device/raft/index.ts";
 import type { BrokenInvariant } from "./violation.ts";
 
 /** A board sends no append with pull, and no fetch with push. */
@@ -52,7 +61,8 @@ export class FetchChecks {
     if (raft.role !== "leader") return;
     for (const fetches of this.#fetches.get(raft.id)?.values() ?? []) {
       const { parked } = fetches;
-      if (parked?.term !== raft.term || parked.isFlushing || raft.termAt(parked.prevIndex) !== parked.prevTerm) continue;
+      if (parked?.term !== raft.term || parked.isFlushing || raft.termAt(parked.prevIndex) !== parked.prevTerm)
+        continue;
       if (Math.min(index, parked.prevIndex) > parked.commit) fetches.dueAtUs ??= clockUs;
     }
   }

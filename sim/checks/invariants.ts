@@ -5,7 +5,18 @@
  */
 
 import type { Applied } from "../../device/machine/host.ts";
-import { acknowledgementOf, type Configuration, type Entry, type LogIndex, type MemberId, type ReplicationKind, type Save, type Snapshot, startedRoundOf, type Term } from "../../device/raft/index.ts";
+import {
+  acknowledgementOf,
+  type Configuration,
+  type Entry,
+  type LogIndex,
+  type MemberId,
+  type ReplicationKind,
+  type Save,
+  type Snapshot,
+  startedRoundOf,
+  type Term,
+} from "../../device/raft/index.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { PeerMessage, Reply, Request } from "../../device/transport/protocol.ts";
@@ -15,13 +26,13 @@ import { AnswerChecks, checkReply } from "./answer-checks.ts";
 import { CommitChecks } from "./commit-checks.ts";
 import { situationsAtElection } from "./election-situations.ts";
 import { checkKind, FetchChecks } from "./fetch-checks.ts";
-import { ResignationChecks } from "./resignation-checks.ts";
 import { HeartbeatChecks } from "./heartbeat-checks.ts";
 import type { LimitWatch, WatchLimits } from "./limit-watch.ts";
 import { LogChecks } from "./log-checks.ts";
 import { LogMirror } from "./log-mirror.ts";
 import { checkMemberChange } from "./member-change-checks.ts";
 import { Processes } from "./processes.ts";
+import { ResignationChecks } from "./resignation-checks.ts";
 import type { Situation } from "./situations.ts";
 import { SnapshotChecks } from "./snapshot-checks.ts";
 import { TransferChecks } from "./transfer-checks.ts";
@@ -182,7 +193,8 @@ export class Invariants {
     if (message.type === "heartbeat" || message.type === "fetchReply")
       this.#checkMatch(board, message.term, message.to, message.match);
     if (message.type === "snapshot") this.#reportIfBroken(board, this.#snapshotTransfers.sent(message));
-    if (message.type === "snapshotReply" || message.type === "fetch") this.#reportIfBroken(board, this.#snapshotTransfers.replied(message));
+    if (message.type === "snapshotReply" || (message.type === "fetch" && !message.isFlushing))
+      this.#reportIfBroken(board, this.#snapshotTransfers.replied(message));
     this.#reportIfBroken(board, this.#votes.sent(message, this.#logs.logOf(message.from)));
     const acknowledged = acknowledgementOf(message);
     if (acknowledged !== null) this.#reportIfBroken(board, this.#logs.checkAcknowledged(message, acknowledged));

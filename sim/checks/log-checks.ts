@@ -138,7 +138,10 @@ export class LogChecks {
   }
 
   /** Entries that a follower acknowledges are on its disk and equal to the leader's (§3.5). */
-  checkAcknowledged({ from, to, term }: Message, { index: matchIndex, ifTerm }: Acknowledgement): BrokenInvariant | null {
+  checkAcknowledged(
+    { from, to, term }: Message,
+    { index: matchIndex, ifTerm }: Acknowledgement,
+  ): BrokenInvariant | null {
     const { log, savedTerm } = this.#member(from);
     const leader = this.#member(to);
     // The acknowledgement waited for the disk; meanwhile the next leader may have replaced the entry.

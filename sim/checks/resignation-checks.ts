@@ -1,6 +1,14 @@
 /** Checks that a leader without a majority steps down (§6.2). Otherwise the boards on its side keep following it. */
 
-import { type Entry, type MemberId, type Message, membersOf, type Raft, type RaftOptions, type Term } from "../../device/raft/index.ts";
+import {
+  type Entry,
+  type MemberId,
+  type Message,
+  membersOf,
+  type Raft,
+  type RaftOptions,
+  type Term,
+} from "../../device/raft/index.ts";
 import { largeBytes } from "../../device/raft/patience.ts";
 import { isQuorum } from "./quorum.ts";
 import type { BrokenInvariant } from "./violation.ts";
@@ -52,7 +60,8 @@ export class ResignationChecks {
     office.checkedAtUs = activeUs;
     for (const member of membersOf(raft.configuration)) if (!contacts.has(member)) contacts.set(member, activeUs);
     const sinceUs = activeUs - electionTimeoutsMax * electionTimeoutMaxUs;
-    if (isQuorum(raft.configuration, (voter) => voter === raft.id || (contacts.get(voter) ?? 0) >= sinceUs)) return null;
+    if (isQuorum(raft.configuration, (voter) => voter === raft.id || (contacts.get(voter) ?? 0) >= sinceUs))
+      return null;
     const detail = `it still leads term ${raft.term}, ${electionTimeoutsMax} election timeouts after the last messages of a majority`;
     return { invariant: "a leader without a majority steps down", detail };
   }

@@ -3,7 +3,14 @@
  * and a term has at most one leader. Votes and promises are kept over restarts of a board, as its disk must keep them.
  */
 
-import { acknowledgementOf, type Configuration, type LogIndex, type MemberId, type Term, type VoteRequest } from "../../device/raft/index.ts";
+import {
+  acknowledgementOf,
+  type Configuration,
+  type LogIndex,
+  type MemberId,
+  type Term,
+  type VoteRequest,
+} from "../../device/raft/index.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
 import { forgetOldest } from "../kernel/forget-oldest.ts";
 import type { LogMirror } from "./log-mirror.ts";

@@ -44,7 +44,12 @@ describe.each(replicationKinds)("the core with %s under a hostile scheduler", (r
   });
 
   test("given a leader that never commits, then the cluster does not come to rest", () => {
-    const { violation } = runHostileSeed(1, () => ({ ...lawful.rules(), mayCommitByCounting: () => false }), replication, 400);
+    const { violation } = runHostileSeed(
+      1,
+      () => ({ ...lawful.rules(), mayCommitByCounting: () => false }),
+      replication,
+      400,
+    );
     expect(violation?.invariant).toBe("a healed cluster comes to rest");
   });
 });

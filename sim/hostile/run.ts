@@ -35,7 +35,12 @@ export type HostileRun = Outcome & { readonly schedules: number; readonly last: 
 const schedulesPerSeed = 40;
 
 /** Draws and runs the schedules of a seed, until one fails. `rules` is called at each start of a board. */
-export function runHostileSeed(seed: number, rules: () => Rules, replication: Replication, schedulesMax: number = schedulesPerSeed): HostileRun {
+export function runHostileSeed(
+  seed: number,
+  rules: () => Rules,
+  replication: Replication,
+  schedulesMax: number = schedulesPerSeed,
+): HostileRun {
   const fingerprint = new Fingerprint();
   let steps = 0;
   let elections = 0;

@@ -3,7 +3,7 @@
 import { availableParallelism } from "node:os";
 import { program } from "commander";
 import { WorkerPool } from "../../controller/fuzz/pool.ts";
-import { isHostileSeed } from "../../controller/fuzz/seed.ts";
+import { isHostileSeed, replicationOfSeed } from "../../controller/fuzz/seed.ts";
 import { messageOf } from "../../device/errors.ts";
 import { seedsReaching } from "./branches.ts";
 import { withBundle } from "./bundle.ts";
@@ -83,7 +83,9 @@ function firstCatch(change: Change, reaching: readonly number[]): Promise<string
       await pool.work(
         () => {
           const seed = caught === null ? seedsLeft.shift() : undefined;
-          return seed === undefined ? null : ({ kind: "seed", seed, mutant: null } as const);
+          return seed === undefined
+            ? null
+            : ({ kind: "seed", seed, mutant: null, replication: replicationOfSeed(seed) } as const);
         },
         ({ seed, failure }) => {
           if (failure !== null) caught = `seed ${seed}: ${failure.by}`;

@@ -78,7 +78,10 @@ describe("the report of a campaign", () => {
 
   it("given a failure, then it prints the check, the faults that it needs, and the command that reproduces it", () => {
     const first = { ...failure, seed: 7, faults: ["at 1s: crash leader for 2s"], run: "runs/x" };
-    const text = textOf({ ...clean, failures: [first, { ...failure, seed: 9, replication: "pull", faults: null, run: null }] });
+    const text = textOf({
+      ...clean,
+      failures: [first, { ...failure, seed: 9, replication: "pull", faults: null, run: null }],
+    });
     expect(text).toMatch(/^2 FAILED/);
     expect(text).toContain(
       "Seed 7: election safety\n  two leaders\n  It fails with 1 fault:\n    at 1s: crash leader for 2s\n",

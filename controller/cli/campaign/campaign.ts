@@ -1,11 +1,11 @@
 /** A campaign of random runs on all cores, from the first seed to the report on what failed. */
 
-import type { Replication } from "../../../hardware/model.ts";
 import { relative } from "node:path";
+import type { Replication } from "../../../hardware/model.ts";
+import { mutantNamed } from "../../../sim/mutants.ts";
 import type { SeedSummary, ShrunkFailure } from "../../fuzz/jobs.ts";
 import { WorkerPool } from "../../fuzz/pool.ts";
 import { replicationOfMutant, replicationOfSeed } from "../../fuzz/seed.ts";
-import { mutantNamed } from "../../../sim/mutants.ts";
 import { Tally } from "../../fuzz/totals.ts";
 import { adrift } from "../../invocation.ts";
 import { createProgressBar } from "../../progress.ts";
@@ -70,7 +70,16 @@ export async function runCampaign(shell: Shell, settings: CampaignSettings): Pro
           (share) => bar.show(share, "measures which mutants these seeds catch"),
         )
       : null;
-    return { from, replication: replication ?? "both", totals: tally.totals(), failures, strength, interrupted, wallSeconds, cores: pool.size };
+    return {
+      from,
+      replication: replication ?? "both",
+      totals: tally.totals(),
+      failures,
+      strength,
+      interrupted,
+      wallSeconds,
+      cores: pool.size,
+    };
   } finally {
     clearInterval(watch);
     bar.clear();
@@ -88,9 +97,13 @@ async function explainFailures(
 ): Promise<readonly FailureReport[]> {
   const failed = summaries.toSorted((one, other) => one.seed - other.seed);
   const [first] = failed;
-  const shrunk = first === undefined || first.crashed ? null : await shrinkFirst(pool, first, mutant, replicationOf(first.seed));
+  const shrunk =
+    first === undefined || first.crashed ? null : await shrinkFirst(pool, first, mutant, replicationOf(first.seed));
   const source = { mutant, onlyFaults: shrunk?.faultNumbers ?? [] };
-  const folder = first === undefined || shrunk === null ? null : await keepSeed(shell, first.seed, source, replicationOf(first.seed));
+  const folder =
+    first === undefined || shrunk === null
+      ? null
+      : await keepSeed(shell, first.seed, source, replicationOf(first.seed));
   return failed.flatMap(({ seed, failure }): readonly FailureReport[] => {
     if (failure === null) return [];
     const replication = replicationOf(seed);

@@ -5,8 +5,8 @@
 
 import type { Replication } from "../../../hardware/model.ts";
 import { mutantsFor } from "../../../sim/mutants.ts";
-import { replicationOfMutant } from "../../fuzz/seed.ts";
 import type { WorkerPool } from "../../fuzz/pool.ts";
+import { replicationOfMutant } from "../../fuzz/seed.ts";
 
 /** The mutants that the seeds of a campaign catch. */
 export type Strength = {
@@ -28,7 +28,11 @@ const seedsTriedMax = 300;
  */
 export async function measureStrength(
   pool: WorkerPool,
-  { from, seeds, replication }: { readonly from: number; readonly seeds: number; readonly replication: Replication | undefined },
+  {
+    from,
+    seeds,
+    replication,
+  }: { readonly from: number; readonly seeds: number; readonly replication: Replication | undefined },
   isInterrupted: () => boolean,
   show: (share: number) => void,
 ): Promise<Strength | null> {

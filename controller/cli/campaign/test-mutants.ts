@@ -1,13 +1,13 @@
 /** `adrift fuzz --mutant`: runs a mutant with one seed after another, until a check catches it. */
 
-import type { Replication } from "../../../hardware/model.ts";
 import { relative } from "node:path";
+import type { Replication } from "../../../hardware/model.ts";
+import type { Mutant } from "../../../sim/laws.ts";
 import { damageOf } from "../../experiment/damage.ts";
 import type { MutantReport } from "../../fuzz/hunt.ts";
 import type { HuntResult } from "../../fuzz/jobs.ts";
 import { WorkerPool } from "../../fuzz/pool.ts";
 import { replicationOfMutant } from "../../fuzz/seed.ts";
-import type { Mutant } from "../../../sim/laws.ts";
 import { adrift } from "../../invocation.ts";
 import { createProgressBar } from "../../progress.ts";
 import { type Paint, painter } from "../../report/paint.ts";
@@ -41,7 +41,11 @@ type MutantResult = MutantReport & {
 };
 
 /** Tests mutants, one per core at a time, and prints the results. */
-export async function testMutants(shell: Shell, mutants: readonly Mutant[], options: MutantOptions): Promise<ExitStatus> {
+export async function testMutants(
+  shell: Shell,
+  mutants: readonly Mutant[],
+  options: MutantOptions,
+): Promise<ExitStatus> {
   const { from, seeds: seedsMax = defaultSeeds, minutes, replication } = options;
   const names = mutants.map(({ name }) => name);
   const { reports, interrupted } = await search(shell, mutants, { from, seedsMax, minutes, replication });
@@ -75,7 +79,12 @@ export async function testMutants(shell: Shell, mutants: readonly Mutant[], opti
   return unfinished > 0 ? exitStatus.unknown : exitStatus.done;
 }
 
-type Search = { readonly from: number; readonly seedsMax: number; readonly minutes: number | undefined; readonly replication: Replication | undefined };
+type Search = {
+  readonly from: number;
+  readonly seedsMax: number;
+  readonly minutes: number | undefined;
+  readonly replication: Replication | undefined;
+};
 
 async function search(
   shell: Shell,
@@ -120,7 +129,9 @@ async function explain(
 ): Promise<Pick<MutantResult, "command" | "run">> {
   const { name, seed, faultNumbers, replication } = report;
   if (seed === null) return { command: null, run: null };
-  const folder = shouldKeep ? await keepSeed(shell, seed, { mutant: name, onlyFaults: faultNumbers }, replication) : null;
+  const folder = shouldKeep
+    ? await keepSeed(shell, seed, { mutant: name, onlyFaults: faultNumbers }, replication)
+    : null;
   const run = folder === null ? null : relative(shell.folder, folder);
   return { command: commandFor(seed, replication, name), run };
 }
@@ -130,7 +141,10 @@ function textOf(report: MutantResult, paint: Paint, columns: number): string {
   const indented = (text: string): readonly string[] => wrapped(text, columns - 3).map((line) => `  ${line}`);
   const word = caught ? paint("green", "caught") : unfinished ? paint("yellow", "stopped") : paint("red", "MISSED");
   const head = `${word}  ${paint("bold", name)} (${section})`;
-  if (!caught) return [head, ...indented(consequence), `  Not found in ${count(seeds, "seed")}${withPull(report)}.`, ""].join("\n");
+  if (!caught)
+    return [head, ...indented(consequence), `  Not found in ${count(seeds, "seed")}${withPull(report)}.`, ""].join(
+      "\n",
+    );
   return [
     head,
     ...indented(consequence),
