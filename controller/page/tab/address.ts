@@ -5,6 +5,7 @@
  * `&beside=five-boards/cut-leader?seed=7`.
  */
 
+import type { Replication } from "../../../hardware/model.ts";
 import { type Act, actNames } from "../../experiment/acts.ts";
 
 /** A run in an address. */
@@ -16,6 +17,8 @@ export type RunAddress = {
   readonly seed: number;
   /** The shortest election timeout, if it is not the bench's own. */
   readonly electionMs: number | null;
+  /** `null`: as the experiment or the bench sets it. */
+  readonly replication: Replication | null;
   readonly mutant: string | null;
   readonly acts: readonly Act[];
 };
@@ -39,11 +42,12 @@ export function formatAddress({ atUs, spanUs, beside, ...run }: Address): string
 
 /** @param view Query parameters to append after those of the run. */
 function formatRun(run: RunAddress, view: readonly string[]): string {
-  const { stored, bench, experiment, seed, electionMs, mutant, acts } = run;
+  const { stored, bench, experiment, seed, electionMs, replication, mutant, acts } = run;
   const isNew = stored === null;
   const words = [
     ...(isNew ? [`seed=${seed}`] : []),
     ...(isNew && electionMs !== null ? [`election=${electionMs}`] : []),
+    ...(isNew && replication !== null ? [`replication=${replication}`] : []),
     ...(mutant === null ? [] : [`mutant=${mutant}`]),
     ...(acts.length === 0 ? [] : [`do=${acts.map(formatAct).join(",")}`]),
     ...view,
@@ -79,6 +83,7 @@ function parseRun(text: string, usual: RunAddress): RunAddress | null {
     experiment: isStored ? usual.experiment : experiment,
     seed: Number.isSafeInteger(seed) && seed >= 0 ? seed : usual.seed,
     electionMs: parseElection(words.get("election")),
+    replication: parseReplication(words.get("replication")),
     mutant: words.get("mutant"),
     acts: (words.get("do") ?? "")
       .split(",")
@@ -90,6 +95,11 @@ function parseRun(text: string, usual: RunAddress): RunAddress | null {
 function parseElection(text: string | null): number | null {
   const electionMs = Number(text ?? Number.NaN);
   return Number.isSafeInteger(electionMs) && electionMs > 0 && electionMs <= 60_000 ? electionMs : null;
+}
+
+/** `null` for any text that names no kind of replication. */
+export function parseReplication(text: string | null): Replication | null {
+  return text === "push" || text === "pull" ? text : null;
 }
 
 function formatAct({ atUs, name, target }: Act): string {

@@ -1,5 +1,6 @@
 /** Branches: alternative timelines of one run, which differ in the user's acts. */
 
+import { replicationOf, withReplication } from "../../experiment/replication.ts";
 import { Film } from "../film/film.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 
@@ -17,6 +18,12 @@ export function partedUs({ run: one }: Pick<Branch, "run">, { run: other }: Pick
 /** Identifies a run regardless of its acts. After A and B are swapped, a branch may belong to a different run. */
 export function setupOf(run: RunDescription): string {
   return JSON.stringify({ ...run, acts: [] });
+}
+
+/** A new run with the same seed and acts: with pull instead of push, or the reverse. */
+export function withOtherReplication({ name: _, ...run }: RunDescription): RunDescription {
+  const other = replicationOf(run.experiment, run.bench) === "push" ? "pull" : "push";
+  return { ...run, experiment: withReplication(run.experiment, other) };
 }
 
 /** Strips a hidden branch down to its summary. Its film is simulated again when the user selects it. */

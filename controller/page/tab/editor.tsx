@@ -3,6 +3,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../../../device/errors.ts";
 import type { Experiment } from "../../experiment/model.ts";
+import { withReplication } from "../../experiment/replication.ts";
 import type { EditorProgram } from "../editor/program.ts";
 import { Dialog } from "./dialog.tsx";
 import { loadScript } from "./load-script.ts";
@@ -57,8 +58,10 @@ export function Editor({ player, branch }: RunProps) {
           onClick={() => {
             if (experiment === null) return;
             player.ui.dialog(null);
-            setDraft({ ...draft, shown: experiment });
-            player.open({ ...branch.run, experiment, acts: [] }, null);
+            // The replication chosen on the page stays, unless the text names one.
+            const next = withReplication(experiment, experiment.raft.replication ?? shown.raft.replication);
+            setDraft({ ...draft, shown: next });
+            player.open({ ...branch.run, experiment: next, acts: [] }, null);
           }}
         >
           Run it here

@@ -1,5 +1,6 @@
 /** Converts between addresses and runs. */
 
+import { withReplication } from "../../experiment/replication.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 import type { RunAddress } from "./address.ts";
 import { withElectionTimeout } from "./election-timeout.ts";
@@ -23,8 +24,9 @@ export function findRun(address: RunAddress, ready: Ready): FoundRun {
   const stored = contained.find(({ run }) => run.name !== undefined && run.name === address.stored);
   if (stored !== undefined) return { ...stored, run: { ...stored.run, mutant, acts } };
   const bench = benches.find(({ name }) => name === address.bench) ?? benches[0];
-  const experiment = experiments.find(({ name }) => name === address.experiment) ?? experiments[0];
-  if (bench === undefined || experiment === undefined) throw new Error("The page contains no bench or no experiment.");
+  const named = experiments.find(({ name }) => name === address.experiment) ?? experiments[0];
+  if (bench === undefined || named === undefined) throw new Error("The page contains no bench or no experiment.");
+  const experiment = withReplication(named, address.replication ?? undefined);
   const timed = electionMs === null ? bench : withElectionTimeout(bench, electionMs);
   const conditions = ready.conditions?.[experiment.name];
   return { run: { bench: timed, experiment, seed, mutant, acts, ...(conditions && { conditions }) }, film: null };
@@ -41,5 +43,6 @@ export function addressOf({ bench, experiment, name, seed, mutant, acts }: RunDe
     mutant,
     acts,
     electionMs: isOwn ? null : electionMinMs,
+    replication: experiment.raft.replication ?? null,
   };
 }

@@ -1,7 +1,10 @@
 /** The page header: what is shown, and a sentence about the latest event. */
 
 import { useState } from "preact/hooks";
+import { replicationOf } from "../../experiment/replication.ts";
+import { parseReplication } from "./address.ts";
 import { Aids } from "./aids.tsx";
+import { withOtherReplication } from "./branch.ts";
 import type { LiveBench } from "./live.ts";
 import type { PageProps, RunProps } from "./props.ts";
 import { formatMoment, withUnits } from "./time.ts";
@@ -92,8 +95,11 @@ function Choice({ label, value, options, onChoose }: ChoiceProps) {
 /** A page in a single file contains neither the editor nor the labs. */
 const isServed = document.getElementById("worker") === null;
 
+const replications = [{ name: "push" }, { name: "pull" }] as const;
+
 /** The options for simulated runs. */
 function Choices({ player, branch: { run }, ready, onOpen }: PageProps) {
+  const other = withOtherReplication(run);
   const opener = (dialog: DialogName, label: string) => (
     <button type="button" class="quiet" onClick={() => player.ui.dialog(dialog)}>
       {label}
@@ -108,6 +114,17 @@ function Choices({ player, branch: { run }, ready, onOpen }: PageProps) {
         options={ready.experiments}
         onChoose={(experiment) => onOpen({ experiment })}
       />
+      <Choice
+        label="Replication"
+        value={replicationOf(run.experiment, run.bench)}
+        options={replications}
+        onChoose={(name) => onOpen({ replication: parseReplication(name) })}
+      />
+      {run.recordedOn === undefined && (
+        <button type="button" class="quiet" onClick={() => player.compare(other)}>
+          beside {other.experiment.raft.replication}
+        </button>
+      )}
       <button type="button" class="quiet" onClick={() => onOpen({ seed: (player.run ?? run).seed + 1 })}>
         another run
       </button>

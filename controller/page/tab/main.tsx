@@ -37,6 +37,7 @@ const usual: Address = {
   seed: 6,
   mutant: null,
   electionMs: null,
+  replication: null,
   acts: [],
   atUs: 3_200_000,
   spanUs: null,

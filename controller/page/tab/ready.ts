@@ -1,6 +1,6 @@
 /** The JSON embedded in the page: the ready benches and experiments, and the run that it opens with. */
 
-import type { Bench } from "../../../hardware/model.ts";
+import type { Bench, Replication } from "../../../hardware/model.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { Conditions } from "../../experiment/session.ts";
 import type { FilmPart } from "../film/film.ts";
@@ -28,6 +28,7 @@ export type OpenRun = (choice: {
   readonly seed?: number;
   readonly mutant?: string | null;
   readonly electionMs?: number;
+  readonly replication?: Replication | null;
 }) => void;
 
 /** Reads what the page offers. Benches and experiments of contained runs come first, since an address may name them. */

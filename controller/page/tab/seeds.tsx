@@ -39,7 +39,7 @@ export function Seeds({ player, branch, onOpen }: PageProps) {
         an answer. Click a dot to see why.
       </p>
       <label class="slider">
-        A board asks for votes after at least {electionMs} ms without a heartbeat
+        A board asks for votes after at least {electionMs} ms without a message from a leader
         <input
           type="range"
           {...electionsMs}

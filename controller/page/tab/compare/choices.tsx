@@ -1,10 +1,11 @@
 /** The runs that the current one can be compared with. */
 
+import { replicationOf } from "../../../experiment/replication.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
-import type { Branch } from "../branch.ts";
+import { type Branch, withOtherReplication } from "../branch.ts";
 import { Dialog } from "../dialog.tsx";
 import type { PageProps } from "../props.ts";
-import { ownActs } from "./titles.ts";
+import { ownActs, replicationTexts } from "./titles.ts";
 
 export function Choices({ player, branch }: PageProps) {
   const others = player.branches.value.filter((each) => each !== branch);
@@ -44,6 +45,9 @@ function choicesFor({ run }: Branch, others: readonly Branch[]): readonly Choice
     choices.push({ title: "The same run,", text, run: { ...settings, mutant: null } });
   }
   if (recordedOn === undefined) {
+    const other = withOtherReplication(run);
+    const replication = replicationTexts[replicationOf(other.experiment, other.bench)];
+    choices.push({ title: "The same seed,", text: `with ${replication}`, run: other });
     const text = "which shows how much depends on chance";
     choices.push({ title: "Another seed,", text, run: { ...settings, seed: run.seed + 1 } });
   } else {

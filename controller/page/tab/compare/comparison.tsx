@@ -60,7 +60,7 @@ export function Comparison({ player, runs }: ComparisonProps) {
           </span>
         </h1>
       </header>
-      <Figures films={[film, lower.film]} recoveries={recoveries} />
+      <Figures runs={runs} recoveries={recoveries} />
       <Half name="A" {...half(0)} />
       <Half name="B" {...half(1)} />
       <Foot player={player} view={{ ...view, ...slits[0], film, branches: branches.value, current: current.value }} />

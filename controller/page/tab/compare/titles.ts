@@ -1,14 +1,18 @@
 /** Names two runs by what distinguishes them. */
 
+import { replicationOf } from "../../../experiment/replication.ts";
 import { capitalized, listed, seconds } from "../../../words.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
 import type { Both } from "./align.ts";
+
+export const replicationTexts = { push: "push: the leader sends entries", pull: "pull: followers fetch entries" } as const;
 
 /** Ways to describe a run, the most telling first. */
 const aspects: readonly ((run: RunDescription, other: RunDescription) => string)[] = [
   ({ recordedOn = "simulated" }) => benches[recordedOn],
   ({ experiment }) => experiment.name,
   ({ bench }) => bench.name,
+  ({ experiment, bench }) => replicationTexts[replicationOf(experiment, bench)],
   ({ mutant }) => (mutant === null ? "all rules followed" : `broken rule: ${mutant}`),
   ({ bench: { timing } }) => `elections after ${timing.electionMinMs} ms`,
   (run, other) => ownActs(run, other) || (ownActs(other, run) && "without that"),

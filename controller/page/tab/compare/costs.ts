@@ -1,0 +1,19 @@
+/** What replication costs in a run: the figures in which push and pull differ. */
+
+import { grouped } from "../../../words.ts";
+import type { Film } from "../../film/film.ts";
+import { hasAllMessages } from "../../film/film-message.ts";
+
+/** The median time to an answer, and the messages between boards in each second, as texts. Both up to `untilUs`. */
+export function costsOf(film: Film, untilUs: number): { readonly latency: string; readonly messages: string } {
+  const latenciesUs = film.operations
+    .between(0, untilUs)
+    .flatMap(({ outcome, fromUs, toUs }) => (outcome === "ok" && toUs !== null ? [toUs - fromUs] : []))
+    .sort((one, other) => one - other);
+  const medianUs = latenciesUs[Math.floor(latenciesUs.length / 2)];
+  const perSecond = (film.messages.countBefore(untilUs) * 1_000_000) / untilUs;
+  return {
+    latency: medianUs === undefined ? "none" : `${(medianUs / 1_000).toFixed(1)} ms`,
+    messages: hasAllMessages(film) ? `${grouped(Math.round(perSecond))} a second` : "not recorded",
+  };
+}
