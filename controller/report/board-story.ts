@@ -6,6 +6,7 @@
 import { type Configuration, simpleConfiguration } from "../../device/raft/index.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
+import type { Replication } from "../../hardware/model.ts";
 import type { BoardEvent, Chronicle } from "../analysis/chronicle.ts";
 import { type StoryLine, votesText } from "../story-line.ts";
 import { listed, seconds } from "../words.ts";
@@ -19,26 +20,34 @@ const togetherUs = 100_000;
 /** A shorter time would be written as 0.00 s. */
 const shortUs = 5_000;
 
+/** What a follower and a leader miss when they are cut off. */
+const silences = {
+  push: { follower: "gets no more heartbeats", leader: "gets no answers from a majority" },
+  pull: { follower: "gets no more answers to its fetches", leader: "has no contact with a majority" },
+} as const;
+
 function isElection(event: ReplicaEvent): boolean {
   return event.type === "role" && event.role === "leader";
 }
 
 /** The lines for all boards, in the order of time. */
-export function boardStoryOf(chronicle: Chronicle): readonly StoryLine[] {
-  return new BoardStory(chronicle).build();
+export function boardStoryOf(chronicle: Chronicle, replication: Replication): readonly StoryLine[] {
+  return new BoardStory(chronicle, replication).build();
 }
 
 class BoardStory {
   readonly #chronicle: Chronicle;
+  readonly #silence: (typeof silences)[Replication];
   readonly #lines: StoryLine[] = [];
   /** Boards whose unsuccessful requests for votes were already reported. */
   readonly #asking = new Set<string>();
   /** Why a board would campaign. Missing if it has followed no leader since it started or led. */
-  readonly #motives = new Map<string, "gets no more heartbeats" | "is asked to take over">();
+  readonly #motives = new Map<string, string>();
   #configurationIndex = 0;
   #members: string;
 
-  constructor(chronicle: Chronicle) {
+  constructor(chronicle: Chronicle, replication: Replication) {
+    this.#silence = silences[replication];
     this.#chronicle = chronicle;
     this.#members = membersText(simpleConfiguration(chronicle.bench.boards.map(({ name }) => name)));
   }
@@ -64,10 +73,10 @@ class BoardStory {
     if (event.type === "opened") motives.delete(board);
     else if (event.type === "leader" && event.leader !== null) {
       if (boardOf(event.leader) === board) motives.delete(board);
-      else motives.set(board, "gets no more heartbeats");
+      else motives.set(board, this.#silence.follower);
     } else if (event.type === "role") {
       if (event.cause === "transfer") motives.set(board, "is asked to take over");
-      else if (event.role === "preCandidate" && motives.has(board)) motives.set(board, "gets no more heartbeats");
+      else if (event.role === "preCandidate" && motives.has(board)) motives.set(board, this.#silence.follower);
     }
   }
 
@@ -119,7 +128,7 @@ class BoardStory {
         return `${board} asks for votes in term ${term}${this.#hasLost(board, term, at) ? ", but does not win" : ""}.`;
       case "follower":
         if (cause !== "noMajority") return null;
-        return `${board} gets no answers from a majority, and steps down.${this.#rival(atUs, board, term)}`;
+        return `${board} ${this.#silence.leader}, and steps down.${this.#rival(atUs, board, term)}`;
       default:
         return role satisfies never;
     }

@@ -106,7 +106,7 @@ describe("the story", () => {
     const role = (board: string, role: "candidate" | "follower", term: number) =>
       ({ atUs: term, board, event: { type: "role", role, term, reason: "a reason" } }) as const;
     const boardEvents = [role("pi-1", "candidate", 5), role("pi-1", "follower", 6), role("pi-2", "candidate", 7)];
-    expect(boardStoryOf({ ...cut.chronicle, boardEvents }).map(({ text }) => text)).toEqual([
+    expect(boardStoryOf({ ...cut.chronicle, boardEvents }, "push").map(({ text }) => text)).toEqual([
       "pi-1 asks for votes in term 5, but does not win.",
       "pi-2 asks for votes in term 7.",
     ]);
@@ -291,7 +291,7 @@ describe("the story of a run in real time", () => {
     const role = (board: string, role: "candidate" | "leader", atUs: number) =>
       ({ atUs, board, event: { type: "role", role, term: 1, reason: "a reason" } }) as const;
     const boardEvents = [role("pi-1", "candidate", 0), role("pi-2", "leader", 0), role("pi-3", "candidate", 7)];
-    expect(boardStoryOf({ ...cut.chronicle, boardEvents }).map(({ text }) => text)).toEqual([
+    expect(boardStoryOf({ ...cut.chronicle, boardEvents }, "push").map(({ text }) => text)).toEqual([
       "pi-2 is already the leader, in term 1.",
       "pi-3 asks for votes in term 1.",
     ]);
@@ -299,6 +299,8 @@ describe("the story of a run in real time", () => {
 
   it("given a candidate rejected by a majority, then the story does not claim that it led", () => {
     const follower = { type: "role", role: "follower", term: 2, reason: "a majority refused its vote" } as const;
-    expect(boardStoryOf({ ...cut.chronicle, boardEvents: [{ atUs: 5, board: "pi-1", event: follower }] })).toEqual([]);
+    expect(
+      boardStoryOf({ ...cut.chronicle, boardEvents: [{ atUs: 5, board: "pi-1", event: follower }] }, "push"),
+    ).toEqual([]);
   });
 });

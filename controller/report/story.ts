@@ -8,6 +8,7 @@ import { type Chronicle, type FaultSpan, openedCables } from "../analysis/chroni
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { Verdict } from "../check/check.ts";
 import type { Contradiction } from "../check/linearizability/contradiction.ts";
+import { replicationOf } from "../experiment/replication.ts";
 import type { LaneSpan } from "../services/findings.ts";
 import type { StoryLine } from "../story-line.ts";
 import { capitalized, count, listed, seconds } from "../words.ts";
@@ -24,7 +25,7 @@ export function storyOf(concluded: ConcludedRun): readonly StoryLine[] {
   const lines = [
     ...chronicle.faults.flatMap((fault) => faultLines(fault, chronicle, roles)),
     ...hardwareStoryOf(chronicle),
-    ...boardStoryOf(chronicle),
+    ...boardStoryOf(chronicle, replicationOf(concluded.experiment, chronicle.bench)),
     ...services.flatMap(({ story }) => story),
     ...catchUpLines(chronicle),
     ...withoutAftermath(stalls).map((stall) => stallLine(stall, firstLeaderUs)),

@@ -77,13 +77,14 @@ export class FilmBuilder {
       to,
       kind: messageKinds.indexOf(kind),
       isReply: Number(isReply),
-      granted: Number("granted" in message && message.granted),
+      granted: Number(message.type === "fetch" ? !message.isFlushing : "granted" in message && message.granted),
       fate: fates.indexOf(fate),
       term: "term" in message ? message.term : 0,
-      entries: message.type === "append" ? message.entries.length : 0,
+      entries: "entries" in message ? message.entries.length : 0,
       number: numberOf(message),
+      round: "round" in message ? message.round : 0,
     });
-    if (message.type === "append") this.#entries.add(message, endUs);
+    if ("entries" in message) this.#entries.add(message, endUs);
   }
 
   /** Records the current end of a board's log. */
@@ -150,12 +151,13 @@ export class FilmBuilder {
 function numberOf(message: PeerMessage): number {
   switch (message.type) {
     case "append":
+    case "fetchReply":
       return message.prevIndex + message.entries.length;
     case "appendAccepted":
       return message.matchIndex;
-    case "heartbeat":
-    case "heartbeatReply":
-      return message.round;
+    case "fetch":
+    case "fetchDiverged":
+      return message.prevIndex;
     default:
       return 0;
   }
@@ -172,11 +174,11 @@ const kindsOf: { readonly [Type in PeerMessage["type"]]: readonly [MessageKind, 
   appendRejected: ["append", true],
   heartbeat: ["heartbeat", false],
   heartbeatReply: ["heartbeat", true],
-  announce: ["other", false],
-  fetch: ["other", false],
-  fetchReply: ["other", true],
-  fetchDiverged: ["other", true],
-  redirect: ["other", true],
+  announce: ["announce", false],
+  fetch: ["fetch", false],
+  fetchReply: ["fetch", true],
+  fetchDiverged: ["diverged", true],
+  redirect: ["redirect", true],
   snapshot: ["snapshot", false],
   snapshotReply: ["snapshot", true],
   timeoutNow: ["other", false],

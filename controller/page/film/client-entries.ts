@@ -14,7 +14,7 @@ export class ClientEntries {
   #last = { index: 0, term: 0 };
 
   /** Adds the entries that no earlier message contained. */
-  add({ entries }: Append, seenUs: number): void {
+  add({ entries }: Pick<Append, "entries">, seenUs: number): void {
     for (const { index, term, ...entry } of entries) {
       if (term < this.#last.term || (term === this.#last.term && index <= this.#last.index)) continue;
       this.#last = { index, term };

@@ -18,6 +18,7 @@ export type FilmMessage = {
   readonly term: number;
   readonly entries: number;
   readonly number: number;
+  readonly round: number;
 };
 
 export function messageAt({ messages }: Film, row: number): FilmMessage {
@@ -35,7 +36,28 @@ export function messageAt({ messages }: Film, row: number): FilmMessage {
     term: value("term"),
     entries: value("entries"),
     number: value("number"),
+    round: value("round"),
   };
+}
+
+/** Whether only a leader sends this message, so that it restarts its receiver's election timer. */
+export function isFromLeader({ kind, isReply }: Pick<FilmMessage, "kind" | "isReply">): boolean {
+  if (isReply) return kind === "fetch" || kind === "diverged";
+  return kind === "append" || kind === "heartbeat" || kind === "announce" || kind === "snapshot";
+}
+
+/** Whether it is a follower's fetch, and not the answer to one. */
+export function isFetch({ kind, isReply }: Pick<FilmMessage, "kind" | "isReply">): boolean {
+  return kind === "fetch" && !isReply;
+}
+
+/** The messages that ended by `untilUs`, the latest first. */
+export function* messagesBefore(film: Film, untilUs: number, withinUs: number): Generator<FilmMessage> {
+  for (let row = film.messages.countBefore(untilUs + 1) - 1; row >= 0; row -= 1) {
+    const message = messageAt(film, row);
+    if (message.endUs < untilUs - withinUs) return;
+    yield message;
+  }
 }
 
 /** Whether the film contains every message, as films of simulated runs do. */

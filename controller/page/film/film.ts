@@ -13,8 +13,19 @@ import type { StoryLine } from "../../story-line.ts";
 import { Columns, type Rows } from "./columns.ts";
 import { type FilmOperation, OperationList } from "./operation-list.ts";
 
-/** The kinds of messages between boards, by their number in a film. */
-export const messageKinds = ["preVote", "vote", "append", "heartbeat", "snapshot", "other"] as const;
+/** The kinds of messages between boards, by their number in a film. The last four are those of pull. */
+export const messageKinds = [
+  "preVote",
+  "vote",
+  "append",
+  "heartbeat",
+  "snapshot",
+  "other",
+  "announce",
+  "fetch",
+  "diverged",
+  "redirect",
+] as const;
 export type MessageKind = (typeof messageKinds)[number];
 
 /** What became of a message. `unobserved`: a live bench did not report its arrival. */
@@ -23,8 +34,8 @@ export type Fate = (typeof fates)[number];
 
 /**
  * Messages in the order in which they arrived or were lost, `flightUs` after they were sent. `isReply` is 0 or 1;
- * `granted` is 1 for a granted vote. `number` links requests and replies: the last entry that an append contains or a
- * reply acknowledges, or the round of a heartbeat.
+ * `granted` is 1 for a granted vote, and for a fetch that asks for entries. `number` and `round` link requests and
+ * replies: the last entry that a message contains or acknowledges, and the leader's round that it starts or confirms.
  */
 export const messageColumns = {
   endUs: "f64",
@@ -38,6 +49,7 @@ export const messageColumns = {
   term: "u32",
   entries: "u16",
   number: "u32",
+  round: "u32",
 } as const;
 
 /**

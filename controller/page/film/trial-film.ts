@@ -76,6 +76,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
       term: termOf(flight),
       entries: 0,
       number,
+      round: 0,
     });
   }
   return {

@@ -1,6 +1,7 @@
 /** Describes a board at one moment of a film. */
 
 import type { Film, FilmSpan } from "../film/film.ts";
+import { isFromLeader, messageAt } from "../film/film-message.ts";
 
 /** The state of a board, and the words for it. */
 export type BoardNow = {
@@ -56,18 +57,14 @@ function wordsOf({ state, isCutOff, fromUs }: FilmSpan, leader: string | null, a
 }
 
 /** The share of the shortest election timeout that has passed since a follower last received a message from its leader. */
-export function timerAt({ bench, messages }: Film, board: number, atUs: number): number {
-  const limitUs = bench.timing.electionMinMs * 1_000;
-  const [endUs, to, isReply, fate] = [
-    messages.column("endUs"),
-    messages.column("to"),
-    messages.column("isReply"),
-    messages.column("fate"),
-  ];
-  for (let row = messages.countBefore(atUs + 1) - 1; row >= 0; row -= 1) {
+export function timerAt(film: Film, board: number, atUs: number): number {
+  const limitUs = film.bench.timing.electionMinMs * 1_000;
+  const [endUs, to] = [film.messages.column("endUs"), film.messages.column("to")];
+  for (let row = film.messages.countBefore(atUs + 1) - 1; row >= 0; row -= 1) {
     const sinceUs = atUs - (endUs[row] ?? 0);
     if (sinceUs >= limitUs) break;
-    if (to[row] === board && isReply[row] === 0 && fate[row] === 0) return sinceUs / limitUs;
+    const message = to[row] === board ? messageAt(film, row) : null;
+    if (message?.fate === "arrived" && (isFromLeader(message) || message.kind === "vote")) return sinceUs / limitUs;
   }
   return 1;
 }

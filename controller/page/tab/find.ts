@@ -71,7 +71,7 @@ function parseQuery(text: string, { bench, summary }: Film): Query | string {
       if (board === -1) return `There is no board ${value}.`;
       query[field] = board;
     } else if (summary.messageTexts !== undefined) words.push(word.toLowerCase());
-    else return `"${word}" is not understood. Write for example: vote term=3 to=pi-2, or: append lost from=pi-1`;
+    else return `"${word}" is not understood. Write for example: vote term=3 to=pi-2, or: fetch lost from=pi-1`;
   }
   return query;
 }

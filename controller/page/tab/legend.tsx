@@ -11,6 +11,8 @@ const marks = [
   ["asks", "Dots after a question mark: it asks for votes."],
   ["cut", "A red slit: no message passes between the rows beside it."],
   ["commit", "A number on a bar: the leader has committed this entry."],
+  ["fetch", "With pull, a dot on a follower's line: it sends the leader a fetch. Zoom in for the answer."],
+  ["parked", "A thin line along a bar: the leader has parked a fetch, until it has news for its sender."],
   ["entry", "A square: an entry of the log. A hollow one is not committed yet."],
   ["lost", "A hollow red box among the answers: the change was acknowledged, and is lost."],
 ] as const;

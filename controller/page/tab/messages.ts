@@ -1,8 +1,9 @@
 /** Draws the messages between boards: as a tint, as thin lines or as arrows, depending on how much time is visible. */
 
 import { fates, type MessageKind, messageKinds } from "../film/film.ts";
-import type { FilmMessage } from "../film/film-message.ts";
+import { type FilmMessage, isFetch } from "../film/film-message.ts";
 import { type Drawing, fillDisc, fillHead, font, type PlacedView, type Point, slitY, strokeLine } from "./drawing.ts";
+import { drawFetches } from "./fetches.ts";
 import { colourOf } from "./theme.ts";
 
 /** More messages than this are never drawn one by one. */
@@ -17,6 +18,10 @@ type Message = Pick<FilmMessage, "row" | "from" | "to" | "sentUs" | "endUs" | "k
   /** Whether the sender sent the same request shortly before. */
   readonly isRepeated: boolean;
 };
+
+const pullKinds: ReadonlySet<MessageKind> = new Set(["announce", "fetch", "diverged"]);
+/** The dots of fetches that are closer together would merge. */
+const fetchDotsFromPx = 9;
 
 /** The longest flight time allowed for. A slower message that is still in flight may be left out. */
 const flightUsMax = 1_000_000;
@@ -48,7 +53,12 @@ function drawEach(drawing: Drawing, messages: readonly Message[], { alpha, width
     if (isClose(drawing)) drawArrow(drawing, message, Math.max(alpha, 0.8), 1.5 * widthOf(message));
     else if (!message.isReply) drawLine(drawing, message, alpha, widthOf(message));
   }
-  if (isClose(drawing)) drawWords(drawing, messages);
+  if (!isClose(drawing)) return;
+  drawWords(drawing, messages);
+  drawFetches(
+    drawing,
+    messages.flatMap(({ kind, row }) => (pullKinds.has(kind) ? [row] : [])),
+  );
 }
 
 /** The film row of the message drawn closest to a point; `null` if none is within `distanceMax` pixels. */
@@ -136,7 +146,7 @@ function distanceTo({ x, y }: Point, [from, to]: Line): number {
   return Math.hypot(x - from.x - along * dx, y - from.y - along * dy);
 }
 
-/** A lost message ends at the slit, with a red dot. */
+/** A fetch begins with a dot on its sender's row. A lost message ends at the slit, with a red dot. */
 function drawLine(drawing: Drawing, message: Message, alpha: number, width: number): void {
   const { canvas, theme } = drawing;
   const isVote = (message.kind === "vote" || message.kind === "preVote") && !message.isRepeated;
@@ -146,6 +156,8 @@ function drawLine(drawing: Drawing, message: Message, alpha: number, width: numb
   canvas.lineWidth = isVote ? Math.max(2, width) : width;
   strokeLine(canvas, from, to);
   canvas.globalAlpha = 1;
+  if (isFetch(message) && heartbeatPx(drawing) >= fetchDotsFromPx)
+    fillDisc(canvas, from.x, from.y, 4, colourOf(message.term, theme));
   if (message.isLost) drawLoss(drawing, to, width);
 }
 

@@ -133,6 +133,7 @@ describe("the address", () => {
     seed: 1,
     mutant: null,
     electionMs: null,
+    replication: null,
     acts: [],
     atUs: 0,
     spanUs: null,
@@ -147,6 +148,7 @@ describe("the address", () => {
       seed: 6,
       mutant: "answers-before-commit",
       electionMs: 80,
+      replication: "pull",
       acts: [
         { atUs: 4_200_000, name: "cut", target: "pi-3" },
         { atUs: 5_000_001, name: "write", target: "x=a&b c 😀" },

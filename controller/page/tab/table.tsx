@@ -140,6 +140,8 @@ function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
   const now = boardAt(film, board, nowUs);
   const height = Math.min(68, row.height - 16);
   const hasLog = height >= logHeightMin;
+  // The election timeouts of learners' nodes are unknown.
+  const hasTimer = now.state === "follower" && film.summary.messageTexts === undefined;
   const top = row.y - height / 2;
   const name = row.name;
   const drag = useMemo(() => dragBoard(player, name), [player, name]);
@@ -173,7 +175,7 @@ function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
         )}
         <rect class="plug" x={place.plug - 8} y={row.y - 9} width={16} height={18} rx={3} />
       </g>
-      <TermCircle now={now} row={row} timer={now.state === "follower" ? timerAt(film, board, nowUs) : null} />
+      <TermCircle now={now} row={row} timer={hasTimer ? timerAt(film, board, nowUs) : null} />
     </g>
   );
 }

@@ -3,8 +3,9 @@
  * to the boards that confirmed it. This is narrower than happens-before, which would include nearly everything.
  */
 
+import { endOfFetch, isAnswerToFetch } from "../../film/fetches.ts";
 import type { Film } from "../../film/film.ts";
-import { type FilmMessage, messageAt } from "../../film/film-message.ts";
+import { type FilmMessage, isFetch, isFromLeader, messageAt, messagesBefore } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import { campaignOf, commitOf, electionOf, type FilmEvent, requestOf, sending } from "./film-event.ts";
 import { causesInTurns } from "./turns.ts";
@@ -37,8 +38,8 @@ export function causesOf(film: Film, event: FilmEvent): readonly Cause[] {
 
 /** The last message that a board received from a leader before `atUs`. */
 export function lastFromLeader(film: Film, board: number, atUs: number): FilmEvent | null {
-  return findLast(film, atUs, Number.POSITIVE_INFINITY, ({ to, isReply, kind, fate }) => {
-    return to === board && !isReply && (kind === "heartbeat" || kind === "append") && fate !== "lost";
+  return findLast(film, atUs, Number.POSITIVE_INFINITY, (each) => {
+    return each.to === board && isFromLeader(each) && each.fate !== "lost";
   });
 }
 
@@ -52,13 +53,13 @@ export function earlierVoteOf(film: Film, { from, to, term, sentUs, endUs }: Fil
 }
 
 /** The operations that a leader's message serves: writes whose entries it carries, or reads that it confirms. */
-export function operationsIn(film: Film, { kind, from, number, entries, sentUs }: FilmMessage) {
+export function operationsIn(film: Film, { from, number, round, entries, sentUs }: FilmMessage) {
   const leader = film.bench.boards[from]?.name;
   return film.operations.between(sentUs, sentUs).filter((operation) => {
     const { board, entry } = operation;
     if (board !== leader) return false;
-    if (kind === "append") return entry !== null && entry > number - entries && entry <= number;
-    return confirmationsOf(film, operation)[0]?.number === number;
+    if (entry !== null) return entry > number - entries && entry <= number;
+    return confirmationsOf(film, operation)[0]?.round === round;
   });
 }
 
@@ -76,7 +77,7 @@ export function isFirstOfLeader(film: Film, { row, from, to, term, sentUs }: Fil
 
 function causesOfMessage(film: Film, message: FilmMessage): readonly Cause[] {
   const { kind, isReply, from, term, sentUs } = message;
-  if (isReply) return near([requestFor(film, message)]);
+  if (isReply && !isAnswerToFetch(message)) return near([requestFor(film, message)]);
   switch (kind) {
     case "preVote":
       return near([campaignOf(film, from, sentUs)]);
@@ -87,11 +88,17 @@ function causesOfMessage(film: Film, message: FilmMessage): readonly Cause[] {
       return near([findLast(film, sentUs, linkedWithinUs, (each) => each.kind === "other" && each.to === from)]);
     }
     case "append":
-    case "heartbeat": {
+    case "heartbeat":
+    case "announce": {
       const elected = isFirstOfLeader(film, message) ? electionOf(film, from, term) : null;
       return [...near(operationsIn(film, message).map(requestOf)), ...far([elected])];
     }
+    case "fetch":
+      return isReply ? causesOfFetchReply(film, message) : near([triggerOf(film, message)]);
+    case "diverged":
+    case "redirect":
     case "snapshot":
+      return far([fetchFor(film, message)]);
     case "other":
       return [];
     default:
@@ -99,12 +106,36 @@ function causesOfMessage(film: Film, message: FilmMessage): readonly Cause[] {
   }
 }
 
+/** Each fetch follows an answer, and each answer a fetch. So the chain ends at the fetch that was parked. */
+function causesOfFetchReply(film: Film, reply: FilmMessage): readonly Cause[] {
+  return [...near(operationsIn(film, reply).map(requestOf)), ...far([fetchFor(film, reply)])];
+}
+
+/** The fetch that a message answers; `null` with push. */
+export function fetchFor(film: Film, { from, to, sentUs }: FilmMessage): FilmEvent | null {
+  return findLast(film, sentUs, linkedWithinUs, (each) => {
+    return isFetch(each) && each.from === to && each.to === from && each.fate !== "lost";
+  });
+}
+
+/** What made a follower fetch: the entries that it acknowledges, or else its leader's last message. `null` for a repetition. */
+function triggerOf(film: Film, { from, to, number, sentUs }: FilmMessage): FilmEvent | null {
+  let last: FilmMessage | null = null;
+  for (const each of messagesBefore(film, sentUs, linkedWithinUs)) {
+    if (each.from === from && isFetch(each) && each.isGranted && each.sentUs < sentUs) break;
+    if (each.from !== to || each.to !== from || each.fate === "lost" || !isFromLeader(each)) continue;
+    if (each.entries > 0 && each.number === number) return sending(each);
+    last ??= each;
+  }
+  return last && sending(last);
+}
+
 /** The request to which a message replies. An acknowledgement can be for several appends; the last one led to it. */
-function requestFor(film: Film, { kind, from, to, number, sentUs }: FilmMessage): FilmEvent | null {
+function requestFor(film: Film, { kind, from, to, number, round, sentUs }: FilmMessage): FilmEvent | null {
   return findLast(film, sentUs, linkedWithinUs, (each) => {
     if (each.kind !== kind || each.isReply || each.fate === "lost" || each.from !== to || each.to !== from)
       return false;
-    return kind === "append" ? each.number <= number : each.number === number;
+    return kind === "append" ? each.number <= number : each.round === round;
   });
 }
 
@@ -118,7 +149,9 @@ function votesFor(film: Film, kind: "vote" | "preVote", board: number, term: num
 /** Each board's first acknowledgement of an entry, if it arrived in time. */
 function acknowledgementsOf(film: Film, leader: number, entry: number, untilUs: number): readonly FilmEvent[] {
   return firstOfEach(film, untilUs, (each) => {
-    return each.kind === "append" && each.isReply && each.to === leader && each.number >= entry;
+    if (each.to !== leader || each.number < entry) return false;
+    if (!isFetch(each)) return each.kind === "append" && each.isReply;
+    return each.isGranted && endOfFetch(film, each).answer?.kind !== "diverged";
   });
 }
 
@@ -138,8 +171,8 @@ function causesOfAnswer(film: Film, operation: FilmOperation): readonly Cause[] 
 }
 
 /**
- * The replies that confirmed a leader before it answered a read (§6.4): those of its last round of heartbeats that a
- * majority answered or, without one, of the round with the most replies.
+ * The heartbeat replies or fetches that confirmed a leader before it answered a read (§6.4): those of its last round that
+ * a majority returned or, without one, of the round that most boards returned.
  */
 function confirmationsOf(film: Film, operation: FilmOperation): readonly FilmMessage[] {
   const found = confirmations.get(operation) ?? findConfirmations(film, operation);
@@ -156,9 +189,13 @@ function findConfirmations(film: Film, { board, fromUs, toUs, entry }: FilmOpera
   const needed = Math.floor(film.bench.boards.length / 2);
   const rounds = new Map<number, FilmMessage[]>();
   for (const each of messagesBefore(film, toUs, linkedWithinUs)) {
-    if (each.kind !== "heartbeat" || !each.isReply || each.to !== leader || each.sentUs < fromUs) continue;
+    // Fetches repeat a round, but only one that began after the read confirms it.
+    const isEarlier = each.from === leader && each.sentUs < fromUs && isFromLeader(each);
+    if (isEarlier && rounds.get(each.round)?.[0]?.term === each.term) rounds.delete(each.round);
+    const isConfirmation = isFetch(each) ? each.round > 0 : each.kind === "heartbeat" && each.isReply;
+    if (!isConfirmation || each.to !== leader || each.sentUs < fromUs) continue;
     if (each.fate === "lost" || electionOf(film, leader, each.term) === null) continue;
-    rounds.set(each.number, [each, ...(rounds.get(each.number) ?? [])]);
+    rounds.set(each.round, [each, ...(rounds.get(each.round) ?? []).filter(({ from }) => from !== each.from)]);
   }
   const [fullest = []] = [...rounds.values()]
     .map((replies) => replies.slice(0, needed))
@@ -180,15 +217,6 @@ function firstOfEach(film: Film, untilUs: number, test: Test): readonly FilmEven
     if (message.fate !== "lost" && test(message)) found.set(message.from, sending(message));
   }
   return [...found.values()];
-}
-
-/** The messages that ended by `untilUs`, the latest first. */
-function* messagesBefore(film: Film, untilUs: number, withinUs: number): Generator<FilmMessage> {
-  for (let row = film.messages.countBefore(untilUs + 1) - 1; row >= 0; row -= 1) {
-    const message = messageAt(film, row);
-    if (message.endUs < untilUs - withinUs) return;
-    yield message;
-  }
 }
 
 function near(events: readonly (FilmEvent | null)[]): readonly Cause[] {

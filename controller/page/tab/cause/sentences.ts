@@ -6,13 +6,15 @@
 import { type StoryLine, votesText } from "../../../story-line.ts";
 import { count, listed, seconds } from "../../../words.ts";
 import type { Film } from "../../film/film.ts";
-import { type FilmMessage, hasAllMessages } from "../../film/film-message.ts";
+import { type FilmMessage, hasAllMessages, isFetch } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import { spanAt } from "../board-state.ts";
 import { causesOf, earlierVoteOf, isFirstOfLeader, lastFromLeader, linkedWithinUs, operationsIn } from "./causes.ts";
 import type { Chain } from "./chain.ts";
+import { fetchReplySentence, fetchSentence } from "./fetch-sentences.ts";
 import { commitOf, electionOf, type FilmEvent } from "./film-event.ts";
 import { contentOf, ownOperationSentence } from "./turns.ts";
+import { milliseconds, nameOf, questionOf } from "./words.ts";
 
 type EventOf<Kind extends FilmEvent["kind"]> = Extract<FilmEvent, { readonly kind: Kind }>;
 
@@ -147,7 +149,7 @@ function missingStepOf(film: Film, operation: FilmOperation): string {
   if (entry !== null) return commitOf(film, operation) === null ? `, before it had committed entry ${entry}` : "";
   const spans = film.spansOf(board);
   const hasLed = [fromUs, toUs ?? fromUs].every((atUs) => spanAt(spans, atUs).state === "leader");
-  return hasLed && (toUs ?? 0) - fromUs < linkedWithinUs ? ", before any heartbeat was confirmed" : "";
+  return hasLed && (toUs ?? 0) - fromUs < linkedWithinUs ? ", before any board confirmed that it led" : "";
 }
 
 /** ` after pi-1 and pi-2 acknowledge it: with itself, 3 of 5 boards`; empty if the film shows no acknowledgement. */
@@ -156,10 +158,6 @@ function acknowledgedBy(film: Film, event: FilmEvent, entry: string): string {
   if (repliers.length === 0) return "";
   const acknowledge = repliers.length === 1 ? "acknowledges" : "acknowledge";
   return ` after ${listed(repliers)} ${acknowledge} ${entry}: with itself, ${shareOf(film, event)}`;
-}
-
-function milliseconds(us: number): string {
-  return `${(us / 1_000).toFixed(1)} ms`;
 }
 
 function messageSentence(film: Film, message: FilmMessage): string {
@@ -192,6 +190,12 @@ function requestSentence(film: Film, message: FilmMessage): string {
       const { electionMinMs } = film.bench.timing;
       return `${from} tells ${to} that it still leads. After ${electionMinMs} ms of silence, ${to} would ask for votes.`;
     }
+    case "announce":
+      return `${from} announces to ${to} that it leads in term ${term}, so that ${to} knows where to fetch.`;
+    case "fetch":
+    case "diverged":
+    case "redirect":
+      return fetchSentence(film, message);
     case "snapshot":
       return `${from} sends ${to} a part of a snapshot, in place of entries that it has compacted.`;
     case "other":
@@ -225,16 +229,18 @@ function replySentence(film: Film, message: FilmMessage): string {
         : `${from} confirms that ${to} leads term ${term}.`;
     case "snapshot":
       return `${from} answers ${to} about its snapshot.`;
+    case "fetch":
+      return fetchReplySentence(film, message);
+    case "diverged":
+      return `${from} does not have entry ${number} of ${to}. It tells ${to} to fetch from an earlier one.`;
+    case "redirect":
+      return `${from} answers ${to} with its own term, ${term}, and with its leader if it has one.`;
+    case "announce":
     case "other":
       return `${from} answers ${to}.`;
     default:
       return kind satisfies never;
   }
-}
-
-/** An operation without its answer. */
-function questionOf({ text }: FilmOperation): string {
-  return text.split(" → ", 1)[0] ?? text;
 }
 
 function lossSentence({ summary }: Film, { sentUs, endUs }: FilmMessage): string {
@@ -244,21 +250,17 @@ function lossSentence({ summary }: Film, { sentUs, endUs }: FilmMessage): string
   return `It never arrives: ${only.kind === "cable" ? `cable ${only.name} is cut` : `${only.name} is down`}.`;
 }
 
-/** The boards whose replies a leader or candidate had received for a decision. */
+/** The boards whose replies or fetches a leader or candidate had received for a decision. */
 function repliersOf(film: Film, event: FilmEvent): readonly string[] {
   const causes = causesOf(film, event).map((cause) => cause.event);
   const commit = causes.find(({ kind }) => kind === "commit");
   if (commit !== undefined) return repliersOf(film, commit);
   return causes.flatMap((each) =>
-    each.kind === "message" && each.message.isReply ? [nameOf(film, each.message.from)] : [],
+    each.kind === "message" && (each.message.isReply || isFetch(each.message)) ? [nameOf(film, each.message.from)] : [],
   );
 }
 
 /** The deciding board and those that replied: `3 of 5 boards`. */
 function shareOf(film: Film, event: FilmEvent): string {
   return `${repliersOf(film, event).length + 1} of ${film.bench.boards.length} boards`;
-}
-
-function nameOf({ bench }: Film, board: number): string {
-  return bench.boards[board]?.name ?? "?";
 }

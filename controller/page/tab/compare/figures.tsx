@@ -30,7 +30,8 @@ export function Figures({ runs, recoveries }: FiguresProps) {
   const ofServices = [...labels].map((label) => [capitalized(label), textOf(films[0], label), textOf(films[1], label)]);
   const ofRaft = rows.map(([figure, label]) => [label, a[figure], b[figure]]);
   // The table has room for three rows beside the verdict.
-  const ofBoards = ofCosts.length === 0 ? ofRaft : [...ofRaft.filter((_, at) => rows[at]?.[0] !== "leader"), ...ofCosts];
+  const ofBoards =
+    ofCosts.length === 0 ? ofRaft : [...ofRaft.filter((_, at) => rows[at]?.[0] !== "leader"), ...ofCosts];
   const shown = labels.size === 0 ? ofBoards : [...ofRaft.slice(0, 1), ...ofServices];
   return (
     <section class="verdict">
@@ -60,7 +61,8 @@ export function Figures({ runs, recoveries }: FiguresProps) {
 function useCosts([one, other]: Both<Branch>): readonly (readonly string[])[] {
   const untilUs = Math.min(one.run.experiment.durationUs, one.film.summary.endUs, other.film.summary.endUs);
   return useMemo(() => {
-    if (replicationOf(one.run.experiment, one.run.bench) === replicationOf(other.run.experiment, other.run.bench)) return [];
+    if (replicationOf(one.run.experiment, one.run.bench) === replicationOf(other.run.experiment, other.run.bench))
+      return [];
     const [a, b] = [costsOf(one.film, untilUs), costsOf(other.film, untilUs)];
     return [
       ["Median answer", a.latency, b.latency],

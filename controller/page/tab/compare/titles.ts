@@ -5,7 +5,10 @@ import { capitalized, listed, seconds } from "../../../words.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
 import type { Both } from "./align.ts";
 
-export const replicationTexts = { push: "push: the leader sends entries", pull: "pull: followers fetch entries" } as const;
+export const replicationTexts = {
+  push: "push: the leader sends entries",
+  pull: "pull: followers fetch entries",
+} as const;
 
 /** Ways to describe a run, the most telling first. */
 const aspects: readonly ((run: RunDescription, other: RunDescription) => string)[] = [
