@@ -11,6 +11,7 @@ type Mark = { readonly sign: string; readonly colour: Colour; readonly meaning: 
 
 const marks = {
   wrong: { sign: "✗", colour: "red", meaning: "wrong answer" },
+  broken: { sign: "✗", colour: "red", meaning: "breaks an invariant" },
   leader: { sign: "█", colour: "green", meaning: "leads" },
   cutOffLeader: { sign: "▒", colour: "yellow", meaning: "believes it leads" },
   candidate: { sign: "?", colour: "magenta", meaning: "asks for votes" },
@@ -25,6 +26,7 @@ type MarkName = keyof typeof marks;
 /** When a cell covers several marks, the first of these is shown: rare ones matter more. */
 const precedence: readonly MarkName[] = [
   "wrong",
+  "broken",
   "candidate",
   "cutOffLeader",
   "leader",
@@ -39,21 +41,46 @@ const answerSigns = " ▁▂▃▄▅▆▇█";
 /** The parts of a run that are drawn. */
 export type Drawn = Pick<ConcludedRun, "chronicle" | "history" | "contradiction" | "services">;
 
-/** Draws the lanes in at most `columns` columns. */
+/** What is drawn, of our boards or of a learner's Raft. */
+export type Timeline = Pick<Chronicle, "lanes" | "endUs"> & {
+  readonly faults: readonly { readonly label: string; readonly fromUs: number; readonly toUs: number }[];
+  readonly serviceLanes: ConcludedRun["services"][number]["lanes"];
+  readonly answers: readonly Answer[];
+  readonly lost: readonly Answer[];
+  /** Where the run went wrong. */
+  readonly wrong: { readonly board: string | null; readonly atUs: number; readonly mark: "wrong" | "broken" } | null;
+};
+
+type Answer = Pick<Operation, "outcome" | "completedAtUs">;
+
+/** Draws the lanes of a run in at most `columns` columns. */
 export function drawLanes(run: Drawn, columns: number, paint: Paint): readonly string[] {
-  const { chronicle, contradiction } = run;
-  const serviceLanes = run.services.flatMap(({ lanes }) => lanes);
-  const names = [...chronicle.lanes.keys(), ...serviceLanes.map(({ name }) => name)];
+  const { chronicle, contradiction, history, services } = run;
+  const timeline: Timeline = {
+    lanes: chronicle.lanes,
+    endUs: chronicle.endUs,
+    faults: chronicle.faults.map(({ fault, targets, fromUs, toUs }) => ({ label: faultLabel(fault, targets), fromUs, toUs })),
+    serviceLanes: services.flatMap(({ lanes }) => lanes),
+    answers: history.operations,
+    lost: lostAnswersOf(run),
+    wrong: contradiction && { board: contradiction.board, atUs: contradiction.atUs, mark: "wrong" },
+  };
+  return drawTimeline(timeline, columns, paint);
+}
+
+/** Draws a timeline in at most `columns` columns. */
+export function drawTimeline(timeline: Timeline, columns: number, paint: Paint): readonly string[] {
+  const { serviceLanes, lost, wrong } = timeline;
+  const names = [...timeline.lanes.keys(), ...serviceLanes.map(({ name }) => name)];
   const labelWidth = Math.max("answers".length, ...names.map((name) => name.length)) + 2;
   const cells = Math.max(20, Math.min(columns - labelWidth - 1, cellsMax));
-  const cellUs = Math.max(1, Math.ceil(chronicle.endUs / cells));
+  const cellUs = Math.max(1, Math.ceil(timeline.endUs / cells));
   const line = (label: string, text: string): string => `${label.padEnd(labelWidth)}${text}`.trimEnd();
 
-  const lost = lostAnswersOf(run);
   const seen = new Set<MarkName>();
-  const lanes = [...chronicle.lanes].map(([name, spans]) => {
+  const lanes = [...timeline.lanes].map(([name, spans]) => {
     const names = [...cellsOf(spans, cells, cellUs)];
-    if (contradiction?.board === name) names[Math.min(cells - 1, Math.floor(contradiction.atUs / cellUs))] = "wrong";
+    if (wrong?.board === name) names[Math.min(cells - 1, Math.floor(wrong.atUs / cellUs))] = wrong.mark;
     for (const mark of names) seen.add(mark);
     return line(name, withTerms(names, spans, cellUs, paint));
   });
@@ -62,10 +89,10 @@ export function drawLanes(run: Drawn, columns: number, paint: Paint): readonly s
     .filter((name) => seen.has(name) && name !== "down")
     .map((name) => marks[name]);
   return [
-    ...faultRows(chronicle, cells, cellUs).map((row) => line("", paint("red", row))),
+    ...faultRows(timeline, cells, cellUs).map((row) => line("", paint("red", row))),
     ...lanes,
     ...serviceLanes.map(({ name, spans }) => line(name, paint("cyan", serviceRow(spans, cells, cellUs)))),
-    line("answers", paint("cyan", answersOf(run.history.operations, cells, cellUs))),
+    line("answers", paint("cyan", answersOf(timeline.answers, cells, cellUs))),
     ...(lost.length === 0 ? [] : [line("lost", paint("red", answersOf(lost, cells, cellUs).replaceAll(/\S/g, "□")))]),
     line("", paint("dim", axisOf(cells, cellUs))),
     ...legendRows(legend, cells, paint).map((row) => line("", row)),
@@ -143,7 +170,7 @@ function withTerms(names: readonly MarkName[], spans: readonly BoardSpan[], cell
 }
 
 /** The number of successful operations in each cell as bars, relative to the busiest cell. */
-function answersOf(operations: readonly Operation[], cells: number, cellUs: number): string {
+function answersOf(operations: readonly Answer[], cells: number, cellUs: number): string {
   const counts = new Array<number>(cells).fill(0);
   for (const { outcome, completedAtUs } of operations) {
     if (outcome !== "ok" || completedAtUs === null) continue;
@@ -166,12 +193,11 @@ function serviceRow(spans: readonly LaneSpan[], cells: number, cellUs: number): 
 }
 
 /** The faults above the lanes: a labelled bracket over the time in which each is active. */
-function faultRows({ faults }: Chronicle, cells: number, cellUs: number): readonly string[] {
+function faultRows({ faults }: Timeline, cells: number, cellUs: number): readonly string[] {
   const rows: string[] = [];
-  for (const { fault, targets, fromUs, toUs } of faults) {
+  for (const { label, fromUs, toUs } of faults) {
     const start = Math.min(Math.floor(fromUs / cellUs), cells - 1);
     const width = Math.max(1, Math.min(Math.ceil(toUs / cellUs), cells) - start);
-    const label = faultLabel(fault, targets);
     const bar = width < label.length + 4 ? `├${label} ` : `├─${label}${"─".repeat(width - label.length - 3)}┤`;
     const free = rows.findIndex((text) => text.length <= start);
     const row = free === -1 ? rows.length : free;

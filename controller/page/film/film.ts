@@ -62,7 +62,7 @@ export const logColumns = { atUs: "f64", last: "u32", term: "u32", committed: "u
 export type FilmSpan = {
   readonly fromUs: number;
   readonly toUs: number | null;
-  /** `candidate` includes boards that only ask whether they would get votes. `running`: a learner's node, which has no role. */
+  /** `candidate` includes boards that only ask whether they would get votes. `running`: a learner's node that reports no role. */
   readonly state: "down" | "paused" | "running" | "follower" | "candidate" | "leader" | "unobserved";
   readonly term: number;
   /** Whether no majority can be reached. */

@@ -1,11 +1,14 @@
 /**
- * Builds the film of a trial: a run of a learner's own nodes, which have no roles. If their messages have a numeric
- * `term`, as in Raft, each node is coloured by the term that it has reached.
+ * Builds the film of a trial: a run of a learner's own nodes. Nodes that send the reports of a Raft are shown as our boards
+ * are. Others have no roles, but a numeric `term` in their messages gives them a colour.
  */
 
-import { reachability } from "../../../hardware/graph.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
+import { hasReports, nodeLanesOf, termOf } from "../../analysis/node-lanes.ts";
+import type { RaftViolation } from "../../check/raft/violation.ts";
+import { faultLines, reportedStoryOf } from "../../report/reported-story.ts";
+import { reportedLogs, voteMessages } from "./reported.ts";
 import { lossReasons } from "../../analysis/trial.ts";
 import type { Judged } from "../../check/workloads/calls.ts";
 import type { trialDocument } from "../../report/trial-document.ts";
@@ -17,9 +20,8 @@ import {
   type FilmContradiction,
   type FilmOutage,
   type FilmPart,
-  type FilmSpan,
+  type FilmFailure,
   fates,
-  logColumns,
   messageColumns,
   messageKinds,
 } from "./film.ts";
@@ -33,7 +35,10 @@ export type TrialRecording = {
   readonly events: readonly NodeEvent[];
   /** Ordered by start time. */
   readonly operations: readonly FilmOperation[];
-  readonly verdict: Pick<ReturnType<typeof trialDocument>, "promises" | "failure" | "story" | "faults">;
+  readonly verdict: Pick<ReturnType<typeof trialDocument>, "promises" | "failure" | "story" | "faults"> & {
+    /** Missing in runs of earlier versions. */
+    readonly violation?: RaftViolation | null;
+  };
 };
 
 /** Beyond this limit, the film keeps only the last messages before the contradiction. */
@@ -44,13 +49,15 @@ const headlineLengthMax = 140;
 /** Returns the whole film. */
 export function filmOfTrial(recording: TrialRecording): FilmPart {
   const { bench, events, operations, verdict } = recording;
-  const { failure } = verdict;
+  const { failure, violation = null } = verdict;
+  const nodes = bench.boards.map(({ name }) => name);
   const lastUs = Math.max(endOfAll(events.map(endOf)), endOfAll(operations.map(({ toUs, fromUs }) => toUs ?? fromUs)));
   // The last answers need room for their marks.
   const endUs = Math.round(1.03 * lastUs);
-  const contradiction = contradictionOf(verdict.promises, operations, lastUs);
+  // A broken invariant is the cause, and wrong answers only follow from it.
+  const contradiction = violation === null ? contradictionOf(verdict.promises, operations, lastUs) : null;
   const all = flightsBetween(bench, events, endUs);
-  const untilUs = contradiction?.atUs ?? endUs;
+  const untilUs = violation?.atUs ?? contradiction?.atUs ?? endUs;
   const shown = all.length <= messagesMax ? all : all.filter((each) => each.endUs <= untilUs).slice(-messagesMax);
   /** The number of each distinct text. Most messages are sent to several nodes. */
   const texts = new Map<string, number>();
@@ -58,22 +65,24 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
   const places = new Map(bench.boards.map(({ name }, place) => [name, place]));
   const story = new Set(verdict.story.map(keyOf));
   const explaining: number[] = [];
+  const votes = voteMessages(events);
   for (const [row, { flight, endUs: atUs }] of shown.entries()) {
     if (story.has(keyOf(flight))) explaining.push(row);
     const { by, message, arrivedUs, lost } = flight;
     const text = `${bodyText(message.body, textLengthMax)}${flight.meant === undefined ? "" : ", a lie"}`;
     const number = texts.get(text) ?? texts.size;
     texts.set(text, number);
+    const vote = votes.get(flight);
     messages.append({
       endUs: atUs,
       flightUs: atUs - flight.atUs,
       from: places.get(by) ?? 0,
       to: places.get(message.dest) ?? 0,
-      kind: messageKinds.indexOf("other"),
-      isReply: Number(message.body.in_reply_to !== undefined),
-      granted: 0,
+      kind: messageKinds.indexOf(vote === undefined ? "other" : "vote"),
+      isReply: Number(vote?.isGranted ?? message.body.in_reply_to !== undefined),
+      granted: Number(vote?.isGranted === true),
       fate: fates.indexOf(lost !== null ? "lost" : arrivedUs === null ? "unobserved" : "arrived"),
-      term: termOf(flight),
+      term: vote?.term ?? termOf(flight),
       entries: 0,
       number,
       round: 0,
@@ -82,7 +91,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
   return {
     summary: {
       endUs,
-      boards: spansOf(recording),
+      boards: [...nodeLanesOf(bench, events).values()],
       outages: outagesOf(events),
       cables: [],
       roles: [],
@@ -94,8 +103,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
         return { atUs: fromUs, ledAgainUs: fromUs, answeredAgainUs: answers.length === 0 ? null : first };
       }),
       contradiction: contradiction && { ...contradiction, messages: explaining },
-      failure:
-        failure === null ? null : { atUs: lastUs, text: [failure.message, failure.lastErrors.at(-1)].join(" ").trim() },
+      failure: failureOf(verdict, lastUs),
       // After a failure, show only that, and no verdicts on the promises.
       expectations: (failure === null ? verdict.promises : []).map(({ name, verdict: each, reason }) => {
         return { expects: name, met: each === "unknown" ? null : each === "valid", detail: reason };
@@ -103,11 +111,16 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
       messageTexts: [...texts.keys()],
     },
     messages: messages.take(),
-    logs: bench.boards.map(() => new Columns(logColumns).take()),
+    logs: reportedLogs(nodes, events),
     firstOperation: 0,
     operations,
     serviceEvents: {},
   };
+}
+
+function failureOf({ failure, violation = null }: TrialRecording["verdict"], lastUs: number): FilmFailure | null {
+  if (violation !== null) return { atUs: violation.atUs, text: `Broken: “${violation.property}”. ${violation.problem}` };
+  return failure && { atUs: lastUs, text: [failure.message, failure.lastErrors.at(-1)].join(" ").trim() };
 }
 
 function keyOf({ atUs, by, message }: Flight): string {
@@ -134,59 +147,6 @@ function flightsBetween({ boards }: Bench, events: readonly NodeEvent[], endUs: 
       return [{ flight: event, endUs: event.arrivedUs ?? (event.lost === null ? endUs : event.atUs) }];
     })
     .sort((one, other) => one.endUs - other.endUs);
-}
-
-function termOf({ message: { body } }: Flight): number {
-  const term: unknown = body["term"];
-  return typeof term === "number" && Number.isSafeInteger(term) && term > 0 ? term : 0;
-}
-
-/** The states of each node, in bench order. A node's term is the highest that it has sent. */
-function spansOf({ bench, events }: TrialRecording): readonly (readonly FilmSpan[])[] {
-  const lanes = new Map(bench.boards.map(({ name }) => [name, new Lane()]));
-  const cutCables = new Set<string>();
-  let changedUs: number | null = null;
-  for (const event of events) {
-    if (changedUs !== null && event.atUs > changedUs) {
-      // Several cables may be cut at the same moment, so this waits until time has advanced.
-      const { receiversOf } = reachability(bench, { cutCables });
-      for (const [name, lane] of lanes) {
-        lane.change(changedUs, { isCutOff: lanes.size > 1 && receiversOf(name).length === 0 });
-      }
-      changedUs = null;
-    }
-    if (event.kind === "message") {
-      const lane = lanes.get(event.by);
-      lane?.change(event.atUs, { term: Math.max(lane.now.term, termOf(event)) });
-    } else if (event.kind === "report") {
-      if (event.report.type === "raft_role") lanes.get(event.node)?.change(event.atUs, { term: event.report.term });
-    } else if ("node" in event) {
-      lanes.get(event.node)?.change(event.atUs, { state: states[event.kind] });
-    } else {
-      changedUs = event.atUs;
-      if (event.kind === "heal") cutCables.delete(event.cable);
-      // A one-way cut does not count: messages still pass in the other direction.
-      else if (event.direction === undefined) cutCables.add(event.cable);
-    }
-  }
-  return [...lanes.values()].map(({ spans }) => spans);
-}
-
-const states = { starts: "running", resumes: "running", pauses: "paused", dies: "down", fails: "down" } as const;
-
-/** The states of one node. */
-class Lane {
-  readonly spans: FilmSpan[] = [];
-  now: Omit<FilmSpan, "fromUs" | "toUs"> = { state: "down", term: 0, isCutOff: false };
-
-  change(atUs: number, changed: Partial<Lane["now"]>): void {
-    const next = { ...this.now, ...changed };
-    if (next.state === this.now.state && next.term === this.now.term && next.isCutOff === this.now.isCutOff) return;
-    const last = this.spans.pop();
-    if (last !== undefined && last.fromUs < atUs) this.spans.push({ ...last, toUs: atUs });
-    this.now = next;
-    this.spans.push({ ...next, fromUs: atUs, toUs: null });
-  }
 }
 
 function outagesOf(events: readonly NodeEvent[]): readonly FilmOutage[] {
@@ -216,7 +176,7 @@ function contradictionOf(
 }
 
 function storyOf(
-  { bench, verdict }: TrialRecording,
+  { bench, events, verdict }: TrialRecording,
   contradiction: FilmContradiction | null,
   leftOut: number,
   endUs: number,
@@ -228,11 +188,6 @@ function storyOf(
     const text = `There were too many messages to show them all: ${leftOut} are missing here.`;
     sentences.push({ atUs: 0, kind: "board", text });
   }
-  for (const { text, endText, fromUs, toUs } of verdict.faults) {
-    sentences.push({ atUs: fromUs, kind: "fault", text });
-    // The run may have ended before the fault did.
-    if (toUs <= endUs) sentences.push({ atUs: toUs, kind: "heal", text: endText });
-  }
   // Sort lost messages last: among messages sent at the same moment, the last one becomes the headline.
   const flights = verdict.story.toSorted((one, other) => Number(one.lost !== null) - Number(other.lost !== null));
   for (const { atUs, by, message, lost, meant } of flights) {
@@ -241,6 +196,9 @@ function storyOf(
     const text = `${by} sends ${message.dest} “${bodyText(message.body, textLengthMax)}”${end}.`;
     sentences.push({ atUs, kind: "board", text });
   }
+  const { faults, violation = null } = verdict;
+  const others = hasReports(events) ? reportedStoryOf({ nodes, events, faults, violation }, endUs) : faultLines(faults, endUs);
+  for (const line of others) sentences.push(line);
   if (contradiction !== null) {
     const { atUs, reason, text } = contradiction;
     // The page shows the first sentence as its headline.

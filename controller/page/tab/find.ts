@@ -62,7 +62,8 @@ function parseQuery(text: string, { bench, summary }: Film): Query | string {
     // While the user types, a field has no value yet.
     const [field = "", value = ""] = /^(\w+)=(.+)$/.exec(word)?.slice(1) ?? [];
     const kind = messageKinds.findIndex((each) => each.toLowerCase() === word.toLowerCase());
-    if (kind !== -1) query.kind = kind;
+    // Learners' nodes name their messages themselves.
+    if (kind !== -1 && summary.messageTexts === undefined) query.kind = kind;
     else if (word === "lost") query.isLost = true;
     else if (word === "reply") query.isReply = true;
     else if (field === "term" && Number.isSafeInteger(Number(value))) query.term = Number(value);

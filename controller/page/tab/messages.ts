@@ -54,7 +54,8 @@ function drawEach(drawing: Drawing, messages: readonly Message[], { alpha, width
     else if (!message.isReply) drawLine(drawing, message, alpha, widthOf(message));
   }
   if (!isClose(drawing)) return;
-  drawWords(drawing, messages);
+  // The messages of learners' nodes have their own texts.
+  if (drawing.film.summary.messageTexts === undefined) drawWords(drawing, messages);
   drawFetches(
     drawing,
     messages.flatMap(({ kind, row }) => (pullKinds.has(kind) ? [row] : [])),

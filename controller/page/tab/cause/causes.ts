@@ -17,7 +17,7 @@ export type Cause = { readonly event: FilmEvent; readonly isFar: boolean };
 export const linkedWithinUs = 1_000_000;
 
 export function causesOf(film: Film, event: FilmEvent): readonly Cause[] {
-  if (film.summary.messageTexts !== undefined) return near(causesInTurns(film, event));
+  if (film.summary.messageTexts !== undefined && event.kind !== "elected") return near(causesInTurns(film, event));
   switch (event.kind) {
     case "message":
       return causesOfMessage(film, event.message);

@@ -13,7 +13,7 @@ import { causesOf, earlierVoteOf, isFirstOfLeader, lastFromLeader, linkedWithinU
 import type { Chain } from "./chain.ts";
 import { fetchReplySentence, fetchSentence } from "./fetch-sentences.ts";
 import { commitOf, electionOf, type FilmEvent } from "./film-event.ts";
-import { contentOf, ownOperationSentence } from "./turns.ts";
+import { contentOf, copiesText, ownOperationSentence } from "./turns.ts";
 import { milliseconds, nameOf, questionOf } from "./words.ts";
 
 type EventOf<Kind extends FilmEvent["kind"]> = Extract<FilmEvent, { readonly kind: Kind }>;
@@ -32,7 +32,7 @@ export function sentenceOf(film: Film, chain: Chain): string {
     case "elected":
       return electionSentence(film, event);
     case "commit":
-      return `${nameOf(film, event.board)} commits entry ${event.entry}${acknowledgedBy(film, event, "it")}.`;
+      return commitSentence(film, event);
     case "request":
     case "answer":
       return operationSentence(film, event);
@@ -58,12 +58,14 @@ export function noteOf(film: Film, event: FilmEvent): string | null {
     case "message":
       return null;
     case "timeout": {
+      if (film.summary.messageTexts !== undefined) return "its timer runs out";
       const last = silenceBefore(film, event);
       return last === null ? "no leader" : `nothing from ${last.leader} for ${last.duration}`;
     }
     case "elected":
       return film.messages.length === 0 ? "elected" : votesText(votesOf(film, event));
     case "commit":
+      if (film.summary.messageTexts !== undefined) return `committed, in ${copiesText(film, event)}`;
       return film.messages.length === 0 ? "committed" : `committed with ${shareOf(film, event)}`;
     case "request":
       return `${event.operation.client}: ${questionOf(event.operation)}`;
@@ -72,6 +74,12 @@ export function noteOf(film: Film, event: FilmEvent): string | null {
     default:
       return event satisfies never;
   }
+}
+
+function commitSentence(film: Film, event: EventOf<"commit">): string {
+  const isOwn = film.summary.messageTexts !== undefined;
+  const why = isOwn ? `, which is in ${copiesText(film, event)}` : acknowledgedBy(film, event, "it");
+  return `${nameOf(film, event.board)} commits entry ${event.entry}${why}.`;
 }
 
 function electionSentence(film: Film, event: EventOf<"elected">): string {
@@ -103,6 +111,7 @@ function votesOf(film: Film, event: EventOf<"elected">) {
 
 function timeoutSentence(film: Film, event: EventOf<"timeout">, { after }: Chain): string {
   const name = nameOf(film, event.board);
+  if (film.summary.messageTexts !== undefined) return `${name} asks for votes in term ${event.term}.`;
   const last = silenceBefore(film, event);
   const why =
     last === null ? `${name} has no leader` : `${name} has received nothing from ${last.leader} for ${last.duration}`;
@@ -161,8 +170,11 @@ function acknowledgedBy(film: Film, event: FilmEvent, entry: string): string {
 }
 
 function messageSentence(film: Film, message: FilmMessage): string {
-  const isOwn = film.summary.messageTexts !== undefined;
-  const text = message.isReply && !isOwn ? replySentence(film, message) : requestSentence(film, message);
+  if (film.summary.messageTexts !== undefined && message.kind !== "vote") {
+    const sends = `${nameOf(film, message.from)} sends ${nameOf(film, message.to)} “${contentOf(film, message)}”.`;
+    return message.fate === "lost" ? `${sends} ${lossSentence(film, message)}` : sends;
+  }
+  const text = message.isReply ? replySentence(film, message) : requestSentence(film, message);
   // For a lost message, drop the rest of the text, which describes an effect that never happened.
   return message.fate === "lost" ? `${text.replace(/[.:] .*/, ".")} ${lossSentence(film, message)}` : text;
 }
@@ -199,9 +211,7 @@ function requestSentence(film: Film, message: FilmMessage): string {
     case "snapshot":
       return `${from} sends ${to} a part of a snapshot, in place of entries that it has compacted.`;
     case "other":
-      return film.summary.messageTexts === undefined
-        ? `${from} sends ${to} a message about leadership, members or clients.`
-        : `${from} sends ${to} “${contentOf(film, message)}”.`;
+      return `${from} sends ${to} a message about leadership, members or clients.`;
     default:
       return kind satisfies never;
   }

@@ -6,13 +6,19 @@
 import type { Film } from "../../film/film.ts";
 import { type FilmMessage, messageAt } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import { type FilmEvent, requestOf, sending } from "./film-event.ts";
+import { logAt } from "../logs.ts";
+import { campaignOf, type FilmEvent, requestOf, sending } from "./film-event.ts";
 
 /** The latency between a client and its node. */
 const besideUs = 100;
 
 export function causesInTurns(film: Film, event: FilmEvent): readonly FilmEvent[] {
-  if (event.kind === "message") return startOfTurn(film, event.message.from, event.message.sentUs);
+  if (event.kind === "message") {
+    const { from, sentUs, kind, isReply } = event.message;
+    const campaign = kind === "vote" && !isReply ? campaignOf(film, from, sentUs) : null;
+    return campaign?.atUs === sentUs ? [campaign] : startOfTurn(film, from, sentUs);
+  }
+  if (event.kind === "commit") return startOfTurn(film, event.board, event.atUs);
   if (event.kind !== "answer") return [];
   const { board, toUs } = event.operation;
   const place = film.placeOf(board);
@@ -37,6 +43,15 @@ function startOfTurn(film: Film, board: number, atUs: number): readonly FilmEven
 /** The content of a message between learners' nodes. */
 export function contentOf({ summary }: Film, { number }: Pick<FilmMessage, "number">): string {
   return summary.messageTexts?.[number] ?? "";
+}
+
+/** `2 of 3 logs`: how many nodes had reported a leader's entry, with its term, when the leader committed it. */
+export function copiesText(film: Film, { board, entry, atUs }: Extract<FilmEvent, { readonly kind: "commit" }>): string {
+  const terms = film.logs.map((_, node) => {
+    const { last } = logAt(film, node, atUs, 0);
+    return last < entry ? undefined : logAt(film, node, atUs, last - entry + 1).terms[0];
+  });
+  return `${terms.filter((term) => term !== undefined && term === terms[board]).length} of ${terms.length} logs`;
 }
 
 /** One or two sentences about an operation on learners' nodes. */
