@@ -6,6 +6,7 @@ import { cacheCheck } from "./checks/cache.ts";
 import { electionCheck, judgeLeaders, judgeWaking } from "./checks/election.ts";
 import { cablesCheck, rowCheck } from "./checks/event-log.ts";
 import { fenceCheck } from "./checks/fence.ts";
+import { fetchCheck } from "./checks/fetch.ts";
 import { leaseCheck } from "./checks/lease.ts";
 import { lieCheck } from "./checks/lie.ts";
 import { machineCheck } from "./checks/machine.ts";
@@ -57,6 +58,8 @@ export const browserChecks = {
   "acks-1": rowCheck(1),
   "acks-all": rowCheck("all"),
   "only-cables": cablesCheck,
+  "fetches-count": fetchCheck(false),
+  "old-terms": fetchCheck(true),
   consistent: lieCheck(false),
   agreement: lieCheck(true),
 } satisfies Record<string, Check>;

@@ -2,7 +2,7 @@
 
 import { messageOf } from "../../device/errors.ts";
 import type { Json } from "../../device/json.ts";
-import { InvariantViolation, type Raft, type Rules, simpleConfiguration } from "../../device/raft/index.ts";
+import { InvariantViolation, type Raft, type ReplicationKind, type Rules, simpleConfiguration } from "../../device/raft/index.ts";
 import { diskOf } from "../../device/raft/scripted/absent-boards.ts";
 import { Cluster } from "../../device/raft/scripted/cluster.ts";
 import { createRandom, type Random } from "../../device/random.ts";
@@ -18,7 +18,7 @@ export class Scene {
   readonly #leaders = new Map<number, string>();
 
   /** @param logs the terms of the entries that each board has at the beginning */
-  constructor(rulesOfRun: () => Rules, logs: readonly (readonly number[])[], seed = "") {
+  constructor(rulesOfRun: () => Rules, logs: readonly (readonly number[])[], seed = "", replication: ReplicationKind = "push") {
     this.ids = boardsOf(logs.length);
     const lastTerm = Math.max(0, ...logs.flat());
     this.cluster = new Cluster({
@@ -26,7 +26,7 @@ export class Scene {
       disks: Object.fromEntries(this.ids.map((id, place) => [id, diskOf(logs[place] ?? [], lastTerm)])),
       rules: rulesOfRun,
       recorded: false,
-      options: { appendEntriesMax: 1 },
+      options: { appendEntriesMax: 1, replication },
       random: (id) => createRandom(`${seed}/${id}`),
     });
   }

@@ -1,0 +1,154 @@
+/** Checks for the commit rule of a Raft that pulls. The learner's functions replace Raft's own in scenarios and random runs. */
+
+import type { Json } from "../../../device/json.ts";
+import { rules } from "../../../device/raft/index.ts";
+import { createRandom, type Random } from "../../../device/random.ts";
+import { count } from "../../words.ts";
+import { type Check, type Failure, firstFailure } from "../check.ts";
+import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
+import { type CommitRules, PullScene } from "../pull-scene.ts";
+import { play } from "../scene.ts";
+
+type Scenario = {
+  readonly logs: readonly (readonly number[])[];
+  readonly play: (pulling: PullScene) => void;
+};
+
+const pair = ["n1", "n2"];
+
+/** n1 leads and n3 is cut off, so n1 needs both its own copy and that of n2. */
+function withTwoBoards(logs: Scenario["logs"], then: Scenario["play"] = () => undefined): Scenario {
+  return {
+    logs,
+    play(pulling) {
+      const { scene } = pulling;
+      scene.campaign("n1");
+      scene.cut("n3");
+      pulling.exchange(pair);
+      if (pulling.problem === null) then(pulling);
+      const { lastIndex, commitIndex } = scene.cluster.raft("n1");
+      if (commitIndex === lastIndex) return;
+      pulling.problem ??= `n1 and n2 have entry ${lastIndex} on their disks, but n1 never commits it.`;
+    },
+  };
+}
+
+const scenarios: readonly Scenario[] = [
+  withTwoBoards([[], [], []]),
+  withTwoBoards([[], [], []], (pulling) => {
+    const { scene } = pulling;
+    scene.cluster.board("n1").isSlow = true;
+    scene.write("n1", "A");
+    scene.note("n1 begins to write it to its disk, which is slow.");
+    pulling.exchange(pair);
+    if (pulling.problem !== null) return;
+    scene.cluster.saved("n1");
+    scene.note("The entry is on the disk of n1.");
+  }),
+  // n2 has entries of an earlier leader: as many as n1, or more.
+  withTwoBoards([[1], [1, 1], [1]]),
+  withTwoBoards([[1], [1, 1, 1], [1]]),
+  withTwoBoards([[1, 2], [1, 1, 1], [1, 2]]),
+  withTwoBoards([[1, 1, 1], [], [1, 1, 1]]),
+];
+
+/** Figure 8 of the paper, from its part (b) on. */
+const figure8: Scenario = {
+  logs: [[1, 2], [1, 2], [1], [1], [1, 3]],
+  play(pulling) {
+    const { scene } = pulling;
+    scene.campaign("n1");
+    pulling.exchange(pair);
+    pulling.exchange(["n1", "n3"], (message) => message.type === "fetch" && message.prevIndex === 2);
+    if (pulling.problem !== null) return;
+    scene.cut("n1");
+    scene.campaign("n5");
+    scene.note("n2, n3 and n4 fetch from n5, and replace their entry 2 with its own.");
+    pulling.settle();
+  },
+};
+
+/**
+ * The check that a leader commits exactly what a majority has on disk.
+ *
+ * @param isComplete Whether to use the learner's `mayCommit` as well. If so, Figure 8 and random runs must pass too.
+ */
+export function fetchCheck(isComplete: boolean): Check {
+  const all = isComplete ? [...scenarios, figure8] : scenarios;
+  function repeat(learner: Learner, again: Json): Failure | null {
+    const isRandom = typeof again === "string";
+    const scenario = isRandom ? randomRun(again) : all[Number(again)];
+    if (scenario === undefined) return null;
+    const pulling = new PullScene(() => rulesOf(learner, isComplete), scenario.logs, String(again));
+    const problem = play(learner, pulling.scene, () => {
+      scenario.play(pulling);
+      return pulling.problem;
+    });
+    const found = isRandom ? `a random run, seed ${again}` : "the same scenario as before";
+    return problem === null ? null : { problem, found, picture: pulling.picture, story: pulling.scene.story, again };
+  }
+  return {
+    repeat,
+    search(learner) {
+      const failed = firstFailure(all, "scenario", (_, place) => repeat(learner, place));
+      return failed ?? { summary: `holds in all ${count(all.length, "scenario")}, without an append`, failure: null };
+    },
+    ...(isComplete && { trySeed: (learner, seed) => repeat(learner, `${seed}`) }),
+  };
+}
+
+function rulesOf(learner: Learner, isComplete: boolean): CommitRules {
+  return {
+    heldByFollower: checked(learner, "heldByFollower", isCount, "a whole number"),
+    heldByLeader: checked(learner, "heldByLeader", isCount, "a whole number"),
+    mayCommit: isComplete ? checked(learner, "mayCommit", isBoolean, "true or false") : rules.mayCommitByCounting,
+  };
+}
+
+const isCount = (value: unknown): value is number => Number.isInteger(value);
+const isBoolean = (value: unknown): value is boolean => typeof value === "boolean";
+
+function checked<Result>(learner: Learner, name: string, isValid: (value: unknown) => value is Result, expected: string) {
+  const rule = functionOf<(...given: readonly unknown[]) => unknown>(learner, name);
+  return (...given: readonly unknown[]): Result => {
+    const call = `${name}(${given.map((each) => JSON.stringify(each)).join(", ")})`;
+    const result = rule(...given);
+    if (isValid(result)) return result;
+    throw new LearnerMistake(`\`${call}\` returned ${result}. It must be ${expected}.`);
+  };
+}
+
+const stepsOfRun = 300;
+
+/** Five boards with slow disks, crashes, and lost and late messages. */
+function randomRun(seed: string): Scenario {
+  return {
+    logs: [[], [], [], [], []],
+    play(pulling) {
+      const random = createRandom(seed);
+      for (let step = 0; step < stepsOfRun && pulling.problem === null; step += 1) {
+        disturb(pulling, random, random.pick(pulling.scene.ids));
+        pulling.check();
+      }
+    },
+  };
+}
+
+/** Performs one random step, usually the delivery of messages. */
+function disturb(pulling: PullScene, random: Random, id: string): void {
+  const { cluster } = pulling.scene;
+  const board = cluster.board(id);
+  const dice = random.between(0, 100);
+  const place = random.between(0, Math.max(1, cluster.queue.length));
+  if (!board.running) cluster.restart(id);
+  else if (dice < 45) for (let each = 0; each < 8; each += 1) pulling.deliverAt(0);
+  else if (dice < 50) pulling.deliverAt(place);
+  else if (dice < 54) cluster.dropAt(place);
+  else if (dice < 72) cluster.propose(id, `${dice}`);
+  else if (dice < 82) cluster.heartbeat(id);
+  else if (dice < 89) cluster.timeout(id);
+  else if (dice < 94) board.isSlow = !board.isSlow && dice < 92;
+  else if (dice < 96) cluster.isolate(id);
+  else if (dice < 98) cluster.heal();
+  else cluster.crash(id);
+}

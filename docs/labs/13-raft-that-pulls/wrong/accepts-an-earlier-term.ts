@@ -1,0 +1,12 @@
+// fails: fetches-count, hint: diverging
+export function heldByFollower(from: number, termBefore: number, log: number[]): number {
+  return termBefore <= (log[from - 2] ?? 0) ? from - 1 : 0;
+}
+
+export function heldByLeader(flushed: number, length: number): number {
+  return flushed;
+}
+
+export function mayCommit(entryTerm: number, currentTerm: number): boolean {
+  return entryTerm === currentTerm;
+}
