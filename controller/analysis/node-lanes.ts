@@ -79,7 +79,13 @@ class Lane {
       return;
     }
     if (event.kind === "starts") this.#active = this.#stateAtStart;
-    const states = { starts: this.#active, resumes: this.#active, pauses: "paused", dies: "down", fails: "down" } as const;
+    const states = {
+      starts: this.#active,
+      resumes: this.#active,
+      pauses: "paused",
+      dies: "down",
+      fails: "down",
+    } as const;
     this.change(event.atUs, { state: states[event.kind] });
   }
 

@@ -21,6 +21,8 @@ export class PullScene {
   problem: string | null = null;
   /** The fetch that is being delivered, since the core passes its rules only a part of it. */
   #fetch: Fetch | null = null;
+  /** The number of entries that the learner's rule has counted for that fetch. */
+  #held = 0;
   /** By board: up to which entry its commits were checked. */
   readonly #checked = new Map<string, number>();
 
@@ -33,7 +35,9 @@ export class PullScene {
   exchange(ids: readonly string[], isOver = (_: Message) => false): void {
     const { scene } = this;
     for (let count = 0; count < messagesMax && this.problem === null; count += 1) {
-      const place = scene.cluster.queue.findIndex(({ message }) => ids.includes(message.from) && ids.includes(message.to));
+      const place = scene.cluster.queue.findIndex(
+        ({ message }) => ids.includes(message.from) && ids.includes(message.to),
+      );
       const message = scene.cluster.queue[place]?.message;
       if (message === undefined) return;
       const sentence = sentenceOf(message);
@@ -42,7 +46,8 @@ export class PullScene {
       this.deliverAt(place);
       const { role, commitIndex } = scene.cluster.raft(message.to);
       if (role === "leader" && commitIndex > committed) scene.note(`${message.to} commits entry ${commitIndex}.`);
-      const isParked = message.type === "fetch" && scene.cluster.messages({ from: message.to, to: message.from }).length === 0;
+      const isParked =
+        message.type === "fetch" && scene.cluster.messages({ from: message.to, to: message.from }).length === 0;
       if (isParked && this.problem === null) scene.note(`${message.to} has no news, and parks the fetch.`);
       if (isOver(message)) return;
     }
@@ -64,8 +69,10 @@ export class PullScene {
   /** Looks for a problem in the present state. */
   check(): void {
     const pushed = this.scene.cluster.messages().find((message) => replicationOf(message) === "push");
-    if (pushed !== undefined) this.problem ??= `${pushed.from} sends a message "${pushed.type}", which pull does not have.`;
-    this.problem ??= this.scene.ids.map((id) => this.#unsafeCommitOf(id)).find((each) => each !== null) ?? this.scene.problem;
+    if (pushed !== undefined)
+      this.problem ??= `${pushed.from} sends a message "${pushed.type}", which pull does not have.`;
+    this.problem ??=
+      this.scene.ids.map((id) => this.#unsafeCommitOf(id)).find((each) => each !== null) ?? this.scene.problem;
   }
 
   /** A row for each board: the terms of its entries, how many are on its disk if not all, and how many are committed. */
@@ -90,8 +97,26 @@ export class PullScene {
     if (!isNew || raft.role !== "leader") return null;
     const holders = ids.filter((each) => cluster.board(each).disk.log.entries[index - 1]?.term === raft.termAt(index));
     if (holders.length >= rules.majorityOf(ids.length)) return null;
-    const where = holders.length === 0 ? "on no disk" : `only on the ${holders.length === 1 ? "disk" : "disks"} of ${listed(holders)}`;
+    const where =
+      holders.length === 0
+        ? "on no disk"
+        : `only on the ${holders.length === 1 ? "disk" : "disks"} of ${listed(holders)}`;
     return `${id} has committed entry ${index}, but it is ${where}.`;
+  }
+
+  /** Asks the learner's rule about the present fetch. Returns whether the fetch begins within the leader's log. */
+  #judgeFetch(heldByFollower: CommitRules["heldByFollower"]): boolean {
+    if (this.#fetch === null) return false;
+    const { from, to, prevIndex, prevTerm } = this.#fetch;
+    const [leader, follower] = [this.scene.cluster.raft(to), this.scene.cluster.raft(from)];
+    const log = Array.from({ length: leader.lastIndex }, (_, place) => leader.termAt(place + 1) ?? 0);
+    const held = Math.min(heldByFollower(prevIndex + 1, prevTerm, log), leader.lastIndex);
+    this.#held = held;
+    if (prevIndex <= leader.lastIndex) return true;
+    if (held > 0 && follower.term === leader.term && follower.termAt(held) !== leader.termAt(held)) {
+      this.problem ??= `${to} counts its entry ${held} for ${from}, which has another one there.`;
+    }
+    return false;
   }
 
   /** Every fetch is put to the learner's rule. Boards may overwrite committed entries, so that the damage shows. */
@@ -99,14 +124,9 @@ export class PullScene {
     return {
       ...rules,
       mayOverwrite: () => true,
-      isAcknowledgement: () => true,
-      matchIndexAfter: (_follower, matchIndex) => {
-        if (this.#fetch === null) return matchIndex;
-        const { to, prevIndex, prevTerm } = this.#fetch;
-        const leader = this.scene.cluster.raft(to);
-        const log = Array.from({ length: leader.lastIndex }, (_, place) => leader.termAt(place + 1) ?? 0);
-        return Math.max(matchIndex, Math.min(heldByFollower(prevIndex + 1, prevTerm, log), leader.lastIndex));
-      },
+      // The core stops if a fetch from beyond its log is an acknowledgement, so such a fetch is judged here.
+      isAcknowledgement: () => this.#judgeFetch(heldByFollower),
+      matchIndexAfter: (_follower, matchIndex) => Math.max(matchIndex, this.#held),
       leaderMatchIndex: (durableIndex, lastIndex) => Math.min(heldByLeader(durableIndex, lastIndex), lastIndex),
       mayCommitByCounting: (entryTerm, currentTerm) => entryTerm !== null && mayCommit(entryTerm, currentTerm),
     };

@@ -2,7 +2,13 @@
 
 import { messageOf } from "../../device/errors.ts";
 import type { Json } from "../../device/json.ts";
-import { InvariantViolation, type Raft, type ReplicationKind, type Rules, simpleConfiguration } from "../../device/raft/index.ts";
+import {
+  InvariantViolation,
+  type Raft,
+  type ReplicationKind,
+  type Rules,
+  simpleConfiguration,
+} from "../../device/raft/index.ts";
 import { diskOf } from "../../device/raft/scripted/absent-boards.ts";
 import { Cluster } from "../../device/raft/scripted/cluster.ts";
 import { createRandom, type Random } from "../../device/random.ts";
@@ -18,7 +24,12 @@ export class Scene {
   readonly #leaders = new Map<number, string>();
 
   /** @param logs the terms of the entries that each board has at the beginning */
-  constructor(rulesOfRun: () => Rules, logs: readonly (readonly number[])[], seed = "", replication: ReplicationKind = "push") {
+  constructor(
+    rulesOfRun: () => Rules,
+    logs: readonly (readonly number[])[],
+    seed = "",
+    replication: ReplicationKind = "push",
+  ) {
     this.ids = boardsOf(logs.length);
     const lastTerm = Math.max(0, ...logs.flat());
     this.cluster = new Cluster({

@@ -59,7 +59,11 @@ export function drawLanes(run: Drawn, columns: number, paint: Paint): readonly s
   const timeline: Timeline = {
     lanes: chronicle.lanes,
     endUs: chronicle.endUs,
-    faults: chronicle.faults.map(({ fault, targets, fromUs, toUs }) => ({ label: faultLabel(fault, targets), fromUs, toUs })),
+    faults: chronicle.faults.map(({ fault, targets, fromUs, toUs }) => ({
+      label: faultLabel(fault, targets),
+      fromUs,
+      toUs,
+    })),
     serviceLanes: services.flatMap(({ lanes }) => lanes),
     answers: history.operations,
     lost: lostAnswersOf(run),

@@ -20,13 +20,20 @@ export type ReportedRun = {
 const promptUs = 300_000;
 
 /** Faults, elections, removed entries and the violation, in the order of time. A fault may outlast the run. */
-export function reportedStoryOf({ nodes, events, faults, violation }: ReportedRun, endUs: number): readonly StoryLine[] {
+export function reportedStoryOf(
+  { nodes, events, faults, violation }: ReportedRun,
+  endUs: number,
+): readonly StoryLine[] {
   const narrator = new Narrator(nodes.length);
   for (const event of events) narrator.add(event);
   const lines = [...faultLines(faults, endUs), ...narrator.lines];
   if (violation !== null) {
     const { atUs, property, problem } = violation;
-    lines.push({ atUs, kind: "wrong", text: `${violation.nodes[0] ?? "The cluster"} breaks “${property}”. ${problem}` });
+    lines.push({
+      atUs,
+      kind: "wrong",
+      text: `${violation.nodes[0] ?? "The cluster"} breaks “${property}”. ${problem}`,
+    });
   }
   return lines.sort((one, other) => one.atUs - other.atUs);
 }
@@ -60,7 +67,8 @@ class Narrator {
   }
 
   add(event: NodeEvent): void {
-    if (event.kind === "starts") this.#nodes.set(event.node, { role: "follower", term: 0, logLength: 0, campaign: null });
+    if (event.kind === "starts")
+      this.#nodes.set(event.node, { role: "follower", term: 0, logLength: 0, campaign: null });
     if (event.kind !== "report") return;
     const { report, node, atUs } = event;
     const before = this.#nodes.get(node);
@@ -70,7 +78,8 @@ class Narrator {
     if (report.type !== "raft_log") return;
     const { from, entries } = report;
     const removed = from === before.logLength ? `entry ${from}` : `entries ${from} to ${before.logLength}`;
-    if (from <= before.logLength) this.lines.push({ atUs, kind: "board", text: `${node} removes ${removed} from its log.` });
+    if (from <= before.logLength)
+      this.lines.push({ atUs, kind: "board", text: `${node} removes ${removed} from its log.` });
     before.logLength = from - 1 + entries.length;
   }
 

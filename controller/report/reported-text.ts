@@ -11,7 +11,12 @@ import { reportedStoryOf } from "./reported-story.ts";
 import { type Layout, storyLines } from "./text.ts";
 
 /** The lanes, and the last lines of the story up to the violation. Empty if the nodes sent no reports. */
-export function reportedText(result: TrialResult, violation: RaftViolation | null, bench: Bench, layout: Layout): string {
+export function reportedText(
+  result: TrialResult,
+  violation: RaftViolation | null,
+  bench: Bench,
+  layout: Layout,
+): string {
   const { calls, faults } = result;
   if (!hasReports(result.events)) return "";
   // After the run, the bench ends all programs.
@@ -19,7 +24,9 @@ export function reportedText(result: TrialResult, violation: RaftViolation | nul
   const events = result.events.filter(({ atUs }) => atUs <= endUs);
   const past = faults.filter(({ fromUs }) => fromUs <= endUs);
   const timeline: Timeline = {
-    lanes: new Map([...nodeLanesOf(bench, events)].map(([node, spans]) => [node, spans.map((span) => closed(span, endUs))])),
+    lanes: new Map(
+      [...nodeLanesOf(bench, events)].map(([node, spans]) => [node, spans.map((span) => closed(span, endUs))]),
+    ),
     endUs,
     faults: past.map(({ kind, fromUs, toUs }) => ({ label: kind, fromUs, toUs })),
     serviceLanes: [],

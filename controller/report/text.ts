@@ -23,13 +23,22 @@ export type Layout = {
 /** The lanes, the story and the verdict. */
 export function runText(run: ConcludedRun, layout: Layout): string {
   const { paint, columns } = layout;
-  return [...drawLanes(run, columns, paint), "", ...storyLines(storyOf(run), run.chronicle.endUs, layout), "", ...verdictLines(run, layout), ""].join(
-    "\n",
-  );
+  return [
+    ...drawLanes(run, columns, paint),
+    "",
+    ...storyLines(storyOf(run), run.chronicle.endUs, layout),
+    "",
+    ...verdictLines(run, layout),
+    "",
+  ].join("\n");
 }
 
 /** The first lines of a story, and those about what went wrong. */
-export function storyLines(story: readonly StoryLine[], endUs: number, { columns, paint, linesMax }: Layout): readonly string[] {
+export function storyLines(
+  story: readonly StoryLine[],
+  endUs: number,
+  { columns, paint, linesMax }: Layout,
+): readonly string[] {
   const width = seconds(endUs).length + 2;
   const isShown = ({ kind }: StoryLine, at: number): boolean => at < linesMax || kind === "wrong";
   const shown = story.filter(isShown);

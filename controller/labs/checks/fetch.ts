@@ -48,7 +48,11 @@ const scenarios: readonly Scenario[] = [
   // n2 has entries of an earlier leader: as many as n1, or more.
   withTwoBoards([[1], [1, 1], [1]]),
   withTwoBoards([[1], [1, 1, 1], [1]]),
-  withTwoBoards([[1, 2], [1, 1, 1], [1, 2]]),
+  withTwoBoards([
+    [1, 2],
+    [1, 1, 1],
+    [1, 2],
+  ]),
   withTwoBoards([[1, 1, 1], [], [1, 1, 1]]),
 ];
 
@@ -108,7 +112,12 @@ function rulesOf(learner: Learner, isComplete: boolean): CommitRules {
 const isCount = (value: unknown): value is number => Number.isInteger(value);
 const isBoolean = (value: unknown): value is boolean => typeof value === "boolean";
 
-function checked<Result>(learner: Learner, name: string, isValid: (value: unknown) => value is Result, expected: string) {
+function checked<Result>(
+  learner: Learner,
+  name: string,
+  isValid: (value: unknown) => value is Result,
+  expected: string,
+) {
   const rule = functionOf<(...given: readonly unknown[]) => unknown>(learner, name);
   return (...given: readonly unknown[]): Result => {
     const call = `${name}(${given.map((each) => JSON.stringify(each)).join(", ")})`;

@@ -31,7 +31,8 @@ class ReportedLog {
       this.#record(atUs);
     }
     // A log with a gap cannot be drawn. The verdict names it.
-    if (report.type === "raft_log" && report.from <= this.#terms.length + 1) this.#replace(report.from, report.entries, atUs);
+    if (report.type === "raft_log" && report.from <= this.#terms.length + 1)
+      this.#replace(report.from, report.entries, atUs);
   }
 
   #replace(from: number, entries: readonly { readonly term: number }[], atUs: number): void {
@@ -60,7 +61,10 @@ const turnUs = 2_000;
  */
 export function voteMessages(events: readonly NodeEvent[]): ReadonlyMap<Flight, VoteMessage> {
   const found = new Map<Flight, VoteMessage>();
-  const latest = new Map<string, { readonly atUs: number; readonly term: number; readonly for: string; readonly sentTo: Set<string> }>();
+  const latest = new Map<
+    string,
+    { readonly atUs: number; readonly term: number; readonly for: string; readonly sentTo: Set<string> }
+  >();
   for (const event of events) {
     if (event.kind === "report" && event.report.type === "raft_vote") {
       latest.set(event.node, { ...event.report, atUs: event.atUs, sentTo: new Set() });

@@ -6,11 +6,10 @@
 import type { Bench } from "../../../hardware/model.ts";
 import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { hasReports, nodeLanesOf, termOf } from "../../analysis/node-lanes.ts";
-import type { RaftViolation } from "../../check/raft/violation.ts";
-import { faultLines, reportedStoryOf } from "../../report/reported-story.ts";
-import { reportedLogs, voteMessages } from "./reported.ts";
 import { lossReasons } from "../../analysis/trial.ts";
+import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { Judged } from "../../check/workloads/calls.ts";
+import { faultLines, reportedStoryOf } from "../../report/reported-story.ts";
 import type { trialDocument } from "../../report/trial-document.ts";
 import { bodyText } from "../../report/trial-text.ts";
 import type { StoryLine } from "../../story-line.ts";
@@ -18,15 +17,16 @@ import { listed } from "../../words.ts";
 import { Columns } from "./columns.ts";
 import {
   type FilmContradiction,
+  type FilmFailure,
   type FilmOutage,
   type FilmPart,
-  type FilmFailure,
   fates,
   messageColumns,
   messageKinds,
 } from "./film.ts";
 import type { FilmOperation } from "./operation-list.ts";
 import { Outages } from "./outages.ts";
+import { reportedLogs, voteMessages } from "./reported.ts";
 
 /** What was stored of a trial. All times are microseconds since its start. */
 export type TrialRecording = {
@@ -119,7 +119,8 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
 }
 
 function failureOf({ failure, violation = null }: TrialRecording["verdict"], lastUs: number): FilmFailure | null {
-  if (violation !== null) return { atUs: violation.atUs, text: `Broken: “${violation.property}”. ${violation.problem}` };
+  if (violation !== null)
+    return { atUs: violation.atUs, text: `Broken: “${violation.property}”. ${violation.problem}` };
   return failure && { atUs: lastUs, text: [failure.message, failure.lastErrors.at(-1)].join(" ").trim() };
 }
 
@@ -197,7 +198,9 @@ function storyOf(
     sentences.push({ atUs, kind: "board", text });
   }
   const { faults, violation = null } = verdict;
-  const others = hasReports(events) ? reportedStoryOf({ nodes, events, faults, violation }, endUs) : faultLines(faults, endUs);
+  const others = hasReports(events)
+    ? reportedStoryOf({ nodes, events, faults, violation }, endUs)
+    : faultLines(faults, endUs);
   for (const line of others) sentences.push(line);
   if (contradiction !== null) {
     const { atUs, reason, text } = contradiction;

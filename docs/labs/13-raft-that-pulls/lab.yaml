@@ -33,7 +33,7 @@ checks:
         hint: |
           n2 has only asked for this entry, and its log is still empty. If a follower fetches from entry `from` on, how many does it have?
       diverging:
-        when: 'n2  \[1\]\[1\][^]*only on the disk of n1'
+        when: 'n2  \[1\]\[1\][^]*(only on the disk of n1|has another one)'
         hint: |
           n2 has an entry with this number, but compare its term with that of the leader's. Their logs diverge, and n2 will remove its
           entry. What can such a fetch acknowledge?

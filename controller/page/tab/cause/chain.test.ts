@@ -6,11 +6,12 @@ import { parseExperiment } from "../../../experiment/experiment.ts";
 import { allParts } from "../../../experiment/parts.ts";
 import { readyBench, readyExperiment } from "../../../ready.ts";
 import { Film } from "../../film/film.ts";
-import { messageAt } from "../../film/film-message.ts";
+import { isFetch, messageAt } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import { Recorder } from "../../film/recorder.ts";
 import type { Branch } from "../branch.ts";
 import { layOut } from "../layout.ts";
+import { logAt } from "../logs.ts";
 import { clientLines } from "../operations.ts";
 import { explain } from "./explanation.ts";
 import { campaignOf, electionOf, type FilmEvent, sending } from "./film-event.ts";
@@ -36,8 +37,8 @@ function recordText(text: string, untilUs: number, mutant: string | null = null)
 }
 
 /** How many events of each kind belong to the chain of an event. */
-function describeChain(event: FilmEvent | null) {
-  const { chain, text } = explain(branch, event ?? expect.unreachable());
+function describeChain(event: FilmEvent | null, run = branch) {
+  const { chain, text } = explain(run, event ?? expect.unreachable());
   return { before: countKinds(chain.before.map((cause) => cause.event)), after: countKinds(chain.after), text };
 }
 
@@ -151,18 +152,79 @@ faults:
   - { fault: isolate, target: a follower, at: 1s, for: 3s }
 `;
 
-test("every kind of message has a sentence that fits into the head of the page", () => {
-  const rejoined = recordText(missedSnapshot, 5_000_000);
-  const { messages } = rejoined.film;
-  const texts = new Map<string, string>();
-  for (let row = 0; row < messages.length; row += 1) {
-    const message = messageAt(rejoined.film, row);
-    const kind = `${message.kind} ${message.isReply} ${message.fate}`;
-    if (!texts.has(kind)) texts.set(kind, explain(rejoined, sending(message)).text);
-  }
-  expect(texts.size).toBeGreaterThan(10);
-  expect([...texts.keys()].join()).toContain("snapshot");
-  for (const text of texts.values()) expect(text.length, text).toBeLessThan(110);
+test.each(["push", "pull"])(
+  "with %s, every kind of message has a sentence that fits into the head of the page",
+  (kind) => {
+    const rejoined = recordText(missedSnapshot.replace("raft: {", `raft: { replication: ${kind},`), 5_000_000);
+    const { messages } = rejoined.film;
+    const texts = new Map<string, string>();
+    for (let row = 0; row < messages.length; row += 1) {
+      const message = messageAt(rejoined.film, row);
+      const kind = `${message.kind} ${message.isReply} ${message.fate}`;
+      if (!texts.has(kind)) texts.set(kind, explain(rejoined, sending(message)).text);
+    }
+    expect(texts.size).toBeGreaterThan(10);
+    expect([...texts.keys()].join()).toContain("snapshot");
+    for (const text of texts.values()) expect(text.length, text).toBeLessThan(110);
+    expect([...texts.values()].join()).not.toMatch(kind === "pull" ? /heartbeat|append/ : /fetch/);
+  },
+);
+
+describe("with pull", () => {
+  const pulled = recordText(`${readyExperiment("cut-leader")?.text}\nraft: { replication: pull }`, 14_000_000);
+  const answers = [...pulled.film.operations].filter(({ outcome, fromUs }) => outcome === "ok" && fromUs > 1_000_000);
+  const quiet = answers.filter(({ fromUs }) => fromUs < 4_900_000);
+  const messages = Array.from({ length: pulled.film.messages.length }, (_, row) => messageAt(pulled.film, row));
+  const textsOf = (test: (message: (typeof messages)[number]) => boolean) =>
+    messages
+      .filter(test)
+      .slice(0, 40)
+      .map((message) => explain(pulled, sending(message)).text);
+
+  test("given any write, then it is the fetches of a majority, and the answers that brought them its entry", () => {
+    const writes = quiet.filter(({ entry }) => entry !== null).map((write) => describeChain(answerOf(write), pulled));
+    expect(writes.length).toBeGreaterThan(20);
+    for (const { text } of writes)
+      expect(text).toMatch(/ after pi-\d and pi-\d acknowledge the entry: with itself, 3 of 5 boards\.$/);
+    expect(writes[0]?.before).toEqual({ request: 1, "fetch reply": 2, fetch: 4, commit: 1 });
+  });
+
+  test("given any read, then it is the fetches of a majority that returned a later round", () => {
+    const reads = quiet.filter(({ entry }) => entry === null).map((read) => describeChain(answerOf(read), pulled));
+    expect(reads.length).toBeGreaterThan(10);
+    for (const { text } of reads) expect(text).toMatch(/pi-\d and pi-\d confirm that it still leads: 3 of 5 boards\.$/);
+    expect(reads[0]?.before).toEqual({ request: 1, "fetch reply": 2, fetch: 4 });
+  });
+
+  test("given an idle follower, then its fetch is parked, and never longer than a heartbeat interval", () => {
+    const texts = textsOf((message) => isFetch(message) && message.sentUs > 1_000_000);
+    const waitsMs = texts.flatMap((text) => /parks the fetch for ([\d.]+) ms/.exec(text)?.slice(1).map(Number) ?? []);
+    expect(waitsMs.length).toBeGreaterThan(10);
+    expect(Math.max(...waitsMs)).toBeLessThan(51);
+    console.log(
+      [
+        ...new Set(
+          textsOf(({ sentUs }) => sentUs > 1_000_000)
+            .concat(
+              textsOf(({ sentUs }) => sentUs > 5_300_000),
+              textsOf(({ kind }) => ["diverged", "redirect"].includes(kind)),
+            )
+            .map((t) => t.replace(/pi-\d/g, "P")),
+        ),
+      ].join("\n"),
+      pulled.film.summary.story.map(({ text }) => text),
+    );
+  });
+
+  test("given a cut leader, then the story names fetches, and all logs agree after the heal", () => {
+    const story = pulled.film.summary.story.map(({ text }) => text).join(" ");
+    expect(story).toContain("gets no more answers to its fetches");
+    expect(story).not.toMatch(/heartbeat|append/);
+    const lastUs = answers.findLast(({ entry }) => entry !== null)?.fromUs ?? 0;
+    const [first, ...others] = pulled.film.logs.map((_, board) => logAt(pulled.film, board, lastUs, 1_000));
+    for (const log of others) expect(log).toEqual(first);
+    expect(new Set(first?.terms)).toEqual(new Set([1, 2]));
+  });
 });
 
 describe("a click on the strip", () => {

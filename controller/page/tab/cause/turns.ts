@@ -46,7 +46,10 @@ export function contentOf({ summary }: Film, { number }: Pick<FilmMessage, "numb
 }
 
 /** `2 of 3 logs`: how many nodes had reported a leader's entry, with its term, when the leader committed it. */
-export function copiesText(film: Film, { board, entry, atUs }: Extract<FilmEvent, { readonly kind: "commit" }>): string {
+export function copiesText(
+  film: Film,
+  { board, entry, atUs }: Extract<FilmEvent, { readonly kind: "commit" }>,
+): string {
   const terms = film.logs.map((_, node) => {
     const { last } = logAt(film, node, atUs, 0);
     return last < entry ? undefined : logAt(film, node, atUs, last - entry + 1).terms[0];

@@ -6,8 +6,9 @@ import { readyBench } from "../../../ready.ts";
 import { Film } from "../../film/film.ts";
 import { Recorder } from "../../film/recorder.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
-import type { Branch } from "../branch.ts";
+import { type Branch, withOtherReplication } from "../branch.ts";
 import { align } from "./align.ts";
+import { costsOf } from "./costs.ts";
 import { describeDifference, figuresOf } from "./difference.ts";
 import { titlesOf } from "./titles.ts";
 
@@ -75,6 +76,17 @@ describe("two runs side by side", () => {
       difference: "Neither run has a fault.",
     });
   });
+});
+
+test("given a run with push, then the same seed with pull has its own title and costs", () => {
+  const pulled = withOtherReplication(cutLeader);
+  expect(titlesOf([cutLeader, pulled])).toEqual(["Push: the leader sends entries", "Pull: followers fetch entries"]);
+  const [push, pull] = [cutLeader, pulled].map((run) => costsOf(branchOf(run).film, 6_000_000));
+  expect(pull).toEqual({
+    latency: expect.stringMatching(/^\d\.\d ms$/),
+    messages: expect.stringMatching(/^\d+ a second$/),
+  });
+  expect(pull).not.toEqual(push);
 });
 
 test("titles name what distinguishes two runs", () => {
