@@ -31,6 +31,12 @@ export class PullScene {
     this.scene = new Scene(() => this.#rulesWith(commitRules()), logs, seed, "pull");
   }
 
+  /** Drops the fetches with which the voters were looking for a leader, so that the story begins with its announcement. */
+  elect(id: string): void {
+    this.scene.campaign(id);
+    this.scene.cluster.drop({ type: "fetch" });
+  }
+
   /** Delivers the messages among some boards and adds them to the story, until none is left or `isOver` accepts one. */
   exchange(ids: readonly string[], isOver = (_: Message) => false): void {
     const { scene } = this;

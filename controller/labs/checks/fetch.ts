@@ -22,7 +22,7 @@ function withTwoBoards(logs: Scenario["logs"], then: Scenario["play"] = () => un
     logs,
     play(pulling) {
       const { scene } = pulling;
-      scene.campaign("n1");
+      pulling.elect("n1");
       scene.cut("n3");
       pulling.exchange(pair);
       if (pulling.problem === null) then(pulling);
@@ -61,13 +61,13 @@ const figure8: Scenario = {
   logs: [[1, 2], [1, 2], [1], [1], [1, 3]],
   play(pulling) {
     const { scene } = pulling;
-    scene.campaign("n1");
+    pulling.elect("n1");
     pulling.exchange(pair);
     pulling.exchange(["n1", "n3"], (message) => message.type === "fetch" && message.prevIndex === 2);
     if (pulling.problem !== null) return;
     scene.cut("n1");
-    scene.campaign("n5");
-    scene.note("n2, n3 and n4 fetch from n5, and replace their entry 2 with its own.");
+    pulling.elect("n5");
+    scene.note("The others fetch from n5, and n3 replaces its entry 2.");
     pulling.settle();
   },
 };
