@@ -201,19 +201,6 @@ describe("with pull", () => {
     const waitsMs = texts.flatMap((text) => /parks the fetch for ([\d.]+) ms/.exec(text)?.slice(1).map(Number) ?? []);
     expect(waitsMs.length).toBeGreaterThan(10);
     expect(Math.max(...waitsMs)).toBeLessThan(51);
-    console.log(
-      [
-        ...new Set(
-          textsOf(({ sentUs }) => sentUs > 1_000_000)
-            .concat(
-              textsOf(({ sentUs }) => sentUs > 5_300_000),
-              textsOf(({ kind }) => ["diverged", "redirect"].includes(kind)),
-            )
-            .map((t) => t.replace(/pi-\d/g, "P")),
-        ),
-      ].join("\n"),
-      pulled.film.summary.story.map(({ text }) => text),
-    );
   });
 
   test("given a cut leader, then the story names fetches, and all logs agree after the heal", () => {
