@@ -20,7 +20,7 @@ export function parkedAtA(settings: Partial<ClusterSettings> = {}): Cluster {
 }
 
 /** The one queued message that matches. */
-export function only(cluster: Cluster, filter: MessageFilter): Message {
+export function theOne(cluster: Cluster, filter: MessageFilter): Message {
   const [message, ...more] = cluster.messages(filter);
   if (message === undefined || more.length > 0) throw new Error(`Not exactly one ${JSON.stringify(filter)} is queued.`);
   return message;

@@ -3,7 +3,7 @@ import { simpleConfiguration } from "../configuration.ts";
 import { LostEntries } from "../invariant.ts";
 import { diskOf } from "../scripted/absent-boards.ts";
 import type { Cluster } from "../scripted/cluster.ts";
-import { only, parkedAtA, pass, pulling } from "./cluster.fixture.ts";
+import { parkedAtA, pass, pulling, theOne } from "./cluster.fixture.ts";
 
 function matchOf(cluster: Cluster, id: string): number | undefined {
   const followers = cluster.raft("a").followers();
@@ -31,7 +31,7 @@ describe("parked fetches", () => {
     for (const data of ["v", "w", "x", "y", "z"]) cluster.propose("a", data);
     cluster.deliver();
     cluster.deliver();
-    expect(only(cluster, { to: "b" })).toMatchObject({ entries: [{ data: "w" }, { data: "x" }] });
+    expect(theOne(cluster, { to: "b" })).toMatchObject({ entries: [{ data: "w" }, { data: "x" }] });
     cluster.settle();
     expect(cluster.board("b").state).toHaveLength(5);
   });
@@ -59,7 +59,7 @@ describe("lost, repeated and late messages", () => {
   test("when an answer arrives twice, then the follower fetches once", () => {
     const cluster = parkedAtA();
     cluster.heartbeat("a");
-    cluster.inject(only(cluster, { to: "b" }));
+    cluster.inject(theOne(cluster, { to: "b" }));
     cluster.deliver({ to: "b" });
     expect(cluster.messages({ from: "b" })).toHaveLength(1);
   });
@@ -68,25 +68,25 @@ describe("lost, repeated and late messages", () => {
     const cluster = parkedAtA();
     cluster.heartbeat("a");
     cluster.deliver();
-    const old = only(cluster, { from: "b" });
+    const old = theOne(cluster, { from: "b" });
     cluster.propose("a", "x");
     cluster.settle();
     cluster.inject(old);
     cluster.settle();
     cluster.propose("a", "y");
     expect(matchOf(cluster, "b")).toBe(2);
-    expect(only(cluster, { to: "b" })).toMatchObject({ entries: [{ data: "y" }] });
+    expect(theOne(cluster, { to: "b" })).toMatchObject({ entries: [{ data: "y" }] });
   });
 
   test("when a fetch of an earlier term arrives, then it acknowledges nothing and gets the current term", () => {
     const cluster = parkedAtA({ disks: { a: diskOf([1]) } });
     cluster.propose("a", "x");
     cluster.deliver({ to: "b" });
-    const fetch = only(cluster, { from: "b" });
+    const fetch = theOne(cluster, { from: "b" });
     cluster.drop();
     cluster.inject({ ...fetch, term: 1 });
     expect(matchOf(cluster, "b")).toBe(2);
-    expect(only(cluster, {})).toMatchObject({ type: "redirect", term: 2, leader: "a" });
+    expect(theOne(cluster, {})).toMatchObject({ type: "redirect", term: 2, leader: "a" });
   });
 
   test("given a diverging log, then its fetch acknowledges nothing, and the answer has no effect when it is late", () => {
@@ -96,7 +96,7 @@ describe("lost, repeated and late messages", () => {
     cluster.heal();
     cluster.heartbeat("a");
     while (cluster.messages({ type: "fetchDiverged" }).length === 0) cluster.deliver();
-    const diverged = only(cluster, { type: "fetchDiverged" });
+    const diverged = theOne(cluster, { type: "fetchDiverged" });
     cluster.deliver({ to: "c" });
     expect([matchOf(cluster, "c"), cluster.raft("c").commitIndex]).toEqual([0, 0]);
     cluster.settle();
@@ -157,7 +157,7 @@ describe("finding the leader", () => {
     const cluster = parkedAtA();
     cluster.heartbeat("a");
     cluster.deliver();
-    cluster.inject({ ...only(cluster, { from: "b" }), from: "z", term: 9 });
+    cluster.inject({ ...theOne(cluster, { from: "b" }), from: "z", term: 9 });
     expect(cluster.member("a")).toMatchObject({ role: "leader", term: 1 });
   });
 
@@ -202,7 +202,7 @@ describe("reads", () => {
     cluster.heartbeat("a");
     const startedAt = cluster.board("a").now;
     cluster.deliver();
-    const fetch = only(cluster, { from: "b" });
+    const fetch = theOne(cluster, { from: "b" });
     cluster.drop();
     for (const waitMs of [40, 100]) {
       cluster.advance("a", waitMs);
@@ -249,7 +249,7 @@ describe("snapshots", () => {
     cluster.heal();
     cluster.advance("c", 75);
     for (let step = 0; step < 5; step += 1) cluster.deliver();
-    expect(only(cluster, { type: "snapshot" })).toMatchObject({ part: 2 });
+    expect(theOne(cluster, { type: "snapshot" })).toMatchObject({ part: 2 });
     cluster.drop();
     if (trouble === "restarts") {
       cluster.crash("c");
