@@ -34,6 +34,7 @@ const light = [
   "controller/benches/rack/*.system.test.ts",
   "controller/benches/netns/rack.system.test.ts",
   "controller/setup/deploy/*.system.test.ts",
+  "test/pull.system.test.ts",
   "test/page/live.system.test.ts",
   "test/upgrades/rolling.system.test.ts",
   "test/{redis,zookeeper}/faults.system.test.ts",

@@ -27,6 +27,22 @@ describe("adrift run", () => {
     expect(out).toContain("three-boards");
   });
 
+  it("given several choices of replication, then the option wins over the experiment, and that over the bench", async () => {
+    const pulling = ["--bench", write("pulling.yaml", "boards: 3\nraft: { replication: pull }")];
+    const run = async (raft: string, ...options: string[]) => {
+      const file = write("brief.yaml", `duration: 1s\nraft: { ${raft} }`);
+      const { replication, fingerprint } = JSON.parse(
+        (await adrift(["run", file, "--seed", "1", "--json", ...pulling, ...options])).out,
+      );
+      return { replication, fingerprint };
+    };
+    const [pull, push] = [await run(""), await run("replication: push")];
+    expect([pull.replication, push.replication]).toEqual(["pull", "push"]);
+    expect(pull.fingerprint).not.toBe(push.fingerprint);
+    expect(await run("replication: push", "--replication", "pull")).toEqual(pull);
+    expect((await adrift(["replay", "latest"])).status).toBe(0);
+  });
+
   it("given an experiment, then it prints what happened and the outcome of each expectation, and stores the run", async () => {
     const { status, out, err } = await adrift(["run", write("short.yaml", short), "--seed", "7"]);
     expect({ status, err }).toEqual({ status: 0, err: "" });

@@ -6,6 +6,7 @@
  */
 
 import type { Json } from "../json.ts";
+import type { ReplicationKind } from "../raft/options.ts";
 import type { Administration, PeerMessage, Reply, Request } from "./protocol.ts";
 
 /** The sender of a payload, its boot and the payload's sequence number. */
@@ -92,7 +93,7 @@ export type BoardStatus = {
   /** How full the board is. Omitted by versions without a quota. */
   readonly space?: Space;
   /** Omitted by versions that can only push. */
-  readonly replication?: "push" | "pull";
+  readonly replication?: ReplicationKind;
   /** The version of the board's software. */
   readonly version: string;
   /** Whether its network interface has a carrier; `null` if unknown. */

@@ -1,6 +1,7 @@
 /** The encoding of a board's status, which is retained by the broker, and of its will. */
 
 import { type JsonObject, toAsciiJson } from "../json.ts";
+import { replicationKinds } from "../raft/options.ts";
 import type { Decoded } from "./decoded.ts";
 import type { BoardStatus, Space, StatusEnvelope } from "./envelope.ts";
 import type { Fields } from "./fields.ts";
@@ -73,7 +74,7 @@ export function readStatus(fields: Fields): BoardStatus {
     learners: fields.members("learners"),
     ...(fields.has("pinned") ? { pinned: fields.members("pinned") } : {}),
     ...(fields.has("space") ? { space: readSpace(fields.object("space")) } : {}),
-    ...(fields.has("replication") ? { replication: fields.oneOf("replication", ["push", "pull"] as const) } : {}),
+    ...(fields.has("replication") ? { replication: fields.oneOf("replication", replicationKinds) } : {}),
     version: fields.text("version", 64),
     carrier: fields.isNull("carrier") ? null : fields.boolean("carrier"),
   };

@@ -3,6 +3,7 @@
 import * as z from "zod/mini";
 import { kafkaDefaults } from "../../gateway/kafka/settings.ts";
 import { cacheDefaults } from "../../gateway/redis/settings.ts";
+import { replicationKinds } from "../../raft/options.ts";
 import { namePattern } from "../../transport/topics.ts";
 
 const mqttUrlPattern = /^mqtts?:\/\/(?:\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9._-]+)(?::\d+)?$/;
@@ -82,7 +83,7 @@ export const boardFile = mapping({
   ),
   raft: z._default(
     mapping({
-      replication: z.optional(word(["push", "pull"])),
+      replication: z.optional(word(replicationKinds)),
       leaseReads: z._default(flag(), false),
       clockDriftPpmMax: orNull(count(0, 999_999, "of parts in a million")),
       snapshotAfterEntries: orNull(count(1, 1_000_000_000, "of entries")),

@@ -1,5 +1,6 @@
 /** Translates the settings of `board.yaml` to the options of a replica. Simulated experiments use the same settings. */
 
+import type { ReplicationKind } from "../../raft/options.ts";
 import { defaultReplicaOptions, type ReplicaOptions, raftTimersOf, type Timing } from "../../replica/options.ts";
 
 /** The settings that a bench and an experiment may choose. `null`: the default. */
@@ -7,7 +8,7 @@ export type ReplicaChoices = {
   readonly timing: Timing;
   readonly raft: {
     /** Missing: push. */
-    readonly replication?: "push" | "pull" | undefined;
+    readonly replication?: ReplicationKind | undefined;
     readonly leaseReads: boolean;
     readonly clockDriftPpmMax: number | null;
     readonly snapshotAfterEntries: number | null;

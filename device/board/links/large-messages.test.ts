@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
+import type { ReplicationKind } from "../../raft/options.ts";
 import type { Append } from "../../raft/types.ts";
 import { formattedDisk, startBoard } from "../../replica/board.fixture.ts";
 import { defaultReplicaOptions } from "../../replica/options.ts";
+import { entriesIn } from "../../transport/message-codec.ts";
 import type { PeerMessage } from "../../transport/protocol.ts";
 import { LargeMessages } from "./large-messages.ts";
 
@@ -100,11 +102,12 @@ test("given the third board, then its first large command waits for those of two
 test("given five boards that send 100 Mbit/s, when the leader gets a write of 1 MB, then no follower's election timeout passes", () => {
   const electionMs = defaultReplicaOptions.raft.electionTimeoutMinUs / 1_000;
   expect(longestSilenceMs(true)).toBeLessThan(electionMs);
+  expect(longestSilenceMs(true, "pull")).toBeLessThan(electionMs);
   expect(longestSilenceMs(false)).toBeGreaterThan(electionMs);
 });
 
 /** Replicates a write in virtual time, and returns the longest gap between two messages to a board. */
-function longestSilenceMs(isPaced: boolean): number {
+function longestSilenceMs(isPaced: boolean, replication: ReplicationKind = "push"): number {
   const names = ["a", "b", "c", "d", "e"];
   const bytesPerMs = 12_500;
   const receivedAtMs = new Map<string, number>();
@@ -114,11 +117,11 @@ function longestSilenceMs(isPaced: boolean): number {
     // All boards of the fixture draw the same random timeouts.
     const { raft } = defaultReplicaOptions;
     const timers = { firstElectionTimeoutMinUs: 100_000 * (at + 1), electionTimeoutMaxUs: 310_000 + 50_000 * at };
-    const options = { ...defaultReplicaOptions, snapshotAfterBytes: 1e9, raft: { ...raft, ...timers } };
+    const options = { ...defaultReplicaOptions, snapshotAfterBytes: 1e9, raft: { ...raft, ...timers, replication } };
     // A board's messages leave one after the other.
     const cable: { readonly arrivalMs: number; readonly message: PeerMessage }[] = [];
     const transmit = (_: string, message: PeerMessage): void => {
-      const entries = message.type === "append" ? message.entries : [];
+      const entries = entriesIn(message)?.entries ?? [];
       const bytes = entries.reduce((sum, entry) => sum + (entry.kind === "command" ? entry.data.length : 0), 200);
       cable.push({ arrivalMs: (cable.at(-1)?.arrivalMs ?? nowMs) + bytes / bytesPerMs, message });
     };

@@ -3,6 +3,7 @@
 import type { AddressedMessage } from "../../gateway/gateway.ts";
 import { type BrokerConnection, Connection, type ConnectionHandlers, type Published } from "../../mqtt/connection.ts";
 import type { Keys } from "../../mqtt/keys.ts";
+import type { ReplicationKind } from "../../raft/options.ts";
 import type { Via } from "../../replica/host.ts";
 import type { BoardId } from "../../replica/identity.ts";
 import type { DropCounters } from "../../transport/drop-counters.ts";
@@ -34,7 +35,7 @@ export type LinksSettings = {
   readonly boot: number;
   /** The names of the board's state machines. */
   readonly machines: readonly string[];
-  readonly replication: NonNullable<BoardStatus["replication"]>;
+  readonly replication: ReplicationKind;
   /** Whether it serves the protocol of another system. */
   readonly hasGateways: boolean;
   readonly keys: Keys | null;

@@ -4,19 +4,18 @@
  * were split, which is safe: the kind with a majority works, and the other boards wait.
  */
 
+import type { ReplicationKind } from "../../raft/options.ts";
 import type { BoardId } from "../../replica/identity.ts";
 import type { BoardStatus, StatusEnvelope } from "../../transport/envelope.ts";
 
-type Replication = NonNullable<BoardStatus["replication"]>;
-
 /** The boards whose replication differs from this board's, according to their statuses. */
 export class SameReplication {
-  readonly #own: Replication;
+  readonly #own: ReplicationKind;
   readonly #report: (board: BoardId, reason: string) => void;
   /** A board is removed when it goes offline, since it may return with another setting. */
   readonly #others = new Set<BoardId>();
 
-  constructor(own: Replication, report: (board: BoardId, reason: string) => void) {
+  constructor(own: ReplicationKind, report: (board: BoardId, reason: string) => void) {
     this.#own = own;
     this.#report = report;
   }
