@@ -3,6 +3,7 @@
 import { endOfFetch } from "../film/fetches.ts";
 import { type FilmMessage, isFetch, messageAt } from "../film/film-message.ts";
 import { type Drawing, font, rowOf } from "./drawing.ts";
+import type { Row } from "./layout.ts";
 import { colourOf } from "./theme.ts";
 
 /** In lower rows, words would cover the row above. */
@@ -28,7 +29,7 @@ export function drawFetches(drawing: Drawing, rows: readonly number[]): void {
 
 /** A parked fetch is a line along the leader's bar, on its sender's side, from its arrival to its answer. */
 function drawParked(drawing: Drawing, fetch: FilmMessage): readonly Label[] {
-  const { canvas, film, theme, boards, x, nowUs, fontSize } = drawing;
+  const { canvas, film, theme, boards, x, nowUs } = drawing;
   const [sender, leader] = [rowOf(drawing, fetch.from), rowOf(drawing, fetch.to)];
   if (sender === undefined || leader === undefined || fetch.endUs > nowUs) return [];
   const [left, right] = [Math.max(0, x(fetch.endUs)), x(Math.min(endOfFetch(film, fetch).atUs, nowUs))];
@@ -38,17 +39,20 @@ function drawParked(drawing: Drawing, fetch: FilmMessage): readonly Label[] {
   canvas.fillStyle = colourOf(fetch.term, theme);
   canvas.fillRect(left, leader.y + Math.sign(distance) * barHalf + distance * lineGap - 1, right - left, 2);
   if (right - left < labelledFromPx) return [];
-  const below = boards.length - 1 - boards.indexOf(leader);
-  return [{ text: "parked", x: left + 4, y: leader.y + barHalf + below * lineGap + fontSize }];
+  return [{ text: "parked", x: right - labelledFromPx, y: aboveParked(drawing, leader) }];
 }
 
 function wordsBeside(drawing: Drawing, message: FilmMessage): readonly Label[] {
   const row = rowOf(drawing, message.from);
   const text = wordsOf(message);
   const x = drawing.x(message.sentUs);
-  if (row === undefined || text === null || x < 0) return [];
-  const above = isFetch(message) ? 10 : barHalfMax + lineGap * drawing.boards.indexOf(row) + 6;
-  return [{ text: `“${text}”`, x: x + 6, y: row.y - above }];
+  if (row === undefined || text === null || x < 0 || message.fate === "lost") return [];
+  return [{ text: `“${text}”`, x: x + 6, y: isFetch(message) ? row.y - 10 : aboveParked(drawing, row) }];
+}
+
+/** The baseline of texts on a leader's row. */
+function aboveParked({ boards }: Drawing, leader: Row): number {
+  return leader.y - barHalfMax - lineGap * boards.indexOf(leader) - 6;
 }
 
 function wordsOf({ kind, isReply, isGranted, entries, number, term }: FilmMessage): string | null {

@@ -121,7 +121,7 @@ function Choices({ player, branch: { run }, ready, onOpen }: PageProps) {
         onChoose={(name) => onOpen({ replication: parseReplication(name) })}
       />
       {run.recordedOn === undefined && (
-        <button type="button" class="quiet" onClick={() => player.compare(other)}>
+        <button type="button" class="quiet shortcut" onClick={() => player.compare(other)}>
           beside {other.experiment.raft.replication}
         </button>
       )}

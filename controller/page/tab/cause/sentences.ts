@@ -203,7 +203,7 @@ function requestSentence(film: Film, message: FilmMessage): string {
       return `${from} tells ${to} that it still leads. After ${electionMinMs} ms of silence, ${to} would ask for votes.`;
     }
     case "announce":
-      return `${from} announces to ${to} that it leads in term ${term}, so that ${to} knows where to fetch.`;
+      return `${from} announces to ${to} that it leads in term ${term}. Now ${to} knows where to fetch.`;
     case "fetch":
     case "diverged":
     case "redirect":
