@@ -3,9 +3,16 @@
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Flight } from "../../sim/nodes/nodes.ts";
 import type { VerdictName } from "../check/check.ts";
+import { slackOf } from "../check/raft/boots.ts";
+import { type CheckedReports, checkReports } from "../check/raft/check-reports.ts";
+import { rules } from "../check/raft/rules.ts";
+import type { RaftViolation } from "../check/raft/violation.ts";
 import { broken, type Call, type Judged, kept, keyOf } from "../check/workloads/calls.ts";
+import { capitalized, count, seconds } from "../words.ts";
+import { linearizableStore } from "../workload/registers.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import { extraField, type Workload, type WorkloadSettings } from "../workload/workload.ts";
+import { raftStory, type StoryStep } from "./raft-story.ts";
 
 /** The requirements that a trial must meet. */
 export type TrialDemands = {
@@ -23,29 +30,63 @@ export type JudgedTrial = {
   readonly story: readonly Flight[];
   /** What happened to the missing element in transit, if an element is missing. */
   readonly advice: string | null;
+  /** The first property that a learner's Raft has broken. Its rule is the `advice`. */
+  readonly violation: RaftViolation | null;
+  /** What led to the violation or, in a stage, to any broken promise. */
+  readonly steps: readonly StoryStep[];
 };
 
-/** Judges all calls of a trial. A failed program is the only finding, since everything else follows from it. */
+/** Judges all calls and reports of a trial. */
 export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTrial {
-  const { failure, calls, interrupted } = result;
-  if (failure !== null) {
-    const promises = [broken("program", failure.message, [])];
-    return { verdict: "invalid", promises, story: [], advice: null };
+  const { nodes, events, failure, calls, interrupted, stage } = result;
+  const isWhole = failure === null && !interrupted && stage?.stall == null;
+  const checked = checkReports({
+    nodes,
+    events,
+    calls: isWhole && demands.workload === linearizableStore ? calls : null,
+    slack: slackOf(result.isVirtualTime === true, result.lagUs),
+    // Learners meet this rule in the last stage.
+    allowsCounting: stage !== undefined && stage.stageCase.stage !== "figure-8",
+  });
+  const violation = checked?.violation ?? stage?.stall ?? null;
+  const promises = [...judgeRaft(checked, violation, result), ...judgeCalls(result, demands, isWhole)];
+  const worst = (["invalid", "unknown"] as const).find((name) => promises.some(({ verdict }) => verdict === name));
+  const verdict = worst ?? (interrupted ? "unknown" : "valid");
+  const wrong = promises.find((promise) => promise.verdict === "invalid");
+  const judged = { verdict, promises, story: [], advice: null, violation, steps: [] } as const;
+  if (wrong === undefined) return judged;
+  if (violation === null && stage === undefined) return { ...judged, ...explain(wrong, result) };
+  const advice = violation?.rule ?? (failure === null ? rules.read : null);
+  return { ...judged, advice, steps: raftStory(result, violation, wrong.calls) };
+}
+
+/** No promise if the nodes report nothing, and none that is kept if the program failed. */
+function judgeRaft(checked: CheckedReports | null, violation: RaftViolation | null, result: TrialResult): Judged[] {
+  if (violation !== null) {
+    const { property, atUs, problem } = violation;
+    const time = seconds(Math.max(0, atUs - (result.beganAtUs ?? 0)));
+    return [broken("raft", `"${capitalized(property)}" is broken at ${time}: ${problem}`, [])];
   }
+  if (checked === null || result.failure !== null) return [];
+  const shown = `${count(checked.leaderCount, "leader")} and ${count(checked.committedCount, "committed entry", "committed entries")}`;
+  return [kept("raft", `The reports show ${shown}, and break none of Raft's invariants.`)];
+}
+
+/** If the program failed, nothing is said about its answers, since all else follows from that. */
+function judgeCalls(result: TrialResult, demands: TrialDemands, isWhole: boolean): readonly Judged[] {
+  const { failure, calls, interrupted, stage } = result;
+  if (failure !== null) return [broken("program", failure.message, [])];
   const { workload, workloadSettings } = demands;
+  // A stage demands answers itself, when no fault prevents them.
+  if (stage !== undefined) return isWhole && calls.length > 0 ? [workload.judge(calls, workloadSettings)] : [];
   const isTotal = workload.isAlwaysAvailable === true && result.faults.length === 0 && !interrupted;
   const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
   const hasAnswers = calls.length === 0 || calls.some(({ outcome }) => outcome === "ok");
-  const promises = [
+  return [
     ...(hasAnswers ? [workload.judge(calls, workloadSettings)] : []),
     judgeAnswers(calls, workload, interrupted),
     ...(availability === null ? [] : [judgeAvailability(calls, availability)]),
   ];
-  const worst = (["invalid", "unknown"] as const).find((name) => promises.some(({ verdict }) => verdict === name));
-  const verdict = worst ?? (interrupted ? "unknown" : "valid");
-  const wrong = promises.find((promise) => promise.verdict === "invalid");
-  if (wrong === undefined) return { verdict, promises, story: [], advice: null };
-  return { verdict, promises, ...explain(wrong, result) };
 }
 
 /** Checks that each type of request succeeded at least once. If one did not, an interrupted trial is undecided. */

@@ -27,6 +27,7 @@ export function renderTrialReport(
   const promises = judged.promises.map(({ name, verdict, reason }) => expectationHtml(looks[verdict], name, reason));
   const content = markup`${factsHtml(facts, trialCaveats(trial))}
 <section><h2>Promises</h2><ul class="expectations">${promises}</ul>${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
+${stepsHtml(trial)}
 ${lastErrors(trial)}
 ${trusted(framePlace)}
 ${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(trial)}</div></section>`}
@@ -39,6 +40,13 @@ ${trialPlots(trial)}
 }
 
 const looks = { valid: "met", invalid: "unmet", unknown: "open" } as const;
+
+function stepsHtml({ judged: { steps }, result: { beganAtUs } }: ReportedTrial): Markup | null {
+  const lines = steps.map(({ atUs, text }) =>
+    storyLineHtml({ atUs: Math.max(0, atUs - (beganAtUs ?? 0)), kind: "board", text }),
+  );
+  return steps.length === 0 ? null : markup`<section><h2>What happened</h2><ol class="story">${lines}</ol></section>`;
+}
 
 function lastErrors({ result: { failure } }: ReportedTrial): Markup | null {
   if (failure === null || failure.lastErrors.length === 0) return null;

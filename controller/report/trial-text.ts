@@ -18,7 +18,7 @@ export function trialText(
   { columns, paint }: { readonly columns: number; readonly paint: Paint },
 ): string {
   const { result, judged } = trial;
-  const { verdict, promises, story, advice } = judged;
+  const { verdict, promises, story, steps, advice } = judged;
   const figures = trialFigures(trial);
   const lines = [`${verdictWord(verdict, paint)}  ${summaryOf(trial, figures)}`, ""];
   const marks = { valid: paint("green", "✓"), invalid: paint("red", "✗"), unknown: paint("yellow", "?") };
@@ -31,15 +31,23 @@ export function trialText(
   const { lastErrors } = result.failure ?? { lastErrors: [] };
   if (lastErrors.length > 0) lines.push("", ...lastErrors.map((line) => `    ${paint("dim", line)}`));
   if (story.length > 0) lines.push("", ...storyLines(result, story, columns, paint));
-  if (advice !== null) lines.push("", ...wrapped(advice, columns - 1));
-  if (result.failure === null && figures.requests > 0) lines.push("", ...costLines(figures));
+  if (steps.length > 0) lines.push("", ...steps.map(({ atUs, text }) => `${timeOf(atUs, result, paint)}  ${text}`));
+  const rule = steps.length > 0 || judged.violation !== null ? "See Figure 2 of the Raft paper. " : "";
+  if (advice !== null) lines.push("", ...wrapped(rule + advice, columns - 1));
+  if (result.failure === null && result.stage === undefined && figures.requests > 0)
+    lines.push("", ...costLines(figures));
   for (const caveat of trialCaveats(trial)) lines.push("", ...wrapped(caveat, columns - 1));
   return `${lines.join("\n")}\n`;
 }
 
 type Figures = ReturnType<typeof trialFigures>;
 
-function summaryOf({ result, seed, runs }: ReportedTrial, figures: Figures): string {
+function summaryOf({ result, judged, seed, runs }: ReportedTrial, figures: Figures): string {
+  if (result.stage !== undefined) {
+    const { stage } = result.stage.stageCase;
+    const which = judged.verdict === "valid" ? `${count(runs, "run")}; the last one` : "this run";
+    return `Stage ${stage}: ${which} has ${count(result.nodes.length, "node")} and ${count(result.faults.length, "fault")}.`;
+  }
   const { requests, messagesBetweenNodes: messages } = figures;
   const parts = [
     `${count(requests, "request")} to ${count(result.nodes.length, "node")}: ${outcomesText(figures)}`,
@@ -63,17 +71,11 @@ function costLines(figures: Figures): readonly string[] {
 }
 
 /** Messages in the order of time, and the faults between them. */
-function storyLines(
-  { faults, beganAtUs }: TrialResult,
-  story: readonly Flight[],
-  columns: number,
-  paint: Paint,
-): readonly string[] {
+function storyLines(result: TrialResult, story: readonly Flight[], columns: number, paint: Paint): readonly string[] {
   const [first, last] = [story[0]?.atUs ?? 0, story.at(-1)?.atUs ?? 0];
-  const time = (atUs: number) => paint("dim", seconds(Math.max(0, atUs - (beganAtUs ?? 0))).padStart(10));
   const events = [
     ...story.map((flight) => ({ atUs: flight.atUs, text: messageLine(flight, columns - 14, paint) })),
-    ...faults.flatMap(({ text, endText, fromUs, toUs }) => [
+    ...result.faults.flatMap(({ text, endText, fromUs, toUs }) => [
       { atUs: fromUs, text: paint("red", text) },
       { atUs: toUs, text: paint("green", endText) },
     ]),
@@ -81,7 +83,11 @@ function storyLines(
   return events
     .filter(({ atUs }) => atUs >= first && atUs <= last)
     .sort((one, other) => one.atUs - other.atUs)
-    .map(({ atUs, text }) => `${time(atUs)}  ${text}`);
+    .map(({ atUs, text }) => `${timeOf(atUs, result, paint)}  ${text}`);
+}
+
+function timeOf(atUs: number, { beganAtUs }: TrialResult, paint: Paint): string {
+  return paint("dim", seconds(Math.max(0, atUs - (beganAtUs ?? 0))).padStart(10));
 }
 
 function messageLine({ by, message: { dest, body }, lost, meant }: Flight, columns: number, paint: Paint): string {

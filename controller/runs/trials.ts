@@ -13,6 +13,7 @@ import { findWhetherItKeepsTurns, type NodeProgram, runTrial, type TrialTools } 
 import { NodeFailure, OutsideWorld, type TrialSettings } from "../benches/programs/trial-types.ts";
 import type { ReportedTrial } from "../report/trial-figures.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
+import { runStage, type StagePlan } from "./stage-runs.ts";
 
 /** What to run. */
 export type TrialPlan = {
@@ -23,6 +24,8 @@ export type TrialPlan = {
   readonly runs: number;
   /** Whether to use real time even if the program could keep virtual time. */
   readonly isReal: boolean;
+  /** Replaces the load and the faults of `settings`. */
+  readonly stage?: StagePlan | undefined;
 };
 
 /** A program that has not yet been probed for whether it acts in turns. */
@@ -32,7 +35,7 @@ export type NodeProgramGiven =
 
 /** Follows the runs. */
 export type TrialsWatcher = Watcher & {
-  onRun(run: number): void;
+  onRun(run: number, of: number): void;
   readonly onMessage?: MessageLog | undefined;
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
 };
@@ -77,19 +80,26 @@ async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools:
 }
 
 async function runSeeds(
-  { settings, demands, firstSeed, runs }: TrialPlan,
+  { settings, demands, firstSeed, runs, stage }: TrialPlan,
   program: NodeProgram,
   realTime: string | null,
   watcher: TrialsWatcher,
   tools: TrialTools,
 ): Promise<ReportedTrial> {
+  if (stage !== undefined) {
+    const { run, runs: count, again } = await runStage(stage, program, tools, watcher);
+    const { result, judged, stageCase } = run;
+    const costs = measureTrial(result, demands.workload);
+    const difference = again === null ? null : firstDifference(result, again);
+    return { result, judged, costs, seed: stageCase.seed, runs: count, realTime, difference };
+  }
   const run = (seed: number, onMessage?: MessageLog) => {
     for (const log of readdirSync(tools.logFolder)) rmSync(join(tools.logFolder, log));
     return runTrial({ ...settings, seed, isRealTime: realTime !== null, onMessage }, program, tools);
   };
   let difference: ReportedTrial["difference"] = null;
   for (let number = 1; ; number += 1) {
-    watcher.onRun(number);
+    watcher.onRun(number, runs);
     const seed = firstSeed + number - 1;
     const result = await run(seed, watcher.onMessage);
     const judged = judgeTrial(result, demands);

@@ -2,6 +2,7 @@
 
 import type { NodeEvent } from "../../sim/nodes/nodes.ts";
 import type { Call } from "../check/workloads/calls.ts";
+import type { StageRecord } from "./stages/schedule.ts";
 
 /** The faults that `--nemesis` accepts. */
 export const nodeFaultKinds = ["partition", "one-way", "noise", "crash", "pause", "lie"] as const;
@@ -44,4 +45,8 @@ export type TrialResult = {
   readonly lagUs: number;
   /** Runs in virtual time with the same fingerprint had the same events. */
   readonly fingerprint: string;
+  /** Missing in real time. */
+  readonly isVirtualTime?: true;
+  /** Missing unless the trial was a run of a stage. */
+  readonly stage?: StageRecord;
 };

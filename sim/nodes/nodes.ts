@@ -218,9 +218,23 @@ export class NodeWorld {
     }
     const latencyUs = isLocal && by !== dest ? besideUs : (this.#settings.latencyUs?.(this.#latency) ?? 1_000);
     this.soon(latencyUs, () => {
-      if (isWhole()) this.#deliver(flight);
+      if (isWhole()) this.deliver(flight);
       else flight.lost = "cut";
     });
+  }
+
+  /** Hands a message to its receiver now, whatever the cables. */
+  deliver(flight: Flight): void {
+    const { message } = flight;
+    const neighbour = this.#neighbours.get(message.dest);
+    if (neighbour === undefined && !this.isAlive(message.dest)) {
+      flight.lost = "dead receiver";
+      return;
+    }
+    flight.arrivedUs = this.nowUs;
+    this.#settings.onMessage?.("recv", message, this.nowUs);
+    if (neighbour === undefined) this.#node(message.dest).act(message);
+    else neighbour.receive(message);
   }
 
   // Faults. A call that does not change the state of a node has no effect.
@@ -277,19 +291,6 @@ export class NodeWorld {
   /** The disk on which a node's state is saved. */
   diskOf(id: string): SimDisk {
     return this.#node(id).disk;
-  }
-
-  #deliver(flight: Flight): void {
-    const { message } = flight;
-    const neighbour = this.#neighbours.get(message.dest);
-    if (neighbour === undefined && !this.isAlive(message.dest)) {
-      flight.lost = "dead receiver";
-      return;
-    }
-    flight.arrivedUs = this.nowUs;
-    this.#settings.onMessage?.("recv", message, this.nowUs);
-    if (neighbour === undefined) this.#node(message.dest).act(message);
-    else neighbour.receive(message);
   }
 
   #createNode(id: string, random: Random, timing: DiskTiming): SimNode {

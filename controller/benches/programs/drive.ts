@@ -1,12 +1,10 @@
 /** Advances the time of a trial: from event to event in virtual time, or in real time. */
 
-import { messageOf } from "../../../device/errors.ts";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
-import { MalformedReport } from "../../../device/node/raft-reports.ts";
 import type { Host, HostStart } from "../../../sim/nodes/node-host.ts";
 import { guarded, Interrupted } from "./guarded.ts";
 import { Trial } from "./trial.ts";
-import { type HostListener, NodeFailure, OutsideWorld, type TrialSettings } from "./trial-types.ts";
+import { type HostListener, NodeFailure, type TrialSettings } from "./trial-types.ts";
 
 /** How the caller follows and stops a trial. */
 export type Watcher = {
@@ -39,8 +37,6 @@ export class TrialDriver {
   readonly #startedMs = performance.now();
   #watchedMs = 0;
   #failure: Error | null = null;
-  /** How many events of the world were examined. */
-  #examined = 0;
   #timer: NodeJS.Timeout | undefined;
   /** Resumes `run` when it is waiting. */
   #continue: () => void = () => undefined;
@@ -75,7 +71,8 @@ export class TrialDriver {
     try {
       while (!trial.load.isOver && !this.interrupted) {
         const isWaiting = !this.#runWorld();
-        this.#examine();
+        if (this.#failure !== null) throw this.#failure;
+        trial.examine();
         if (trial.load.isOver) return;
         if (this.#isRealTime || isWaiting) await this.#wait(isWaiting);
         await this.#watch();
@@ -151,31 +148,4 @@ export class TrialDriver {
     // Signals are handled between turns of the event loop.
     await new Promise((resolve) => setImmediate(resolve));
   }
-
-  /** Throws the first error of a program. */
-  #examine(): void {
-    const { world, nodes } = this.trial;
-    if (this.#failure !== null) throw this.#failure;
-    for (; this.#examined < world.log.length; this.#examined += 1) {
-      const event = world.log[this.#examined];
-      if (event?.kind === "fails") throw failureOf(event.node, event.error);
-      if (event?.kind === "message" && event.lost === "unknown receiver") {
-        throw new NodeFailure(
-          `${event.by} sent a message to "${event.message.dest}", which does not exist: ${stringifyExact(event.message)}. ` +
-            `There are the nodes ${nodes.join(", ")}, the clients that sent requests, and the services lin-kv, seq-kv, lww-kv and lin-tso.`,
-        );
-      }
-    }
-  }
-}
-
-/** Converts an error that a process reported, or that an in-process program threw. */
-function failureOf(node: string, error: unknown): Error {
-  if (error instanceof NodeFailure || error instanceof OutsideWorld) return error;
-  if (error instanceof MalformedReport) return new NodeFailure(error.message);
-  const stack = error instanceof Error ? (error.stack ?? "") : "";
-  const places = stack
-    .split("\n")
-    .filter((line) => /^\s+at /.test(line) && !/\/device\/node\/|\/sim\/|node:/.test(line));
-  return new NodeFailure(`${node} threw an error, and so it died: ${messageOf(error)}`, places);
 }

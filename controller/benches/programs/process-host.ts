@@ -17,6 +17,8 @@ export type HostTools = {
   /** The `id` of the next message to this node. */
   readonly nextMessageId: () => number;
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
+  /** Called with each state that a node saves in real time, as the text that its next start must get as `saved`. */
+  readonly onSave?: (state: string) => void;
   /** Whether turns have no time limit, as needed for debugging. */
   readonly isPatient?: boolean;
 };
@@ -29,6 +31,8 @@ const turnMsMax = 10_000;
 
 type OpenTurn = {
   readonly messages: Message[];
+  /** The state of its last `save` line. */
+  save?: string;
   readonly deadline: NodeJS.Timeout | undefined;
   done(outcome: Turn | Death): void;
 };
@@ -91,9 +95,9 @@ export class ProcessHost implements Host {
 
   #init(): Message {
     const { id, ids, saved, seed } = this.#start;
-    const additions = this.#keepsTurns
-      ? { turns: true, seed, saved: typeof saved === "string" ? parseExact(saved) : null }
-      : {};
+    const state = typeof saved === "string" ? parseExact(saved) : null;
+    // A program that has never saved gets Maelstrom's plain `init`.
+    const additions = this.#keepsTurns ? { turns: true, seed, saved: state } : state === null ? {} : { saved: state };
     return { src: initiator, dest: id, body: { type: "init", msg_id: 1, node_id: id, node_ids: ids, ...additions } };
   }
 
@@ -120,6 +124,7 @@ export class ProcessHost implements Host {
   /** Handles a line for the bench itself. */
   #receiveForBench(body: Body): void {
     if (typeof body["obstacle"] === "string") this.#fail(new OutsideWorld(body["obstacle"]));
+    if (body.type === "save") this.#save(body);
     if (body.type !== "turn") return;
     const wake: unknown = body["wake"] ?? null;
     const wakeMs = wake instanceof ExactNumber ? Number(wake.text) : wake;
@@ -130,7 +135,15 @@ export class ProcessHost implements Host {
     }
     const messages = this.#open?.messages ?? [];
     // The state is saved as a text, so that its numbers keep their digits.
-    this.#end({ messages, wakeMs, ...("save" in body && { save: stringifyExact(body["save"]) }) });
+    const save = "save" in body ? stringifyExact(body["save"]) : this.#open?.save;
+    this.#end({ messages, wakeMs, ...(save !== undefined && { save }) });
+  }
+
+  /** Lines are read in order, so the state is safe before any later message leaves. */
+  #save(body: Body): void {
+    if (!("state" in body)) this.#fail(new NodeFailure(`${this.#start.id} sent bench "save" without a "state".`));
+    else if (this.#open === null) this.#tools.onSave?.(stringifyExact(body["state"]));
+    else this.#open.save = stringifyExact(body["state"]);
   }
 
   #end(outcome: Turn | Death): void {

@@ -41,26 +41,14 @@ export function runTrial(settings: TrialSettings, program: NodeProgram, tools: T
 
 /** Runs a trial to its end. An error of the program is part of the result. */
 export async function recordTrial(driver: TrialDriver): Promise<TrialResult> {
-  let failure: TrialResult["failure"] = null;
+  let failure: NodeFailure | null = null;
   try {
     await driver.run();
   } catch (error) {
     if (!(error instanceof NodeFailure)) throw error;
-    failure = { message: error.message, lastErrors: error.lastErrors };
+    failure = error;
   }
-  const { nodes, beganAtUs, load, faults, world } = driver.trial;
-  return {
-    nodes,
-    beganAtUs,
-    calls: load.calls,
-    unsentRequests: load.unsent,
-    events: world.log,
-    faults,
-    failure,
-    interrupted: driver.interrupted,
-    lagUs: driver.lagUs,
-    fingerprint: world.fingerprint,
-  };
+  return { ...driver.trial.result(failure), interrupted: driver.interrupted, lagUs: driver.lagUs };
 }
 
 function startHostOf(program: NodeProgram, { warden, logFolder, onErrorLine }: TrialTools): StartHost {
@@ -68,11 +56,20 @@ function startHostOf(program: NodeProgram, { warden, logFolder, onErrorLine }: T
   const { keepsTurns } = program;
   const command = keepsTurns ? inVirtualTime(program.command) : program.command;
   const idsByNode = new Map<string, () => number>();
+  const savedByNode = new Map<string, string>();
   return (start, listener) => {
     const nextMessageId = idsByNode.get(start.id) ?? messageIds(start.id, start.ids);
     idsByNode.set(start.id, nextMessageId);
     const log = new LogFile(join(logFolder, `${start.id}.log`));
-    return new ProcessHost(start, command, keepsTurns, { log, warden, nextMessageId, onErrorLine }, listener);
+    const onSave = (state: string) => savedByNode.set(start.id, state);
+    const tools = { log, warden, nextMessageId, onErrorLine, onSave };
+    return new ProcessHost(
+      { ...start, saved: savedByNode.get(start.id) ?? start.saved },
+      command,
+      keepsTurns,
+      tools,
+      listener,
+    );
   };
 }
 

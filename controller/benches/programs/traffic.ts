@@ -33,6 +33,8 @@ export type TrafficConditions = {
   readonly liars: Liars;
   /** The current noise; `null` if there is none. */
   noise(): Noise | null;
+  /** Sends a message between nodes on its way while there is no noise. */
+  carry(flight: Flight): void;
 };
 
 /** Sends the messages of one trial on their way. */
@@ -58,6 +60,10 @@ export class Traffic {
   /** A node that cannot receive messages yet; `undefined` if all can. */
   get unreadyNode(): string | undefined {
     return this.#nodes.find((node) => !this.#ready.has(node));
+  }
+
+  isReady(node: string): boolean {
+    return this.#ready.has(node);
   }
 
   /** A node is ready: sends the messages that have waited for it. */
@@ -90,7 +96,7 @@ export class Traffic {
     this.#count(flight);
     if (!this.#conditions.liars.falsify(flight, this.#nodes.indexOf(flight.message.dest))) return;
     const noise = this.#conditions.noise();
-    if (noise === null) this.#world.travel(flight);
+    if (noise === null) this.#conditions.carry(flight);
     else this.#disturb(flight, noise);
   }
 

@@ -4,6 +4,7 @@ import type { Message } from "../../../device/node/message.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import type { MessageLog } from "../../../sim/nodes/nodes.ts";
 import type { Step } from "../../experiment/schedule.ts";
+import type { StageCase } from "../../workload/stages/schedule.ts";
 import type { NodeFaultKind } from "../../workload/trial-result.ts";
 import type { Workload, WorkloadSettings } from "../../workload/workload.ts";
 
@@ -29,6 +30,8 @@ export type TrialSettings = {
   /** Whether the world follows the machine's clock. */
   readonly isRealTime: boolean;
   readonly onMessage?: MessageLog | undefined;
+  /** Replaces the load and the faults. The bench must have a cable between every two nodes. */
+  readonly stageCase?: StageCase;
 };
 
 /** The travel time of messages between nodes, in addition to that of a fast network. */

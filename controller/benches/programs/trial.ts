@@ -1,13 +1,14 @@
 /** A trial: clients send requests to a learner's nodes, faults happen, and everything is recorded. */
 
+import { messageOf } from "../../../device/errors.ts";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/index.ts";
-import { isReport } from "../../../device/node/raft-reports.ts";
+import { isReport, MalformedReport } from "../../../device/node/raft-reports.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import type { StartNode } from "../../../sim/nodes/node-host.ts";
-import { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { createServices } from "../../../sim/nodes/services.ts";
-import type { NodeFault } from "../../workload/trial-result.ts";
+import type { NodeFault, TrialResult } from "../../workload/trial-result.ts";
 import { Clients } from "./clients.ts";
 import { DrawnFaults } from "./drawn-faults.ts";
 import { Executor } from "./executor.ts";
@@ -15,8 +16,9 @@ import { travelUs } from "./latency.ts";
 import { Liars } from "./liars.ts";
 import { Load } from "./load.ts";
 import { ScheduledFaults } from "./scheduled-faults.ts";
+import { Director } from "./stages/director.ts";
 import { drawnNoise, scheduledNoise, Traffic } from "./traffic.ts";
-import { NodeFailure, type TrialSettings } from "./trial-types.ts";
+import { NodeFailure, OutsideWorld, type TrialSettings } from "./trial-types.ts";
 
 /** How long a node may take to start. */
 const startUsMax = 30_000_000;
@@ -34,6 +36,10 @@ export class Trial {
   readonly #clients: Clients;
   readonly #drawn: DrawnFaults;
   readonly #scheduled: ScheduledFaults;
+  /** `null` unless the trial is a run of a stage. */
+  readonly #director: Director | null;
+  /** How many events of the world were examined. */
+  #examined = 0;
   /** For each node, the client that sends the workload's setup request after each start. */
   readonly #preparerOf = new Map<string, string>();
 
@@ -49,6 +55,7 @@ export class Trial {
       start,
       wiring: bench,
       onMessage: settings.onMessage,
+      onReport: (event) => this.#director?.onReport(event),
       latencyUs: (drawn) => travelUs(latency, isRealTime, drawn),
       onDeparture: (_by, flights) => {
         for (const flight of flights) this.#traffic.fromNode(flight);
@@ -58,7 +65,8 @@ export class Trial {
     const liars = new Liars();
     const shared = random.fork("trial");
     const noise = () => (this.#drawn.isNoisy ? drawnNoise : scheduledNoise(executor.noise));
-    this.#traffic = new Traffic(settings, world, { random: shared, liars, noise });
+    const carry = (flight: Flight) => (this.#director === null ? world.travel(flight) : this.#director.carry(flight));
+    this.#traffic = new Traffic(settings, world, { random: shared, liars, noise, carry });
     const executor: Executor = new Executor(world, this.#traffic, liars);
     this.#clients = new Clients(world, workload, (request) => this.#sendRequest(request));
     const requests = workload.start(random.fork("requests"), workloadSettings);
@@ -66,6 +74,9 @@ export class Trial {
     this.#attachServices(random.fork("services"));
     this.#drawn = new DrawnFaults(settings, world, shared, executor);
     this.#scheduled = new ScheduledFaults(bench, world, random.fork("faults"), executor);
+    const { stageCase } = settings;
+    const parts = { world, traffic: this.#traffic, clients: this.#clients, load: this.load, random: shared };
+    this.#director = stageCase === undefined ? null : new Director(settings, stageCase, parts);
     world.queue.at(startUsMax, () => {
       const late = this.#traffic.unreadyNode;
       if (this.beganAtUs === null && late !== undefined) throw new NodeFailure(silence(late, "init"));
@@ -74,7 +85,7 @@ export class Trial {
 
   /** The faults that have begun. */
   get faults(): readonly NodeFault[] {
-    return [...this.#drawn.past, ...this.#scheduled.past];
+    return [...this.#drawn.past, ...this.#scheduled.past, ...(this.#director?.faults ?? [])];
   }
 
   /** How long clients have worked. */
@@ -111,8 +122,46 @@ export class Trial {
     });
   }
 
+  /** Throws the first error of a program. */
+  examine(): void {
+    const { world, nodes } = this;
+    for (; this.#examined < world.log.length; this.#examined += 1) {
+      const event = world.log[this.#examined];
+      if (event?.kind === "fails") throw failureOf(event.node, event.error);
+      if (event?.kind === "message" && event.lost === "unknown receiver") {
+        throw new NodeFailure(
+          `${event.by} sent a message to "${event.message.dest}", which does not exist: ${stringifyExact(event.message)}. ` +
+            `There are the nodes ${nodes.join(", ")}, the clients that sent requests, and the services lin-kv, seq-kv, lww-kv and lin-tso.`,
+        );
+      }
+    }
+  }
+
+  /** What was recorded, if the trial has not been interrupted and has not lagged. */
+  result(failure: NodeFailure | null): TrialResult {
+    const { nodes, beganAtUs, load, faults, world } = this;
+    return {
+      nodes,
+      beganAtUs,
+      calls: load.calls,
+      unsentRequests: load.unsent,
+      events: world.log,
+      faults,
+      failure: failure && { message: failure.message, lastErrors: failure.lastErrors },
+      interrupted: false,
+      lagUs: 0,
+      // Computed when needed, since a stage shows only one of its many runs.
+      get fingerprint() {
+        return world.fingerprint;
+      },
+      ...(!this.#settings.isRealTime && { isVirtualTime: true }),
+      ...(this.#director !== null && { stage: this.#director.record }),
+    };
+  }
+
   #isPrepared(node: string): void {
     this.#traffic.setReady(node);
+    this.#director?.wake();
     if (this.beganAtUs === null && this.#traffic.unreadyNode === undefined) this.#begin();
   }
 
@@ -120,6 +169,10 @@ export class Trial {
     const { queue, nowUs } = this.world;
     const endUs = nowUs + this.#settings.durationUs;
     this.beganAtUs = nowUs;
+    if (this.#director !== null) {
+      this.#director.begin();
+      return;
+    }
     this.load.schedule(endUs);
     this.#drawn.schedule(endUs);
     this.#scheduled.schedule(this.#settings.steps);
@@ -159,4 +212,15 @@ export function silence(node: string, request: string): string {
     `input, and answers "${request}" with "${request}_ok". If it prints an answer, does the language keep output until a buffer is ` +
     "full? Then flush it after each line."
   );
+}
+
+/** Converts an error that a process reported, or that an in-process program threw. */
+function failureOf(node: string, error: unknown): Error {
+  if (error instanceof NodeFailure || error instanceof OutsideWorld) return error;
+  if (error instanceof MalformedReport) return new NodeFailure(error.message);
+  const stack = error instanceof Error ? (error.stack ?? "") : "";
+  const places = stack
+    .split("\n")
+    .filter((line) => /^\s+at /.test(line) && !/\/device\/node\/|\/sim\/|node:/.test(line));
+  return new NodeFailure(`${node} threw an error, and so it died: ${messageOf(error)}`, places);
 }

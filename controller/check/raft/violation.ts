@@ -41,3 +41,13 @@ export type RaftViolation = {
   /** The reports that show it. */
   readonly reports: readonly ReportEvent[];
 };
+
+/** Keeps the earliest violation, since later ones often follow from it. At the same time, the first one noted wins. */
+export class Earliest {
+  violation: RaftViolation | null = null;
+
+  /** `describe` is called only if the violation is the earliest so far. */
+  note(atUs: number, describe: () => Omit<RaftViolation, "atUs">): void {
+    if (this.violation === null || atUs < this.violation.atUs) this.violation = { ...describe(), atUs };
+  }
+}

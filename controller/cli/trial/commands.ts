@@ -5,6 +5,7 @@ import type { LatencyDistribution } from "../../benches/programs/trial-types.ts"
 import { type BroadcastPromise, broadcastPromises } from "../../check/workloads/orders.ts";
 import type { Shell } from "../../shell.ts";
 import { workloadNames, workloadPromises } from "../../workload/names.ts";
+import { stageNames } from "../../workload/stages/names.ts";
 import { topologyNames } from "../../workload/topology.ts";
 import { countOption, repeatedOption, seedOption, wholeNumber } from "../options.ts";
 import type { ExitWith } from "../program.ts";
@@ -17,11 +18,24 @@ import {
   nodeNamesOption,
   numberFrom,
   oneOf,
+  scheduleOption,
   type TestOptions,
 } from "./options.ts";
 
 const day = 86_400;
 const distributions = ["constant", "uniform", "exponential"] as const satisfies readonly LatencyDistribution[];
+/** A stage chooses its own requests and faults. */
+const notInStages = [
+  "bench",
+  "concurrency",
+  "timeLimit",
+  "rate",
+  "nemesis",
+  "nemesisInterval",
+  "latency",
+  "latencyDist",
+  "availability",
+];
 
 /** Adds `adrift test`. */
 export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWith): void {
@@ -76,6 +90,12 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
       "for broadcast: link, best-effort, reliable, uniform, fifo, causal, total",
       oneOf(Object.keys(broadcastPromises) as BroadcastPromise[]),
     )
+    .addOption(
+      new Option("--stage <name>", `test your own Raft with aimed faults: ${stageNames.join(", ")}`)
+        .argParser(oneOf(stageNames))
+        .conflicts(notInStages),
+    )
+    .option("--schedule <steps>", "with --stage: run only these steps, as a failure prints them", scheduleOption)
     .option("--log-stderr", "print what nodes write to standard error")
     .option("--log-net-send", "print each message when it is sent")
     .option("--log-net-recv", "print each message when it is received")

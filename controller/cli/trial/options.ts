@@ -8,6 +8,8 @@ import { type ConsistencyModel, consistencyModels, isConsistencyModel } from "..
 import type { BroadcastPromise } from "../../check/workloads/orders.ts";
 import { listed } from "../../words.ts";
 import type { WorkloadName } from "../../workload/names.ts";
+import type { StageName } from "../../workload/stages/names.ts";
+import { parseSchedule } from "../../workload/stages/schedule.ts";
 import type { TopologyName } from "../../workload/topology.ts";
 import { type NodeFaultKind, nodeFaultKinds } from "../../workload/trial-result.ts";
 import { amountOf, decimalOf, invalidValue } from "../options.ts";
@@ -43,6 +45,8 @@ export type TestOptions = {
   readonly seed?: number;
   readonly runs: number;
   readonly testCount?: number;
+  readonly stage?: StageName;
+  readonly schedule?: string;
   readonly real?: true;
   readonly json?: true;
 };
@@ -79,6 +83,16 @@ export function nodeNamesOption(text: string): readonly string[] {
   const names = text.split(",");
   if (names.length <= nodeCountMax) return names;
   throw new InvalidArgumentError(`It must not name more than ${nodeCountMax} nodes.`);
+}
+
+/** Checks the schedule of a stage. */
+export function scheduleOption(text: string): string {
+  try {
+    parseSchedule(text);
+    return text;
+  } catch (error) {
+    throw error instanceof RangeError ? new InvalidArgumentError(error.message) : error;
+  }
 }
 
 /** Parses the share of requests that must succeed: `total`, or a fraction. */

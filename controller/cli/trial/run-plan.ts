@@ -12,6 +12,7 @@ import { addPageToReport } from "../../runs/report-page.ts";
 import { runTrials, type TrialPlan } from "../../runs/trials.ts";
 import type { ExitStatus, Shell } from "../../shell.ts";
 import { statusOf } from "../status.ts";
+import { repetitionOf } from "./stage.ts";
 
 /** How a plan is shown and stored. */
 export type PlanOutput = Omit<TrialInputs, "startedAt" | "logFolder"> & {
@@ -31,7 +32,7 @@ export async function runPlan(
   const startedAt = new Date();
   const interruption = shell.noteInterruption();
   const bar = createProgressBar(shell.err, inputs.name);
-  const progress = { run: 1 };
+  const progress = { run: 1, of: plan.runs };
   const kept: { folder: string | null } = { folder: null };
   const onMessage: MessageLog = (step, { src, dest, body }, atUs) => {
     if (showsMessages?.[step] !== true) return;
@@ -42,25 +43,30 @@ export async function runPlan(
   };
   const watcher = {
     onMessage,
-    onRun: (run: number) => {
-      progress.run = run;
+    onRun: (run: number, of: number) => {
+      Object.assign(progress, { run, of });
     },
     onProgress: (doneUs: number) => {
-      const run = plan.runs > 1 ? `run ${progress.run} of ${plan.runs}, ` : "";
-      bar.show(doneUs / plan.settings.durationUs, `${run}${Math.round(doneUs / 1_000_000)} s`);
+      const run = `run ${progress.run} of ${progress.of}`;
+      const time = `${Math.round(doneUs / 1_000_000)} s`;
+      if (plan.stage !== undefined) bar.show(progress.run / progress.of, run);
+      else bar.show(doneUs / plan.settings.durationUs, plan.runs > 1 ? `${run}, ${time}` : time);
     },
     isInterrupted: () => interruption.isRequested,
     onErrorLine: showsErrors ? (node: string, line: string) => shell.err.write(`${node} | ${line}\n`) : undefined,
   };
   const finished = await runTrials(plan, watcher, (trials, logFolder) => {
     bar.clear();
-    kept.folder = keepTrial(trials, { ...inputs, startedAt, logFolder }, shell);
+    const { options } = repetitionOf(trials.result, inputs.words, inputs.options) ?? inputs;
+    kept.folder = keepTrial(trials, { ...inputs, options, startedAt, logFolder }, shell);
   });
+  const repeat = repetitionOf(finished.result, inputs.words, inputs.options)?.command ?? null;
   if (json) {
-    shell.out.write(`${stringifyExact({ ...trialDocument(finished), run: kept.folder }, 2)}\n`);
+    shell.out.write(`${stringifyExact({ ...trialDocument(finished), repeat, run: kept.folder }, 2)}\n`);
   } else {
     const layout = { columns: Math.min(shell.out.columns, 120), paint: painter(shell.out.isColoured) };
     shell.out.write(trialText(finished, layout));
+    if (repeat !== null && finished.judged.verdict === "invalid") shell.out.write(`\nRepeat this run:\n  ${repeat}\n`);
     if (kept.folder !== null) {
       const [node = "n0"] = finished.result.nodes;
       const logs = plan.program.kind === "command" ? `, and ${node}.log has what ${node} wrote to standard error` : "";

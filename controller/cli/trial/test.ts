@@ -11,6 +11,7 @@ import { nodeNamesOf } from "./node-names.ts";
 import type { TestOptions } from "./options.ts";
 import { runPlan } from "./run-plan.ts";
 import { settingsOf } from "./settings.ts";
+import { stagePlanOf } from "./stage.ts";
 import { checkStrayOptions } from "./stray-options.ts";
 
 /** Tests the program in `words`, or in `--bin`, and stores the last run. @param flags The names of all options */
@@ -40,6 +41,7 @@ export function planOf(program: NodeProgramGiven, options: TestOptions, bench: T
     firstSeed: options.seed ?? 1,
     runs: options.runs,
     isReal: options.real === true,
+    stage: stagePlanOf(options, settings.bench),
   };
 }
 

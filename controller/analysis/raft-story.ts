@@ -1,0 +1,76 @@
+/** Tells in a few steps how a learner's Raft came to break a property. */
+
+import type { RaftReport } from "../../device/node/raft-reports.ts";
+import type { ReportEvent } from "../../sim/nodes/nodes.ts";
+import { answerText, commandText } from "../check/raft/commands.ts";
+import type { RaftViolation } from "../check/raft/violation.ts";
+import { type Call, endOf } from "../check/workloads/calls.ts";
+import { count } from "../words.ts";
+import type { TrialResult } from "../workload/trial-result.ts";
+
+/** Something that happened, since the start of the nodes. `report` is the one that the step describes. */
+export type StoryStep = { readonly atUs: number; readonly text: string; readonly report?: RaftReport };
+
+/** A longer story keeps this many of its first steps and of its last ones. */
+const kept = { first: 6, last: 12 };
+
+/** The faults and leaders up to the violation, with the reports or the calls that show it. */
+export function raftStory(
+  result: TrialResult,
+  violation: RaftViolation | null,
+  calls: readonly Call[],
+): readonly StoryStep[] {
+  const endsUs = calls.map(endOf).filter(Number.isFinite);
+  const endUs = violation?.atUs ?? (endsUs.length === 0 ? Infinity : Math.max(...endsUs));
+  const shown = [...new Set(violation?.reports)].map(stepOf);
+  const background = result.stage?.moments ?? backgroundOf(result);
+  const isTold = ({ atUs, text }: StoryStep) => shown.some((each) => each.atUs === atUs && each.text === text);
+  const asked = calls.map((call) => ({
+    atUs: call.invokedAtUs,
+    text: `A client sends ${call.node} "${commandText({ body: call.request })}", and gets ${answerText(call)}.`,
+  }));
+  const isAsked = ({ atUs, text }: StoryStep) =>
+    text.startsWith("A client") && asked.some((each) => each.atUs === atUs);
+  const before = background.filter((step) => step.atUs <= endUs && !isTold(step) && !isAsked(step));
+  const leftOut = before.length - kept.first - kept.last;
+  const gap = { atUs: before[kept.first]?.atUs ?? 0, text: `(${count(leftOut, "more step")})` };
+  const short = leftOut > 1 ? before.toSpliced(kept.first, leftOut, gap) : before;
+  return [...short, ...shown, ...asked].sort((one, other) => one.atUs - other.atUs);
+}
+
+function backgroundOf({ faults, events }: TrialResult): readonly StoryStep[] {
+  const leaders = events.flatMap((event) =>
+    event.kind === "report" && event.report.type === "raft_role" && event.report.role === "leader"
+      ? [stepOf(event)]
+      : [],
+  );
+  const changes = faults.flatMap(({ text, endText, fromUs, toUs }) => [
+    { atUs: fromUs, text },
+    { atUs: toUs, text: endText },
+  ]);
+  return [...leaders, ...changes].sort((one, other) => one.atUs - other.atUs);
+}
+
+function stepOf({ atUs, node, report }: ReportEvent): StoryStep {
+  return { atUs, text: `${node} ${reportText(report)}.`, report };
+}
+
+function reportText(report: RaftReport): string {
+  switch (report.type) {
+    case "raft_role":
+      return report.role === "leader" ? `leads term ${report.term}` : `is a ${report.role} in term ${report.term}`;
+    case "raft_vote":
+      return `votes for ${report.for} in term ${report.term}`;
+    case "raft_commit":
+      return `commits its log up to entry ${report.index}`;
+    case "raft_log": {
+      const { from, entries } = report;
+      const [first] = entries;
+      if (first === undefined) return from === 1 ? "has an empty log" : `ends its log after entry ${from - 1}`;
+      if (entries.length > 1) return `stores entries ${from} to ${from + entries.length - 1}`;
+      return `stores entry ${from} of term ${first.term} (${commandText(first.command)})`;
+    }
+    default:
+      return report satisfies never;
+  }
+}

@@ -1,0 +1,50 @@
+/** The verdict on the reports of a learner's Raft. */
+
+import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
+import type { Call } from "../workloads/calls.ts";
+import { checkAnswers } from "./answers.ts";
+import { reportsOf, type Slack } from "./boots.ts";
+import { checkCommits, checkCounted } from "./commit-checks.ts";
+import { Elections } from "./elections.ts";
+import { Logs } from "./logs.ts";
+import { Earliest, type RaftViolation } from "./violation.ts";
+
+/** What a run recorded. */
+export type ReportedRun = {
+  readonly nodes: readonly string[];
+  readonly events: readonly NodeEvent[];
+  /** All calls of `lin-kv`; `null` for another workload, and if some were still open at the end. */
+  readonly calls: readonly Call[] | null;
+  readonly slack: Slack;
+  /** Whether a leader may commit old entries by counting, as long as none is lost. */
+  readonly allowsCounting: boolean;
+};
+
+/** The earliest violation, and how much the reports show. */
+export type CheckedReports = {
+  readonly violation: RaftViolation | null;
+  readonly leaderCount: number;
+  readonly committedCount: number;
+};
+
+/** Returns `null` if no node has reported anything. */
+export function checkReports({ nodes, events, calls, slack, allowsCounting }: ReportedRun): CheckedReports | null {
+  if (!events.some(({ kind }) => kind === "report")) return null;
+  const reports = reportsOf(nodes, events, slack);
+  const earliest = new Earliest();
+  const logs = new Logs(reports, earliest);
+  const elections = new Elections(reports, logs, earliest);
+  for (const step of reports.steps) {
+    logs.add(step);
+    elections.add(step);
+  }
+  logs.end();
+  checkCommits(reports, logs, earliest);
+  if (!allowsCounting) for (const commit of logs.counted) checkCounted(reports, commit, earliest);
+  elections.end();
+  // A single node is its own majority, and may not have committed its log again since a restart.
+  const committed = nodes.length === 1 ? logs.logOf(nodes[0] ?? "") : logs.committed;
+  // A wrong answer follows from any other violation, even from one that shows later.
+  if (calls !== null && earliest.violation === null) checkAnswers(reports, committed, calls, earliest);
+  return { violation: earliest.violation, leaderCount: elections.leaders.size, committedCount: committed.length };
+}

@@ -1,0 +1,98 @@
+/** Checks the committed entries, once all reports are known. */
+
+import { listed } from "../../words.ts";
+import { mayBeUnreported, type Reports } from "./boots.ts";
+import { type Entry, entryText, type Holding, type Logs, type Suspicion } from "./logs.ts";
+import { rules } from "./rules.ts";
+import type { Earliest } from "./violation.ts";
+
+/** Checks that committed entries are on a majority, and stay there. */
+export function checkCommits(reports: Reports, logs: Logs, earliest: Earliest): void {
+  for (const removal of logs.removals) checkRemoval(removal, earliest);
+  for (const entry of logs.commits) checkMajority(reports, entry, earliest);
+}
+
+/** A leader of an earlier term may replace an entry that is committed later, as in Figure 8. */
+function checkRemoval({ step, entry, isUndone }: Suspicion, earliest: Earliest): void {
+  const { event, role, termMin } = step;
+  const { commit } = entry;
+  if (isUndone) return;
+  if (role === "leader") {
+    earliest.note(event.atUs, () => ({
+      property: "leader append-only",
+      nodes: [event.node],
+      problem: `${event.node} removes ${entryText(entry)} from its log while it leads term ${termMin}.`,
+      rule: rules.appendOnly,
+      reports: [entry.first.event, event],
+    }));
+  } else if (commit !== null && commit.term <= termMin) {
+    const committed = commit.step.event;
+    earliest.note(Math.max(event.atUs, committed.atUs), () => ({
+      property: "a committed entry is never removed",
+      nodes: [...new Set([event.node, committed.node])],
+      problem: `${event.node} removes ${entryText(entry)} from its log, and ${committed.node} reports it as committed.`,
+      rule: rules.conflict,
+      reports: [committed, event],
+    }));
+  }
+}
+
+/** A node may lose what it reported before saving it, unless the majority needed that copy. */
+function checkMajority(reports: Reports, entry: Entry, earliest: Earliest): void {
+  const { commit, holdings, term } = entry;
+  if (commit === null || term === 0) return;
+  const { nodes } = reports;
+  const { event, role } = commit.step;
+  const isMajority = (some: readonly string[]) => 2 * some.length > nodes.length;
+  const holders = nodes.filter((node) => (holdings.get(node)?.term ?? Number.NaN) <= commit.term);
+  const isKept = ({ loss }: Holding) => loss === null || (loss.isRepaired && loss.boot.startUs < event.atUs);
+  const possible = nodes.filter((node) => {
+    const holding = holdings.get(node);
+    return holding !== undefined && holders.includes(node)
+      ? isKept(holding)
+      : mayBeUnreported(reports, node, event.atUs);
+  });
+  if (isMajority(possible)) return;
+  const losses = holders.flatMap((node) => (possible.includes(node) ? [] : (holdings.get(node)?.loss ?? [])));
+  const loss = losses.sort((one, other) => one.boot.startUs - other.boot.startUs).at(-1);
+  if (loss === undefined || !isMajority(holders)) {
+    earliest.note(event.atUs, () => ({
+      property: "a committed entry is on a majority",
+      nodes: [...new Set([event.node, ...holders])],
+      problem: `${event.node} commits ${entryText(entry)}, which only ${listed(holders)} of ${nodes.length} nodes had stored in that term.`,
+      rule: role === "leader" ? rules.leaderCommit : rules.followerCommit,
+      reports: [entry.first.event, event],
+    }));
+    return;
+  }
+  const { node, steps, restoredTerm, startUs } = loss.boot;
+  const restart = steps.filter(({ isRestoring }) => isRestoring).map((step) => step.event);
+  const state = loss.of === "log" ? "without it" : `in term ${restoredTerm}`;
+  earliest.note(Math.max(event.atUs, restart[0]?.atUs ?? startUs), () => ({
+    property: `the ${loss.of} survives a crash`,
+    nodes: [...new Set([node, event.node])],
+    problem: `${node} had stored ${entryText(entry)}, and restarts ${state}. The majority with which ${event.node} commits the entry needs ${node}.`,
+    rule: rules.persist,
+    reports: [event, ...restart.slice(0, 3)],
+  }));
+}
+
+/** Checks a commit of `Logs.counted`. An entry that was committed before, or that all nodes have, is safe (§5.4.2). */
+export function checkCounted(
+  { nodes, slack }: Reports,
+  { step, entry, isUndone }: Suspicion,
+  earliest: Earliest,
+): void {
+  const { event, termMin } = step;
+  const lacking = nodes.filter((node) => (entry.holdings.get(node)?.sinceUs ?? Infinity) > event.atUs + slack.reportUs);
+  if (isUndone || lacking.length === 0 || (entry.commit?.term ?? 0) < termMin) return;
+  earliest.note(event.atUs, () => ({
+    property: "only entries of the leader's term are committed by counting",
+    nodes: [event.node, ...lacking],
+    problem:
+      `${event.node} leads term ${termMin}, and commits ${entryText(entry)} before any entry of its own term. ` +
+      `A node without it, such as ${lacking[0]}, could win an election with an entry of a later term, and replace it.`,
+    rule: rules.ownTerm,
+    reports: [entry.first.event, event],
+  }));
+}

@@ -1,0 +1,239 @@
+/** The logs of all nodes as one tree of entries, with who held, lost and committed each. Checks what a single report shows. */
+
+import { keyOf } from "../../../device/node/exact-json.ts";
+import type { RaftReport, ReportedEntry } from "../../../device/node/raft-reports.ts";
+import type { Boot, Reports, Step } from "./boots.ts";
+import { commandText, operationOf } from "./commands.ts";
+import { rules } from "./rules.ts";
+import type { Earliest } from "./violation.ts";
+
+/** An entry, which all logs with the same index and term share. */
+export type Entry = ReportedEntry & {
+  readonly index: number;
+  readonly previous: Entry | null;
+  readonly first: Step;
+  readonly holdings: Map<string, Holding>;
+  /** The first report that it is committed, and a term by which it certainly was. */
+  commit: { step: Step; term: number } | null;
+};
+
+/** A node has had an entry. */
+export type Holding = {
+  /** When it first had it, and the lowest term in which it may have. */
+  readonly sinceUs: number;
+  readonly term: number;
+  /** The latest restart that lost the entry or its term, and whether the node has received it again since. */
+  loss: { readonly boot: Boot; readonly of: "log" | "term"; isRepaired: boolean } | null;
+  removal: Suspicion | null;
+};
+
+/** A report about an entry that may prove wrong, unless a later report of the same handler undoes it. */
+export type Suspicion = { readonly step: Step; readonly entry: Entry; isUndone: boolean };
+
+/** What is known of a node's current boot. */
+type NodeLog = {
+  readonly boot: Boot;
+  readonly entries: Entry[];
+  /** The log before the crash; `null` once it was compared with the restored one. */
+  beforeCrash: readonly Entry[] | null;
+  /** The highest commit index. It is applied when its handler has ended, which may still report the entries. */
+  claim: { readonly step: Step; readonly index: number } | null;
+  /** How many entries have been noted as committed. */
+  committedCount: number;
+  /** Its commits of older terms as a leader, since its last one of its own term. */
+  counted: Suspicion[];
+};
+
+/** Follows the reports of logs and commit indexes. */
+export class Logs {
+  /** The committed log. If nodes disagree, the entries that were noted first. */
+  readonly committed: Entry[] = [];
+  /** All entries that any node has committed. */
+  readonly commits: Entry[] = [];
+  readonly removals: Suspicion[] = [];
+  /** A leader has committed up to an entry of an older term. */
+  readonly counted: Suspicion[] = [];
+  readonly #reports: Reports;
+  readonly #earliest: Earliest;
+  /** By index and term. */
+  readonly #entries = new Map<string, Entry>();
+  readonly #logs = new Map<string, NodeLog>();
+
+  constructor(reports: Reports, earliest: Earliest) {
+    this.#reports = reports;
+    this.#earliest = earliest;
+  }
+
+  /** A node's latest log; if it had no time to report one after a crash, the log before that. */
+  logOf(node: string): readonly Entry[] {
+    const log = this.#logs.get(node);
+    return log?.beforeCrash ?? log?.entries ?? [];
+  }
+
+  /** Takes each report of the run, of any type. */
+  add(step: Step): void {
+    const { atUs, report } = step.event;
+    const log = this.#logAt(step);
+    if (!step.isRestoring) this.#compareRestored(log);
+    const sinceClaimUs = atUs - (log.claim?.step.event.atUs ?? 0);
+    if (report.type === "raft_commit" || sinceClaimUs > this.#reports.slack.handlerUs) this.#applyClaim(log);
+    if (report.type === "raft_log") this.#change(log, step, report);
+    if (report.type === "raft_commit" && report.index > (log.claim?.index ?? 0)) log.claim = { step, ...report };
+  }
+
+  /** Call after the last report. */
+  end(): void {
+    for (const log of this.#logs.values()) this.#endBoot(log);
+  }
+
+  #logAt({ boot }: Step): NodeLog {
+    const known = this.#logs.get(boot.node);
+    if (known?.boot === boot) return known;
+    if (known !== undefined) this.#endBoot(known);
+    // Only clients rely on a single node. It may lose even a commit, if it had not answered yet.
+    if (this.#reports.nodes.length === 1) {
+      this.#entries.clear();
+      this.committed.length = 0;
+      this.commits.length = 0;
+    }
+    const beforeCrash = known === undefined ? null : this.logOf(boot.node);
+    const log = { boot, entries: [], beforeCrash, claim: null, committedCount: 0, counted: [] };
+    this.#logs.set(boot.node, log);
+    return log;
+  }
+
+  #endBoot(log: NodeLog): void {
+    const { boot, claim } = log;
+    if (boot.isComplete) this.#compareRestored(log);
+    if (claim !== null && boot.endUs - claim.step.event.atUs >= this.#reports.slack.handlerUs) this.#applyClaim(log);
+  }
+
+  #compareRestored(log: NodeLog): void {
+    const { boot, beforeCrash, entries } = log;
+    for (const entry of beforeCrash ?? []) {
+      const holding = entry.holdings.get(boot.node);
+      const of = entries[entry.index - 1] !== entry ? "log" : boot.restoredTerm < entry.term ? "term" : null;
+      if (holding !== undefined && of !== null) holding.loss = { boot, of, isRepaired: false };
+    }
+    log.beforeCrash = null;
+  }
+
+  #change(log: NodeLog, step: Step, { from, entries }: Extract<RaftReport, { type: "raft_log" }>): void {
+    const { event } = step;
+    const { node } = event;
+    if (from > log.entries.length + 1) {
+      const hint = log.boot.isRestart ? "After a restart, report the whole log first. " : "";
+      this.#earliest.note(event.atUs, () => ({
+        property: "log matching",
+        nodes: [node],
+        problem: `${node} writes its log from index ${from}, but has reported only ${log.entries.length} entries: the log has a gap.`,
+        rule: `${hint}${rules.consistency}`,
+        reports: [event],
+      }));
+      return;
+    }
+    const replaced = log.entries.splice(from - 1);
+    for (const reported of entries) {
+      const entry = this.#entryOf(reported, log.entries.at(-1) ?? null, step);
+      log.entries.push(entry);
+      this.#hold(entry, step);
+    }
+    for (const entry of replaced.filter((each) => log.entries[each.index - 1] !== each)) {
+      const removal = { step, entry, isUndone: log.boot.endUs - event.atUs < this.#reports.slack.handlerUs };
+      const holding = entry.holdings.get(node);
+      if (holding !== undefined) holding.removal = removal;
+      this.removals.push(removal);
+    }
+  }
+
+  #hold({ holdings }: Entry, step: Step): void {
+    const { node, atUs } = step.event;
+    // The report of a restored entry may have been cut off by the crash.
+    const term = step.isRestoring ? 0 : step.termMin;
+    const holding = holdings.get(node) ?? { sinceUs: atUs, term, loss: null, removal: null };
+    holdings.set(node, holding);
+    const { loss, removal } = holding;
+    if (loss !== null) loss.isRepaired = true;
+    if (removal !== null && atUs - removal.step.event.atUs <= this.#reports.slack.handlerUs) removal.isUndone = true;
+  }
+
+  #entryOf({ term, command }: ReportedEntry, previous: Entry | null, step: Step): Entry {
+    const { event } = step;
+    const index = (previous?.index ?? 0) + 1;
+    if (term > step.termMax) {
+      this.#earliest.note(event.atUs, () => ({
+        property: "a node is in the latest term that it has seen",
+        nodes: [event.node],
+        problem: `${event.node} stores entry ${index} of term ${term}, but is still in term ${step.termMin}.`,
+        rule: rules.laterTerm,
+        reports: [event],
+      }));
+    }
+    const known = this.#entries.get(`${index} ${term}`);
+    const isSame = known !== undefined && keyOf(operationOf(known.command)) === keyOf(operationOf(command));
+    if (isSame && known.previous === previous) return known;
+    const entry = { index, term, command, previous, first: step, holdings: new Map(), commit: null };
+    if (known === undefined) this.#entries.set(`${index} ${term}`, entry);
+    else this.#noteMismatch(entry, known, isSame);
+    return entry;
+  }
+
+  #noteMismatch(entry: Entry, known: Entry, isSameCommand: boolean): void {
+    const [{ event }, { event: other }] = [entry.first, known.first];
+    const [one, another] = isSameCommand ? [entry.previous, known.previous] : [entry, known];
+    this.#earliest.note(event.atUs, () => ({
+      property: "log matching",
+      nodes: [...new Set([event.node, other.node])],
+      problem:
+        `Logs with an entry ${entry.index} of term ${entry.term} must be the same up to there. But ${event.node} has ` +
+        `${entryText(one)}, and ${other.node} had ${entryText(another)}.`,
+      rule: rules.consistency,
+      reports: [other, event],
+    }));
+  }
+
+  /** A commit index beyond the log counts for the entries that arrive later. */
+  #applyClaim(log: NodeLog): void {
+    if (log.claim === null) return;
+    const { step, index } = log.claim;
+    const added = log.entries.slice(log.committedCount, index);
+    const last = added.at(-1);
+    if (last === undefined) return;
+    log.committedCount = last.index;
+    for (const entry of added) this.#commit(entry, step);
+    if (last.term >= step.termMin) {
+      const sinceUs = step.event.atUs - this.#reports.slack.handlerUs;
+      for (const each of log.counted.splice(0)) each.isUndone = each.step.event.atUs >= sinceUs;
+    } else if (step.role === "leader" && last.term > 0) {
+      const suspicion = { step, entry: last, isUndone: false };
+      log.counted.push(suspicion);
+      this.counted.push(suspicion);
+    }
+  }
+
+  #commit(entry: Entry, step: Step): void {
+    const term = Math.max(step.termMax, entry.term);
+    if (entry.commit === null) this.commits.push(entry);
+    entry.commit ??= { step, term };
+    entry.commit.term = Math.min(entry.commit.term, term);
+    if (step.event.atUs < entry.commit.step.event.atUs) entry.commit.step = step;
+    const other = this.committed[entry.index - 1] ?? entry;
+    this.committed[entry.index - 1] = other;
+    if (other === entry || other.commit === null) return;
+    const one = { entry, step };
+    const another = { entry: other, step: other.commit.step };
+    const [early, late] = step.event.atUs < another.step.event.atUs ? [one, another] : [another, one];
+    this.#earliest.note(late.step.event.atUs, () => ({
+      property: "state machine safety",
+      nodes: [...new Set([late.step.event.node, early.step.event.node])],
+      problem: `${late.step.event.node} commits ${entryText(late.entry)}, but ${early.step.event.node} has committed ${entryText(early.entry)}.`,
+      rule: late.step.role === "leader" ? rules.leaderCommit : rules.followerCommit,
+      reports: [early.step.event, late.entry.first.event, late.step.event],
+    }));
+  }
+}
+
+/** `entry 3 of term 2 (write 0 = 7)`. */
+export function entryText(entry: Entry | null): string {
+  return entry === null ? "no entry" : `entry ${entry.index} of term ${entry.term} (${commandText(entry.command)})`;
+}

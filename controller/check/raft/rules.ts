@@ -1,0 +1,36 @@
+/** The rules of Figure 2 of the Raft paper, as advice for a learner who has probably broken one. */
+
+/** Each begins with the part of Figure 2 in which the rule stands. */
+export const rules = {
+  oneVote:
+    "RequestVote, rule 2: grant a vote only if votedFor is empty or this candidate. A candidate votes for itself, and votedFor is emptied only when the term rises.",
+  upToDate:
+    "RequestVote, rule 2: grant a vote only if the candidate's log is at least as up to date as yours. Compare the terms of the last entries first, and the lengths only if those are equal.",
+  countVotes:
+    "Candidates: lead only with the votes of more than half of all nodes. Count each voter once, only for the current term, and start again in each election. Report every vote, also a node's own.",
+  laterTerm:
+    "All servers: take over the term of a message only if it is higher, and become a follower then. Reject requests of a lower term. Report raft_role whenever the role or the term changes.",
+  consistency:
+    "AppendEntries, rules 1 to 4: reject a lower term. Reject unless your log has prevLogTerm at prevLogIndex. Put each entry at the index that the leader gave it, also if the message arrives twice.",
+  conflict:
+    "AppendEntries, rules 1 and 3: reject a lower term, and delete entries only from the first one that conflicts with a new one. A late or repeated message must not shorten the log.",
+  appendOnly:
+    "All servers: a leader that sees a higher term becomes a follower before it accepts entries, and it rejects those of a lower term.",
+  followerCommit:
+    "AppendEntries, rules 2 and 5: reject unless your log has prevLogTerm at prevLogIndex. Only then set commitIndex to leaderCommit or to the index of the last new entry, whichever is less. Entries behind that may be left from an old leader.",
+  leaderCommit:
+    "Leaders: commit an index only if matchIndex has reached it on a majority. Set matchIndex to 0 after each election, and raise it only to what a successful request of this term contained.",
+  ownTerm:
+    "Leaders: commit an index by counting only if its entry has the current term. Older entries are committed with it. Figure 8 shows how they are lost otherwise.",
+  persist:
+    "Persistent state: save currentTerm, votedFor and the log before you answer a message. After a restart, load them and report the role, the vote and the whole log.",
+  answer:
+    "Leaders: answer a client only after its entry is committed and applied, and only if the entry at that index is still its own. Apply committed entries in order. Report each entry with the client's request as its command.",
+  read: "Leaders: answer from the committed log. For a read too, a leader must know that no other has replaced it, and that it has applied all committed entries: send reads through the log (§8).",
+  report: 'After each start, and whenever the role or the term changes, send {"type":"raft_role",…} to "bench".',
+  elect:
+    "Candidates: when the election timeout ends, raise the term, vote for yourself and ask all others. Draw a new random timeout each time. All servers: a higher term empties votedFor and makes you a follower.",
+  stay: "Leaders: send heartbeats well within the election timeout. Followers: restart the election timer at each AppendEntries of the current leader. All servers: become a follower when you see a higher term, or a leader of your own.",
+  replicate:
+    "Leaders: send each follower the entries from its nextIndex on, again and again until they are acknowledged. After a rejection, lower nextIndex. Followers: raise commitIndex with leaderCommit, and report it.",
+} as const;

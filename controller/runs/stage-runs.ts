@@ -1,0 +1,113 @@
+/** Runs a stage of a learner's Raft: its cases up to the first failure, and then the search for a smaller one. */
+
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Program } from "../../device/node/index.ts";
+import type { MessageLog } from "../../sim/nodes/nodes.ts";
+import { judgeTrial } from "../analysis/trial.ts";
+import { guarded, Interrupted } from "../benches/programs/guarded.ts";
+import { type NodeProgram, runTrial, type TrialTools } from "../benches/programs/run-trial.ts";
+import { runInProcess, stageSettings } from "../benches/programs/stages/in-process.ts";
+import { type SearchResult, type StageRun, search } from "../benches/programs/stages/search.ts";
+import { NodeFailure, type TrialSettings } from "../benches/programs/trial-types.ts";
+import type { StageName } from "../workload/stages/names.ts";
+import { aimedCases, drawnCase } from "../workload/stages/plots.ts";
+import type { StageCase } from "../workload/stages/schedule.ts";
+import type { TrialResult } from "../workload/trial-result.ts";
+
+/** A stage, and what the user has fixed of its cases. */
+export type StagePlan = {
+  readonly name: StageName;
+  /** Default: as many nodes as each schedule needs. */
+  readonly nodes: readonly string[] | undefined;
+  /** Replaces the stage's own schedules, and is not shrunk. */
+  readonly schedule: string | undefined;
+  readonly firstSeed: number;
+  /** The seeds for `schedule`; without one, 1 more than the random schedules after the aimed ones. */
+  readonly runs: number;
+};
+
+/** Follows the runs of a stage. */
+export type StageWatcher = { onRun(run: number, of: number): void; readonly onMessage?: MessageLog | undefined };
+
+const usualNodeCount = 3;
+/** No attempt to shrink a failure begins after this time. */
+const shrinkMsMax = { virtual: 20_000, real: 60_000 };
+const inProcessMsMax = 20_000;
+
+/** Runs a stage. In virtual time, the run that it returns is repeated, and `again` is the result. */
+export async function runStage(
+  plan: StagePlan,
+  program: NodeProgram,
+  tools: TrialTools,
+  watcher: StageWatcher,
+): Promise<SearchResult & { readonly again: TrialResult | null }> {
+  const isRealTime = program.kind === "command" && !program.keepsTurns;
+  const folder = tools.logFolder;
+  const logsOf = new WeakMap<StageRun, readonly (readonly [string, Buffer])[]>();
+  const runCase = async (stageCase: StageCase, onMessage?: MessageLog): Promise<StageRun> => {
+    for (const log of readdirSync(folder)) rmSync(join(folder, log));
+    const settings = { ...stageSettings(stageCase, isRealTime, plan.nodes), onMessage };
+    const result = await (program.kind === "module"
+      ? runModule(settings, program.program, tools)
+      : runTrial(settings, program, tools));
+    const run = { stageCase, result, judged: judgeTrial(result, { ...settings, availability: null }) };
+    logsOf.set(
+      run,
+      readdirSync(folder).map((log) => [log, readFileSync(join(folder, log))]),
+    );
+    return run;
+  };
+  const cases = casesOf(plan, isRealTime);
+  let shrinkEndMs: number | null = null;
+  const mayContinue = () => {
+    shrinkEndMs ??= performance.now() + shrinkMsMax[isRealTime ? "real" : "virtual"];
+    return plan.schedule === undefined && performance.now() < shrinkEndMs && !tools.watcher.isInterrupted();
+  };
+  const searching = search(cases, { mayUseFewerNodes: plan.nodes === undefined, mayContinue });
+  let next = searching.next();
+  for (let number = 1; next.done !== true; number += 1) {
+    if (shrinkEndMs === null) watcher.onRun(number, cases.length);
+    next = searching.next(await runCase(next.value, isRealTime ? watcher.onMessage : undefined));
+  }
+  const { run } = next.value;
+  const again = isRealTime || run.result.interrupted ? null : await runCase(run.stageCase, watcher.onMessage);
+  for (const log of readdirSync(folder)) rmSync(join(folder, log));
+  for (const [log, bytes] of logsOf.get(run) ?? []) writeFileSync(join(folder, log), bytes);
+  return { ...next.value, again: again?.result ?? null };
+}
+
+/** A run in real time takes many seconds, so each schedule gets only one seed. */
+function casesOf(
+  { name: stage, nodes, schedule, firstSeed, runs }: StagePlan,
+  isRealTime: boolean,
+): readonly StageCase[] {
+  const seeds = Array.from({ length: runs }, (_, run) => firstSeed + run);
+  if (schedule !== undefined) {
+    return seeds.map((seed) => ({ stage, seed, nodeCount: nodes?.length ?? usualNodeCount, schedule }));
+  }
+  const aimed = aimedCases(stage, firstSeed, isRealTime ? 1 : Infinity);
+  return [
+    ...aimed.map((each) => ({ ...each, nodeCount: nodes?.length ?? each.nodeCount })),
+    ...seeds.slice(1).map((seed) => drawnCase(stage, seed, nodes?.length)),
+  ];
+}
+
+/** Runs a program as the labs do, so that a case has the same result in both. */
+async function runModule(settings: TrialSettings, program: Program, { watcher }: TrialTools): Promise<TrialResult> {
+  // Signals are handled between turns of the event loop.
+  await new Promise((resolve) => setImmediate(resolve));
+  watcher.onProgress(0);
+  let interrupted = watcher.isInterrupted();
+  const result = runInProcess(settings, program, (run) => {
+    try {
+      guarded(inProcessMsMax, run);
+    } catch (error) {
+      if (!(error instanceof Interrupted)) throw error;
+      if (error.isTimeout)
+        throw new NodeFailure(`A run did not end within ${inProcessMsMax / 1_000} s. Is there an endless loop?`);
+      interrupted = true;
+    }
+  });
+  return { ...result, interrupted };
+}
