@@ -132,6 +132,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: "truncates-without-a-conflict",
     section: "§3.5",
+    // With pull, a late answer has no effect, and a current one starts at the first conflict.
+    replication: "push",
     consequence: "A late message makes a follower remove entries that it has acknowledged.",
     laws: consensus({ isConflict: () => true }),
   },
@@ -275,6 +277,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: "trusts-a-truncated-save",
     section: "§3.8",
+    // With pull, a follower requests entries only while no save is pending.
+    replication: "push",
     consequence: "Entries that replaced others count as durable while only the old ones are on the disk.",
     laws: consensus({ savedIndexAfterTruncation: (savedIndex) => savedIndex }),
   },

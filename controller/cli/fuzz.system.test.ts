@@ -36,6 +36,18 @@ describe("adrift fuzz", () => {
     expect((await adrift(["replay", report.run])).status).toBe(0);
   });
 
+  it.each([
+    ["a mutant of pull", ["--mutant", "keeps-fetches-parked-at-a-commit"]],
+    ["pull on a bench", ["--mutant", "takes-half-for-a-majority", "--replication", "pull"]],
+    ["pull in the core alone", ["--mutant", "counts-a-diverging-fetch", "--from", "4", "--seeds", "1"]],
+  ])("given %s, then the command and the stored run repeat the failure with pull", async (_, options) => {
+    const [report] = JSON.parse((await adrift(["fuzz", ...options, "--json"])).out).mutants;
+    expect(report).toMatchObject({ caught: true, replication: "pull" });
+    const again = await adrift(report.command.split(" ").slice(2));
+    expect(again.out).toContain(`Seed ${report.seed}, with pull: ${report.by}`);
+    expect((await adrift(["replay", report.run])).status).toBe(0);
+  });
+
   it("given too few seeds for a mutant, then it is missed, and the status is 1", async () => {
     const { status, out } = await adrift([
       "fuzz",

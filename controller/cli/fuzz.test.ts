@@ -25,6 +25,11 @@ describe("adrift fuzz", () => {
   });
 
   it.each([
+    [
+      "a mutant of the other replication",
+      ["--mutant", "counts-a-diverging-fetch", "--replication", "push"],
+      /only pull replication has\. Use --replication pull/,
+    ],
     ["an unknown mutant", ["--mutant", "takes-half"], /no mutant "takes-half" \(known: all, votes-/],
     ["no seeds", ["--seeds", "0"], /'0' is invalid\. It must be a whole number from 1/],
     ["a negative start", ["--from", "-5"], /'-5' is invalid/],

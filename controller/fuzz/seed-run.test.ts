@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { replicationOfSeed } from "./seed.ts";
 import { runSeed } from "./seed-run.ts";
 
 /** `campaign.system.test.ts` runs hundreds. The first two take longer than all of these. */
@@ -6,7 +7,7 @@ const seeds = [3, 4, 5, 6];
 
 test("given some seeds of a campaign, then no check fails", { timeout: 120_000 }, () => {
   const failures = seeds.flatMap((seed) => {
-    const { failure } = runSeed(seed);
+    const { failure } = runSeed(seed, { replication: replicationOfSeed(seed) });
     return failure === null ? [] : [`seed ${seed}: ${failure.by}: ${failure.detail}`];
   });
   expect(failures).toEqual([]);

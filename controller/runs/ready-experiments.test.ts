@@ -6,8 +6,8 @@ import { defaultBench, readyBench, readyExperiment, readyExperimentNames, simula
 import { services } from "../services/services.ts";
 import { prepare } from "./prepare.ts";
 
-/** One for each service, and one with snapshots. */
-const few = ["zookeeper-follower-cut", "cache-majority", "log-acks-all", "smaller-cluster"];
+/** Two with services, and one with snapshots. */
+const few = ["zookeeper-follower-cut", "log-acks-all", "smaller-cluster"];
 const cases = inject("isThorough")
   ? (["push", "pull"] as const).map(
       (kind) => [kind, [...readyExperimentNames(), ...simulatedExperimentNames()]] as const,

@@ -225,6 +225,7 @@ export class HostileCluster {
     const broken = checkKind(message, this.setup.options.replication);
     if (broken !== null) report(broken.invariant, broken.detail);
     this.elections.sent(board, message);
+    this.elections.checkPromise(board, message, this.setup.options);
     this.reads.sent(board, message);
     const acknowledged = acknowledgementOf(message);
     if (acknowledged !== null) this.logs.acknowledged(board, message.term, acknowledged);

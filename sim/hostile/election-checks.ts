@@ -1,6 +1,6 @@
 /** Checks terms, votes and elections (§3.4, §3.6.1) against the boards' true logs and disks. */
 
-import type { MemberId, Message, Term } from "../../device/raft/index.ts";
+import { confirmedRoundOf, type MemberId, type Message, type RaftOptions, type Term } from "../../device/raft/index.ts";
 import { isQuorum } from "../checks/quorum.ts";
 import type { Board, Process, View } from "./board.ts";
 import { report } from "./broken.ts";
@@ -17,6 +17,8 @@ export class ElectionChecks {
   readonly #candidacies = new Map<string, Candidacy>();
   readonly #votesSent = new Map<string, MemberId>();
   readonly #leaders = new Map<Term, MemberId>();
+  /** The first process of each board that has confirmed a leader. */
+  readonly #confirmedBy = new Map<MemberId, Process>();
 
   /** The number of elections won. */
   get elections(): number {
@@ -39,6 +41,15 @@ export class ElectionChecks {
       this.#voted(board, before.log, now);
     }
     if (now.leads && !(before.leads && before.term === now.term)) this.#elected(board, before.log, now.term);
+  }
+
+  /** A board cannot know how long it was off. So with leases, it keeps an earlier promise for a whole timeout (§6.4.1). */
+  checkPromise({ id, process }: Board, message: Message, { leaseReads, electionTimeoutMinUs }: RaftOptions): void {
+    if (!leaseReads) return;
+    if (confirmedRoundOf(message) > 0 && !this.#confirmedBy.has(id)) this.#confirmedBy.set(id, process);
+    const helps = message.type === "preVote" || (message.type === "preVoteReply" && message.granted);
+    if (!helps || process.nowUs >= electionTimeoutMinUs || (this.#confirmedBy.get(id) ?? process) === process) return;
+    report("a lease rests on promises that are kept", `it is ready to vote ${process.nowUs} µs after its restart`);
   }
 
   /** Checks a message that leaves a board: a vote must survive a restart. */

@@ -5,6 +5,8 @@ import { mutantNamed } from "../mutants.ts";
 import { runHostileSeed, runSchedule } from "./run.ts";
 
 describe.each(replicationKinds)("the core with %s under a hostile scheduler", (replication) => {
+  const isPush = replication === "push";
+
   test("given the correct rules, then no check fails and every cluster recovers", () => {
     for (let seed = 1; seed <= (inject("isThorough") ? 30 : 1); seed += 1) {
       const { violation, schedules, elections } = runHostileSeed(seed, lawful.rules, replication);
@@ -28,13 +30,14 @@ describe.each(replicationKinds)("the core with %s under a hostile scheduler", (r
     ["forgets-its-vote-at-restart", "a board keeps its promises"],
     ["counts-itself-before-durable", "what is committed is on the disks of a majority"],
     ["commits-an-old-term-by-counting", "a leader commits by counting only in its own term"],
-    ["skips-the-consistency-check", "log matching"],
+    ["skips-the-consistency-check", isPush ? "log matching" : "a match index is true"],
     ["answers-before-commit", "state machine safety"],
     ["any-answer-confirms-the-latest-round", "a read is confirmed by a majority"],
     ["allows-two-changes-at-once", "one change of members at a time"],
     ["snapshots-without-configuration", "a snapshot carries the configuration in force"],
-    ["mixes-parts-of-two-snapshots", "a snapshot is the state at its index"],
+    ["mixes-parts-of-two-snapshots", isPush ? "a snapshot is the state at its index" : "a healed cluster comes to rest"],
     ["remembers-match-indexes", "a match index is true"],
+    ["forgets-a-lease-at-restart", "a lease rests on promises that are kept"],
     ["a-save-covers-later-entries", "a board knows what is on its disk"],
   ])("given the mutant %s, then a schedule breaks: %s", (name, invariant) => {
     const { rules } = mutantNamed(name)?.laws ?? lawful;

@@ -53,7 +53,9 @@ function firstFailing(start: FailingStart, count: number): FailingStart | null {
   return Array.from({ length: count }, (_, more) => ({ ...start, seed: start.seed + more })).find(fails) ?? null;
 }
 
-function inReadyExperiments({ name: mutant, service }: Mutant): FailingStart | null {
+function inReadyExperiments({ name: mutant, service, replication }: Mutant): FailingStart | null {
+  // The ready experiments run with push.
+  if (replication === "pull") return null;
   const damage = damageOf(mutant);
   const startIn = ({ name, bench }: Experiment): FailingStart => {
     const shows = damage === null ? "broken invariant" : "wrong answer";
@@ -69,10 +71,10 @@ function inReadyExperiments({ name: mutant, service }: Mutant): FailingStart | n
 }
 
 /** Prefers a broken invariant, which has a moment to look at, to a cluster that does not recover. */
-function inCampaign({ name: mutant, service }: Mutant): FailingStart | null {
+function inCampaign({ name: mutant, service, replication }: Mutant): FailingStart | null {
   let other: FailingStart | null = null;
   for (let seed = 1; seed <= (other === null ? seedsMax.campaign : other.seed + 100); seed += 1) {
-    const scenario = drawScenario(seed);
+    const scenario = drawScenario(seed, replication);
     if (service !== scenario.service?.name) continue;
     const description = `Faults drawn at random, and reduced to those that expose ${mutant}.`;
     const experiment = { ...scenario.experiment, name: `exposes-${mutant}`, description };
