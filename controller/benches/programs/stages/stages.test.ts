@@ -1,0 +1,120 @@
+import { describe, expect, test } from "vitest";
+import type { Body, Node, Program } from "../../../../device/node/index.ts";
+import { createRandom } from "../../../../device/random.ts";
+import type { NodeEvent } from "../../../../sim/nodes/nodes.ts";
+import { slackOf } from "../../../check/raft/boots.ts";
+import { checkReports } from "../../../check/raft/check-reports.ts";
+import { stageNames } from "../../../workload/stages/names.ts";
+import { aimedCases } from "../../../workload/stages/plots.ts";
+import { tryProgram } from "../trial.fixture.ts";
+import { drawnCase, runInProcess, searchStage, stageSettings, tryCase } from "./in-process.ts";
+import { raftOf, type Style } from "./raft.fixture.ts";
+
+const styles: readonly Style[] = [
+  { timeoutMs: 5_000, reports: "whole log", dummy: "at 0", forwards: "as client" },
+  { hasNoOp: true, reads: "index", batchMax: 1, reports: "in reverse", dummy: "at 1", saveMs: 5 },
+  { hasNoOp: true, reads: "lease", hasPreVote: true, reports: "in small steps", forwards: "as itself, twice" },
+  { timeoutMs: 1_000, hasPreVote: true, batchMax: 3, dummy: "at 1, unreported", saveMs: 30 },
+];
+
+/** The program, with a change in what it can do. */
+function changed(program: Program, change: (node: Node) => Partial<Node>): Program {
+  return (node) => program(Object.create(node, Object.getOwnPropertyDescriptors(change(node))));
+}
+
+/** The program, whose reports `change` replaces or drops. */
+function reporting(program: Program, change: (report: Body) => Body | null): Program {
+  return changed(program, ({ send }) => ({
+    send: (to, body) => {
+      const sent = to === "bench" ? change(body) : body;
+      if (sent !== null) send(to, sent);
+    },
+  }));
+}
+
+/** Delays each report as a busy machine may, and drops those that a crash overtakes. */
+function delayed(events: readonly NodeEvent[], seed: number): readonly NodeEvent[] {
+  const random = createRandom(seed);
+  const latestUs = new Map<string, number>();
+  const lastUs = events.at(-1)?.atUs ?? 0;
+  const others = events.filter((event) => event.kind !== "message");
+  const late = others.flatMap((event, place): NodeEvent[] => {
+    if (event.kind !== "report") return [event];
+    const death = others.find((each, at) => at > place && each.kind === "dies" && each.node === event.node);
+    const endUs = death?.atUs ?? lastUs;
+    const atUs = Math.max(latestUs.get(`${event.node} ${endUs}`) ?? 0, event.atUs + random.between(0, 5_000));
+    latestUs.set(`${event.node} ${endUs}`, atUs);
+    return atUs < endUs ? [{ ...event, atUs }] : [];
+  });
+  return late.sort((one, other) => one.atUs - other.atUs);
+}
+
+describe.each(styles)("a correct Raft with %j", (style) => {
+  const program = raftOf(style);
+
+  test.each(stageNames)("passes the stage %s, and random schedules on 1 to 5 nodes", (stage) => {
+    const drawn = [1, 2, 3, 4, 5].map((nodeCount) => drawnCase(stage, nodeCount, nodeCount));
+    for (const each of [...aimedCases(stage, 1, 1), ...drawn]) {
+      expect(tryCase(program, each)?.problem, JSON.stringify(each)).toBeUndefined();
+    }
+  });
+
+  test("raises no alarm if its reports are late, and the last ones before a crash are lost", () => {
+    for (const each of [...aimedCases("restart", 1, 1), ...aimedCases("figure-8", 1, 1)]) {
+      const { nodes, events, calls } = runInProcess(stageSettings(each, false), program);
+      const run = { nodes, events: delayed(events, each.seed), calls, slack: slackOf(false), allowsCounting: false };
+      expect(checkReports(run)?.violation?.problem, JSON.stringify(each)).toBeUndefined();
+    }
+  });
+});
+
+test("a run without a stage checks the reports too", async () => {
+  const options = { faults: ["partition", "crash", "pause"], durationUs: 4_000_000, faultIntervalUs: 700_000 } as const;
+  const right = await tryProgram("lin-kv", raftOf({}), options);
+  expect(right.promises[0]).toMatchObject({ name: "raft", verdict: "valid" });
+  const inOneTerm = (report: Body) => (report.type === "raft_role" ? { ...report, term: 9 } : report);
+  const wrong = await tryProgram("lin-kv", reporting(raftOf({}), inOneTerm), options);
+  expect(wrong.verdict).toBe("invalid");
+  expect(wrong.violation?.property).toBe("a leader has the votes of a majority");
+});
+
+test("a Raft that saves nothing fails at restart, with the smallest schedule and its story", () => {
+  const program = changed(raftOf({}), () => ({ save: () => undefined }));
+  const { failure } = searchStage(program, "restart");
+  expect(failure).toMatchObject({ property: "the term survives a crash", stageCase: { schedule: "crash:ABC" } });
+  expect(failure?.rule).toMatch(/^Persistent state/);
+  expect(failure?.story.map(({ text }) => text.replaceAll(/n\d/g, "n"))).toEqual([
+    "n votes for n in term 1.",
+    "n leads term 1.",
+    "n, n and n crash.",
+    "n, n and n start again.",
+    "n is a follower in term 0.",
+  ]);
+  expect(failure && tryCase(program, failure.stageCase)?.result.fingerprint).toBe(failure?.result.fingerprint);
+});
+
+test.each([
+  ["nothing", "every node reports", () => null],
+  ["no commit", "all nodes catch up", (report: Body) => (report.type === "raft_commit" ? null : report)],
+  [
+    "no commands",
+    "the committed log explains the answers",
+    (report: Body) => ({ ...report, entries: report["entries"]?.map(({ term }: Body) => ({ term, command: null })) }),
+  ],
+])("a Raft that reports %s fails a stage", (_, property, change) => {
+  expect(searchStage(reporting(raftOf({}), change), "replicate").failure?.property).toBe(property);
+});
+
+test("a Raft without a log passes elect", () => {
+  const program = reporting(raftOf({}), (report) => (report.type === "raft_log" ? null : report));
+  const { failure } = searchStage((node) => ({ ...program(node), write: () => expect.unreachable() }), "elect");
+  expect(failure).toBeNull();
+});
+
+test("a malformed report is shown with what it must look like", () => {
+  const program = reporting(raftOf({}), (report) => ({ ...report, role: "Follower" }));
+  expect(searchStage(program, "elect").failure?.problem).toBe(
+    'n0 sent bench the report {"type":"raft_role","role":"Follower","term":0}, but "role" must be "follower", "candidate" or "leader". ' +
+      'Example: {"type":"raft_role","role":"follower","term":3}',
+  );
+});

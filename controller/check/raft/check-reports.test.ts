@@ -1,0 +1,114 @@
+import { expect, test } from "vitest";
+import type { Body } from "../../../device/node/message.ts";
+import { ReportReader } from "../../../device/node/raft-reports.ts";
+import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
+import type { Call } from "../workloads/calls.ts";
+import { slackOf } from "./boots.ts";
+import { checkReports } from "./check-reports.ts";
+
+const nodes = ["a", "b", "c"];
+const stepUs = 100_000;
+
+/** `1=7` is an entry of term 1 that writes 7. */
+function entryOf(word: string) {
+  const [term, value] = word.split("=").map(Number);
+  return { term, command: value === undefined ? null : { src: "c1", body: { type: "write", key: 1, value } } };
+}
+
+function reportOf([verb = "", number, ...rest]: readonly string[]): Body {
+  if (verb === "log") return { type: "raft_log", from: Number(number), entries: rest.map(entryOf) };
+  if (verb === "commit") return { type: "raft_commit", index: Number(number) };
+  if (verb === "vote") return { type: "raft_vote", term: Number(number), for: rest[0] };
+  return { type: "raft_role", role: verb, term: Number(number) };
+}
+
+/** Each line is one handler: a node, and its reports with commas between. */
+function propertyOf(lines: readonly string[], calls: readonly Call[] | null = null) {
+  const reader = new ReportReader(nodes);
+  const events: NodeEvent[] = nodes.map((node) => ({ kind: "starts", atUs: 0, node }));
+  for (const [place, line] of lines.entries()) {
+    const [node, atUs] = [line.charAt(0), (place + 1) * stepUs];
+    for (const part of line.slice(2).split(", ")) {
+      if (part === "restarts") {
+        reader.restart(node);
+        events.push({ kind: "dies", atUs, node }, { kind: "starts", atUs, node });
+        continue;
+      }
+      const report = reader.read(node, reportOf(part.split(" ")));
+      if (report !== null) events.push({ kind: "report", atUs, node, report });
+    }
+  }
+  for (const node of nodes) events.push({ kind: "dies", atUs: (lines.length + 9) * stepUs, node });
+  return checkReports({ nodes, events, calls, slack: slackOf(true), allowsCounting: false })?.violation?.property ?? null;
+}
+
+const elected = ["a candidate 1, vote 1 a", "b follower 1, vote 1 a", "a leader 1"];
+const stored = [...elected, "a log 1 1=7", "b log 1 1=7"];
+const committed = [...stored, "a commit 1"];
+const reelected = [...stored, "a candidate 2, vote 2 a", "b follower 2, vote 2 a", "a leader 2"];
+
+test.each([
+  ["election safety", [...elected, "c leader 1"]],
+  ["leader append-only", [...stored, "a log 1"]],
+  ["log matching", [...stored, "c follower 1, log 1 1=8"]],
+  ["log matching", [...stored, "c follower 1, log 3 1=8"]],
+  ["leader completeness", [...committed, "c candidate 2, vote 2 c", "b follower 2, vote 2 c, log 2 1", "c leader 2"]],
+  ["state machine safety", [...committed, "c follower 2, log 1 2=8", "c commit 1"]],
+  ["one vote in a term", [...elected, "b vote 1 c"]],
+  ["terms never fall", [...elected, "b follower 0"]],
+  ["a node is in the latest term that it has seen", [...stored, "c log 1 1=7"]],
+  ["a leader has the votes of a majority", ["a candidate 1, vote 1 a", "a leader 1"]],
+  ["votes are for logs that are up to date", [...stored, "c candidate 2, vote 2 c", "b follower 2, vote 2 c"]],
+  ["a committed entry is on a majority", [...elected, "a log 1 1=7", "a commit 1"]],
+  ["a committed entry is never removed", [...committed, "b log 1"]],
+  ["only entries of the leader's term are committed by counting", [...reelected, "a commit 1"]],
+  ["the term survives a crash", [...elected, "b restarts, follower 0"]],
+  ["the vote survives a crash", [...elected, "b restarts, follower 1"]],
+  ["the log survives a crash", [...committed, "b restarts, follower 1, vote 1 a"]],
+])("finds a violation of: %s", (property, lines) => {
+  expect(propertyOf(lines)).toBe(property);
+});
+
+test.each([
+  ["a vote and an entry are reported after their effects", ["a candidate 1, vote 1 a", "a leader 1, log 1 1=7", "a commit 1", "b follower 1, vote 1 a", "b log 1 1=7"]],
+  ["a crash erases a vote that no leader needed", [...elected, "c follower 1, vote 1 a", "c restarts, follower 0", "c candidate 1, vote 1 c"]],
+  ["a crash erases a copy that no commit needed", [...committed, "c follower 1, log 1 1=7", "c restarts, follower 1"]],
+  ["a crash cuts off the report of a copy", [...elected, "a log 1 1=7", "a commit 1", "b restarts, follower 2, log 1 1=7"]],
+  ["the commit index starts again at 0", [...committed, "a restarts, follower 1, vote 1 a, log 1 1=7, commit 0", "a commit 1"]],
+  ["a commit index is ahead of the log", [...committed, "c follower 1, commit 1", "c log 1 1=7"]],
+  ["a deposed leader reports its log before its role", [...elected, "a log 1 1=7", "a log 1 2=8, follower 2"]],
+  ["a leader commits an old entry that all nodes have", [...reelected, "c follower 2, log 1 1=7", "a commit 1"]],
+  ["a leader commits its own entry step by step", [...reelected, "a log 2 2", "b log 2 2", "a commit 1, commit 2"]],
+])("raises no alarm if %s", (_, lines) => {
+  expect(propertyOf(lines)).toBeNull();
+});
+
+function call(request: Body, answer: Body, place: number): Call {
+  const times = { invokedAtUs: place * stepUs, completedAtUs: (place + 0.5) * stepUs };
+  return { client: "c1", node: "a", request: { key: 1, ...request }, answer, outcome: "ok", isFinal: false, ...times };
+}
+
+const write = (value: number, place: number) => call({ type: "write", value }, { type: "write_ok" }, place);
+const read = (value: number, place: number) => call({ type: "read" }, { type: "read_ok", value }, place);
+const twoWrites = [...elected, "a log 1 1=7 1=8", "b log 1 1=7 1=8", "a commit 2"];
+
+test.each([
+  ["a write that is not in it", [write(7, 1), write(8, 2), write(9, 3)]],
+  ["a read of a value that is not in it", [write(7, 1), write(8, 2), read(9, 3)]],
+  ["writes in another order", [write(8, 1), write(7, 2)]],
+  ["fewer requests than it has", [write(7, 1)]],
+])("the committed log does not explain %s", (_, calls) => {
+  expect(propertyOf(twoWrites, [write(7, 1), write(8, 2), read(8, 3)])).toBeNull();
+  expect(propertyOf(twoWrites, calls)).toBe("the committed log explains the answers");
+});
+
+test("a report of the whole log is kept as its change", () => {
+  const reader = new ReportReader(nodes);
+  reader.read("a", reportOf(["log", "1", "1", "1"]));
+  expect(reader.read("a", reportOf(["log", "1", "1", "1"]))).toBeNull();
+  expect(reader.read("a", reportOf(["log", "1", "1", "2"]))).toEqual(reportOf(["log", "2", "2"]));
+});
+
+test("a log whose first entry has the index 0 is refused with advice", () => {
+  expect(() => new ReportReader(nodes).read("a", reportOf(["log", "0", "1=7"]))).toThrow(/add 1 in each report/);
+});
