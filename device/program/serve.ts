@@ -55,6 +55,10 @@ class ServedNode {
 
   #act(atMs: number | undefined, message: Message | null): void {
     const turn = this.#turns.turn(atMs ?? Math.floor(performance.now()), message, atMs ?? Date.now());
+    // Maelstrom has no bench, and so cannot save.
+    if (!this.#keepsTurns && turn.save !== undefined && "ADRIFT_SEED" in process.env) {
+      print(this.#id, "bench", { type: "save", state: turn.save });
+    }
     for (const { dest, body } of turn.messages) print(this.#id, dest, body);
     if (this.#keepsTurns) this.#endTurn(turn);
     else this.#setTimer(turn);

@@ -33,6 +33,7 @@ type Node struct {
 	timers []timer
 	turns  bool
 	saves  bool
+	outbox []string
 }
 
 type timer struct {
@@ -53,7 +54,7 @@ func (n *Node) Send(to string, body Body) {
 	if err != nil {
 		panic(err)
 	}
-	fmt.Println(string(line))
+	n.outbox = append(n.outbox, string(line))
 }
 
 // After calls a function after this time.
@@ -129,7 +130,16 @@ func (n *Node) act(received message) {
 			turn["save"], n.saves = n.Saved, false
 		}
 		n.Send("bench", turn)
+	} else if n.saves && os.Getenv("ADRIFT_SEED") != "" { // Maelstrom has no bench.
+		waiting := n.outbox
+		n.outbox, n.saves = nil, false
+		n.Send("bench", Body{"type": "save", "state": n.Saved})
+		n.outbox = append(n.outbox, waiting...)
 	}
+	for _, line := range n.outbox {
+		fmt.Println(line)
+	}
+	n.outbox = nil
 }
 
 func (n *Node) begin(init message) {

@@ -25,7 +25,7 @@ class Node:
         self.now_ms = 0
         self.saved = None  # what `save` stored last, also after a crash
         self.random = random.Random()  # use this, and no other source of randomness
-        self._handlers, self._timers, self._started = {}, [], []
+        self._handlers, self._timers, self._started, self._outbox = {}, [], [], []
         self._turns = self._unsaved = False
 
     def on(self, type):
@@ -38,7 +38,7 @@ class Node:
         return handler
 
     def send(self, to, body):
-        print(json.dumps({"src": self.id, "dest": to, "body": body}), flush=True)
+        self._outbox.append(json.dumps({"src": self.id, "dest": to, "body": body}))
 
     def reply(self, to, request, answer):
         """Answers the body `request` after its handler has returned. Without a type, the answer is `<type>_ok`."""
@@ -80,7 +80,12 @@ class Node:
             if self._turns:
                 saved = {"save": self.saved} if self._unsaved else {}
                 self.send("bench", {"type": "turn", "wake": self._wake_ms(), **saved})
-                self._unsaved = False
+            elif self._unsaved and "ADRIFT_SEED" in os.environ:  # Maelstrom has no bench
+                self.send("bench", {"type": "save", "state": self.saved})
+                self._outbox.insert(0, self._outbox.pop())
+            self._unsaved = False
+            while self._outbox:
+                print(self._outbox.pop(0), flush=True)
 
     def _handle(self, src, body):
         try:
