@@ -32,12 +32,16 @@ export function checkAnswers(
   const entriesOf = groupBy(changes, ({ command }) => storeText(command));
   const callOf = new Map(calls.map((call) => [storeText({ body: call.request }), call]));
   const endsUs = [...reports.boots.values()].flat().map(({ endUs }) => endUs);
+  const runEndUs = endsUs.reduce((last, endUs) => Math.max(last, endUs), 0);
   const { handlerUs, reportUs } = reports.slack;
   /** A crash or the end of the run may have cut off the report of its commit. */
   const mayBeCutOff = (call: Call) => {
     const lastUs = committed.at(-1)?.first.event.atUs ?? 0;
     const untilUs = endOf(call) + handlerUs + reportUs;
-    return lastUs <= untilUs && endsUs.some((endUs) => endUs >= call.invokedAtUs && endUs <= untilUs);
+    return (
+      lastUs <= untilUs &&
+      (runEndUs <= untilUs || endsUs.some((endUs) => endUs >= call.invokedAtUs && endUs <= untilUs))
+    );
   };
 
   /** By key: the values that it may have now, and all that it may ever have had. */

@@ -39,7 +39,9 @@ function propertyOf(lines: readonly string[], calls: readonly Call[] | null = nu
     }
   }
   for (const node of nodes) events.push({ kind: "dies", atUs: (lines.length + 9) * stepUs, node });
-  return checkReports({ nodes, events, calls, slack: slackOf(true), allowsCounting: false })?.violation?.property ?? null;
+  return (
+    checkReports({ nodes, events, calls, slack: slackOf(true), allowsCounting: false })?.violation?.property ?? null
+  );
 }
 
 const elected = ["a candidate 1, vote 1 a", "b follower 1, vote 1 a", "a leader 1"];
@@ -70,11 +72,23 @@ test.each([
 });
 
 test.each([
-  ["a vote and an entry are reported after their effects", ["a candidate 1, vote 1 a", "a leader 1, log 1 1=7", "a commit 1", "b follower 1, vote 1 a", "b log 1 1=7"]],
-  ["a crash erases a vote that no leader needed", [...elected, "c follower 1, vote 1 a", "c restarts, follower 0", "c candidate 1, vote 1 c"]],
+  [
+    "a vote and an entry are reported after their effects",
+    ["a candidate 1, vote 1 a", "a leader 1, log 1 1=7", "a commit 1", "b follower 1, vote 1 a", "b log 1 1=7"],
+  ],
+  [
+    "a crash erases a vote that no leader needed",
+    [...elected, "c follower 1, vote 1 a", "c restarts, follower 0", "c candidate 1, vote 1 c"],
+  ],
   ["a crash erases a copy that no commit needed", [...committed, "c follower 1, log 1 1=7", "c restarts, follower 1"]],
-  ["a crash cuts off the report of a copy", [...elected, "a log 1 1=7", "a commit 1", "b restarts, follower 2, log 1 1=7"]],
-  ["the commit index starts again at 0", [...committed, "a restarts, follower 1, vote 1 a, log 1 1=7, commit 0", "a commit 1"]],
+  [
+    "a crash cuts off the report of a copy",
+    [...elected, "a log 1 1=7", "a commit 1", "b restarts, follower 2, log 1 1=7"],
+  ],
+  [
+    "the commit index starts again at 0",
+    [...committed, "a restarts, follower 1, vote 1 a, log 1 1=7, commit 0", "a commit 1"],
+  ],
   ["a commit index is ahead of the log", [...committed, "c follower 1, commit 1", "c log 1 1=7"]],
   ["a deposed leader reports its log before its role", [...elected, "a log 1 1=7", "a log 1 2=8, follower 2"]],
   ["a leader commits an old entry that all nodes have", [...reelected, "c follower 2, log 1 1=7", "a commit 1"]],

@@ -47,7 +47,12 @@ class Raft {
   #reads: { sinceMs: number; command: NonNullable<Entry["command"]> }[] = [];
   #outbox: [string, Body][] = [];
   #isSaving = false;
-  #reported: { role: string; vote: string; log: readonly Entry[] | null; commit: number } = { role: "", vote: "", log: null, commit: 0 };
+  #reported: { role: string; vote: string; log: readonly Entry[] | null; commit: number } = {
+    role: "",
+    vote: "",
+    log: null,
+    commit: 0,
+  };
   readonly #store = new Map<unknown, unknown>();
   readonly #answers = new Map<string, Body>();
 
@@ -265,7 +270,8 @@ class Raft {
       reports.push(logFrom(from, []), ...log.slice(from).map((entry, place) => logFrom(from + place, [entry])));
     } else if (same < log.length || before.log === null) reports.push(logFrom(same, log.slice(same)));
     const first = manner === "in small steps" ? before.commit + 1 : Math.max(before.commit + 1, now.commit);
-    for (let index = first; index <= now.commit; index += 1) reports.push({ type: "raft_commit", index: index + shift });
+    for (let index = first; index <= now.commit; index += 1)
+      reports.push({ type: "raft_commit", index: index + shift });
     for (const report of manner === "in reverse" ? reports.reverse() : reports) this.#node.send("bench", report);
     this.#reported = now;
   }

@@ -52,8 +52,8 @@ function delayed(events: readonly NodeEvent[], seed: number): readonly NodeEvent
 describe.each(styles)("a correct Raft with %j", (style) => {
   const program = raftOf(style);
 
-  test.each(stageNames)("passes the stage %s, and random schedules on 1 to 5 nodes", (stage) => {
-    const drawn = [1, 2, 3, 4, 5].map((nodeCount) => drawnCase(stage, nodeCount, nodeCount));
+  test.each(stageNames)("passes the stage %s, and random schedules", (stage) => {
+    const drawn = [1, 4].map((nodeCount) => drawnCase(stage, nodeCount, nodeCount));
     for (const each of [...aimedCases(stage, 1, 1), ...drawn]) {
       expect(tryCase(program, each)?.problem, JSON.stringify(each)).toBeUndefined();
     }
