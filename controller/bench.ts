@@ -78,10 +78,19 @@ export type ExperimentBench = {
   watch(watcher: Partial<BenchWatcher>): void;
   /** The brokers that stopped answering by themselves so far. Missing where the bench runs the brokers. */
   readonly brokerOutages?: () => readonly BrokerOutage[];
+  /** Where a board is on this machine. Missing for boards that are machines of their own. */
+  readonly placeOf?: (board: string) => LocalPlace;
   /** The processes that ended unexpectedly so far. */
   readonly deaths: readonly Death[];
   /** Heals all cuts, stops all processes and removes all traces. */
   close(): Promise<BenchClosing>;
+};
+
+/** A board of this machine: the prefix of commands that run on it, the path of its `board.yaml`, and the bench's temporary folder. */
+export type LocalPlace = {
+  readonly prefix: readonly string[];
+  readonly configuration: string;
+  readonly runFolder: string;
 };
 
 /** What the page and the control panel need of a bench that runs now. The simulator can provide it too. */

@@ -40,6 +40,7 @@ const directWriters = [
   // The user's own command keeps the terminal, and a node's output is its protocol.
   "controller/cli/client/hold.ts",
   "device/program/serve.ts",
+  "controller/benches/programs/boards/agent/main.ts",
 ];
 
 const root = fileURLToPath(new URL("..", import.meta.url));

@@ -38,7 +38,12 @@ export type JudgedTrial = {
 
 /** Judges all calls and reports of a trial. */
 export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTrial {
-  const { nodes, events, failure, calls, interrupted, stage } = result;
+  const { nodes, events, failure, calls, interrupted, stage, benchFailure } = result;
+  if (benchFailure !== undefined) {
+    // A missing call or report can make a correct program look wrong.
+    const promises = [{ name: "bench", verdict: "unknown", reason: benchFailure, calls: [] } as const];
+    return { verdict: "unknown", promises, story: [], advice: null, violation: null, steps: [] };
+  }
   const isWhole = failure === null && !interrupted && stage?.stall == null;
   const checked = checkReports({
     nodes,

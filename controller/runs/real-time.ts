@@ -53,7 +53,7 @@ export async function runAndKeep(
   shown: ShownRun | null = null,
 ): Promise<KeptRealRun> {
   const { experiment, bench, seed, kind } = prepared;
-  if (shown === null) requirePerson(prepared);
+  if (shown === null) requirePerson(cablesToPull(experiment, bench, kind));
   for (const reservation of limitations(experiment, kind)) shell.err.write(`${reservation}\n`);
   const startedAt = new Date();
   const kept: { folder: RunFolder | null } = { folder: null };
@@ -73,11 +73,9 @@ export async function runAndKeep(
   return { concluded, folder: stored, leftovers };
 }
 
-/** Checks for a terminal before the run starts, if a person has to pull cables. */
-function requirePerson({ experiment, bench, kind }: RealTimeRun): void {
-  if (process.stdin.isTTY && process.stderr.isTTY) return;
-  const cables = cablesToPull(experiment, bench, kind);
-  if (cables.length === 0) return;
+/** Checks for a terminal before the run starts, if a person has to pull these cables. @throws {UserError} */
+export function requirePerson(cables: readonly string[]): void {
+  if (cables.length === 0 || (process.stdin.isTTY && process.stderr.isTTY)) return;
   throw new UserError(
     `This experiment may ask a person to pull ${listed(cables)} (cutter: hand), which needs a terminal. ` +
       "Run it with standard input and standard error on a terminal, or give these cables another cutter.",

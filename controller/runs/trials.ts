@@ -28,14 +28,29 @@ export type TrialPlan = {
   readonly stage?: StagePlan | undefined;
 };
 
+/** Runs one trial. */
+export type RunTrial = (settings: TrialSettings, tools: TrialTools) => Promise<TrialResult>;
+
+/** A program for the boards of a bench in real time. */
+export type ProgramOnBoards = {
+  readonly kind: "boards";
+  /** Why its runs are in real time, as part of a sentence. */
+  readonly where: string;
+  /** Starts the bench, does the work, and cleans up. */
+  use<Result>(watcher: TrialsWatcher, work: (run: RunTrial) => Promise<Result>): Promise<Result>;
+};
+
 /** A program that has not yet been probed for whether it acts in turns. */
 export type NodeProgramGiven =
   | Omit<Extract<NodeProgram, { readonly kind: "command" }>, "keepsTurns">
-  | Extract<NodeProgram, { readonly kind: "module" }>;
+  | Extract<NodeProgram, { readonly kind: "module" }>
+  | ProgramOnBoards;
 
 /** Follows the runs. */
 export type TrialsWatcher = Watcher & {
   onRun(run: number, of: number): void;
+  /** Prints a text for the user while a run goes on. */
+  readonly write?: (text: string) => void;
   readonly onMessage?: MessageLog | undefined;
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
 };
@@ -63,15 +78,17 @@ export async function runTrials(
 /** Uses virtual time if the program supports it. */
 async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools: TrialTools): Promise<ReportedTrial> {
   const { program } = plan;
-  if (program.kind === "module") return runSeeds(plan, program, null, watcher, tools);
-  const real = (why: string) => runSeeds(plan, { ...program, keepsTurns: false }, why, watcher, tools);
+  if (program.kind === "boards")
+    return program.use(watcher, (run) => runSeeds(plan, run, program.where, watcher, tools));
+  if (program.kind === "module") return runHere(plan, program, null, watcher, tools);
+  const real = (why: string) => runHere(plan, { ...program, keepsTurns: false }, why, watcher, tools);
   if (plan.isReal) return real("--real was given");
   try {
     const nodes = plan.settings.bench.boards.map(({ name }) => name);
     if (!(await findWhetherItKeepsTurns(program.command, nodes, tools))) {
       return await real("only Node.js programs, and those with the library for Python or Go, have virtual time");
     }
-    return await runSeeds(plan, { ...program, keepsTurns: true }, null, watcher, tools);
+    return await runHere(plan, { ...program, keepsTurns: true }, null, watcher, tools);
   } catch (error) {
     if (error instanceof NodeFailure) return failedStart(plan, error);
     if (!(error instanceof OutsideWorld)) throw error;
@@ -79,23 +96,27 @@ async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools:
   }
 }
 
+/** Runs the seeds or the stage on this machine. */
+async function runHere(plan: TrialPlan, program: NodeProgram, realTime: string | null, watcher: TrialsWatcher, tools: TrialTools): Promise<ReportedTrial> {
+  const { stage, demands } = plan;
+  if (stage === undefined) return runSeeds(plan, (settings) => runTrial(settings, program, tools), realTime, watcher, tools);
+  const { run, runs, again } = await runStage(stage, program, tools, watcher);
+  const { result, judged, stageCase } = run;
+  const costs = measureTrial(result, demands.workload);
+  const difference = again === null ? null : firstDifference(result, again);
+  return { result, judged, costs, seed: stageCase.seed, runs, realTime, difference };
+}
+
 async function runSeeds(
-  { settings, demands, firstSeed, runs, stage }: TrialPlan,
-  program: NodeProgram,
+  { settings, demands, firstSeed, runs }: TrialPlan,
+  runOne: RunTrial,
   realTime: string | null,
   watcher: TrialsWatcher,
   tools: TrialTools,
 ): Promise<ReportedTrial> {
-  if (stage !== undefined) {
-    const { run, runs: count, again } = await runStage(stage, program, tools, watcher);
-    const { result, judged, stageCase } = run;
-    const costs = measureTrial(result, demands.workload);
-    const difference = again === null ? null : firstDifference(result, again);
-    return { result, judged, costs, seed: stageCase.seed, runs: count, realTime, difference };
-  }
   const run = (seed: number, onMessage?: MessageLog) => {
     for (const log of readdirSync(tools.logFolder)) rmSync(join(tools.logFolder, log));
-    return runTrial({ ...settings, seed, isRealTime: realTime !== null, onMessage }, program, tools);
+    return runOne({ ...settings, seed, isRealTime: realTime !== null, onMessage }, tools);
   };
   let difference: ReportedTrial["difference"] = null;
   for (let number = 1; ; number += 1) {

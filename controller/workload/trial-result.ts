@@ -40,6 +40,8 @@ export type TrialResult = {
   readonly events: readonly NodeEvent[];
   readonly faults: readonly NodeFault[];
   readonly failure: ProgramFailure | null;
+  /** On boards: why the bench could not complete the run or its records. */
+  readonly benchFailure?: string;
   readonly interrupted: boolean;
   /** In real time: how far the bench fell behind its schedule at worst. 0 in virtual time. */
   readonly lagUs: number;

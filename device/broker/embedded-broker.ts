@@ -245,9 +245,7 @@ class EmbeddedBroker {
   #isWithheld(topic: string): boolean {
     if (this.#withholding.isEmpty) return false;
     const parsed = parseTopic(this.#settings.cluster, topic);
-    return (
-      (parsed?.kind === "raft" || parsed?.kind === "gateway") && this.#withholding.withholds(parsed.from, parsed.to)
-    );
+    return parsed !== null && "from" in parsed && this.#withholding.withholds(parsed.from, parsed.to);
   }
 
   #publishWithheld(answers: number | null): void {

@@ -26,15 +26,18 @@ export const rules: readonly Rule[] = [
 
   { role: "board", may: "publish", topics: "raft/+/<self>" },
   { role: "board", may: "publish", topics: "gateway/+/<self>" },
+  { role: "board", may: "publish", topics: "node/+/<self>" },
   { role: "board", may: "publish", topics: "board/<self>/status" },
   { role: "board", may: "publish", topics: "board/<self>/event" },
   { role: "board", may: "publish", topics: "reply/+" },
   { role: "board", may: "subscribe", topics: "raft/<self>/+" },
   { role: "board", may: "subscribe", topics: "gateway/<self>/+" },
+  { role: "board", may: "subscribe", topics: "node/<self>/+" },
   { role: "board", may: "subscribe", topics: "request/+" },
   { role: "board", may: "subscribe", topics: "board/<self>/request/+" },
 
   { role: "controller", may: "publish", topics: "broker/+/withhold" },
+  { role: "controller", may: "publish", topics: "node/+/<self>" },
   { role: "controller", may: "subscribe", topics: "#" },
 ];
 

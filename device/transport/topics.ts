@@ -28,6 +28,9 @@ export type Topics = {
   gateway(to: string, from: string): string;
   gatewayInbox(to: string): string;
   readonly allGateways: string;
+  /** Messages of learners' nodes, on the inbox of `to`. On a rack, one side may be the controller, on the board's inbox. */
+  node(to: string, from: string): string;
+  nodeInbox(to: string): string;
   /** A client's requests to the leader. */
   request(client: string): string;
   readonly allRequests: string;
@@ -58,6 +61,8 @@ export function topicsOf(cluster: string): Topics {
     gateway: (to, from) => `${root}/gateway/${to}/${from}`,
     gatewayInbox: (to) => `${root}/gateway/${to}/+`,
     allGateways: `${root}/gateway/+/+`,
+    node: (to, from) => `${root}/node/${to}/${from}`,
+    nodeInbox: (to) => `${root}/node/${to}/+`,
     request: (client) => `${root}/request/${client}`,
     allRequests: `${root}/request/+`,
     boardRequest: (board, client) => `${root}/board/${board}/request/${client}`,
@@ -76,6 +81,7 @@ export function topicsOf(cluster: string): Topics {
 export type Topic =
   | { readonly kind: "raft"; readonly to: string; readonly from: string }
   | { readonly kind: "gateway"; readonly to: string; readonly from: string }
+  | { readonly kind: "node"; readonly to: string; readonly from: string }
   | { readonly kind: "request"; readonly client: string }
   | { readonly kind: "boardRequest"; readonly board: string; readonly client: string }
   | { readonly kind: "reply"; readonly client: string }
@@ -88,6 +94,7 @@ export function parseTopic(cluster: string, topic: string): Topic | null {
   switch (kind) {
     case "raft":
     case "gateway":
+    case "node":
       return three === undefined && isName(one) && isName(two) ? { kind, to: one, from: two } : null;
     case "request":
     case "reply":

@@ -19,6 +19,7 @@ export type BoardSettings = Omit<ProcessSettings, "channel"> & {
 /** Controls the process of one board. */
 export class BoardProcess extends SupervisedProcess {
   readonly name: string;
+  readonly configuration: string;
   /** Ordered faults persist through restarts, as on real hardware: a bad card stays bad. */
   #disk: DiskCondition = { kind: "healthy" };
   #driftPpm = 0;
@@ -32,6 +33,7 @@ export class BoardProcess extends SupervisedProcess {
       channel: { initialMessages: () => this.#persistentOrders(), onMessage: (report) => this.#onMessage(report) },
     });
     this.name = settings.name;
+    this.configuration = settings.configuration;
   }
 
   /** Sends an order. Resolves when the board confirms it, or after a timeout. Persistent faults are ordered again at each start. */

@@ -1,7 +1,7 @@
 /** The boards and brokers of a bench as processes of this computer, on local and netns benches. */
 
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
-import { BenchFailure, type Death } from "../../bench.ts";
+import { BenchFailure, type Death, type LocalPlace } from "../../bench.ts";
 import { inTime } from "../../in-time.ts";
 import type { MachineOrder, Machines } from "../real-bench.ts";
 import type { AtEnd } from "../start-cleanly.ts";
@@ -60,6 +60,12 @@ export class ProcessMachines implements Machines {
   get brokers(): readonly MachineState[] {
     return [...this.#processes.brokers].map(([name, { state, pid }]) => ({ name, state, pid }));
   }
+
+  readonly placeOf = (board: string): LocalPlace => ({
+    prefix: this.#layout.commandOn(board),
+    configuration: this.#board(board).configuration,
+    runFolder: this.#layout.runFolder,
+  });
 
   /** Resolves when all processes run. @throws {BenchFailure} with the errors of the first that failed */
   async startAll(): Promise<void> {

@@ -40,7 +40,8 @@ export async function connectLocalBench(
   const cables = forwardedCables(bench, cabling, access, atEnd);
   const cluster = await connectCluster(bench, access, atEnd);
   const forClients = { brokersBeside: async (board: string) => brokersFor(board), addressesFor, keys };
-  return createRealBench({ kind: "local", bench, machines, cluster, ...cables, ...forClients, deaths });
+  const real = createRealBench({ kind: "local", bench, machines, cluster, ...cables, ...forClients, deaths });
+  return { ...real, placeOf: machines.placeOf };
 }
 
 /** The parts of a bench whose cables are forwarders. */

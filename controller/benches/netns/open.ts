@@ -62,7 +62,8 @@ export function openBench(settings: BenchSettings): Promise<ExperimentBench> {
       keys: access.keys,
     };
     const observed = { cluster, circuits, stateOf: circuits.stateOf };
-    return createRealBench({ kind: "netns", bench, machines, cables, ...observed, ...forClients, deaths });
+    const real = createRealBench({ kind: "netns", bench, machines, cables, ...observed, ...forClients, deaths });
+    return { ...real, placeOf: hardware.processes.placeOf };
   });
 }
 

@@ -16,6 +16,8 @@ export type Question = {
   readonly timeoutUs: number;
 };
 
+type ClientWorld = Pick<NodeWorld, "queue" | "nowUs" | "attach">;
+
 type OpenCall = Question & {
   readonly id: number;
   readonly invokedAtUs: number;
@@ -28,7 +30,7 @@ type OpenCall = Question & {
 
 /** Sends requests one at a time for each client, and receives the answers. */
 export class Clients {
-  readonly #world: NodeWorld;
+  readonly #world: ClientWorld;
   readonly #workload: Workload;
   readonly #send: (request: Message) => void;
   readonly #open = new Map<string, OpenCall>();
@@ -36,7 +38,7 @@ export class Clients {
   readonly #lastIds = new Map<string, number>();
 
   /** @param send Sends a request to a node. */
-  constructor(world: NodeWorld, workload: Workload, send: (request: Message) => void) {
+  constructor(world: ClientWorld, workload: Workload, send: (request: Message) => void) {
     this.#world = world;
     this.#workload = workload;
     this.#send = send;
@@ -62,20 +64,25 @@ export class Clients {
     this.#send({ src: client, dest: node, body: { ...body, msg_id: id } });
   }
 
+  /** Ends all open calls without an answer. */
+  giveUpAll(): void {
+    for (const client of [...this.#open.keys()]) this.#complete(client, null, "info");
+  }
+
   /**
    * Receives a message from a node. Like Maelstrom, ignores all but the answer to the open request.
    *
    * @throws {NodeFailure} if the answer is malformed
    */
   #receive(message: Message): void {
-    const { src: from, dest: client, body } = message;
+    const { dest: client, body } = message;
     const open = this.#open.get(client);
     if (open === undefined) return;
     const { type = "" } = open.body;
     const answered: unknown = body.in_reply_to;
     if (answered === open.id) {
-      const answer = body.type === "error" ? body : withEmptyFields(body, this.#workload.answers[type] ?? {});
-      this.#complete(client, answer, this.#outcomeOf(from, open, answer));
+      const { answer, outcome } = readAnswer(this.#workload, open.body, message);
+      this.#complete(client, answer, outcome);
       return;
     }
     const isLate = typeof answered === "number" && answered >= 1 && answered < open.id;
@@ -93,24 +100,6 @@ export class Clients {
       );
     }
     this.#complete(client, null, "info");
-  }
-
-  #outcomeOf(from: string, { body: request }: OpenCall, body: Body): Call["outcome"] {
-    const { type = "" } = request;
-    const shown = () => `${from} answered "${type}" with ${stringifyExact(body)}`;
-    if (body.type === "error") {
-      // Maelstrom's library for Go omits the code 0.
-      const code: unknown = body["code"] ?? errorCodes.timeout;
-      if (typeof code !== "number") throw new NodeFailure(`${shown()}. The "code" of an error must be a number.`);
-      if (this.#workload.answeringErrors?.[type]?.includes(code) === true) return "ok";
-      return isDefinite(code) ? "fail" : "info";
-    }
-    if (body.type !== `${type}_ok`) {
-      throw new NodeFailure(`${shown()}. The type of the answer must be "${type}_ok" or "error".`);
-    }
-    const problem = answerProblem(body, this.#workload.answers[type] ?? {});
-    if (problem !== null) throw new NodeFailure(`${shown()}. The answer ${problem}.`);
-    return "ok";
   }
 
   #complete(client: string, answer: Body | null, outcome: Call["outcome"]): void {
@@ -131,4 +120,28 @@ export class Clients {
       isFinal,
     });
   }
+}
+
+/** The content of an answer, and what it means. @throws {NodeFailure} if it is malformed */
+export function readAnswer(
+  workload: Workload,
+  { type = "" }: Body,
+  { src, body }: Message,
+): Pick<Call, "outcome"> & { readonly answer: Body } {
+  const fields = workload.answers[type] ?? {};
+  const answer = body.type === "error" ? body : withEmptyFields(body, fields);
+  const shown = () => `${src} answered "${type}" with ${stringifyExact(answer)}`;
+  if (answer.type === "error") {
+    // Maelstrom's library for Go omits the code 0.
+    const code: unknown = answer["code"] ?? errorCodes.timeout;
+    if (typeof code !== "number") throw new NodeFailure(`${shown()}. The "code" of an error must be a number.`);
+    if (workload.answeringErrors?.[type]?.includes(code) === true) return { answer, outcome: "ok" };
+    return { answer, outcome: isDefinite(code) ? "fail" : "info" };
+  }
+  if (answer.type !== `${type}_ok`) {
+    throw new NodeFailure(`${shown()}. The type of the answer must be "${type}_ok" or "error".`);
+  }
+  const problem = answerProblem(answer, fields);
+  if (problem !== null) throw new NodeFailure(`${shown()}. The answer ${problem}.`);
+  return { answer, outcome: "ok" };
 }

@@ -20,11 +20,15 @@ const pollEveryUs = 10_000;
 
 /** The parts of a trial that its load uses. */
 export type LoadParts = {
-  readonly world: NodeWorld;
+  readonly world: Pick<NodeWorld, "queue" | "nowUs">;
   readonly clients: Clients;
   readonly requests: Requests;
   readonly liars: Liars;
   readonly random: Random;
+  /** On a rack: whether a cut separates a node from these clients. */
+  readonly isOutOfReach?: (node: string) => boolean;
+  /** On boards: when the last fault ended. A person may pull a cable at any time. */
+  readonly quietSinceUs?: () => number;
 };
 
 /** A client always asks the same node. After an unknown outcome, it continues under a new name. */
@@ -44,6 +48,7 @@ export class Load {
   #clientCount = 0;
   /** Requests that were due while all clients waited. */
   #owed = 0;
+  #phase: "working" | "finishing" | "stopped" = "working";
 
   constructor(settings: TrialSettings, parts: LoadParts) {
     this.#settings = settings;
@@ -70,6 +75,7 @@ export class Load {
     const atUs = world.nowUs + gapUs;
     if (atUs >= endUs) return;
     world.queue.at(atUs, () => {
+      if (this.#phase !== "working") return;
       this.#owed += 1;
       this.#request();
       this.schedule(endUs);
@@ -80,11 +86,25 @@ export class Load {
   finish(): void {
     const { world, clients, requests } = this.#parts;
     const { queue, nowUs } = world;
+    if (this.#phase === "stopped") return;
+    this.#phase = "finishing";
     this.unsent += this.#owed;
     this.#owed = 0;
     if (clients.openCount > 0) queue.at(nowUs + pollEveryUs, () => this.finish());
     else if (requests.final(null) === null) this.isOver = true;
     else queue.at(nowUs + settleUs, () => this.#askFinally());
+  }
+
+  /** Ends the load early, without final requests. */
+  stop(): void {
+    this.#phase = "stopped";
+    this.#owed = 0;
+  }
+
+  /** How long a client waits for an answer. */
+  get patienceUs(): number {
+    const { workload, latency } = this.#settings;
+    return 1_000 * Math.max(workload.patienceMs ?? patienceMs, patienceLatencies * latency.meanMs);
   }
 
   /** A name for a new client. Some programs parse these names, so they are like Maelstrom's. */
@@ -95,15 +115,15 @@ export class Load {
 
   /** Lets a free client send a request, if one is due. */
   #request(): void {
-    const { world, clients, requests, liars, random } = this.#parts;
+    const { world, clients, requests, liars, random, isOutOfReach } = this.#parts;
     // Answers of a liar would mean nothing.
-    const free = this.#clientStates.filter(({ isBusy, node }) => !isBusy && !liars.has(node));
+    const free = this.#clientStates.filter(({ isBusy, node }) => !isBusy && !liars.has(node) && !isOutOfReach?.(node));
     if (this.#owed === 0 || free.length === 0) return;
     this.#owed -= 1;
     const client = random.pick(free);
     const { name, node, index } = client;
     client.isBusy = true;
-    const question = { client: name, node, body: requests.next(index), timeoutUs: this.#patienceUs() };
+    const question = { client: name, node, body: requests.next(index), timeoutUs: this.patienceUs };
     liars.noteRequest(question.body);
     clients.ask(question, false, (call) => {
       this.calls.push(call);
@@ -119,12 +139,18 @@ export class Load {
 
   /** Sends the final requests to all nodes, once: a wrong final answer is wrong. */
   #askFinally(): void {
+    const { world, quietSinceUs } = this.#parts;
+    const settledUs = quietSinceUs === undefined ? 0 : quietSinceUs() + settleUs;
+    if (settledUs > world.nowUs) {
+      world.queue.at(settledUs, () => this.#askFinally());
+      return;
+    }
     const finals: Call[] = [];
     let open = this.#nodes.length;
     for (const node of this.#nodes) {
       this.#askNode(node, this.newClient(), null, finals, () => {
         open -= 1;
-        if (open > 0) return;
+        if (open > 0 || this.#phase === "stopped") return;
         for (const call of finals) this.calls.push(call);
         this.isOver = true;
       });
@@ -140,16 +166,11 @@ export class Load {
     }
     const pauseUs = keyOf(body) === keyOf(previous?.request) ? repeatUs : 1;
     world.queue.at(world.nowUs + pauseUs, () =>
-      clients.ask({ client, node, body, timeoutUs: this.#patienceUs() }, true, (call) => {
+      clients.ask({ client, node, body, timeoutUs: this.patienceUs }, true, (call) => {
         finals.push(call);
         if (call.outcome === "info") then();
         else this.#askNode(node, client, call, finals, then);
       }),
     );
-  }
-
-  #patienceUs(): number {
-    const { workload, latency } = this.#settings;
-    return 1_000 * Math.max(workload.patienceMs ?? patienceMs, patienceLatencies * latency.meanMs);
   }
 }

@@ -12,8 +12,8 @@ import { type HostListener, NodeFailure, OutsideWorld } from "./trial-types.ts";
 
 /** The dependencies of a process host. */
 export type HostTools = {
-  readonly log: LogFile;
-  readonly warden: Warden;
+  readonly log: Pick<LogFile, "follow">;
+  readonly warden: Pick<Warden, "watch" | "forget">;
   /** The `id` of the next message to this node. */
   readonly nextMessageId: () => number;
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;

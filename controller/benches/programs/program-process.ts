@@ -39,7 +39,7 @@ export class ProgramProcess {
   readonly #name: string;
   readonly #child: ChildProcess;
   readonly #listener: ProcessListener;
-  readonly #warden: Warden;
+  readonly #warden: Pick<Warden, "watch" | "forget">;
   readonly #memoryCheck: NodeJS.Timeout;
   #rest = "";
   /** Runs while `#rest` holds the beginning of a line. */
@@ -48,7 +48,13 @@ export class ProgramProcess {
   #isOver = false;
 
   /** Starts the program of the node `name`. */
-  constructor(name: string, command: ProgramCommand, log: LogFile, warden: Warden, listener: ProcessListener) {
+  constructor(
+    name: string,
+    command: ProgramCommand,
+    log: Pick<LogFile, "follow">,
+    warden: Pick<Warden, "watch" | "forget">,
+    listener: ProcessListener,
+  ) {
     this.#name = name;
     this.#listener = listener;
     this.#warden = warden;

@@ -1,5 +1,6 @@
 /** The settings of a trial: a workload on nodes that a learner wrote. */
 
+import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/message.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import type { MessageLog } from "../../../sim/nodes/nodes.ts";
@@ -64,6 +65,14 @@ export class NodeFailure extends Error {
     super(message);
     this.lastErrors = lastErrors;
   }
+}
+
+/** The failure of a node that sends a message to a name that does not exist. */
+export function unknownReceiver(by: string, message: Message, nodes: readonly string[]): NodeFailure {
+  return new NodeFailure(
+    `${by} sent a message to "${message.dest}", which does not exist: ${stringifyExact(message)}. ` +
+      `There are the nodes ${nodes.join(", ")}, the clients that sent requests, and the services lin-kv, seq-kv, lww-kv and lin-tso.`,
+  );
 }
 
 /** Thrown if a program cannot keep virtual time. The message is the reason, as part of a sentence. */

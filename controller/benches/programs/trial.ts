@@ -18,7 +18,7 @@ import { Load } from "./load.ts";
 import { ScheduledFaults } from "./scheduled-faults.ts";
 import { Director } from "./stages/director.ts";
 import { drawnNoise, scheduledNoise, Traffic } from "./traffic.ts";
-import { NodeFailure, OutsideWorld, type TrialSettings } from "./trial-types.ts";
+import { NodeFailure, OutsideWorld, type TrialSettings, unknownReceiver } from "./trial-types.ts";
 
 /** How long a node may take to start. */
 const startUsMax = 30_000_000;
@@ -129,10 +129,7 @@ export class Trial {
       const event = world.log[this.#examined];
       if (event?.kind === "fails") throw failureOf(event.node, event.error);
       if (event?.kind === "message" && event.lost === "unknown receiver") {
-        throw new NodeFailure(
-          `${event.by} sent a message to "${event.message.dest}", which does not exist: ${stringifyExact(event.message)}. ` +
-            `There are the nodes ${nodes.join(", ")}, the clients that sent requests, and the services lin-kv, seq-kv, lww-kv and lin-tso.`,
-        );
+        throw unknownReceiver(event.by, event.message, nodes);
       }
     }
   }

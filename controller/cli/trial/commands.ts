@@ -45,7 +45,10 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .argument("[program...]", "after --: the command that runs a node; or a file with a program, see the guide")
     .option("-w, --workload <name>", "what clients do, see below", oneOf(workloadNames), "lin-kv")
     .option("--bin <file>", "the program that runs a node; arguments for it follow after --")
-    .option("--bench <bench>", "a bench to simulate, whose boards are the nodes (default: a cable between every two)")
+    .option(
+      "--bench <bench>",
+      "a bench to simulate, whose boards are the nodes (default: a cable between every two); or local, netns, rack:FILE",
+    )
     .option("--node-count <number>", "how many nodes (default: 5)", wholeNumber(1, nodeCountMax))
     .option("--nodes <names>", "their names instead, such as n1,n2,n3", nodeNamesOption)
     .option("-n, --node <name>", "the name of one node; repeat it for each", repeatedOption)

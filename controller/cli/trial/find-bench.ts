@@ -2,6 +2,7 @@
 
 import { parseBench } from "../../../hardware/bench.ts";
 import type { Bench } from "../../../hardware/model.ts";
+import type { RealKind } from "../../bench.ts";
 import { meshBench, nodeBench } from "../../benches/programs/node-bench.ts";
 import type { TextFile } from "../../ready.ts";
 import { UserError } from "../../shell.ts";
@@ -9,20 +10,41 @@ import { chooseBench, findBench } from "../files.ts";
 
 const nodeCountDefault = 5;
 
-/** Finds a bench file or a built-in bench; `null` if none is given. @throws {UserError} for real-time benches */
-export function findNodeBench(given: string | null | undefined, folder: string): TextFile | null {
-  if (given == null) return null;
-  const { kind } = chooseBench(given);
-  if (kind !== "simulated") {
-    throw new UserError(
-      `Your own nodes run on simulated benches, not on "${kind}". Name a bench alone, such as two-switches, or its file.`,
-    );
-  }
-  return findBench(given, folder);
+/** A bench in real time. */
+export type RealNodeBench = { readonly kind: RealKind; readonly file: TextFile; readonly nodes: null };
+
+/** A simulated bench without a file has a cable between every two nodes. `nodes`: those that are still to be placed on it. */
+export type NodeBench =
+  | RealNodeBench
+  | { readonly kind: "simulated"; readonly file: TextFile | null; readonly nodes: Nodes };
+
+/** The number of nodes or their names; `null` if the user gave neither. */
+type Nodes = number | readonly string[] | null;
+
+/**
+ * Finds a bench file or a built-in bench. A local or netns bench without one gets a board for each node, on one switch.
+ *
+ * @param ofExperiment The bench that an experiment's file names.
+ */
+export function findNodeBench(
+  given: string | undefined,
+  nodes: Nodes,
+  folder: string,
+  ofExperiment: string | null = null,
+): NodeBench {
+  const { kind, bench } = chooseBench(given ?? ofExperiment ?? undefined);
+  if (kind === "qemu")
+    throw new UserError("Your own nodes run on simulated, local and netns benches and on racks, not on qemu.");
+  const name = bench ?? (given === undefined ? null : ofExperiment);
+  const file = name === null ? null : findBench(name, folder);
+  if (kind === "simulated") return { kind, file, nodes };
+  const boards = benchOfNodes(file, nodes).boards.map((board) => board.name);
+  const text = `name: own-nodes\nboards: [${boards.map((board) => `{ name: "${board}" }`).join(", ")}]\n`;
+  return { kind, file: file ?? { name: "own-nodes.yaml", text }, nodes: null };
 }
 
 /** The nodes and their cables: those of the bench or, without one, a cable between every two nodes. */
-export function benchOfNodes(file: TextFile | null, nodes: number | readonly string[] | null): Bench {
+export function benchOfNodes(file: TextFile | null, nodes: Nodes): Bench {
   if (file === null) return meshBench(nodes ?? nodeCountDefault);
   const bench = nodeBench(parseBench(file.text, file.name));
   if (nodes === null) return bench;

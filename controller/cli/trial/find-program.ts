@@ -36,11 +36,15 @@ export function findCommand(bin: string | undefined, words: readonly string[], f
     );
   }
   const environment = { ...process.env, PYTHONHASHSEED: "0", PYTHONUNBUFFERED: "1" };
-  // `echo.py` is a file, but `python3.11` a command. `python.exe` may be either.
-  const isFileName = platform.hasProgramEnding(name) ? existsSync(resolve(folder, name)) : /\.[a-z]+$/i.test(name);
-  const isPath = bin !== undefined || /[/\\]/.test(name) || isFileName;
+  const isPath = bin !== undefined || namesFile(name, folder);
   const file = isPath ? checkedFile(resolve(folder, name), name, args) : onPath(name);
   return { file, args, folder, environment };
+}
+
+/** `echo.py` is a file, but `python3.11` a command. `python.exe` may be either. */
+export function namesFile(name: string, folder: string): boolean {
+  const isFileName = platform.hasProgramEnding(name) ? existsSync(resolve(folder, name)) : /\.[a-z]+$/i.test(name);
+  return isFileName || /[/\\]/.test(name);
 }
 
 /** Whether the argument is a file with a program as its default export, rather than a command. */

@@ -17,19 +17,22 @@ import type { RunOptions } from "../options.ts";
 import { benchOfNodes, findNodeBench } from "./find-bench.ts";
 import { runPlan } from "./run-plan.ts";
 import { usualWorkloadSettings } from "./settings.ts";
-import { findProgram } from "./test.ts";
+import { planFor } from "./test.ts";
 
 const randomSeedMax = 1_000_000;
 
-/** Runs the experiment on a simulated bench. The program's path is relative to the experiment file. */
+/** Runs the experiment. The program's path is relative to the experiment file. */
 export async function runProgramFile(shell: Shell, file: TextFile, options: RunOptions): Promise<ExitStatus> {
   refuseOptions(options);
   const experiment = parseProgramExperiment(file.text, file.name);
-  const benchFile = findNodeBench(options.bench ?? experiment.bench, shell.folder);
+  const bench = findNodeBench(options.bench, experiment.nodeCount, shell.folder, experiment.bench);
   const folder = dirname(resolve(shell.folder, file.name));
-  const program = await findProgram({ ...shell, folder }, experiment.program, undefined);
   const seed = options.seed ?? experiment.seed ?? randomInt(1, randomSeedMax);
-  const plan = planOfFile(experiment, file.name, benchFile, program, seed);
+  const placed = bench.nodes === null ? { ...experiment, nodeCount: null } : experiment;
+  const plan = await planFor(shell, bench, { words: experiment.program, folder }, (program) =>
+    planOfFile(placed, file.name, bench.file, program, seed),
+  );
+  if ("ended" in plan) return plan.ended;
   const { name, description, workload, program: words } = experiment;
   if (options.json !== true) {
     const title = painter(shell.out.isColoured)("bold", name);
@@ -43,7 +46,7 @@ export async function runProgramFile(shell: Shell, file: TextFile, options: RunO
     json: options.json === true,
     showsErrors: false,
     experiment: { file, folder: relative(shell.folder, folder) },
-    bench: benchFile,
+    bench: bench.file,
   });
 }
 

@@ -43,6 +43,10 @@ export async function runPlan(
   };
   const watcher = {
     onMessage,
+    write: (text: string) => {
+      bar.clear();
+      shell.err.write(text);
+    },
     onRun: (run: number, of: number) => {
       Object.assign(progress, { run, of });
     },
@@ -69,7 +73,7 @@ export async function runPlan(
     if (repeat !== null && finished.judged.verdict === "invalid") shell.out.write(`\nRepeat this run:\n  ${repeat}\n`);
     if (kept.folder !== null) {
       const [node = "n0"] = finished.result.nodes;
-      const logs = plan.program.kind === "command" ? `, and ${node}.log has what ${node} wrote to standard error` : "";
+      const logs = plan.program.kind !== "module" ? `, and ${node}.log has what ${node} wrote to standard error` : "";
       shell.out.write(`\n${relative(shell.folder, join(kept.folder, "report.html"))} shows the messages${logs}.\n`);
     }
   }

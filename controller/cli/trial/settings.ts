@@ -13,8 +13,9 @@ import type { TestOptions } from "./options.ts";
 export function settingsOf(
   options: TestOptions,
   benchFile: TextFile | null,
+  nodes = nodesOf(options),
 ): Omit<TrialSettings, "seed" | "isRealTime"> {
-  const bench = benchOfNodes(benchFile, options.nodeCount ?? options.nodeNames ?? options.nodes?.length ?? null);
+  const bench = benchOfNodes(benchFile, nodes);
   const durationUs = Math.round(options.timeLimit * 1_000_000);
   const latency: Latency = { meanMs: options.latency, distribution: options.latencyDist };
   return {
@@ -36,6 +37,11 @@ export function settingsOf(
     faults: options.nemesis,
     faultIntervalUs: Math.round((options.nemesisInterval ?? Math.min(10, options.timeLimit / 4)) * 1_000_000),
   };
+}
+
+/** The number of nodes or their names; `null` if no option gives them. */
+export function nodesOf({ nodeCount, nodeNames, nodes }: TestOptions): number | readonly string[] | null {
+  return nodeCount ?? nodeNames ?? nodes?.length ?? null;
 }
 
 /** The default settings of a workload. */

@@ -5,12 +5,13 @@ import type { TextFile } from "../../ready.ts";
 import { loadProgram } from "../../runs/load-program.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../runs/trials.ts";
 import type { ExitStatus, Shell } from "../../shell.ts";
-import { findNodeBench } from "./find-bench.ts";
+import { findNodeBench, type NodeBench } from "./find-bench.ts";
 import { findCommand, isModule } from "./find-program.ts";
 import { nodeNamesOf } from "./node-names.ts";
+import type { ProgramWords } from "./on-boards.ts";
 import type { TestOptions } from "./options.ts";
 import { runPlan } from "./run-plan.ts";
-import { settingsOf } from "./settings.ts";
+import { nodesOf, settingsOf } from "./settings.ts";
 import { stagePlanOf } from "./stage.ts";
 import { checkStrayOptions } from "./stray-options.ts";
 
@@ -24,16 +25,38 @@ export async function test(
   for (const warning of checkStrayOptions(words, flags)) shell.err.write(`${warning}\n`);
   const { testCount, ...others } = given;
   const options = { ...others, runs: testCount ?? given.runs, nodeNames: nodeNamesOf(given, shell.folder) };
-  const bench = findNodeBench(options.bench, shell.folder);
-  const plan = planOf(await findProgram(shell, words, options.bin), options, bench);
+  const found = findNodeBench(options.bench, nodesOf(options), shell.folder);
+  const bench = found.file;
+  const plan = await planFor(shell, found, { words, bin: options.bin, folder: shell.folder }, (program) =>
+    planOf(program, options, bench, found.nodes),
+  );
+  if ("ended" in plan) return plan.ended;
   const { workload, json = false, logStderr: showsErrors = false } = options;
   const showsMessages = { send: options.logNetSend === true, recv: options.logNetRecv === true };
   return runPlan(shell, plan, { name: workload, workload, words, options, bench, json, showsErrors, showsMessages });
 }
 
+/** The plan for a program on any kind of bench; or the exit status, if the command has run in a network namespace. */
+export async function planFor(
+  shell: Shell,
+  bench: NodeBench,
+  given: ProgramWords,
+  planOf: (program: NodeProgramGiven) => TrialPlan,
+): Promise<TrialPlan | { readonly ended: ExitStatus }> {
+  if (bench.kind === "simulated")
+    return planOf(await findProgram({ ...shell, folder: given.folder }, given.words, given.bin));
+  const { planOnBoards } = await import("./on-boards.ts");
+  return planOnBoards(shell, bench, given, planOf);
+}
+
 /** What to run for these options. */
-export function planOf(program: NodeProgramGiven, options: TestOptions, bench: TextFile | null): TrialPlan {
-  const settings = settingsOf(options, bench);
+export function planOf(
+  program: NodeProgramGiven,
+  options: TestOptions,
+  bench: TextFile | null,
+  nodes = nodesOf(options),
+): TrialPlan {
+  const settings = settingsOf(options, bench, nodes);
   return {
     settings,
     demands: { ...settings, availability: options.availability ?? null },

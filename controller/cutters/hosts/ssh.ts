@@ -19,6 +19,13 @@ export function commandOverSsh(place: SshPlace, command: readonly string[]): rea
   return ["ssh", ...options(), ...destination(place), quoted(command)];
 }
 
+/** The same for a command that must outlast cuts. Its connection is its own and sends nothing while idle, so no cut ends it. */
+export function sessionOverSsh(place: SshPlace, command: readonly string[]): readonly string[] {
+  const silent = ["ServerAliveInterval=0", "TCPKeepAlive=no", "ControlPath=none"].flatMap((option) => ["-o", option]);
+  // Of two values for an option, SSH takes the first.
+  return ["ssh", "-T", ...silent, ...options(), ...destination(place), quoted(command)];
+}
+
 /** Closes the connection that stays open between commands. */
 export async function closeSsh(place: SshPlace): Promise<void> {
   const child = spawn("ssh", ["-O", "exit", ...options(), ...destination(place)], { stdio: "ignore" });

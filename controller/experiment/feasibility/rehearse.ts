@@ -49,7 +49,11 @@ export function rehearse(experiment: Experiment, bench: Bench, kind: BenchKind):
 }
 
 /** The cables that any fault may cut, for any board that its target can resolve to, and that only a person can open. */
-export function cablesToPull({ faults }: Experiment, bench: Bench, kind: BenchKind): readonly string[] {
+export function cablesToPull(
+  { faults }: { readonly faults: readonly Pick<ScheduledFault, "fault">[] },
+  bench: Bench,
+  kind: BenchKind,
+): readonly string[] {
   const cases = faults.flatMap(({ fault }) => casesOf(fault, bench, kind));
   const steps = cases.flatMap(({ outcome }) => (outcome.kind === "possible" ? outcome.steps : []));
   const names = steps.flatMap(({ action, cutter }) =>

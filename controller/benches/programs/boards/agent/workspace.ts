@@ -1,0 +1,154 @@
+/** A learner's program on a board: its files, and the confinement in which it runs. */
+
+import { spawnSync } from "node:child_process";
+import { chmodSync, chownSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { platform } from "../../../../../device/board/platform.ts";
+import type { ProgramCommand } from "../../program-process.ts";
+import type { AgentSetup } from "../protocol.ts";
+
+/** What a confined program may use, with all processes that it starts. */
+export const limits = { memoryMib: 512, threads: 512, filesMib: 128, files: 5_000 } as const;
+
+/** Where the confined program sees its folder. */
+const inside = "/var/tmp";
+
+/**
+ * Runs as root, as the first process of new namespaces. It stays there as the program's parent: a process that changes its user
+ * is no longer killed when its parent dies. The program has no network, and no writable folder of the board. The last
+ * shell looks the command up as the user: `setpriv` itself still has the rights of root.
+ */
+const enter = `
+home=$1 node=$2 user=$3 start=$4
+shift 4
+mount -n --bind "$node" "$home/bin/node"
+mount -n --rbind "$home" ${inside}
+for shared in /tmp /dev/shm /run; do mount -n -t tmpfs -o size=16m,nr_inodes=1k tmpfs $shared; done
+cd "${inside}/files/$start"
+echo 1000 >/proc/self/oom_score_adj
+prlimit --nproc=${limits.threads} --fsize=${limits.filesMib << 20} --core=0 -- \\
+  setpriv --reuid="$user" --regid="$user" --clear-groups --no-new-privs --bounding-set=-all -- sh -c 'exec "$@"' sh "$@"
+exit $?`;
+
+const namespaces = ["--pid", "--fork", "--kill-child", "--mount-proc", "--net", "--ipc"];
+const python = { PYTHONHASHSEED: "0", PYTHONUNBUFFERED: "1" };
+
+/** The program's folder, and the way to start it. */
+export class Workspace {
+  /** Why the program runs without confinement; `null` if it is confined. */
+  readonly unconfined: string | null;
+  readonly #home: string;
+  readonly #setup: Pick<AgentSetup, "program" | "userId">;
+
+  /** @param folder The agent's own folder, which other users cannot open. */
+  constructor(folder: string, setup: Pick<AgentSetup, "program" | "userId" | "handover">) {
+    this.#home = join(folder, "home");
+    this.#setup = setup;
+    if (!setup.handover.hasFiles) this.unpack();
+    this.unconfined = canChangeUser ? this.#whyNoNamespaces() : "that needs root on Linux";
+  }
+
+  get command(): ProgramCommand {
+    const { command, folder } = this.#setup.program;
+    if (this.unconfined === null) return this.#confined(command);
+    const [file = "", ...args] = command;
+    const environment = { ...process.env, ...python, PATH: searchPath.join(delimiter) };
+    return { file, args, folder: join(this.#home, "files", folder), environment };
+  }
+
+  /** Writes the program's files, and removes all others. */
+  unpack(): void {
+    const { program, userId } = this.#setup;
+    const files = join(this.#home, "files");
+    rmSync(this.#home, { recursive: true, force: true, maxRetries: 5 });
+    mkdirSync(join(files, program.folder), { recursive: true });
+    for (const { path, isExecutable, base64 } of program.files) {
+      mkdirSync(dirname(join(files, path)), { recursive: true });
+      writeFileSync(join(files, path), base64, { encoding: "base64", mode: isExecutable ? 0o755 : 0o644 });
+    }
+    if (!canChangeUser) return;
+    mkdirSync(join(this.#home, "bin"));
+    writeFileSync(join(this.#home, "bin", "node"), "");
+    for (const folder of [this.#home, join(this.#home, "bin")]) chmodSync(folder, 0o755);
+    for (const { path } of entriesIn(files)) chownSync(path, userId, userId);
+    // An SD card must have the files before its power is cut.
+    spawnSync("sync", ["--file-system", files]);
+  }
+
+  /** Whether the program's user can run a command, which is given by its name or its absolute path. */
+  hasCommand(name: string): boolean {
+    if (this.unconfined !== null) return name === "node" || name.startsWith("/") || platform.findProgram(name) !== null;
+    return this.#run(["sh", "-c", 'test -x "$(command -v "$1")"', "sh", name]).status === 0;
+  }
+
+  /** Which limit the confined program with this process exceeds, as part of a sentence; `null` if none. */
+  excess(pid: number): string | null {
+    if (this.unconfined !== null) return null;
+    const memoryMib = this.#memoryKib(pid) >> 10;
+    if (memoryMib > limits.memoryMib) {
+      return `uses ${memoryMib} MiB of memory, more than the ${limits.memoryMib} MiB that a board allows`;
+    }
+    let [count, bytes] = [0, 0];
+    for (const { size } of entriesIn(join(this.#home, "files"))) {
+      [count, bytes] = [count + 1, bytes + size];
+      if (count > limits.files || bytes >= limits.filesMib << 20) {
+        return `has more than the ${limits.files} files or ${limits.filesMib} MiB that a board allows`;
+      }
+    }
+    return null;
+  }
+
+  /** The memory of all processes in the program's namespace, without the libraries that they share. */
+  #memoryKib(pid: number): number {
+    const processes = `/proc/${pid}/root/proc`;
+    const statuses = orElse(() => readdirSync(processes), [])
+      .filter((name) => /^\d+$/.test(name))
+      .map((name) => orElse(() => readFileSync(join(processes, name, "status"), "latin1"), ""));
+    return statuses
+      .filter((status) => status.includes(`\nUid:\t${this.#setup.userId}\t`))
+      .flatMap((status) => Array.from(status.matchAll(/^Rss(?:Anon|Shmem):\s+(\d+)/gm), ([, kib]) => Number(kib)))
+      .reduce((sum, kib) => sum + kib, 0);
+  }
+
+  #whyNoNamespaces(): string | null {
+    const { status, stderr, error } = this.#run(["true"]);
+    return status === 0 ? null : (error?.message ?? stderr.trim().split("\n").at(-1) ?? "");
+  }
+
+  #run(command: readonly string[]) {
+    const { file, args, folder, environment } = this.#confined(command);
+    return spawnSync(file, args, { cwd: folder, env: environment, encoding: "utf8" });
+  }
+
+  #confined(command: readonly string[]): ProgramCommand {
+    const { program, userId } = this.#setup;
+    const script = ["sh", "-ec", enter, "sh", this.#home, process.execPath, String(userId), program.folder];
+    // The last folder has the agent's own Node.js, which may be installed where the program's user cannot reach it.
+    const path = [...searchPath, "/usr/bin", "/bin", `${inside}/bin`].join(":");
+    return {
+      file: "setpriv",
+      args: ["--pdeathsig", "KILL", "unshare", ...namespaces, ...script, ...command],
+      folder: "/",
+      environment: { ...python, PATH: path, HOME: `${inside}/files`, LANG: "C.UTF-8" },
+    };
+  }
+}
+
+const canChangeUser = process.platform === "linux" && process.getuid?.() === 0;
+const searchPath = [...(process.env["PATH"]?.split(delimiter) ?? []), dirname(process.execPath)];
+
+/** A folder and everything in it. Follows no links, and skips what disappears meanwhile. */
+function* entriesIn(path: string): Generator<{ readonly path: string; readonly size: number }> {
+  const stats = orElse(() => lstatSync(path), null);
+  yield { path, size: stats?.size ?? 0 };
+  if (stats?.isDirectory() !== true) return;
+  for (const name of orElse(() => readdirSync(path), [])) yield* entriesIn(join(path, name));
+}
+
+function orElse<Value, Other>(read: () => Value, other: Other): Value | Other {
+  try {
+    return read();
+  } catch {
+    return other;
+  }
+}
