@@ -33,6 +33,7 @@ const unhurried = [
 const light = [
   "controller/benches/rack/*.system.test.ts",
   "controller/benches/netns/rack.system.test.ts",
+  "controller/benches/programs/boards/*.system.test.ts",
   "controller/setup/deploy/*.system.test.ts",
   "test/pull.system.test.ts",
   "test/page/live.system.test.ts",

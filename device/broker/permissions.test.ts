@@ -59,6 +59,11 @@ describe("permissions", () => {
         expect(mayPublish(principal(publisher), `adrift/c/gateway/${to}/${from}`, false)).toBe(isOwnName);
         const mayRead = isOwnName || publisher === "controller";
         expect(maySubscribe(principal(publisher), `adrift/c/gateway/${from}/+`)).toBe(mayRead);
+        // The controller gives orders to learners' nodes, and no client does.
+        expect(mayPublish(principal(publisher), `adrift/c/node/${to}/${from}`, false)).toBe(
+          publisher === from && publisher !== "ann",
+        );
+        expect(maySubscribe(principal(publisher), `adrift/c/node/${from}/+`)).toBe(mayRead);
       }),
     );
   });

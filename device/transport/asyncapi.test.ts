@@ -73,6 +73,7 @@ test("the file has the code's topics", () => {
   const expected = {
     raft: named.raft("{to}", "{from}"),
     gateway: named.gateway("{to}", "{from}"),
+    node: named.node("{to}", "{from}"),
     request: named.request("{client}"),
     boardRequest: named.boardRequest("{board}", "{client}"),
     reply: named.reply("{client}"),

@@ -38,6 +38,17 @@ channels:
       from: { description: The sending board. }
     messages:
       gateway: { $ref: "#/components/messages/gateway" }
+  node:
+    address: adrift/{cluster}/node/{to}/{from}
+    description: >-
+      Messages between a learner's nodes during `adrift test`, on the broker of the receiver's inbox. On a rack, `to` or `from` may
+      be `controller`, on the board's inbox: these payloads carry orders and records, and may change with every version.
+    parameters:
+      cluster: { $ref: "#/components/parameters/cluster" }
+      to: { description: The receiving board. }
+      from: { description: The sending board. }
+    messages:
+      node: { $ref: "#/components/messages/node" }
   request:
     address: adrift/{cluster}/request/{client}
     description: A client's requests to the leader, on any broker.
@@ -87,6 +98,8 @@ operations:
   receiveFromPeer: { action: receive, channel: { $ref: "#/channels/raft" } }
   sendToGateway: { action: send, channel: { $ref: "#/channels/gateway" } }
   receiveFromGateway: { action: receive, channel: { $ref: "#/channels/gateway" } }
+  sendToNode: { action: send, channel: { $ref: "#/channels/node" } }
+  receiveFromNode: { action: receive, channel: { $ref: "#/channels/node" } }
   receiveRequests:
     action: receive
     channel: { $ref: "#/channels/request" }
@@ -135,6 +148,10 @@ components:
         - |-
           {"v":1,"crc":"50918452","from":"pi-1","boot":3,"connection":1,"seq":9,"to":"pi-2","protocol":"redis","header":{"link":"pi-1.redis.5e0c11d2a3f4.1","number":2,"ack":0,"open":[],"data":[[7,4]],"credit":[],"close":[]}}
           PING
+    node:
+      title: A message between a learner's nodes
+      description: JSON in UTF-8, without `v` and the origin, since all nodes of a run have the same version.
+      payload: { $ref: "#/components/schemas/nodePayload" }
     requests:
       title: Requests of a client
       description: >-
@@ -234,6 +251,14 @@ components:
               happening: { kind: carrier, interface: eth0, up: false, withinUs: 51000 }
 
   schemas:
+    nodePayload:
+      type: object
+      required: [run, atUs, id, message]
+      properties:
+        run: { type: string, description: Payloads of other runs are dropped. }
+        atUs: { type: integer, description: "The earliest time since the start of the run that it can be, by the sender's clock." }
+        id: { type: string, description: Unique in the run. }
+        message: { type: object, description: "The line that the node printed, with `src`, `dest` and `body`." }
     # Common fields
 
     version: { const: 1 }

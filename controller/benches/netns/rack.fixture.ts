@@ -3,9 +3,9 @@
  * a real one: ports and PoE by SNMP, processes by SSH. This process takes the place of systemd and of the PoE outlets.
  */
 
-import { execFile, execFileSync } from "node:child_process";
+import { type ChildProcess, execFile, execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -36,6 +36,10 @@ export type NetnsRack = {
   readonly bench: Bench;
   /** Runs `adrift` on the controller, in that folder. */
   adrift(...args: readonly string[]): Promise<Ended>;
+  /** Sends a signal to the command that was started last. */
+  signal(signal: NodeJS.Signals): void;
+  /** The folder that stands for the root of a board's card. */
+  rootOf(board: string): string;
   close(): Promise<unknown>;
 };
 
@@ -70,13 +74,16 @@ export function startNetnsRack(delays: "realistic" | Partial<Delays>): Promise<N
     const command = ["netns", "exec", controller, process.execPath, await builtCommand()];
     // The ledger and SSH's sockets are the rack's own, since all such racks have the same addresses.
     const env = { ...process.env, PATH: `${tools}:${process.env["PATH"]}`, XDG_STATE_HOME: tools, TMPDIR: tools };
+    let last: ChildProcess | undefined;
     const adrift = (...args: readonly string[]) =>
       new Promise<Ended>((resolve) => {
         const child = execFile("ip", [...command, ...args], { cwd: hardware.folder, env }, (_, out, err) =>
           resolve({ status: child.exitCode ?? -1, out, err }),
         );
+        last = child;
       });
-    return { hardware, bench: parseBench(text, "bench.yaml"), adrift };
+    const signal = (name: NodeJS.Signals) => void last?.kill(name);
+    return { hardware, bench: parseBench(text, "bench.yaml"), adrift, signal, rootOf: (board) => join(tools, board) };
   });
 }
 
@@ -161,16 +168,25 @@ async function serveTools(socket: string, { machines }: Hardware, atEnd: AtEnd):
 }
 
 /** Starts an SSH server on each board, and writes a client `ssh` that has their key. */
-async function startSsh(tools: string, { boards }: Bench, { network, warden }: Hardware, atEnd: AtEnd): Promise<void> {
+async function startSsh(
+  tools: string,
+  { boards }: Bench,
+  { network, warden, processes }: Hardware,
+  atEnd: AtEnd,
+): Promise<void> {
   mkdirSync("/run/sshd", { recursive: true, mode: 0o755 });
   const key = join(tools, "key");
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
   const trusting = "-o UserKnownHostsFile=/dev/null -o StrictHostKeyChecking=no -o LogLevel=ERROR";
   writeScript(tools, "ssh", `exec /usr/bin/ssh -F none -i ${key} -o IdentitiesOnly=yes ${trusting} "$@"`);
   for (const { name } of boards) {
+    const root = join(tools, name);
+    for (const folder of ["opt/adrift/bin", "etc/adrift"]) mkdirSync(join(root, folder), { recursive: true });
+    symlinkSync(process.execPath, join(root, "opt/adrift/bin/node"));
+    symlinkSync(processes.placeOf(name).configuration, join(root, "etc/adrift/board.yaml"));
     const options = [
       ...[`HostKey ${key}`, `AuthorizedKeysFile ${key}.pub`, "StrictModes no", "PasswordAuthentication no"],
-      ...["PidFile none", `SetEnv HOME=${tools} BOARD=${name} PATH=${tools}:/usr/bin:/bin`],
+      ...["PidFile none", `SetEnv HOME=${tools} BOARD=${name} ADRIFT_ROOT=${root} PATH=${tools}:/usr/bin:/bin`],
     ].flatMap((option) => ["-o", option]);
     const server = new SupervisedProcess({
       command: ["ip", "netns", "exec", network.namespaceOf(name), "/usr/sbin/sshd", "-D", "-f", "none", ...options],
