@@ -106,6 +106,7 @@ export const realTimeCommands: ReadonlySet<string> = new Set([
   "npx adrift run cut-leader --bench local",
   "npx adrift run cut-leader --bench local:two-switches",
   "npx adrift run cut-leader --bench netns",
+  "npx adrift test -w lin-kv --bench local --node-count 3 --time-limit 5 --nemesis partition -- python3 raft.py",
   // The release test runs this bench.
   "npx adrift run cut-leader --bench qemu",
   "npx adrift run my-labs/03-cut-the-leaders-cable/cut.yaml --bench local",

@@ -108,6 +108,15 @@ describe.skipIf(lacks(...netnsRackParts, "script", "python3", "pgrep"))("a learn
     expect(verdict.figures.lostAtCuts).toBeGreaterThan(0);
   });
 
+  it("given the guide's command for a local bench, then Raft is valid", async () => {
+    const line = "test -w lin-kv --bench local --node-count 3 --time-limit 5 --nemesis partition -- python3 raft.py";
+    const { status, stdout } = spawnSync(process.execPath, [await builtCommand(), ...line.split(" ")], {
+      cwd: folder,
+      encoding: "utf8",
+    });
+    expect([status, stdout]).toEqual([0, expect.stringContaining("lost at cuts")]);
+  });
+
   it("given a program that takes too much memory on a local bench, then it was confined, and the verdict is unknown", async () => {
     const words = ["test", "-w", "echo", "--bench", "local", "--node-count", "1", "--", "python3", "curious.py", "600"];
     const { status, stdout } = spawnSync(process.execPath, [await builtCommand(), ...words], {
@@ -122,10 +131,11 @@ describe.skipIf(lacks(...netnsRackParts, "script", "python3", "pgrep"))("a learn
   describe("on a rack", () => {
     let rack: NetnsRack;
     const onRack = ["--bench", "rack:bench.yaml"];
+    const asController = ["--bench", "bench.yaml", "--as", "controller"];
     beforeAll(async () => {
       rack = await startNetnsRack({ linkMs: 500, bootMs: 500, switchingMs: 0, timeoutPercent: 0 });
       writeFiles(rack.hardware.folder);
-      expect(await rack.adrift("put", "before", "kept", "--bench", "bench.yaml")).toMatchObject({ status: 0 });
+      expect(await rack.adrift("put", "before", "kept", ...asController)).toMatchObject({ status: 0 });
     });
     afterAll(() => rack.close());
 
@@ -189,7 +199,7 @@ describe.skipIf(lacks(...netnsRackParts, "script", "python3", "pgrep"))("a learn
       await ended;
       await expect.poll(sleepers, { interval: 300 }).toBe(0);
       await expect.poll(() => readdirSync(join(rack.rootOf("pi-1"), "var/lib/adrift-nodes"))).toEqual([]);
-      expect((await rack.adrift("get", "before", "--bench", "bench.yaml")).out).toContain("kept");
+      expect((await rack.adrift("get", "before", ...asController)).out).toContain("kept");
     });
   });
 });
