@@ -97,9 +97,16 @@ async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools:
 }
 
 /** Runs the seeds or the stage on this machine. */
-async function runHere(plan: TrialPlan, program: NodeProgram, realTime: string | null, watcher: TrialsWatcher, tools: TrialTools): Promise<ReportedTrial> {
+async function runHere(
+  plan: TrialPlan,
+  program: NodeProgram,
+  realTime: string | null,
+  watcher: TrialsWatcher,
+  tools: TrialTools,
+): Promise<ReportedTrial> {
   const { stage, demands } = plan;
-  if (stage === undefined) return runSeeds(plan, (settings) => runTrial(settings, program, tools), realTime, watcher, tools);
+  if (stage === undefined)
+    return runSeeds(plan, (settings) => runTrial(settings, program, tools), realTime, watcher, tools);
   const { run, runs, again } = await runStage(stage, program, tools, watcher);
   const { result, judged, stageCase } = run;
   const costs = measureTrial(result, demands.workload);
