@@ -147,6 +147,32 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await button(other, "Cut cable pi-3").waitFor();
   });
 
+  test("given pull, then a fetch is found and explained, and one click shows push beside it, also from the address", async () => {
+    const page = await open(`${address}#five-boards/cut-leader?seed=6&at=2`);
+    await page.getByRole("combobox", { name: "Replication" }).selectOption("pull");
+    await button(page, "beside push").waitFor();
+    await button(page, "Pause").press("/");
+    await page.getByRole("textbox", { name: "What to find" }).fill("fetch from=pi-1");
+    await page.getByRole("button", { name: "pi-1 → pi-3: fetch, term 1" }).first().click();
+    await headline(page, "pi-1 asks pi-3 for what follows entry").waitFor();
+    await button(page, "beside push").click();
+    await expect.poll(() => page.url()).toMatch(/replication=pull.*&beside=.*replication=push/);
+    const other = await open(page.url());
+    await other.getByRole("region", { name: "A: Pull: followers fetch entries" }).waitFor();
+    await other.getByRole("row", { name: /^Messages \d+ a second \d+ a second$/ }).waitFor();
+  });
+
+  test("given a learner's Raft that votes twice, then its report opens at the violation, with roles, votes and logs", async () => {
+    const model = readFileSync(new URL("../../docs/labs/19-your-own-raft/answer/raft.ts", import.meta.url), "utf8");
+    writeFileSync(join(shell.folder, "raft.ts"), model.replace(/const isVoteFree = .*/, "const isVoteFree = true;"));
+    const { out } = await shell.adrift(["test", "-w", "lin-kv", "--stage", "elect", "raft.ts"]);
+    expect(out).toContain("✗ breaks an invariant");
+    const page = (await open(reportAddress())).frameLocator("iframe");
+    await page.getByRole("heading", { name: "Invalid" }).waitFor();
+    await headline(page, "breaks “one vote in a term”").waitFor();
+    await button(page, /^n\d (leads|asks for votes), term \d$/).first().waitFor();
+  });
+
   test("given a run with a wrong answer, then the page and the report on disk open at it", async () => {
     await shell.adrift(["run", "trunk-split", "--mutant", "takes-half-for-a-majority", "--seed", "1"]);
     const report = await open(reportAddress());

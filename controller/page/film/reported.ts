@@ -1,52 +1,24 @@
 /** Converts the reports of a learner's Raft to the parts of a film that our boards fill too: logs and votes. */
 
-import type { Flight, NodeEvent, ReportEvent } from "../../../sim/nodes/nodes.ts";
+import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
+import { ReportedLog } from "../../analysis/reported-log.ts";
 import type { FilmPart } from "./film.ts";
 import { LogRecorder } from "./log-recorder.ts";
 
-/** The changes of each node's log. A node's log is empty from its start until it reports it. */
+/** The changes of each node's log. */
 export function reportedLogs(nodes: readonly string[], events: readonly NodeEvent[]): FilmPart["logs"] {
-  const logs = new Map(nodes.map((node) => [node, new ReportedLog()]));
-  for (const event of events) {
-    if (event.kind === "starts") logs.get(event.node)?.restart(event.atUs);
-    if (event.kind === "report") logs.get(event.node)?.add(event);
-  }
-  return [...logs.values()].map(({ recorder }) => recorder.rows.take());
-}
-
-class ReportedLog {
-  readonly recorder = new LogRecorder();
-  /** The term of each entry, from index 1. */
-  readonly #terms: number[] = [];
-  #commitIndex = 0;
-
-  restart(atUs: number): void {
-    this.#commitIndex = 0;
-    this.#replace(1, [], atUs);
-  }
-
-  add({ report, atUs }: ReportEvent): void {
-    if (report.type === "raft_commit") {
-      this.#commitIndex = report.index;
-      this.#record(atUs);
+  return nodes.map((node) => {
+    const [log, recorder] = [new ReportedLog(), new LogRecorder()];
+    const termAt = (index: number) => log.terms[index - 1] ?? null;
+    for (const event of events) {
+      if (!("node" in event) || event.node !== node) continue;
+      const kept = log.add(event);
+      const { terms, commitIndex } = log;
+      recorder.truncate(kept, termAt(kept) ?? 0, event.atUs);
+      recorder.read({ lastIndex: terms.length, lastTerm: terms.at(-1) ?? 0, commitIndex, snapshotIndex: 0, termAt }, event.atUs);
     }
-    // A log with a gap cannot be drawn. The verdict names it.
-    if (report.type === "raft_log" && report.from <= this.#terms.length + 1)
-      this.#replace(report.from, report.entries, atUs);
-  }
-
-  #replace(from: number, entries: readonly { readonly term: number }[], atUs: number): void {
-    this.#terms.length = from - 1;
-    this.recorder.truncate(from - 1, this.#terms.at(-1) ?? 0, atUs);
-    for (const { term } of entries) this.#terms.push(term);
-    this.#record(atUs);
-  }
-
-  #record(atUs: number): void {
-    const terms = this.#terms;
-    const end = { lastIndex: terms.length, lastTerm: terms.at(-1) ?? 0, commitIndex: this.#commitIndex };
-    this.recorder.read({ ...end, snapshotIndex: 0, termAt: (index) => terms[index - 1] ?? null }, atUs);
-  }
+    return recorder.rows.take();
+  });
 }
 
 /** A message that asks for a vote, or grants one. */

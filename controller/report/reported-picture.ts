@@ -1,0 +1,64 @@
+/** Draws a learner's Raft as text: the lanes that our boards have too, and the logs where the run ends. */
+
+import type { Bench } from "../../hardware/model.ts";
+import type { NodeEvent } from "../../sim/nodes/nodes.ts";
+import type { BoardSpan } from "../analysis/chronicle.ts";
+import { hasReports, type NodeSpan, nodeLanesOf } from "../analysis/node-lanes.ts";
+import { ReportedLog } from "../analysis/reported-log.ts";
+import type { RaftViolation } from "../check/raft/violation.ts";
+import type { TrialResult } from "../workload/trial-result.ts";
+import { drawTimeline, type Timeline } from "./lanes.ts";
+import type { Paint } from "./paint.ts";
+
+/** A trial, with the first property that it has broken. */
+export type ReportedRaft = { readonly result: TrialResult; readonly violation: RaftViolation | null; readonly bench: Bench };
+
+/** The number of entries that are shown of the longest log. */
+const entriesMax = 12;
+
+/** The lines of the picture, up to the violation. None if the nodes sent no reports. */
+export function reportedPicture(raft: ReportedRaft, columns: number, paint: Paint): readonly string[] {
+  const { result, violation, bench } = raft;
+  if (!hasReports(result.events)) return [];
+  const endUs = endOf(raft);
+  const events = result.events.filter(({ atUs }) => atUs <= endUs);
+  const lanes = nodeLanesOf(bench, events);
+  // As in all texts about a trial, time begins when the nodes are ready.
+  const since = (atUs: number): number => Math.max(0, atUs - (result.beganAtUs ?? 0));
+  const closed = ({ state, fromUs, toUs, ...span }: NodeSpan): BoardSpan => {
+    return { ...span, fromUs: since(fromUs), toUs: since(toUs ?? endUs + 1), state: state === "running" ? "follower" : state };
+  };
+  const timeline: Timeline = {
+    lanes: new Map([...lanes].map(([node, spans]) => [node, spans.map(closed)])),
+    endUs: since(endUs),
+    faults: result.faults.flatMap(({ kind, fromUs, toUs }) => (fromUs > endUs ? [] : [{ label: kind, fromUs: since(fromUs), toUs: since(toUs) }])),
+    serviceLanes: [],
+    answers: result.calls.flatMap(({ outcome, completedAtUs }) =>
+      completedAtUs === null || completedAtUs > endUs ? [] : [{ outcome, completedAtUs: since(completedAtUs) }],
+    ),
+    lost: [],
+    wrong: violation && { board: violation.nodes[0] ?? null, atUs: since(violation.atUs), mark: "broken" },
+  };
+  return [...drawTimeline(timeline, columns, paint), ...(violation === null ? [] : ["", ...logLines(lanes, events)])];
+}
+
+/** When the violation showed or, without one, the last event before the bench ended all programs. */
+export function endOf({ result, violation }: ReportedRaft): number {
+  return violation?.atUs ?? result.events.findLast(({ kind }) => kind !== "dies")?.atUs ?? 0;
+}
+
+/** A row for each node, such as `n1  [1][1][2]  2 committed, leads term 2`. All rows begin at the same index. */
+function logLines(lanes: ReadonlyMap<string, readonly NodeSpan[]>, events: readonly NodeEvent[]): readonly string[] {
+  const logs = new Map([...lanes.keys()].map((node) => [node, new ReportedLog()]));
+  for (const event of events) if ("node" in event) logs.get(event.node)?.add(event);
+  const skipped = Math.max(0, ...[...logs.values()].map(({ terms }) => terms.length - entriesMax));
+  const entriesOf = ({ terms }: ReportedLog) => terms.slice(skipped).map((term) => `[${term}]`).join("") || "none";
+  const nameWidth = Math.max(...[...logs.keys()].map((node) => node.length));
+  const width = Math.max(...[...logs.values()].map((log) => entriesOf(log).length));
+  const rows = [...logs].map(([node, log]) => {
+    const { state = "down", term = 0 } = lanes.get(node)?.at(-1) ?? {};
+    const role = state === "leader" ? `leads term ${term}` : `${state} in term ${term}`;
+    return `${node.padEnd(nameWidth)}  ${entriesOf(log).padEnd(width)}  ${log.commitIndex} committed, ${role}`;
+  });
+  return [`The terms of the entries at the end${skipped === 0 ? "" : `, from entry ${skipped + 1} on`}:`, ...rows];
+}
