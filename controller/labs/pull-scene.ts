@@ -31,10 +31,15 @@ export class PullScene {
     this.scene = new Scene(() => this.#rulesWith(commitRules()), logs, seed, "pull");
   }
 
-  /** Drops the fetches with which the voters were looking for a leader, so that the story begins with its announcement. */
+  /** An election as one step of the story. Drops the fetches with which the voters were looking for a leader. */
   elect(id: string): void {
-    this.scene.campaign(id);
-    this.scene.cluster.drop({ type: "fetch" });
+    const { scene } = this;
+    const steps = scene.story.length;
+    scene.campaign(id);
+    scene.story.length = steps;
+    const { role, term } = scene.cluster.raft(id);
+    scene.note(`${id} is ${role === "leader" ? "" : "not "}elected in term ${term}.`);
+    scene.cluster.drop({ type: "fetch" });
   }
 
   /** Delivers the messages among some boards and adds them to the story, until none is left or `isOver` accepts one. */
@@ -46,15 +51,10 @@ export class PullScene {
       );
       const message = scene.cluster.queue[place]?.message;
       if (message === undefined) return;
-      const sentence = sentenceOf(message);
-      if (sentence !== null) scene.note(sentence);
       const committed = scene.cluster.raft(message.to).commitIndex;
       this.deliverAt(place);
-      const { role, commitIndex } = scene.cluster.raft(message.to);
-      if (role === "leader" && commitIndex > committed) scene.note(`${message.to} commits entry ${commitIndex}.`);
-      const isParked =
-        message.type === "fetch" && scene.cluster.messages({ from: message.to, to: message.from }).length === 0;
-      if (isParked && this.problem === null) scene.note(`${message.to} has no news, and parks the fetch.`);
+      const sentence = sentenceOf(message);
+      if (sentence !== null) scene.note(`${sentence}${message.type === "fetch" ? this.#effectOf(message, committed) : ""}`);
       if (isOver(message)) return;
     }
   }
@@ -92,6 +92,15 @@ export class PullScene {
       ];
       return `${id}  ${logText(raft) || "no entries"}  ${facts.join(", ")}`;
     });
+  }
+
+  /** What the leader has done with a fetch, apart from answering it. @param committed Its commit index before. */
+  #effectOf({ from, to }: Fetch, committed: number): string {
+    const { cluster } = this.scene;
+    const { commitIndex } = cluster.raft(to);
+    if (commitIndex > committed) return ` ${to} commits entry ${commitIndex}.`;
+    const isParked = this.problem === null && cluster.messages({ from: to, to: from }).length === 0;
+    return isParked ? ` ${to} has no news, and parks the fetch.` : "";
   }
 
   #unsafeCommitOf(id: string): string | null {

@@ -31,7 +31,7 @@ export function reportedPicture(raft: ReportedRaft, columns: number, paint: Pain
   const timeline: Timeline = {
     lanes: new Map([...lanes].map(([node, spans]) => [node, spans.map(closed)])),
     endUs: since(endUs),
-    faults: result.faults.flatMap(({ kind, fromUs, toUs }) => (fromUs > endUs ? [] : [{ label: kind, fromUs: since(fromUs), toUs: since(toUs) }])),
+    faults: result.faults.flatMap(({ kind, fromUs, toUs }) => (fromUs > endUs ? [] : [{ label: kind === "stage" ? "fault" : kind, fromUs: since(fromUs), toUs: since(toUs) }])),
     serviceLanes: [],
     answers: result.calls.flatMap(({ outcome, completedAtUs }) =>
       completedAtUs === null || completedAtUs > endUs ? [] : [{ outcome, completedAtUs: since(completedAtUs) }],
@@ -39,7 +39,7 @@ export function reportedPicture(raft: ReportedRaft, columns: number, paint: Pain
     lost: [],
     wrong: violation && { board: violation.nodes[0] ?? null, atUs: since(violation.atUs), mark: "broken" },
   };
-  return [...drawTimeline(timeline, columns, paint), ...(violation === null ? [] : ["", ...logLines(lanes, events)])];
+  return [...drawTimeline(timeline, columns, paint), ...(violation === null ? [] : logLines(lanes, events))];
 }
 
 /** When the violation showed or, without one, the last event before the bench ended all programs. */
@@ -51,6 +51,7 @@ export function endOf({ result, violation }: ReportedRaft): number {
 function logLines(lanes: ReadonlyMap<string, readonly NodeSpan[]>, events: readonly NodeEvent[]): readonly string[] {
   const logs = new Map([...lanes.keys()].map((node) => [node, new ReportedLog()]));
   for (const event of events) if ("node" in event) logs.get(event.node)?.add(event);
+  if ([...logs.values()].every(({ terms }) => terms.length === 0)) return [];
   const skipped = Math.max(0, ...[...logs.values()].map(({ terms }) => terms.length - entriesMax));
   const entriesOf = ({ terms }: ReportedLog) => terms.slice(skipped).map((term) => `[${term}]`).join("") || "none";
   const nameWidth = Math.max(...[...logs.keys()].map((node) => node.length));
@@ -60,5 +61,5 @@ function logLines(lanes: ReadonlyMap<string, readonly NodeSpan[]>, events: reado
     const role = state === "leader" ? `leads term ${term}` : `${state} in term ${term}`;
     return `${node.padEnd(nameWidth)}  ${entriesOf(log).padEnd(width)}  ${log.commitIndex} committed, ${role}`;
   });
-  return [`The terms of the entries at the end${skipped === 0 ? "" : `, from entry ${skipped + 1} on`}:`, ...rows];
+  return ["", `The terms of the entries at the end${skipped === 0 ? "" : `, from entry ${skipped + 1} on`}:`, ...rows];
 }

@@ -3,6 +3,8 @@
 import { join, relative } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { MessageLog } from "../../../sim/nodes/nodes.ts";
+import { meshBench } from "../../benches/programs/node-bench.ts";
+import { reportedText } from "../../report/reported-text.ts";
 import { createProgressBar } from "../../progress.ts";
 import { painter } from "../../report/paint.ts";
 import { trialDocument } from "../../report/trial-document.ts";
@@ -22,6 +24,9 @@ export type PlanOutput = Omit<TrialInputs, "startedAt" | "logFolder"> & {
   /** Whether to print messages when they are sent, and when they are received. */
   readonly showsMessages?: { readonly send: boolean; readonly recv: boolean };
 };
+
+/** `report.html` has the whole story. */
+const storyLinesMax = 12;
 
 /** Returns the exit status for the verdict. */
 export async function runPlan(
@@ -69,6 +74,10 @@ export async function runPlan(
     shell.out.write(`${stringifyExact({ ...trialDocument(finished), repeat, run: kept.folder }, 2)}\n`);
   } else {
     const layout = { columns: Math.min(shell.out.columns, 120), paint: painter(shell.out.isColoured) };
+    const { result, judged } = finished;
+    // A stage chooses its own number of nodes.
+    const bench = plan.stage === undefined ? plan.settings.bench : meshBench(result.nodes);
+    shell.out.write(reportedText({ result, violation: judged.violation, bench }, { ...layout, linesMax: storyLinesMax }));
     shell.out.write(trialText(finished, layout));
     if (repeat !== null && finished.judged.verdict === "invalid") shell.out.write(`\nRepeat this run:\n  ${repeat}\n`);
     if (kept.folder !== null) {

@@ -23,6 +23,7 @@ export function Head({ player, branch, ready, onOpen }: PageProps) {
         {player.live !== null ? (
           <span>
             {run.bench.name}, {player.live.opened.isSimulated ? "simulated" : "live"}
+            {replicationOf(run.experiment, run.bench) === "pull" && ", with pull"}
           </span>
         ) : run.recordedOn === "program" ? (
           <span>{run.experiment.name}</span>
