@@ -54,7 +54,8 @@ export class PullScene {
       const committed = scene.cluster.raft(message.to).commitIndex;
       this.deliverAt(place);
       const sentence = sentenceOf(message);
-      if (sentence !== null) scene.note(`${sentence}${message.type === "fetch" ? this.#effectOf(message, committed) : ""}`);
+      if (sentence !== null)
+        scene.note(`${sentence}${message.type === "fetch" ? this.#effectOf(message, committed) : ""}`);
       if (isOver(message)) return;
     }
   }

@@ -11,7 +11,11 @@ import { drawTimeline, type Timeline } from "./lanes.ts";
 import type { Paint } from "./paint.ts";
 
 /** A trial, with the first property that it has broken. */
-export type ReportedRaft = { readonly result: TrialResult; readonly violation: RaftViolation | null; readonly bench: Bench };
+export type ReportedRaft = {
+  readonly result: TrialResult;
+  readonly violation: RaftViolation | null;
+  readonly bench: Bench;
+};
 
 /** The number of entries that are shown of the longest log. */
 const entriesMax = 12;
@@ -26,12 +30,19 @@ export function reportedPicture(raft: ReportedRaft, columns: number, paint: Pain
   // As in all texts about a trial, time begins when the nodes are ready.
   const since = (atUs: number): number => Math.max(0, atUs - (result.beganAtUs ?? 0));
   const closed = ({ state, fromUs, toUs, ...span }: NodeSpan): BoardSpan => {
-    return { ...span, fromUs: since(fromUs), toUs: since(toUs ?? endUs + 1), state: state === "running" ? "follower" : state };
+    return {
+      ...span,
+      fromUs: since(fromUs),
+      toUs: since(toUs ?? endUs + 1),
+      state: state === "running" ? "follower" : state,
+    };
   };
   const timeline: Timeline = {
     lanes: new Map([...lanes].map(([node, spans]) => [node, spans.map(closed)])),
     endUs: since(endUs),
-    faults: result.faults.flatMap(({ kind, fromUs, toUs }) => (fromUs > endUs ? [] : [{ label: kind === "stage" ? "fault" : kind, fromUs: since(fromUs), toUs: since(toUs) }])),
+    faults: result.faults.flatMap(({ kind, fromUs, toUs }) =>
+      fromUs > endUs ? [] : [{ label: kind === "stage" ? "fault" : kind, fromUs: since(fromUs), toUs: since(toUs) }],
+    ),
     serviceLanes: [],
     answers: result.calls.flatMap(({ outcome, completedAtUs }) =>
       completedAtUs === null || completedAtUs > endUs ? [] : [{ outcome, completedAtUs: since(completedAtUs) }],
@@ -53,7 +64,11 @@ function logLines(lanes: ReadonlyMap<string, readonly NodeSpan[]>, events: reado
   for (const event of events) if ("node" in event) logs.get(event.node)?.add(event);
   if ([...logs.values()].every(({ terms }) => terms.length === 0)) return [];
   const skipped = Math.max(0, ...[...logs.values()].map(({ terms }) => terms.length - entriesMax));
-  const entriesOf = ({ terms }: ReportedLog) => terms.slice(skipped).map((term) => `[${term}]`).join("") || "none";
+  const entriesOf = ({ terms }: ReportedLog) =>
+    terms
+      .slice(skipped)
+      .map((term) => `[${term}]`)
+      .join("") || "none";
   const nameWidth = Math.max(...[...logs.keys()].map((node) => node.length));
   const width = Math.max(...[...logs.values()].map((log) => entriesOf(log).length));
   const rows = [...logs].map(([node, log]) => {

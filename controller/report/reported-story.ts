@@ -28,12 +28,10 @@ export function reportedStoryOf(
   for (const event of events) narrator.add(event);
   const lines = [...faultLines(faults, endUs), ...narrator.lines];
   if (violation !== null) {
-    const { atUs, property, problem } = violation;
-    lines.push({
-      atUs,
-      kind: "wrong",
-      text: `${violation.nodes[0] ?? "The cluster"} breaks “${property}”. ${problem}`,
-    });
+    const { atUs, property, problem, nodes: involved, reports } = violation;
+    // Without a report that shows it, as when no leader is elected, no single node is at fault.
+    const subject = reports.length === 0 ? "The cluster" : involved[0];
+    lines.push({ atUs, kind: "wrong", text: `${subject} breaks “${property}”. ${problem}` });
   }
   return lines.sort((one, other) => one.atUs - other.atUs);
 }

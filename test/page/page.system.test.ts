@@ -170,7 +170,9 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     const page = (await open(reportAddress())).frameLocator("iframe");
     await page.getByRole("heading", { name: "Invalid" }).waitFor();
     await headline(page, "breaks “one vote in a term”").waitFor();
-    await button(page, /^n\d (leads|asks for votes), term \d$/).first().waitFor();
+    await button(page, /^n\d (leads|asks for votes), term \d$/)
+      .first()
+      .waitFor();
   });
 
   test("given a run with a wrong answer, then the page and the report on disk open at it", async () => {

@@ -4,9 +4,9 @@ import { join, relative } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { MessageLog } from "../../../sim/nodes/nodes.ts";
 import { meshBench } from "../../benches/programs/node-bench.ts";
-import { reportedText } from "../../report/reported-text.ts";
 import { createProgressBar } from "../../progress.ts";
 import { painter } from "../../report/paint.ts";
+import { reportedText } from "../../report/reported-text.ts";
 import { trialDocument } from "../../report/trial-document.ts";
 import { trialText } from "../../report/trial-text.ts";
 import { keepTrial, type TrialInputs } from "../../runs/keep-trial.ts";
@@ -77,7 +77,9 @@ export async function runPlan(
     const { result, judged } = finished;
     // A stage chooses its own number of nodes.
     const bench = plan.stage === undefined ? plan.settings.bench : meshBench(result.nodes);
-    shell.out.write(reportedText({ result, violation: judged.violation, bench }, { ...layout, linesMax: storyLinesMax }));
+    shell.out.write(
+      reportedText({ result, violation: judged.violation, bench }, { ...layout, linesMax: storyLinesMax }),
+    );
     shell.out.write(trialText(finished, layout));
     if (repeat !== null && finished.judged.verdict === "invalid") shell.out.write(`\nRepeat this run:\n  ${repeat}\n`);
     if (kept.folder !== null) {

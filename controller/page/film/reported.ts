@@ -15,7 +15,10 @@ export function reportedLogs(nodes: readonly string[], events: readonly NodeEven
       const kept = log.add(event);
       const { terms, commitIndex } = log;
       recorder.truncate(kept, termAt(kept) ?? 0, event.atUs);
-      recorder.read({ lastIndex: terms.length, lastTerm: terms.at(-1) ?? 0, commitIndex, snapshotIndex: 0, termAt }, event.atUs);
+      recorder.read(
+        { lastIndex: terms.length, lastTerm: terms.at(-1) ?? 0, commitIndex, snapshotIndex: 0, termAt },
+        event.atUs,
+      );
     }
     return recorder.rows.take();
   });

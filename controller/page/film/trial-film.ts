@@ -105,9 +105,11 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
       contradiction: contradiction && { ...contradiction, messages: explaining },
       failure: failureOf(verdict, lastUs),
       // After a failure, show only that, and no verdicts on the promises.
-      expectations: (failure === null ? verdict.promises : []).map(({ name, verdict: each, reason }) => {
-        return { expects: name, met: each === "unknown" ? null : each === "valid", detail: reason };
-      }),
+      expectations: (failure === null && violation === null ? verdict.promises : []).map(
+        ({ name, verdict: each, reason }) => {
+          return { expects: name, met: each === "unknown" ? null : each === "valid", detail: reason };
+        },
+      ),
       messageTexts: [...texts.keys()],
     },
     messages: messages.take(),

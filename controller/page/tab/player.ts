@@ -100,6 +100,8 @@ export class Player {
       const lengthUs = this.nowUs.value - first.fromUs;
       this.nowUs.value = Math.min(film.summary.endUs, this.nowUs.value + 0.03 * lengthUs);
       this.spanUs.value = Math.max(this.spanUs.value, 1.1 * lengthUs);
+    } else if (atUs === null && film.summary.failure !== null) {
+      this.showSpan(Math.min(this.spanUs.value, this.nowUs.value));
     }
   }
 
