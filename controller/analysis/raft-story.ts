@@ -1,4 +1,4 @@
-/** Tells in a few steps how a learner's Raft came to break a property. */
+/** Describes in a few steps how a learner's Raft came to break a property. */
 
 import type { RaftReport } from "../../device/node/raft-reports.ts";
 import type { ReportEvent } from "../../sim/nodes/nodes.ts";

@@ -8,7 +8,7 @@ import type { NodeFault } from "../workload/trial-result.ts";
 
 type ReportOf<Type extends RaftReport["type"]> = Extract<RaftReport, { readonly type: Type }>;
 
-/** What is told about a run of a learner's Raft. Times are those of the trial. */
+/** What the story shows of a run of a learner's Raft. Times are those of the trial. */
 export type ReportedRun = {
   readonly nodes: readonly string[];
   readonly events: readonly NodeEvent[];
