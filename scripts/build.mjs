@@ -20,7 +20,9 @@ execFileSync(process.execPath, [compiler, "-p", join(root, "scripts/tsconfig.bui
 for (const room of ["device", "hardware", "sim", "controller"]) {
   cpSync(join(root, room), join(dist, room), { recursive: true, filter: isReadAtRunTime });
 }
-cpSync(join(root, "docs/labs"), join(dist, "docs/labs"), { recursive: true, filter: isForUsers });
+for (const documents of ["docs/labs", "docs/guide/own-node"]) {
+  cpSync(join(root, documents), join(dist, documents), { recursive: true, filter: isForUsers });
+}
 await bundlePrograms(dist);
 await bundleJohnnyFive(dist);
 await bundlePage(join(dist, "page"));

@@ -12,6 +12,7 @@ import { lieCheck } from "./checks/lie.ts";
 import { machineCheck } from "./checks/machine.ts";
 import { mergeCheck } from "./checks/merge.ts";
 import { causalCheck, clockCheck, isLess, isVectorBefore } from "./checks/order.ts";
+import { stageCheck } from "./checks/raft.ts";
 import { registerCheck } from "./checks/register.ts";
 import { requestCheck } from "./checks/request.ts";
 import { campaignCheck } from "./checks/rule.ts";
@@ -62,4 +63,9 @@ export const browserChecks = {
   "old-terms": fetchCheck(true),
   consistent: lieCheck(false),
   agreement: lieCheck(true),
+  "raft-elect": stageCheck("elect"),
+  "raft-replicate": stageCheck("replicate"),
+  "raft-split": stageCheck("split"),
+  "raft-restart": stageCheck("restart"),
+  "raft-figure-8": stageCheck("figure-8"),
 } satisfies Record<string, Check>;

@@ -1,9 +1,11 @@
 /** Compiles a learner's TypeScript into one script, with a source map. */
 
 import { extname, join } from "node:path";
-import type { BuildFailure, BuildResult, Plugin } from "esbuild";
+import type { BuildFailure, BuildOptions, BuildResult, Plugin } from "esbuild";
 import { readTextFile } from "../../device/board/text-file.ts";
 import { bundleExperiment, isExperiment } from "./experiment-bundle.ts";
+import type { Lab } from "./lab.ts";
+import { readProgram } from "./lab-programs.ts";
 import type { Bundle, Mistake } from "./learner.ts";
 
 /** The limit for a file in a learner's folder. */
@@ -21,13 +23,22 @@ const anyEncoding: Plugin = {
 
 /** Bundles a file with its local imports. Packages stay external. Takes about 10 ms. */
 export async function bundle(folder: string, file: string): Promise<Bundle | Mistake> {
-  if (isExperiment(file)) return bundleExperiment(folder, file);
+  return isExperiment(file) ? bundleExperiment(folder, file) : await compile(folder, { entryPoints: [join(folder, file)] });
+}
+
+/** Bundles a program that comes with a lab, which may be a patch. */
+export function bundleOfLab(lab: Lab, name: string): Promise<Bundle | Mistake> {
+  if (!name.endsWith(".patch")) return bundle(lab.path, name);
+  return compile(lab.path, { stdin: { contents: readProgram(lab, name), sourcefile: lab.file, loader: "ts" } });
+}
+
+async function compile(folder: string, input: Pick<BuildOptions, "entryPoints" | "stdin">): Promise<Bundle | Mistake> {
   const { build } = await import("esbuild");
   let result: BuildResult<{ write: false }>;
   try {
     result = await build({
       absWorkingDir: folder,
-      entryPoints: [join(folder, file)],
+      ...input,
       outfile: join(folder, "bundle.js"),
       write: false,
       bundle: true,

@@ -11,7 +11,7 @@ export function hintsFor(lab: LabDescription, failure: LabFailure, source: strin
   const check = lab.checks.find((each) => each.check === failure.check);
   if (check === undefined) return [];
   const story = [...failure.picture, ...failure.story.map(({ text }) => text), failure.problem].join("\n");
-  const mistakes = Object.entries(check.mistakes).filter(
+  const mistakes = Object.entries({ ...check.mistakes, ...lab.mistakes }).filter(
     ([, { when, code = "" }]) => new RegExp(when).test(story) && new RegExp(code).test(source),
   );
   const usual = check.hints.map((text, place) => ({ name: String(place + 1), text }));

@@ -52,6 +52,7 @@ export function gradeText(lab: Lab, { results, failure }: Grade, page: Page): st
     pictureOf(failure, page) +
     storyOf(failure, page) +
     `${wrapped(failure.problem, columns).join("\n")}\n\n` +
+    (failure.rule === undefined ? "" : `${paragraphs(`Figure 2, ${failure.rule}`, columns)}\n`) +
     `${lab.checks.map((each) => markOf(each, results, paint)).join("  ")}\n`
   );
 }
@@ -95,7 +96,7 @@ function pictureOf({ picture }: Pick<LabFailure, "picture">, { columns }: Page):
 }
 
 /** Longer stories are truncated. */
-const sentencesMax = 12;
+const sentencesMax = 24;
 
 function storyOf({ story, prints }: LabFailure, { columns, paint, lineAt }: Page): string {
   const width = Math.max(0, ...story.map(({ text }) => text.length));

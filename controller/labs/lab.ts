@@ -22,6 +22,8 @@ export const labSchema = z.strictObject({
   reading: text,
   /** The file that the learner changes. */
   file: text,
+  /** Present if a command in any language may replace `file`. `library` is copied beside the learner's files. */
+  anyLanguage: z.strictObject({ library: text }).optional(),
   question: z.strictObject({
     text,
     /** By key: `a`, `b`, `c`. */
@@ -37,12 +39,16 @@ export const labSchema = z.strictObject({
         check: z.enum(checkNames),
         name: text,
         promise: text,
+        /** In a long lab: the page with this check's task, and the folder of an answer that passes up to this check. */
+        stage: z.strictObject({ page: text, answer: text }).optional(),
         /** Ordered from a leading question to the idea behind the solution. */
         hints: z.array(text).min(2),
         mistakes: z.record(text, mistakeSchema).default({}),
       }),
     )
     .min(1),
+  /** Common mistakes that any of the checks may find. */
+  mistakes: z.record(text, mistakeSchema).default({}),
   /** What the learner has learnt, and what comes next. */
   end: text,
 });

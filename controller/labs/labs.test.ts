@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, test } from "vitest";
-import { bundle } from "./bundle.ts";
+import { bundleOfLab } from "./bundle.ts";
 import type { CheckName } from "./checks.ts";
 import { allChecks } from "./checks.ts";
 import { isExperiment } from "./experiment-bundle.ts";
@@ -103,7 +103,7 @@ function mistakesIn({ path }: Lab) {
 }
 
 async function bundled(lab: Lab, file: string): Promise<Bundle> {
-  return withoutMistake(await bundle(lab.path, file));
+  return withoutMistake(await bundleOfLab(lab, file));
 }
 
 function gradeOf(checks: readonly CheckName[], code: Bundle): Grade {

@@ -2,6 +2,8 @@
 
 import { join, relative } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { printable } from "../../device/printable.ts";
+import { commandText } from "../command-text.ts";
 import type { Interruption, Stream } from "../shell.ts";
 import { terminal } from "../terminal.ts";
 import { count } from "../words.ts";
@@ -10,7 +12,7 @@ import { DebuggedRun } from "./debugged-run.ts";
 import { isExperiment } from "./experiment-bundle.ts";
 import type { LabFailure } from "./grade.ts";
 import type { Hint } from "./hint.ts";
-import type { Lab } from "./lab.ts";
+import type { Lab, LabCheck } from "./lab.ts";
 import {
   answerText,
   debuggerText,
@@ -22,7 +24,7 @@ import {
   questionText,
 } from "./lab-text.ts";
 import { picturePage } from "./picture-page.ts";
-import { gradeAfterTrials, type LabSession, type Result } from "./session.ts";
+import { gradeAfterTrials, type Result, type Session } from "./session.ts";
 import type { Workspace } from "./workspace.ts";
 
 /** The learner's keys. */
@@ -35,7 +37,7 @@ export type Keyboard = {
 export type LoopSetting = {
   readonly lab: Lab;
   readonly workspace: Workspace;
-  readonly session: LabSession;
+  readonly session: Session;
   readonly screen: Stream;
   readonly page: Page;
   readonly keyboard: Keyboard;
@@ -77,6 +79,10 @@ class Loop {
   /** The failing run that is waiting for a debugger or being debugged. */
   #debugged: DebuggedRun | null = null;
   #hintsShown = 0;
+  /** The stage at which the learner is; `null` if the code does not run or has passed, and in labs without stages. */
+  #stage: NonNullable<LabCheck["stage"]> | null = null;
+  /** Whether `q` was pressed while the code was graded. */
+  #hasQuit = false;
   #isPassed = false;
   /** How many larger cases the current code has passed, and how long they took; `null` if none are running. */
   #trials: { readonly seeds: number; readonly ms: number } | null = null;
@@ -137,19 +143,31 @@ class Loop {
     this.#version = version;
     this.endDebugging();
     this.#clear();
-    this.#write(this.#setting.page.paint("dim", "Checking …"));
-    this.#show(await this.#setting.session.grade());
+    const { page, session, keyboard, workspace } = this.#setting;
+    this.#write(page.paint("dim", "Checking …"));
+    const onProgress = (text: string) => this.#write(terminal.toLineStart + page.paint("dim", `Checking ${text} …`));
+    const isCancelled = () => {
+      this.#hasQuit ||= keyboard.read() === "q";
+      return this.#isEnded || workspace.version !== version;
+    };
+    const result = await session.grade({ onProgress, isCancelled });
+    if (this.#isEnded) this.#write("\n");
+    else if (workspace.version === version) this.#show(result);
+    // The next save may restore the version that was not graded to its end.
+    else this.#version = "";
   }
 
   #show(result: Result): void {
-    const { lab, page, session } = this.#setting;
+    const { lab, page, session, workspace } = this.#setting;
     const failure = "problem" in result ? null : result.failure;
-    this.#failure = isExperiment(lab.file) ? null : failure;
+    const isScript = workspace.command === null && !isExperiment(lab.file);
+    this.#failure = isScript ? failure : null;
+    this.#stage = lab.checks.find(({ check }) => check === failure?.check)?.stage ?? null;
     this.#hints = failure === null ? [] : session.hintsFor(failure);
     this.#hintsShown = 0;
     this.#picture = failure === null ? null : picturePage(lab, failure, page.lineAt);
     this.#isPassed = "results" in result && failure === null;
-    const hasLargerCases = haveLargerCases(lab.checks.map(({ check }) => check));
+    const hasLargerCases = workspace.command === null && haveLargerCases(lab.checks.map(({ check }) => check));
     this.#trials = this.#isPassed && hasLargerCases ? { seeds: 0, ms: 0 } : null;
     this.#clear();
     this.#write("problem" in result ? mistakeText(result, page) : gradeText(lab, result, page));
@@ -191,6 +209,9 @@ class Loop {
       await this.#debug(this.#failure);
     } else if (key === "a" && this.#isPassed) {
       this.#write(`\nThe model answer is in ${workspace.showAnswer(folder)}.\n`);
+    } else if (key === "a" && this.#stageAnswer !== null) {
+      const path = workspace.showAnswer(folder, this.#stageAnswer);
+      this.#write(`\nA program that passes this stage is in ${path}. Compare it with yours, or copy it.\n`);
     }
   }
 
@@ -217,16 +238,30 @@ class Loop {
         ? []
         : [this.#debugged === null ? "d: stop here in the debugger" : "d: end the debugger"]),
       ...(this.#isPassed ? ["a: a model answer"] : []),
+      ...(this.#stageAnswer === null ? [] : ["a: an answer to this stage"]),
       "q: end",
     ];
-    const text = `Watching ${this.#pathOf(this.#setting.lab.file)}\n${keys.join("   ")}`;
+    const task = this.#stage === null ? "" : `The task of this stage is in ${this.#pathOf(this.#stage.page)}\n`;
+    const text = `${task}Watching ${this.#watched}\n${keys.join("   ")}`;
     this.#write(`\n${this.#setting.page.paint("dim", text)}\n`);
   }
 
+  /** The lab's folder with an answer to the current stage, once the learner has seen all hints. */
+  get #stageAnswer(): string | null {
+    return this.#hintsShown < this.#hints.length ? null : (this.#stage?.answer ?? null);
+  }
+
+  get #watched(): string {
+    const { lab, workspace } = this.#setting;
+    const { command } = workspace;
+    return command === null ? this.#pathOf(lab.file) : `${this.#pathOf(".")}, for: ${printable(commandText(command))}`;
+  }
+
   get #task(): string {
-    const { lab } = this.#setting;
+    const { lab, workspace } = this.#setting;
+    const file = workspace.command === null ? this.#pathOf(lab.file) : `your program in ${this.#pathOf(".")}`;
     return (
-      `Now it is your turn. The task is in ${this.#pathOf("README.md")}. Open ${this.#pathOf(lab.file)} in your editor: ` +
+      `Now it is your turn. The task is in ${this.#pathOf("README.md")}. Open ${file} in your editor: ` +
       "each time you save it, you see the result here."
     );
   }
@@ -247,7 +282,7 @@ class Loop {
   }
 
   get #isEnded(): boolean {
-    return this.#setting.interruption.isRequested || this.#setting.screen.isClosed;
+    return this.#hasQuit || this.#setting.interruption.isRequested || this.#setting.screen.isClosed;
   }
 
   #write(text: string): void {

@@ -1,9 +1,10 @@
 /** One learner's lab: grades the code as it is now, and remembers what failed. */
 
-import type { EarlierFailure, Grade, LabFailure, Trials } from "./grade.ts";
+import type { CheckName } from "./checks.ts";
+import type { CheckResult, EarlierFailure, Grade, LabFailure, Trials } from "./grade.ts";
 import { type Hint, hintsFor } from "./hint.ts";
 import type { AnswerTo, Job } from "./jobs.ts";
-import type { LabDescription } from "./lab.ts";
+import type { LabCheck, LabDescription } from "./lab.ts";
 import type { Bundle, Mistake } from "./learner.ts";
 
 /** Where the learner works: a folder, or a browser tab. */
@@ -26,6 +27,17 @@ export type Judge = { ask<Given extends Job>(job: Given): Promise<AnswerTo<Given
 /** The result of the learner's code, or the mistake that prevents it from running. */
 export type Result = Grade | Mistake;
 
+/** Follows the grading of a lab with stages, which takes seconds or minutes. */
+export type Follower = {
+  /** Example: `split, run 4`. */
+  onProgress(text: string): void;
+  /** Whether the result is no longer wanted. */
+  isCancelled(): boolean;
+};
+
+/** Grades a learner's program. */
+export type Session = Pick<LabSession, "grade" | "trySeeds" | "hintsFor" | "answerQuestion">;
+
 /** The learner's code and its judge. */
 export class LabSession {
   readonly #lab: LabDescription;
@@ -39,12 +51,16 @@ export class LabSession {
   }
 
   /** Grades the learner's code. What failed last time runs first. */
-  async grade(): Promise<Result> {
+  async grade(follower?: Follower): Promise<Result> {
     const code = await this.#desk.bundle();
     if ("problem" in code) return code;
     const { earlier } = this.#desk.progress;
-    const result = await this.#judge.ask({ kind: "grade", bundle: code, checks: this.#checks, earlier });
-    if ("results" in result) this.#remember(result.failure);
+    const ask = (checks: readonly CheckName[]) => this.#judge.ask({ kind: "grade", bundle: code, checks, earlier });
+    const isInStages = follower !== undefined && this.#lab.checks.some(({ stage }) => stage !== undefined);
+    const result = await (isInStages
+      ? gradeStages(this.#lab, earlier, (check) => ask([check]), follower)
+      : ask(this.#checks));
+    if ("results" in result) this.#desk.progress = progressAfter(result.failure);
     return result;
   }
 
@@ -54,7 +70,7 @@ export class LabSession {
     if ("problem" in code) return code;
     const job = { kind: "seeds", bundle: code, checks: this.#checks, fromSeed, seedsMax, forMs } as const;
     const trials = await this.#judge.ask(job);
-    if ("seeds" in trials && trials.failure !== null) this.#remember(trials.failure);
+    if ("seeds" in trials && trials.failure !== null) this.#desk.progress = progressAfter(trials.failure);
     return trials;
   }
 
@@ -78,11 +94,32 @@ export class LabSession {
   get #checks() {
     return this.#lab.checks.map(({ check }) => check);
   }
+}
 
-  #remember(failure: LabFailure | null): void {
-    const earlier = failure === null ? null : { check: failure.check, again: failure.again };
-    this.#desk.progress = { isPassed: failure === null, earlier };
+/** What to keep of a grade. */
+export function progressAfter(failure: LabFailure | null): Progress {
+  return { isPassed: failure === null, earlier: failure && { check: failure.check, again: failure.again } };
+}
+
+/** Grades one stage after the other, up to the first that fails. The one that failed last time runs first. */
+export async function gradeStages(
+  lab: LabDescription,
+  earlier: EarlierFailure | null,
+  gradeStage: (check: CheckName) => Promise<Result>,
+  follower: Follower,
+): Promise<Result> {
+  const isFirst = ({ check }: LabCheck) => Number(check === earlier?.check);
+  const ran: CheckResult[] = [];
+  const results = () => lab.checks.flatMap(({ check }) => ran.filter((result) => result.check === check));
+  for (const { check, name } of lab.checks.toSorted((one, other) => isFirst(other) - isFirst(one))) {
+    follower.onProgress(name);
+    const result = await gradeStage(check);
+    if (follower.isCancelled()) return { problem: "The checks were interrupted.", place: null };
+    if ("problem" in result) return result;
+    ran.push(...result.results);
+    if (result.failure !== null) return { results: results(), failure: result.failure };
   }
+  return { results: results(), failure: null };
 }
 
 /** The grade of code that has passed all checks, and then fails in a larger random case. */

@@ -1,20 +1,25 @@
 /** A learner's folder for one lab: `my-labs/14-tell-everybody/`. */
 
-import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { z } from "zod";
 import { readTextFile } from "../../device/board/text-file.ts";
 import { errorCode } from "../../device/errors.ts";
 import { plainText } from "../../device/spelling/words.ts";
-import { bundle, codeBytesMax } from "./bundle.ts";
+import { bundle, bundleOfLab, codeBytesMax } from "./bundle.ts";
 import { secondRunFile } from "./experiment-bundle.ts";
 import type { Lab } from "./lab.ts";
+import { readProgram } from "./lab-programs.ts";
 import type { Bundle, Mistake } from "./learner.ts";
 import type { SecondRun } from "./learners-experiment.ts";
 import type { Desk, Progress } from "./session.ts";
+import { stampOf } from "./stamp.ts";
 
 /** The folder for a learner's labs, inside the working directory. */
 export const labsFolderName = "my-labs";
+
+const commandSchema = z.array(z.string()).min(1);
 
 /** The learner's folder of a lab. */
 export class Workspace implements Desk {
@@ -36,7 +41,9 @@ export class Workspace implements Desk {
     const { path } = this.#lab;
     mkdirSync(this.path, { recursive: true });
     cpSync(join(path, "start"), this.path, { recursive: true, force: false });
-    copyFileSync(join(path, "README.md"), join(this.path, "README.md"));
+    const pages = readdirSync(path).filter((name) => name.endsWith(".md"));
+    for (const page of pages) copyFileSync(join(path, page), join(this.path, page));
+    this.#copyLibrary(this.path);
     if (!existsSync(this.#answers)) this.predict(null);
     writeFileSync(join(this.path, "..", "tsconfig.json"), editorSettings(dirname(this.path)));
   }
@@ -59,6 +66,21 @@ export class Workspace implements Desk {
     );
   }
 
+  /** The command that starts a node, to be run in this folder; `null` if the program is the lab's own file. */
+  get command(): readonly string[] | null {
+    if (this.#lab.anyLanguage === undefined) return null;
+    try {
+      return commandSchema.parse(JSON.parse(readText(this.#command) ?? ""));
+    } catch {
+      return null;
+    }
+  }
+
+  set command(words: readonly string[] | null) {
+    if (words === null) rmSync(this.#command, { force: true });
+    else writeFileSync(this.#command, `${JSON.stringify(words)}\n`);
+  }
+
   /** The learner's code, or `null` if the file is missing. */
   get source(): string | null {
     return readText(join(this.path, this.#lab.file));
@@ -76,12 +98,13 @@ export class Workspace implements Desk {
   }
 
   bundleExample(): Promise<Bundle | Mistake> {
-    return bundle(this.#lab.path, this.#lab.question.run.program);
+    return bundleOfLab(this.#lab, this.#lab.question.run.program);
   }
 
-  /** The contents of all files that the judge reads, as one string. Used to detect saves. */
+  /** Changes with the files of the learner's program. Used to detect saves. */
   get version(): string {
     if (!this.exists) return "";
+    if (this.command !== null) return stampOf(this.path);
     const names = readdirSync(this.path).filter(
       (name) => /\.[jt]sx?$/.test(name) || [this.#lab.file, secondRunFile].includes(name),
     );
@@ -118,11 +141,27 @@ export class Workspace implements Desk {
     return path;
   }
 
-  /** Copies the model answer beside the learner's code. Returns its path, relative to `folder`. */
-  showAnswer(folder: string): string {
+  /**
+   * Copies a model answer beside the learner's code. Returns its path, relative to `folder`.
+   *
+   * @param from The lab's folder with that answer.
+   */
+  showAnswer(folder: string, from = "answer"): string {
     const path = join(this.path, "answer");
-    cpSync(join(this.#lab.path, "answer"), path, { recursive: true });
-    return relative(folder, join(path, this.#lab.file));
+    const names = readdirSync(join(this.#lab.path, "answer"));
+    mkdirSync(path, { recursive: true });
+    for (const name of names) writeFileSync(join(path, name), readProgram(this.#lab, `${from}/${name}`));
+    this.#copyLibrary(path);
+    return relative(folder, join(path, names.find((name) => this.command?.includes(name)) ?? this.#lab.file));
+  }
+
+  #copyLibrary(folder: string): void {
+    const library = this.#lab.anyLanguage?.library;
+    if (library !== undefined) cpSync(join(this.#lab.path, library), join(folder, basename(library)), { force: false });
+  }
+
+  get #command(): string {
+    return join(this.path, "command.json");
   }
 
   get #answers(): string {

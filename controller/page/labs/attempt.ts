@@ -64,6 +64,19 @@ export class Attempt {
     return this.#session.hintsFor(result.failure).map(({ text }) => text);
   }
 
+  /** The stage whose check fails; `undefined` if none does, and in labs without stages. */
+  get stage(): TabLab["stages"][number] | undefined {
+    const result = this.result.value;
+    const failure = result === null || "problem" in result ? null : result.failure;
+    return this.lab.stages.find(({ check }) => check === failure?.check);
+  }
+
+  /** The model answer that the learner may see: that of the lab once it is passed, or that of a stage after all hints. */
+  get answer(): string | null {
+    if (this.isPassed) return this.lab.answer;
+    return this.hintsShown.value < this.hints.length ? null : (this.stage?.answer ?? null);
+  }
+
   predict(choice: string): void {
     this.#desk.prediction = choice;
     this.prediction.value = choice;
@@ -107,7 +120,7 @@ export class Attempt {
 
   async #check(version: number): Promise<void> {
     if (version !== this.#version) return;
-    const result = await this.#session.grade();
+    const result = await this.#session.grade({ onProgress: () => undefined, isCancelled: () => version !== this.#version });
     if (version !== this.#version) return;
     this.#show(result);
     if (this.isPassed && this.lab.hasLargerCases) await this.#tryMore(version);

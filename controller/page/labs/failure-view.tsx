@@ -10,9 +10,9 @@ type FailureViewProps = {
 };
 
 /** Longer stories are truncated. */
-const sentencesMax = 12;
+const sentencesMax = 24;
 
-export function FailureView({ failure: { picture, drawing, story, prints }, onPlace }: FailureViewProps) {
+export function FailureView({ failure: { picture, drawing, story, rule, prints }, onPlace }: FailureViewProps) {
   return (
     <>
       {/* A picture can overflow its container, and only a focusable element can be scrolled by keyboard. */}
@@ -33,6 +33,7 @@ export function FailureView({ failure: { picture, drawing, story, prints }, onPl
         ))}
         {story.length > sentencesMax && <li>…</li>}
       </ol>
+      {rule !== undefined && <p>Figure 2, {rule}</p>}
       {prints.length > 0 && (
         <>
           <h3>Your code printed in this run</h3>

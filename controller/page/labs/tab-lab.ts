@@ -8,6 +8,8 @@ export type TabLab = Omit<Lab, "path"> & {
   /** The learner's file: the starting version, and the model answer. */
   readonly start: string;
   readonly answer: string;
+  /** In a long lab: the task of each check, and an answer that passes up to it. */
+  readonly stages: readonly { readonly check: string; readonly task: string; readonly answer: string }[];
   /** The program whose run answers the question. */
   readonly example: string;
   /** Whether code that has passed is tried in larger random cases. */

@@ -17,9 +17,10 @@ type WorkbenchProps = {
 };
 
 export function Workbench({ attempt, next }: WorkbenchProps) {
-  const { lab } = attempt;
+  const { lab, stage, answer } = attempt;
   const editor = useRef<LabEditor | null>(null);
-  const [isAnswerShown, setAnswerShown] = useState(false);
+  const [isAnswerChosen, setAnswerShown] = useState(false);
+  const isAnswerShown = isAnswerChosen && answer !== null;
   const result = attempt.result.value;
   useEffect(() => editor.current?.mark(markedLines(attempt)), [result]);
   const goTo = (line: number): void => {
@@ -42,7 +43,7 @@ export function Workbench({ attempt, next }: WorkbenchProps) {
           <button type="button" aria-pressed={!isAnswerShown} onClick={() => setAnswerShown(false)}>
             {lab.file}
           </button>
-          {attempt.isPassed && (
+          {answer !== null && (
             <button type="button" aria-pressed={isAnswerShown} onClick={() => setAnswerShown(true)}>
               a model answer
             </button>
@@ -52,11 +53,12 @@ export function Workbench({ attempt, next }: WorkbenchProps) {
           </button>
         </p>
         <Code attempt={attempt} label={lab.file} source={attempt.source} isHidden={isAnswerShown} editor={editor} />
-        {isAnswerShown && <Code attempt={attempt} label="A model answer" source={lab.answer} />}
+        {isAnswerShown && <Code attempt={attempt} label="A model answer" source={answer} />}
       </section>
       <section class="right" aria-label="Result" aria-busy={attempt.isChecking.value}>
         <ResultView attempt={attempt} next={next} onPlace={goTo} />
-        <details open={result === null || !attempt.isPassed}>
+        {stage !== undefined && <Markdown text={stage.task.replace(/^# /, "## ").replace(/^Next: .*\n/m, "")} />}
+        <details open={result === null || (!attempt.isPassed && stage === undefined)}>
           <summary>The task</summary>
           <Markdown text={lab.task} withoutTitle />
           <button type="button" class="quiet" onClick={() => attempt.showExample()}>

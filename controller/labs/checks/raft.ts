@@ -1,0 +1,59 @@
+/** Lab 19: the stages of a learner's Raft. */
+
+import type { Json } from "../../../device/json.ts";
+import type { Program } from "../../../device/node/index.ts";
+import { MalformedReport } from "../../../device/node/raft-reports.ts";
+import { drawnCase, type StageFailure, searchStage, tryCase } from "../../benches/programs/stages/in-process.ts";
+import { count, seconds } from "../../words.ts";
+import type { StageName } from "../../workload/stages/names.ts";
+import type { StageCase } from "../../workload/stages/schedule.ts";
+import type { Check, Failure, Outcome } from "../check.ts";
+import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
+import { handlersFrom, learnersProgram } from "../learners-program.ts";
+
+/** Creates the check of a stage. */
+export function stageCheck(stage: StageName): Check {
+  const failureOf = (learner: Learner, stageCase: StageCase) => {
+    const failure = orThrow(tryCase(programOf(learner), stageCase, { shrinks: true }));
+    return failure && shownFailure(failure);
+  };
+  return {
+    search(learner) {
+      const { runs, failure } = searchStage(programOf(learner), stage);
+      return stageOutcome(runs, orThrow(failure));
+    },
+    repeat: (learner, again) => failureOf(learner, again as StageCase),
+    runAgain: (learner, again) => tryCase(programOf(learner), again as StageCase),
+    trySeed: (learner, seed) => failureOf(learner, drawnCase(stage, seed)),
+  };
+}
+
+/** The result of a stage, as the labs show it. */
+export function stageOutcome(runs: number, failure: StageFailure | null): Outcome {
+  if (failure === null) return { summary: `holds in all ${count(runs, "run")}`, failure };
+  const shown = shownFailure(failure);
+  return { summary: shown.found, failure: shown };
+}
+
+function shownFailure({ stageCase, property, problem, rule, story }: StageFailure): Failure {
+  const { nodeCount, schedule, seed } = stageCase;
+  return {
+    problem: `Broken: "${property}". ${problem}`,
+    ...(rule !== null && { rule }),
+    found: `${nodeCount} nodes, ${schedule === "none" ? "no fault" : `the schedule ${schedule}`}, seed ${seed}`,
+    picture: [],
+    story: story.map(({ atUs, text }) => ({ text: `${seconds(atUs)}: ${text}`, place: null })),
+    again: stageCase satisfies Json,
+  };
+}
+
+function programOf(learner: Learner): Program {
+  return learnersProgram(learner, (node) => handlersFrom(functionOf<Program>(learner, "default")(node), []));
+}
+
+/** An error of the learner's code is shown with its line, and needs no story. */
+function orThrow(failure: StageFailure | null): StageFailure | null {
+  const crash = failure?.result.events.find((event) => event.kind === "fails");
+  if (crash === undefined) return failure;
+  throw crash.error instanceof MalformedReport ? new LearnerMistake(crash.error.message) : crash.error;
+}

@@ -1,0 +1,129 @@
+title: Your own Raft
+minutes: 480
+reading: "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, Figure 2 and §5"
+file: raft.ts
+anyLanguage: { library: ../../guide/own-node/adrift.py }
+
+question:
+  text: |
+    A Raft has a single mistake. When a follower receives entries, it cuts its log after the entry before them, and appends them.
+    Figure 2 says to cut only at an entry that conflicts.
+
+    There is one leader, and no node crashes. Can a follower lose a committed entry?
+  choices:
+    a: no, the leader sends it what it lacks, and nothing else
+    b: only if a cable is cut
+    c: yes, if one message is late or arrives twice
+  run: { program: wrong/cuts-on-late-append.patch, check: raft-replicate }
+  answer: |
+    Yes. An old message has fewer entries than the follower has acknowledged since. Clients would notice this only after a failover at
+    the wrong moment, so the bench checks your nodes' logs, and not only their answers. Each word of Figure 2 is there for such a reason.
+
+checks:
+  - check: raft-elect
+    name: elect
+    promise: one leader is elected, and never two in a term
+    stage: { page: 1-elect.md, answer: steps/elect }
+    hints:
+      - Which event makes a follower act when no message arrives? And which events must put that off?
+      - "Follow one election: the timer ends, the term rises, the node votes for itself, asks the others, and counts their answers. Print each step to standard error. Which one is missing?"
+      - "Begin each handler in the same way: if the message has a higher term, take it over, forget the vote, and become a follower. After that, act only on messages of the current term."
+  - check: raft-replicate
+    name: replicate
+    promise: logs match and clients get right answers, also if messages are lost, late or repeated
+    stage: { page: 2-replicate.md, answer: steps/replicate }
+    hints:
+      - "Follow one request: the leader appends it, followers append it, their results arrive, the leader commits and answers, followers commit. Where does it stop?"
+      - For each of your messages, what happens if it arrives a second time, a second later? Handling it again must change nothing.
+      - "Let a result carry the index up to which the logs match: `prevLogIndex` plus the number of entries. The leader keeps the highest for each follower, and commits the highest index that a majority has reached."
+  - check: raft-split
+    name: split
+    promise: no read is stale and no committed entry is replaced, also if cables are cut
+    stage: { page: 3-split.md, answer: steps/replicate }
+    hints:
+      - Two nodes believe that they lead. What does the one with the older term still do, and what must the others do with its messages?
+      - Write down the three logs at the moment of the heal, as rows of terms. Then apply your code to them by hand.
+      - An index alone does not name an entry. Wherever your code compares indexes or lengths of two logs, it must compare terms first.
+  - check: raft-restart
+    name: restart
+    promise: terms, votes and logs survive crashes
+    stage: { page: 4-restart.md, answer: steps/restart }
+    hints:
+      - What had the node promised to others before it crashed? What does it know of that afterwards?
+      - Find each line that changes the term, the vote or the log. Does a save follow in the same handler?
+      - Save all three together, load all three at the start, and report them. Everything else begins anew, the commit index and the store too.
+  - check: raft-figure-8
+    name: figure-8
+    promise: no entry of an older term is committed by counting
+    stage: { page: 5-figure-8.md, answer: answer }
+    hints:
+      - A majority has the entry. Which node lacks it, and could still win an election?
+      - Voters compare the term of the last entry first. So which entries protect a log against such a candidate?
+      - Count copies only for an entry of the leader's current term. When that is committed, all entries before it are committed with it.
+
+mistakes:
+  votes-twice:
+    when: '"one vote in a term"'
+    hint: Two candidates asked in the same term. Does the node remember its first vote, also one for itself? Is the vote forgotten anywhere but where the term rises?
+  fixed-timeout:
+    when: '"a leader is elected".* candidate.* candidate'
+    hint: |
+      The terms rise, and no candidate gets a majority. If all timers end together, each node votes for itself: draw a new random timeout
+      for each election. Otherwise, look at the voters: is a node's vote free again in a new term?
+  no-heartbeats:
+    when: '"a leader stays"'
+    hint: |
+      Does the leader send heartbeats again and again, and does each one restart the follower's timer? If two nodes lead in the end: a
+      higher term must depose a leader too.
+  counts-wrong-votes:
+    when: '"a leader has the votes of a majority"|"election safety"'
+    hint: |
+      The candidate counted a vote that it did not get in this term. It may be left from its last election, be a late answer from an older
+      term, or have arrived twice. Keep a set of voters, empty it for each election, and compare the term of each answer.
+  cuts-on-late-append:
+    when: '"a committed entry is never removed"'
+    hint: |
+      Which message made the node remove the entry? If it was late or repeated: remove only from an entry with the same index and another
+      term. If it came from a deposed leader: refuse an older term.
+  misplaces-entries:
+    when: '"log matching"'
+    hint: |
+      The first new entry belongs at `prevLogIndex + 1`, which need not be the end of the log. And it belongs there only if the entry at
+      `prevLogIndex` has the term `prevLogTerm`.
+  matches-too-much:
+    when: '"a committed entry is on a majority"'
+    hint: |
+      A result arrives some time after its request, and the leader's log may have grown. It proves only what that request contained, and
+      only for that term. A follower, in turn, may commit only entries that it has just compared with the leader's.
+  commits-unchecked-entries:
+    when: '"state machine safety"'
+    hint: "`leaderCommit` is an index into the leader's log. A follower may have other entries there, so it can commit only as far as this message has shown that the logs match."
+  answers-early:
+    when: '"the committed log explains the answers"'
+    hint: An entry in the leader's log can still be lost. Answer when the entry is applied, and check that the entry at that index is still the client's.
+  reads-locally:
+    when: '"linearizable"'
+    hint: A leader cannot know that it still leads, and a new one may not have applied everything yet. Let reads go through the log, as writes do.
+  votes-for-any-log:
+    when: '"votes are for logs that are up to date"|"leader completeness"'
+    hint: A voter must refuse a candidate whose last entry has an older term than its own, however long that log is. Only with equal terms does the length decide.
+  obeys-an-old-leader:
+    when: '"terms never fall"|"leader append-only"|"a node is in the latest term'
+    hint: Compare the terms before anything else. A higher term makes any node a follower of that term, and a message with a lower term changes nothing.
+  forgets-its-term:
+    when: '"the term survives a crash"'
+    hint: A node that forgets its term can vote in it again, and obeys deposed leaders. Save the term whenever it rises, also without a vote, and load it at the start.
+  forgets-its-vote:
+    when: '"the vote survives a crash"'
+    hint: The term was saved, but the vote came after that. Save again when the node votes, also for itself, and report the loaded vote at the start.
+  forgets-its-log:
+    when: '"the log survives a crash"'
+    hint: The leader counts a follower's copy as safe. Save the log after each change, on leaders too, and report all of it at the start.
+  commits-an-old-term:
+    when: "committed by counting"
+    hint: The leader found an entry of an older term on a majority. Before it commits an index, it must look at that entry's term.
+
+end: |
+  You have written Raft. It keeps Figure 3's five properties under cuts, crashes and a bad network. To see it on real processes or
+  cables, start this lab with `--bench local`, or with your rack. Then read `device/raft`, which adds snapshots, changes of members, and
+  reads without the log.
