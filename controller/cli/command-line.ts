@@ -173,13 +173,16 @@ export function createCommandLine(shell: Shell): CommandLine {
     .command("lab")
     .description("learn by changing code: predict, save, and see the smallest failure within two seconds")
     .argument("[lab]", "its number; without one, list all labs and their state")
+    .argument("[command...]", "for lab 19: the command that starts a node, after --, such as: python3 raft.py")
     .option("--once", "check the code once, and do not wait for changes")
     .option("--grade <folders...>", "grade the labs in these folders, one for each learner")
+    .option("--bench <bench>", "for lab 19: run the program on the boards of local, netns or rack:FILE, with cuts")
     .option("--seed <number>", "with --grade, the first seed of the larger cases", seedOption, 1)
     .option("--json", "print one JSON document and nothing else")
-    .action((lab: string | undefined, options: LabOptions) =>
-      exitWith(import("./lab/lab.ts").then((module) => module.lab(shell, lab, options))),
-    );
+    .action((lab: string | undefined, command: readonly string[], options: LabOptions) => {
+      const execute = (inner: Shell, args: readonly string[]) => createCommandLine(inner).execute(args);
+      return exitWith(import("./lab/lab.ts").then((module) => module.lab(shell, { lab, command }, options, execute)));
+    });
 
   for (const add of commandGroups) add(program, shell, exitWith);
   return {

@@ -58,9 +58,10 @@ export function gradeText(lab: Lab, { results, failure }: Grade, page: Page): st
 }
 
 /** A mistake that prevents the code from running. */
-export function mistakeText({ problem, place }: Mistake, { paint, columns, lineAt }: Page): string {
+export function mistakeText({ problem, place, output = [] }: Mistake, { paint, columns, lineAt }: Page): string {
   const cross = paint("red", "✗");
-  const text = paragraphs(problem, columns);
+  const lines = output.map((line) => `    ${printable(line)}\n`).join("");
+  const text = paragraphs(problem, columns) + (lines === "" ? "" : `\n${lines}`);
   if (place === null) return `${cross} ${text}`;
   const code = lineAt(place);
   return `${cross} ${paint("cyan", place)}${code === null ? "" : `   ${paint("bold", code)}`}\n\n${text}`;

@@ -19,6 +19,8 @@ export type Mistake = {
   readonly problem: string;
   /** Example: `tell.ts:12`. */
   readonly place: string | null;
+  /** Lines to show as they are, such as a program's last ones on standard error. */
+  readonly output?: readonly string[];
 };
 
 /** The learner's code. */

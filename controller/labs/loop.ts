@@ -46,12 +46,17 @@ export type LoopSetting = {
   readonly folder: string;
   /** Picks up the runs that the learner has made in another terminal since the last call. */
   readonly noteRuns: () => void;
+  /** Makes the page with the picture of a failure, and returns its path. Default: from the failure's own drawing. */
+  readonly draw?: ((failure: LabFailure) => Promise<string | null>) | undefined;
   /** Opens a file in the browser, if there is a desktop. */
   readonly showFile: (path: string) => void;
 };
 
 /** Polling a few small files is cheap and, unlike file system notifications, never stops silently. */
 const pollEveryMs = 50;
+
+/** A line of progress must cover the one before it. */
+const progressWidth = 40;
 
 /** Larger cases run in steps, so that a save interrupts them soon. */
 const seedsStepMs = 100;
@@ -74,8 +79,8 @@ class Loop {
   /** The failure that a debugger can show; `null` without one, and for experiments, which have no code. */
   #failure: LabFailure | null = null;
   #hints: readonly Hint[] = [];
-  /** The HTML page with the picture of the current failure, or `null`. */
-  #picture: string | null = null;
+  /** Stores the page with the picture of the current failure, and returns its path; `null` if there is no picture. */
+  #picture: (() => Promise<string | null>) | null = null;
   /** The failing run that is waiting for a debugger or being debugged. */
   #debugged: DebuggedRun | null = null;
   #hintsShown = 0;
@@ -145,12 +150,12 @@ class Loop {
     this.#clear();
     const { page, session, keyboard, workspace } = this.#setting;
     this.#write(page.paint("dim", "Checking …"));
-    const onProgress = (text: string) => this.#write(terminal.toLineStart + page.paint("dim", `Checking ${text} …`));
+    const onProgress = (text: string) => this.#write(terminal.toLineStart + page.paint("dim", `Checking ${text} …`.padEnd(progressWidth)));
     const isCancelled = () => {
       this.#hasQuit ||= keyboard.read() === "q";
       return this.#isEnded || workspace.version !== version;
     };
-    const result = await session.grade({ onProgress, isCancelled });
+    const result = await session.grade({ onProgress, isCancelled, isImpatient: true });
     if (this.#isEnded) this.#write("\n");
     else if (workspace.version === version) this.#show(result);
     // The next save may restore the version that was not graded to its end.
@@ -165,9 +170,9 @@ class Loop {
     this.#stage = lab.checks.find(({ check }) => check === failure?.check)?.stage ?? null;
     this.#hints = failure === null ? [] : session.hintsFor(failure);
     this.#hintsShown = 0;
-    this.#picture = failure === null ? null : picturePage(lab, failure, page.lineAt);
+    this.#picture = failure === null ? null : this.#pictureOf(failure);
     this.#isPassed = "results" in result && failure === null;
-    const hasLargerCases = workspace.command === null && haveLargerCases(lab.checks.map(({ check }) => check));
+    const hasLargerCases = session.trySeeds !== undefined && haveLargerCases(lab.checks.map(({ check }) => check));
     this.#trials = this.#isPassed && hasLargerCases ? { seeds: 0, ms: 0 } : null;
     this.#clear();
     this.#write("problem" in result ? mistakeText(result, page) : gradeText(lab, result, page));
@@ -175,11 +180,19 @@ class Loop {
     this.#writeKeys();
   }
 
+  #pictureOf(failure: LabFailure): (() => Promise<string | null>) | null {
+    const { lab, page, workspace, draw } = this.#setting;
+    if (draw !== undefined) return () => draw(failure);
+    const html = picturePage(lab, failure, page.lineAt);
+    return html === null ? null : () => Promise.resolve(workspace.storePicture(html));
+  }
+
   /** Tries larger cases for a moment, and updates their number in place. */
   async #tryMore({ seeds, ms }: { readonly seeds: number; readonly ms: number }): Promise<void> {
     const { lab, page, session } = this.#setting;
     const began = performance.now();
-    const result = await session.trySeeds(seeds + 1, Number.MAX_SAFE_INTEGER, seedsStepMs);
+    const result = await session.trySeeds?.(seeds + 1, Number.MAX_SAFE_INTEGER, seedsStepMs);
+    if (result === undefined) return;
     if ("problem" in result) return this.#show(result);
     const { failure } = result;
     if (failure !== null) {
@@ -200,7 +213,8 @@ class Loop {
       this.#write(hintText(hint, this.#hintsShown, page));
       this.#writeKeys();
     } else if (key === "p" && this.#picture !== null) {
-      const path = workspace.storePicture(this.#picture);
+      const path = await this.#picture();
+      if (path === null) return;
       this.#write(`\nThe picture is in ${relative(folder, path)}.\n`);
       this.#setting.showFile(path);
     } else if (key === "d" && this.#debugged !== null) {

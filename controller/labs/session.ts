@@ -33,10 +33,12 @@ export type Follower = {
   onProgress(text: string): void;
   /** Whether the result is no longer wanted. */
   isCancelled(): boolean;
+  /** Whether the stage that failed last time runs first, so that a learner sees sooner whether it still does. */
+  readonly isImpatient: boolean;
 };
 
-/** Grades a learner's program. */
-export type Session = Pick<LabSession, "grade" | "trySeeds" | "hintsFor" | "answerQuestion">;
+/** Grades a learner's program. Only some kinds of program are quick enough for `trySeeds`. */
+export type Session = Pick<LabSession, "grade" | "hintsFor" | "answerQuestion"> & Partial<Pick<LabSession, "trySeeds">>;
 
 /** The learner's code and its judge. */
 export class LabSession {
@@ -51,12 +53,12 @@ export class LabSession {
   }
 
   /** Grades the learner's code. What failed last time runs first. */
-  async grade(follower?: Follower): Promise<Result> {
+  async grade(follower: Follower): Promise<Result> {
     const code = await this.#desk.bundle();
     if ("problem" in code) return code;
     const { earlier } = this.#desk.progress;
     const ask = (checks: readonly CheckName[]) => this.#judge.ask({ kind: "grade", bundle: code, checks, earlier });
-    const isInStages = follower !== undefined && this.#lab.checks.some(({ stage }) => stage !== undefined);
+    const isInStages = this.#lab.checks.some(({ stage }) => stage !== undefined);
     const result = await (isInStages
       ? gradeStages(this.#lab, earlier, (check) => ask([check]), follower)
       : ask(this.#checks));
@@ -101,14 +103,14 @@ export function progressAfter(failure: LabFailure | null): Progress {
   return { isPassed: failure === null, earlier: failure && { check: failure.check, again: failure.again } };
 }
 
-/** Grades one stage after the other, up to the first that fails. The one that failed last time runs first. */
+/** Grades one stage after the other, up to the first that fails. */
 export async function gradeStages(
   lab: LabDescription,
   earlier: EarlierFailure | null,
   gradeStage: (check: CheckName) => Promise<Result>,
   follower: Follower,
 ): Promise<Result> {
-  const isFirst = ({ check }: LabCheck) => Number(check === earlier?.check);
+  const isFirst = ({ check }: LabCheck) => Number(follower.isImpatient && check === earlier?.check);
   const ran: CheckResult[] = [];
   const results = () => lab.checks.flatMap(({ check }) => ran.filter((result) => result.check === check));
   for (const { check, name } of lab.checks.toSorted((one, other) => isFirst(other) - isFirst(one))) {

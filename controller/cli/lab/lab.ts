@@ -8,40 +8,58 @@ import type { Lab } from "../../labs/lab.ts";
 import { findLab, readLabs } from "../../labs/lab-folders.ts";
 import { gradeText, mistakeText, type Page, questionText } from "../../labs/lab-text.ts";
 import { runLoop } from "../../labs/loop.ts";
-import { LabSession, type Result } from "../../labs/session.ts";
+import { LabSession, type Result, type Session } from "../../labs/session.ts";
 import { labsFolderName, Workspace } from "../../labs/workspace.ts";
 import { painter } from "../../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { openBrowser } from "../browser.ts";
 import { gradeClass } from "./class.ts";
+import { CommandSession, silentFollower } from "./command-session.ts";
 import { openKeyboard } from "./keyboard.ts";
 import { createRunWatch } from "./second-run.ts";
+import { type Execute, TestRuns } from "./test-runs.ts";
 
 /** The options of `adrift lab`. */
 export type LabOptions = {
   readonly once?: true;
   readonly json?: true;
   readonly grade?: readonly string[];
+  readonly bench?: string;
   readonly seed: number;
 };
 
+/** The arguments of `adrift lab`. */
+export type LabArguments = { readonly lab: string | undefined; readonly command: readonly string[] };
+
 /** Lists the labs, runs one, or grades the folders of a class. */
-export async function lab(shell: Shell, given: string | undefined, options: LabOptions): Promise<ExitStatus> {
+export async function lab(
+  shell: Shell,
+  { lab: given, command }: LabArguments,
+  options: LabOptions,
+  execute: Execute,
+): Promise<ExitStatus> {
+  const found = given === undefined || options.grade !== undefined ? null : findLab(given);
+  if (found?.anyLanguage === undefined) refuseProgram(command, options);
   if (options.grade !== undefined) return await gradeClass(shell, options.grade, options);
-  if (given === undefined) return list(shell, options);
-  const found = findLab(given);
+  if (found === null) return list(shell, options);
   const workspace = new Workspace(found, join(shell.folder, labsFolderName, found.name));
   workspace.prepare();
+  if (command.length > 0) workspace.command = command.join(" ") === found.file ? null : command;
+  const testRuns = found.anyLanguage === undefined ? null : new TestRuns(shell, execute, found, workspace);
+  if (testRuns !== null && options.bench !== undefined) return await testRuns.runOn(options.bench, options.json === true);
   const isOnce = options.once === true || options.json === true || !shell.out.isTerminal || !process.stdin.isTTY;
   const noteRuns = createRunWatch(workspace, shell.folder);
   noteRuns();
-  const judge = new Judge(!isOnce);
+  const judge = new Judge(!isOnce && workspace.command === null);
   try {
-    const session = new LabSession(found, workspace, judge);
+    const words = workspace.command;
+    const ofScript = new LabSession(found, workspace, judge);
+    const session = words === null ? ofScript : new CommandSession(found, workspace, words, ofScript);
     const page = pageOf(shell, workspace);
     if (isOnce) return await gradeOnce(shell, found, session, page, options);
     const keyboard = openKeyboard(process.stdin);
-    const setting = { lab: found, workspace, session, page, keyboard, folder: shell.folder, noteRuns, showFile };
+    const draw = testRuns?.draw.bind(testRuns);
+    const setting = { lab: found, workspace, session, page, keyboard, folder: shell.folder, noteRuns, showFile, draw };
     try {
       const isPassed = await runLoop({ ...setting, screen: shell.out, interruption: shell.noteInterruption() });
       return isPassed ? exitStatus.done : exitStatus.failed;
@@ -53,18 +71,25 @@ export async function lab(shell: Shell, given: string | undefined, options: LabO
   }
 }
 
+function refuseProgram(command: readonly string[], { bench }: LabOptions): void {
+  const example = `${adrift} lab 19`;
+  if (command.length > 0) throw new UserError(`Only lab 19 takes a command, as in: ${example} -- python3 raft.py`);
+  if (bench !== undefined) throw new UserError(`Only lab 19 takes a bench, as in: ${example} --bench local`);
+}
+
 function showFile(path: string): void {
   openBrowser(pathToFileURL(path).href);
 }
 
 async function gradeOnce(
-  { out }: Shell,
+  shell: Shell,
   found: Lab,
-  session: LabSession,
+  session: Session,
   page: Page,
   { json }: LabOptions,
 ): Promise<ExitStatus> {
-  const result = await session.grade();
+  const { out } = shell;
+  const result = await session.grade(silentFollower(shell));
   if (json === true) out.write(`${JSON.stringify(documentOf(found, result), null, 2)}\n`);
   else {
     const text = "problem" in result ? mistakeText(result, page) : gradeText(found, result, page);
@@ -108,7 +133,7 @@ function list({ out, folder }: Shell, { once, json }: LabOptions): ExitStatus {
   const width = Math.max(...rows.map(({ title }) => title.length));
   for (const { lab: number, title, minutes, state } of rows) {
     const mark = { new: " ", begun: paint("yellow", "…"), passed: paint("green", "✓") }[state];
-    out.write(`${mark} ${String(number).padStart(2)}  ${title.padEnd(width)}  ${String(minutes).padStart(2)} min\n`);
+    out.write(`${mark} ${String(number).padStart(2)}  ${title.padEnd(width)}  ${String(minutes).padStart(3)} min\n`);
   }
   const next = rows.find(({ state }) => state === "begun") ?? rows.find(({ state }) => state === "new");
   if (next !== undefined) out.write(`\n${adrift} lab ${next.lab}   ${next.state === "new" ? "begin" : "go on"}\n`);

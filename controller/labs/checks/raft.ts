@@ -5,7 +5,7 @@ import type { Program } from "../../../device/node/index.ts";
 import { MalformedReport } from "../../../device/node/raft-reports.ts";
 import { drawnCase, type StageFailure, searchStage, tryCase } from "../../benches/programs/stages/in-process.ts";
 import { count, seconds } from "../../words.ts";
-import type { StageName } from "../../workload/stages/names.ts";
+import { type StageName, stageNames } from "../../workload/stages/names.ts";
 import type { StageCase } from "../../workload/stages/schedule.ts";
 import type { Check, Failure, Outcome } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
@@ -26,6 +26,13 @@ export function stageCheck(stage: StageName): Check {
     runAgain: (learner, again) => tryCase(programOf(learner), again as StageCase),
     trySeed: (learner, seed) => failureOf(learner, drawnCase(stage, seed)),
   };
+}
+
+/** The stage of a check such as `raft-elect`. */
+export function stageOf(check: string): StageName {
+  const stage = stageNames.find((name) => check === `raft-${name}`);
+  if (stage === undefined) throw new RangeError(`The check "${check}" is not a stage.`);
+  return stage;
 }
 
 /** The result of a stage, as the labs show it. */
