@@ -1,5 +1,6 @@
 /** Compiles a learner's TypeScript into one script, with a source map. */
 
+import { existsSync } from "node:fs";
 import { extname, join } from "node:path";
 import type { BuildFailure, BuildOptions, BuildResult, Plugin } from "esbuild";
 import { readTextFile } from "../../device/board/text-file.ts";
@@ -28,7 +29,7 @@ export async function bundle(folder: string, file: string): Promise<Bundle | Mis
 
 /** Bundles a program that comes with a lab, which may be a patch. */
 export function bundleOfLab(lab: Lab, name: string): Promise<Bundle | Mistake> {
-  if (!name.endsWith(".patch")) return bundle(lab.path, name);
+  if (!name.endsWith(".patch") && existsSync(join(lab.path, name))) return bundle(lab.path, name);
   return compile(lab.path, { stdin: { contents: readProgram(lab, name), sourcefile: lab.file, loader: "ts" } });
 }
 

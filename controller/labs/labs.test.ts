@@ -15,11 +15,9 @@ import type { Bundle, Mistake } from "./learner.ts";
 
 const isThorough = inject("isThorough");
 
-/** The larger random cases that each right answer must pass. */
-const seedsOfAnswer = isThorough ? 100 : 1;
-
-/** The CPU time in which each mistake must be caught. */
-const cpuSecondsMax = 2;
+/** The larger random cases that each right answer must pass, and the CPU time in which each mistake must be caught. */
+const usualLimits = { seeds: isThorough ? 100 : 1, cpuSeconds: 2 };
+const limitsOfStages = { seeds: isThorough ? 10 : 0, cpuSeconds: 5 };
 
 /** This check tries thousands of lies, which takes seconds. */
 const isQuick = (check: CheckName): boolean => check !== "agreement";
@@ -34,6 +32,7 @@ module.exports = (function printing(value) {
 
 describe.each(readLabs())("lab $number, $title", (lab) => {
   const checks = lab.checks.map(({ check }) => check);
+  const limits = lab.anyLanguage === undefined ? usualLimits : limitsOfStages;
 
   test("given the starting point, then it runs and fails the first check", async () => {
     const { failure, results } = gradeOf(checks, await bundled(lab, `start/${lab.file}`));
@@ -49,10 +48,16 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
       const tried = checks.filter((check) => isThorough || isQuick(check));
       expect(gradeOf(tried, answer).failure).toBeNull();
       expect(
-        withoutMistake(trySeeds(allChecks, answer, checks, 1, (seeds) => seeds < seedsOfAnswer)).failure,
+        withoutMistake(trySeeds(allChecks, answer, checks, 1, (seeds) => seeds < limits.seeds)).failure,
       ).toBeNull();
     },
   );
+
+  const steps = new Set(lab.checks.flatMap(({ stage }) => stage?.answer ?? []).filter((step) => step !== "answer"));
+  test.each(isThorough ? [...steps] : [])("given %s, then it passes its stages, and leaves the next one to do", async (step) => {
+    const next = checks[lab.checks.findLastIndex(({ stage }) => stage?.answer === step) + 1];
+    expect(gradeOf(checks, await bundled(lab, `${step}/${lab.file}`)).failure?.check).toBe(next);
+  });
 
   test("given the question, then its run shows the answer", async () => {
     const { program, check } = lab.question.run;
@@ -70,7 +75,8 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
       const { user, system } = process.cpuUsage(began);
       expect(failure?.check).toBe(check);
       expect(failure && hintsFor(lab, failure, source)[0]?.name, failure?.problem).toBe(hint);
-      expect((user + system) / 1_000_000).toBeLessThan(cpuSecondsMax);
+      if (lab.anyLanguage !== undefined) expect(failure?.rule).toBeDefined();
+      expect((user + system) / 1_000_000).toBeLessThan(limits.cpuSeconds);
     },
   );
 });

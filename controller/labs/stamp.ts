@@ -4,8 +4,8 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { errorCode } from "../../device/errors.ts";
 
-/** What editors, interpreters, package managers and Adrift write beside a program. */
-const ignored = /^[.#]|~$|^(?:__pycache__|node_modules|answer|runs)$/;
+/** What editors, interpreters, package managers, Adrift and the program itself write beside it. */
+const ignored = /^[.#]|~$|\.(?:json|log|tmp)$|^(?:__pycache__|node_modules|answer|runs)$/;
 
 /** The folder is polled, so a large one is watched only in part. */
 const entriesMax = 500;

@@ -1,0 +1,47 @@
+/** Lab 19 in Python, as a learner and a teacher use it. */
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { lacks } from "../../../test/parts.fixture.ts";
+import { findLab } from "../../labs/lab-folders.ts";
+import { readProgram } from "../../labs/lab-programs.ts";
+import { createTestShell } from "../../shell.fixture.ts";
+
+const { folder, adrift, remove } = createTestShell();
+const lab = findLab("19");
+const start = readProgram(lab, "start/raft.py");
+afterAll(remove);
+
+async function gradeOf(source: string) {
+  writeFileSync(join(folder, "my-labs", lab.name, "raft.py"), source);
+  return JSON.parse((await adrift(["lab", "19", "--json"])).out);
+}
+
+describe.skipIf(lacks("python3"))("lab 19 in Python", () => {
+  beforeAll(() => adrift(["lab", "19", "--", "python3", "raft.py"]));
+
+  test("given the start, then it elects no leader, and the failure has what it printed", async () => {
+    const { failure } = await gradeOf(start.replace("node.run()", 'import sys\nprint("hello", file=sys.stderr)\nnode.run()'));
+    expect(failure).toMatchObject({ check: "raft-elect", problem: expect.stringContaining("a leader is elected") });
+    expect(failure.prints).toContain("n0 | hello");
+  });
+
+  test("given the answer to the first stage, then the learner and the teacher see the second one fail", async () => {
+    expect((await gradeOf(readProgram(lab, "steps/elect/raft.py"))).failure.check).toBe("raft-replicate");
+    expect((await adrift(["lab", "--grade", "."])).out).toContain("Your own Raft: replicate:");
+  });
+
+  test("given the model answer, then all stages hold", async () => {
+    expect(await gradeOf(readProgram(lab, "answer/raft.py"))).toMatchObject({ isPassed: true, checks: { length: 5 } });
+  });
+
+  test("given a syntax error, then Python's message names the line", async () => {
+    const { mistake } = await gradeOf("def (\n");
+    expect(mistake.output.join("\n")).toMatch(/"raft.py", line 1.*SyntaxError/s);
+  });
+
+  test("given a print on standard output, then the mistake is explained", async () => {
+    expect((await gradeOf(`print("hello")\n${start}`)).mistake.problem).toContain("standard error");
+  });
+});
