@@ -30,7 +30,8 @@ export async function bundle(folder: string, file: string): Promise<Bundle | Mis
 /** Bundles a program that comes with a lab, which may be a patch. */
 export function bundleOfLab(lab: Lab, name: string): Promise<Bundle | Mistake> {
   if (!name.endsWith(".patch") && existsSync(join(lab.path, name))) return bundle(lab.path, name);
-  return compile(lab.path, { stdin: { contents: readProgram(lab, name), sourcefile: lab.file, loader: "ts" } });
+  const stdin = { contents: readProgram(lab, name), sourcefile: lab.file, resolveDir: lab.path, loader: "ts" } as const;
+  return compile(lab.path, { stdin });
 }
 
 async function compile(folder: string, input: Pick<BuildOptions, "entryPoints" | "stdin">): Promise<Bundle | Mistake> {

@@ -52,7 +52,7 @@ export function gradeText(lab: Lab, { results, failure }: Grade, page: Page): st
     pictureOf(failure, page) +
     storyOf(failure, page) +
     `${wrapped(failure.problem, columns).join("\n")}\n\n` +
-    (failure.rule === undefined ? "" : `${paragraphs(`Figure 2, ${failure.rule}`, columns)}\n`) +
+    (failure.rule === undefined ? "" : `${paragraphs(`Check this rule. ${failure.rule}`, columns)}\n`) +
     `${lab.checks.map((each) => markOf(each, results, paint)).join("  ")}\n`
   );
 }

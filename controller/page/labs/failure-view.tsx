@@ -33,7 +33,7 @@ export function FailureView({ failure: { picture, drawing, story, rule, prints }
         ))}
         {story.length > sentencesMax && <li>…</li>}
       </ol>
-      {rule !== undefined && <p>Figure 2, {rule}</p>}
+      {rule !== undefined && <p>Check this rule. {rule}</p>}
       {prints.length > 0 && (
         <>
           <h3>Your code printed in this run</h3>

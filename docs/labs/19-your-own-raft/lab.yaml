@@ -16,7 +16,7 @@ question:
     c: yes, if one message is late or arrives twice
   run: { program: wrong/cuts-on-late-append.patch, check: raft-replicate }
   answer: |
-    Yes. An old message has fewer entries than the follower has acknowledged since. Clients would notice this only after a failover at
+    Yes. Here a message was overtaken by the next one, so it had fewer entries than the follower had acknowledged. Clients would notice this only after a failover at
     the wrong moment, so the bench checks your nodes' logs, and not only their answers. Each word of Figure 2 is there for such a reason.
 
 checks:
@@ -66,50 +66,59 @@ mistakes:
     when: '"one vote in a term"'
     hint: Two candidates asked in the same term. Does the node remember its first vote, also one for itself? Is the vote forgotten anywhere but where the term rises?
   fixed-timeout:
-    when: '"a leader is elected".* candidate.* candidate'
-    hint: |
-      The terms rise, and no candidate gets a majority. If all timers end together, each node votes for itself: draw a new random timeout
-      for each election. Otherwise, look at the voters: is a node's vote free again in a new term?
+    when: '"a leader is elected"(?!.* follower).* candidate'
+    hint: The terms rise, and each node is a candidate in each. If all timers end together, each node votes for itself. Draw a new random timeout for each election.
+  keeps-its-vote:
+    when: '"a leader is elected".* candidate'
+    hint: The terms rise, and no candidate gets a majority. Why do the voters refuse? A vote binds a node only for one term, so it must be free again in the next.
+  does-not-step-down:
+    when: 'cut off[^]*"a leader stays".* leader in .* leader in'
+    hint: The old leader is back, and still leads. Which messages show it the newer term? Results carry a term too, and a higher one deposes a leader.
   no-heartbeats:
     when: '"a leader stays"'
-    hint: |
-      Does the leader send heartbeats again and again, and does each one restart the follower's timer? If two nodes lead in the end: a
-      higher term must depose a leader too.
-  counts-wrong-votes:
-    when: '"a leader has the votes of a majority"|"election safety"'
-    hint: |
-      The candidate counted a vote that it did not get in this term. It may be left from its last election, be a late answer from an older
-      term, or have arrived twice. Keep a set of voters, empty it for each election, and compare the term of each answer.
+    hint: Followers start elections although there is a leader. Does it send heartbeats again and again, and does each one restart the follower's timer?
+  counts-a-vote-twice:
+    when: 'arrives twice[^]*"a leader has the votes'
+    hint: One voter's answer arrived twice. Count voters, not answers.
+  counts-an-old-vote:
+    when: '(old messages|held up|late)[^]*"a leader has the votes'
+    hint: An answer from an earlier election arrived late. For which term was that vote? Compare the term of each answer with the current one.
+  keeps-old-votes:
+    when: '"a leader has the votes|"election safety"'
+    hint: The candidate counted a vote that it did not get in this term. Is it left from its last election? A majority is more than half of all nodes, and each vote must be reported.
+  obeys-an-old-leader:
+    when: '(cut off|no other node|are lost)[^]*"a committed entry is never removed"|"terms never fall"|"leader append-only"|"a node is in the latest term'
+    hint: Compare the terms before anything else. A higher term makes any node a follower of that term. A message with a lower term is from a deposed leader, and changes nothing.
   cuts-on-late-append:
     when: '"a committed entry is never removed"'
-    hint: |
-      Which message made the node remove the entry? If it was late or repeated: remove only from an entry with the same index and another
-      term. If it came from a deposed leader: refuse an older term.
-  misplaces-entries:
+    hint: A late or repeated message has fewer entries than the follower. Remove entries only from one that has the same index as a new one, and another term.
+  appends-twice:
     when: '"log matching"'
     hint: |
       The first new entry belongs at `prevLogIndex + 1`, which need not be the end of the log. And it belongs there only if the entry at
       `prevLogIndex` has the term `prevLogTerm`.
-  matches-too-much:
+  matches-own-length:
     when: '"a committed entry is on a majority"'
     hint: |
       A result arrives some time after its request, and the leader's log may have grown. It proves only what that request contained, and
       only for that term. A follower, in turn, may commit only entries that it has just compared with the leader's.
   commits-unchecked-entries:
     when: '"state machine safety"'
-    hint: "`leaderCommit` is an index into the leader's log. A follower may have other entries there, so it can commit only as far as this message has shown that the logs match."
+    hint: |
+      `leaderCommit` is an index into the leader's log, and a follower may have other entries there. So it must first compare the term of
+      the previous entry, and then commit only up to the last entry of this message.
   answers-early:
     when: '"the committed log explains the answers"'
     hint: An entry in the leader's log can still be lost. Answer when the entry is applied, and check that the entry at that index is still the client's.
   reads-locally:
     when: '"linearizable"'
     hint: A leader cannot know that it still leads, and a new one may not have applied everything yet. Let reads go through the log, as writes do.
+  votes-for-longer-log:
+    when: 'own log ends with entry \d+ of term (\d+) .* ends with entry \d+ of term (?!\1 )'
+    hint: The candidate's log ends in an older term, so it is less up to date, however long it is. Only with equal terms does the length decide.
   votes-for-any-log:
     when: '"votes are for logs that are up to date"|"leader completeness"'
-    hint: A voter must refuse a candidate whose last entry has an older term than its own, however long that log is. Only with equal terms does the length decide.
-  obeys-an-old-leader:
-    when: '"terms never fall"|"leader append-only"|"a node is in the latest term'
-    hint: Compare the terms before anything else. A higher term makes any node a follower of that term, and a message with a lower term changes nothing.
+    hint: The voter has an entry that the candidate lacks. RequestVote must carry the index and term of the candidate's last entry, and the voter must compare them with its own.
   forgets-its-term:
     when: '"the term survives a crash"'
     hint: A node that forgets its term can vote in it again, and obeys deposed leaders. Save the term whenever it rises, also without a vote, and load it at the start.

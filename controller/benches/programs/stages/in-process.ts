@@ -112,7 +112,8 @@ function runAll<Result>(program: Program, searching: Search<Result>): Result {
   return next.value;
 }
 
-function failureOf({ stageCase, result, judged }: StageRun): StageFailure | null {
+/** Why a run is invalid; `null` if it is not. */
+export function failureOf({ stageCase, result, judged }: StageRun): StageFailure | null {
   const { violation, promises, advice: rule, steps: story } = judged;
   const broken = promises.find(({ verdict }) => verdict === "invalid");
   if (broken === undefined) return null;
