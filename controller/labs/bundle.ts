@@ -24,7 +24,9 @@ const anyEncoding: Plugin = {
 
 /** Bundles a file with its local imports. Packages stay external. Takes about 10 ms. */
 export async function bundle(folder: string, file: string): Promise<Bundle | Mistake> {
-  return isExperiment(file) ? bundleExperiment(folder, file) : await compile(folder, { entryPoints: [join(folder, file)] });
+  return isExperiment(file)
+    ? bundleExperiment(folder, file)
+    : await compile(folder, { entryPoints: [join(folder, file)] });
 }
 
 /** Bundles a program that comes with a lab, which may be a patch. */

@@ -54,10 +54,13 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
   );
 
   const steps = new Set(lab.checks.flatMap(({ stage }) => stage?.answer ?? []).filter((step) => step !== "answer"));
-  test.each(isThorough ? [...steps] : [])("given %s, then it passes its stages, and leaves the next one to do", async (step) => {
-    const next = checks[lab.checks.findLastIndex(({ stage }) => stage?.answer === step) + 1];
-    expect(gradeOf(checks, await bundled(lab, `${step}/${lab.file}`)).failure?.check).toBe(next);
-  });
+  test.each(isThorough ? [...steps] : [])(
+    "given %s, then it passes its stages, and leaves the next one to do",
+    async (step) => {
+      const next = checks[lab.checks.findLastIndex(({ stage }) => stage?.answer === step) + 1];
+      expect(gradeOf(checks, await bundled(lab, `${step}/${lab.file}`)).failure?.check).toBe(next);
+    },
+  );
 
   test("given the question, then its run shows the answer", async () => {
     const { program, check } = lab.question.run;

@@ -150,7 +150,8 @@ class Loop {
     this.#clear();
     const { page, session, keyboard, workspace } = this.#setting;
     this.#write(page.paint("dim", "Checking …"));
-    const onProgress = (text: string) => this.#write(terminal.toLineStart + page.paint("dim", `Checking ${text} …`.padEnd(progressWidth)));
+    const onProgress = (text: string) =>
+      this.#write(terminal.toLineStart + page.paint("dim", `Checking ${text} …`.padEnd(progressWidth)));
     const isCancelled = () => {
       this.#hasQuit ||= keyboard.read() === "q";
       return this.#isEnded || workspace.version !== version;

@@ -43,7 +43,10 @@ export async function gradeClass(
       const cells: Cell[] = [];
       for (const { lab, path } of found) {
         const words = new Workspace(lab, path).command;
-        const grading = words === null ? gradeFolder(judge, lab, path, seed) : gradeByCommand(shell, lab, { words, folder: path }, seed);
+        const grading =
+          words === null
+            ? gradeFolder(judge, lab, path, seed)
+            : gradeByCommand(shell, lab, { words, folder: path }, seed);
         cells.push(cellOf(lab, await grading));
       }
       learners.push({ folder: name, labs: cells });

@@ -22,7 +22,9 @@ describe.skipIf(lacks("python3"))("lab 19 in Python", () => {
   beforeAll(() => adrift(["lab", "19", "--", "python3", "raft.py"]));
 
   test("given the start, then it elects no leader, and the failure has what it printed", async () => {
-    const { failure } = await gradeOf(start.replace("node.run()", 'import sys\nprint("hello", file=sys.stderr)\nnode.run()'));
+    const { failure } = await gradeOf(
+      start.replace("node.run()", 'import sys\nprint("hello", file=sys.stderr)\nnode.run()'),
+    );
     expect(failure).toMatchObject({ check: "raft-elect", problem: expect.stringContaining("a leader is elected") });
     expect(failure.prints).toContain("n0 | hello");
   });

@@ -93,7 +93,11 @@ export async function gradeCommand(
   }
 }
 
-function resultOf(check: CheckName, { result, judged, runs, realTime }: ReportedTrial, prints: readonly string[]): Result {
+function resultOf(
+  check: CheckName,
+  { result, judged, runs, realTime }: ReportedTrial,
+  prints: readonly string[],
+): Result {
   const stageCase = result.stage?.stageCase;
   const found = stageCase === undefined ? null : failureOf({ stageCase, result, judged });
   if (found === null && judged.verdict !== "valid") {
@@ -101,7 +105,9 @@ function resultOf(check: CheckName, { result, judged, runs, realTime }: Reported
     return { problem: `The stage has no verdict. ${reason}`, place: null };
   }
   const { summary, failure } = stageOutcome(runs, found);
-  const results = [{ check, isPassed: failure === null, summary: realTime === null ? summary : `${summary}, in real time` }];
+  const results = [
+    { check, isPassed: failure === null, summary: realTime === null ? summary : `${summary}, in real time` },
+  ];
   return { results, failure: failure && { ...failure, check, prints } };
 }
 

@@ -8,12 +8,18 @@ test.each([
   [["14", "--", "python3", "tell.py"], "a command"],
   [["14", "--bench", "local"], "a bench"],
 ])("given lab %j, then the error says which lab takes %s", async (args, what) => {
-  expect(await adrift(["lab", ...args])).toMatchObject({ status: 64, err: expect.stringContaining(`Only lab 19 takes ${what}`) });
+  expect(await adrift(["lab", ...args])).toMatchObject({
+    status: 64,
+    err: expect.stringContaining(`Only lab 19 takes ${what}`),
+  });
 });
 
 test("given a command that is not installed, then lab 19 says so, and remembers the command", async () => {
   for (const command of [["--", "no-such-python", "raft.py"], []]) {
     const { status, out } = await adrift(["lab", "19", "--json", ...command]);
-    expect([status, JSON.parse(out).mistake.problem]).toEqual([1, expect.stringContaining("no command no-such-python")]);
+    expect([status, JSON.parse(out).mistake.problem]).toEqual([
+      1,
+      expect.stringContaining("no command no-such-python"),
+    ]);
   }
 });

@@ -46,7 +46,8 @@ export async function lab(
   workspace.prepare();
   if (command.length > 0) workspace.command = command.join(" ") === found.file ? null : command;
   const testRuns = found.anyLanguage === undefined ? null : new TestRuns(shell, execute, found, workspace);
-  if (testRuns !== null && options.bench !== undefined) return await testRuns.runOn(options.bench, options.json === true);
+  if (testRuns !== null && options.bench !== undefined)
+    return await testRuns.runOn(options.bench, options.json === true);
   const isOnce = options.once === true || options.json === true || !shell.out.isTerminal || !process.stdin.isTTY;
   const noteRuns = createRunWatch(workspace, shell.folder);
   noteRuns();

@@ -120,7 +120,11 @@ export class Attempt {
 
   async #check(version: number): Promise<void> {
     if (version !== this.#version) return;
-    const result = await this.#session.grade({ isImpatient: true, onProgress: () => undefined, isCancelled: () => version !== this.#version });
+    const result = await this.#session.grade({
+      isImpatient: true,
+      onProgress: () => undefined,
+      isCancelled: () => version !== this.#version,
+    });
     if (version !== this.#version) return;
     this.#show(result);
     if (this.isPassed && this.lab.hasLargerCases) await this.#tryMore(version);

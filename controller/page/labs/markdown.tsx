@@ -10,7 +10,10 @@ type MarkdownProps = {
 
 export function Markdown({ text, withoutTitle }: MarkdownProps) {
   // The files beside a text are not part of the page, so links to them become plain text.
-  const shown = (withoutTitle ? text.replace(/^# .*\n/, "") : text).replaceAll(/\[([^\]]+)\]\([\w./-]+\.md[^)]*\)/g, "$1");
+  const shown = (withoutTitle ? text.replace(/^# .*\n/, "") : text).replaceAll(
+    /\[([^\]]+)\]\([\w./-]+\.md[^)]*\)/g,
+    "$1",
+  );
   // The text ships with Adrift, so it is trusted.
   return <div class="text" dangerouslySetInnerHTML={{ __html: marked.parse(shown, { async: false }) }} />;
 }
