@@ -29,13 +29,23 @@ describe.skipIf(lacks("python3"))("lab 19 in Python", () => {
     expect(failure.prints).toContain("n0 | hello");
   });
 
-  test("given the answer to the first stage, then the learner and the teacher see the second one fail", async () => {
-    expect((await gradeOf(readProgram(lab, "steps/elect/raft.py"))).failure.check).toBe("raft-replicate");
-    expect((await adrift(["lab", "--grade", "."])).out).toContain("Your own Raft: replicate:");
+  test("given the start, then a teacher sees the same failure", async () => {
+    await gradeOf(start);
+    expect((await adrift(["lab", "--grade", "."])).out).toContain("Your own Raft: elect:");
   });
 
-  test("given the model answer, then all stages hold", async () => {
-    expect(await gradeOf(readProgram(lab, "answer/raft.py"))).toMatchObject({ isPassed: true, checks: { length: 5 } });
+  // All runs of all stages would take a minute.
+  test.each([
+    ["steps/elect", "elect", "cut:A,rivals,elect:B"],
+    ["steps/replicate", "split", "noise,load,heal,cut:A,writes:A,elect:B,agree,read:A"],
+    ["steps/restart", "restart", "load,crash:ABC,start:ABC,elect:B,read:B"],
+    ["answer", "figure-8", "cut:A,write:A,elect:B,cut:AC,write:B,elect:A,wait,crash:AB,start:AB"],
+  ])("given %s, then it is valid in the stage %s", async (version, stage, schedule) => {
+    const path = join(folder, "my-labs", lab.name, "raft.py");
+    writeFileSync(path, readProgram(lab, `${version}/raft.py`));
+    const options = ["--stage", stage, "--schedule", schedule, "--json"];
+    const { out } = await adrift(["test", "-w", "lin-kv", ...options, "--", "python3", path]);
+    expect(JSON.parse(out)).toMatchObject({ verdict: "valid", time: "virtual", difference: null });
   });
 
   test("given a syntax error, then Python's message names the line", async () => {

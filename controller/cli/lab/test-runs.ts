@@ -8,11 +8,11 @@ import type { LabFailure } from "../../labs/grade.ts";
 import type { Lab } from "../../labs/lab.ts";
 import type { Workspace } from "../../labs/workspace.ts";
 import { findRunFolder } from "../../runs/run-folder.ts";
-import { type ExitStatus, type Shell, UserError } from "../../shell.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import type { StageCase } from "../../workload/stages/schedule.ts";
 
 /** Executes a command line of Adrift. */
-export type Execute = (shell: Shell, args: readonly string[]) => Promise<ExitStatus>;
+export type Execute = (shell: Shell, args: readonly string[]) => Promise<number>;
 
 /** Tests in the learner's folder, where their runs are stored too. */
 export class TestRuns {
@@ -43,13 +43,14 @@ export class TestRuns {
   }
 
   /** Runs the program on the boards of a bench, and cuts their cables. */
-  runOn(bench: string, json: boolean): Promise<ExitStatus> {
+  async runOn(bench: string, json: boolean): Promise<ExitStatus> {
     const { folder, err } = this.#shell;
     const found = bench.replace(/[^:]+\.ya?ml$/i, (file) => resolve(folder, file));
     const faults = ["--nemesis", "partition", "--nemesis-interval", "5", "--time-limit", "30"];
     const args = this.#argsWith(["--bench", found, ...faults, ...(json ? ["--json"] : [])]);
     err.write(`In ${printable(relative(folder, this.#folder))}: ${adrift} ${printable(commandText(args))}\n`);
-    return this.#execute({ ...this.#shell, folder: this.#folder }, args);
+    const status = await this.#execute({ ...this.#shell, folder: this.#folder }, args);
+    return Object.values(exitStatus).find((each) => each === status) ?? exitStatus.fault;
   }
 
   #argsWith(options: readonly string[]): readonly string[] {
