@@ -30,6 +30,13 @@ describe("adrift bench", () => {
     expect(out.split("\n").every((line) => line.length <= 100 || line.startsWith("VALID"))).toBe(true);
   });
 
+  it("given --vs push, then it compares pull with push when idle and after a cut", async () => {
+    const { status, out } = await measure([...small, "--vs", "push", "--only", "kill", "cut"]);
+    expect(status).toBe(0);
+    expect(out).toMatch(/in flight +pull +spread +push/);
+    expect(out.match(/^(?:messages when idle|fail-over, leader) .* \d+\.\d\d$/gm)).toHaveLength(3);
+  });
+
   it("given Ctrl-C, then no file or process is left", async () => {
     const child = spawn(process.execPath, [...command, "--only", "writes", "--warm-up", "1"], {
       cwd: folder,
