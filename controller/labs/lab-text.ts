@@ -30,7 +30,12 @@ export function questionText({ number, title, minutes, question }: Lab, { column
 export function answerText({ question }: Lab, failure: LabFailure, prediction: string | null, page: Page): string {
   const predicted =
     prediction === null ? "" : `You predicted: ${question.choices[prediction]}. This is what happens:\n\n`;
-  return `${predicted}${pictureOf(failure, page)}${paragraphs(question.answer, page.columns)}`;
+  // A run of a stage has no picture.
+  const run =
+    failure.rule === undefined
+      ? pictureOf(failure, page)
+      : `${storyOf(failure, page)}${paragraphs(failure.problem, page.columns)}\n`;
+  return `${predicted}${run}${paragraphs(question.answer, page.columns)}`;
 }
 
 /** The result of a grade: one failure, or what holds. */
