@@ -86,7 +86,7 @@ async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools:
   try {
     const nodes = plan.settings.bench.boards.map(({ name }) => name);
     if (!(await findWhetherItKeepsTurns(program.command, nodes, tools))) {
-      return await real("only Node.js programs, and those with the library for Python or Go, have virtual time");
+      return await real('the program does not answer "init" with "turns": true, as the libraries for Python and Go do');
     }
     return await runHere(plan, { ...program, keepsTurns: true }, null, watcher, tools);
   } catch (error) {

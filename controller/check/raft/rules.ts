@@ -11,7 +11,7 @@ export const rules = {
   laterTerm:
     "All servers: take over the term of a message only if it is higher, and become a follower then. Reject requests of a lower term. Report raft_role whenever the role or the term changes.",
   consistency:
-    "AppendEntries, rules 1 to 4: reject a lower term. Reject unless your log has prevLogTerm at prevLogIndex. Put each entry at the index that the leader gave it, also if the message arrives twice.",
+    "AppendEntries, rules 1 to 4: reject a lower term. Reject unless your log has prevLogTerm at prevLogIndex. Put each entry at the index that the leader gave it, also if the message arrives twice. Report each change of the log, on leaders too.",
   conflict:
     "AppendEntries, rules 1 and 3: reject a lower term, and delete entries only from the first one that conflicts with a new one. A late or repeated message must not shorten the log.",
   appendOnly:
@@ -19,18 +19,18 @@ export const rules = {
   followerCommit:
     "AppendEntries, rules 2 and 5: reject unless your log has prevLogTerm at prevLogIndex. Only then set commitIndex to leaderCommit or to the index of the last new entry, whichever is less. Entries behind that may be left from an old leader.",
   leaderCommit:
-    "Leaders: commit an index only if matchIndex has reached it on a majority. Set matchIndex to 0 after each election, and raise it only to what a successful request of this term contained.",
+    "Leaders: commit an index only if matchIndex has reached it on a majority. Set matchIndex to 0 after each election, and raise it only to what a successful request of this term contained. Report each change of the log, on followers too.",
   ownTerm:
     "Leaders: commit an index by counting only if its entry has the current term. Older entries are committed with it. Figure 8 shows how they are lost otherwise.",
   persist:
     "Persistent state: save currentTerm, votedFor and the log before you answer a message. After a restart, load them and report the role, the vote and the whole log.",
   answer:
-    "Leaders: answer a client only after its entry is committed and applied, and only if the entry at that index is still its own. Apply committed entries in order. Report each entry with the client's request as its command.",
+    "Leaders: answer a client only after its entry is committed and applied, and only if the entry at that index is still its own. Apply committed entries in order. Report each entry in raft_log, with the client's request as its command.",
   read: "Leaders: answer from the committed log. For a read too, a leader must know that no other has replaced it, and that it has applied all committed entries: send reads through the log (§8).",
   report: 'After each start, and whenever the role or the term changes, send {"type":"raft_role",…} to "bench".',
   elect:
-    "Candidates: when the election timeout ends, raise the term, vote for yourself and ask all others. Draw a new random timeout each time. All servers: a higher term empties votedFor and makes you a follower.",
-  stay: "Leaders: send heartbeats well within the election timeout. Followers: restart the election timer at each AppendEntries of the current leader. All servers: become a follower when you see a higher term, or a leader of your own.",
+    "Candidates: when the election timeout ends, raise the term, vote for yourself and ask all others. Draw a new random timeout each time. All servers: a higher term empties votedFor and makes you a follower. Report each new role or term.",
+  stay: "Leaders: send heartbeats well within the election timeout. Followers: restart the election timer at each AppendEntries of the current leader. All servers: become a follower when you see a higher term, or a leader of your own. Report each new role or term.",
   replicate:
     "Leaders: send each follower the entries from its nextIndex on, again and again until they are acknowledged. After a rejection, lower nextIndex. Followers: raise commitIndex with leaderCommit, and report it.",
 } as const;

@@ -78,7 +78,8 @@ export class Director {
     this.#slackUs = slackOf(!isRealTime).reportUs;
     this.#cast = bench.boards.map(({ name }) => name);
     const network = new StageNetwork(world, bench, random);
-    this.#scene = { world, network, view: new ClusterView(), ask: (node, type) => this.#ask(node, type, true) };
+    const ask: Scene["ask"] = (node, type, patienceUs) => this.#ask(node, type, true, patienceUs);
+    this.#scene = { world, network, view: new ClusterView(), ask };
   }
 
   get record(): StageRecord {
@@ -211,7 +212,7 @@ export class Director {
         );
         return yield* this.#perform({ verb: "release", places: [] });
       case "repeat":
-        this.#note(`Copies of old messages arrive at ${names}.`);
+        this.#begin(`Copies of old messages arrive at ${names}.`, null);
         for (const node of nodes) network.repeat(node);
         return yield* pause(world, this.#slackUs);
       case "crash":
@@ -281,13 +282,13 @@ export class Director {
     );
   }
 
-  #ask(node: string, type: "read" | "write" | "cas", isNoted: boolean): Asked {
+  #ask(node: string, type: "read" | "write" | "cas", isNoted: boolean, patienceUs = 0): Asked {
     const { clients, load } = this.#parts;
     const asked: Asked = { call: null };
     const body = this.#requestOf(type);
     const request = `"${requestText(body)}"`;
     const moment = isNoted ? this.#note(`A client sends ${node} ${request}.`) : null;
-    const timeoutUs = Math.max(patienceUsMin, 2 * this.#slackUs, 2 * this.#scene.view.timeoutUs);
+    const timeoutUs = Math.max(patienceUsMin, patienceUs, 2 * this.#slackUs, 2 * this.#scene.view.timeoutUs);
     clients.ask({ client: load.newClient(), node, body, timeoutUs }, false, (call) => {
       asked.call = call;
       load.calls.push(call);
@@ -314,16 +315,17 @@ export class Director {
     return moment;
   }
 
-  #begin(text: string, end = "heal"): void {
+  /** `end` is the step that ends the fault, or `null` if it takes no time. */
+  #begin(text: string, end: string | null = "heal"): void {
     this.#note(text);
     this.#open(text, end, "The fault ends.");
   }
 
-  #open(text: string, end: string, endText: string): void {
+  #open(text: string, end: string | null, endText: string): void {
     const { nowUs } = this.#parts.world;
     const fault = { kind: "stage", text, endText, fromUs: nowUs, toUs: nowUs };
     this.faults.push(fault);
-    this.#active.push({ fault, end });
+    if (end !== null) this.#active.push({ fault, end });
   }
 
   #end(ends: readonly string[], text: string): void {

@@ -21,8 +21,8 @@ export type Scene = {
   readonly world: NodeWorld;
   readonly network: StageNetwork;
   readonly view: ClusterView;
-  /** Lets a new client send a request. */
-  ask(node: string, type: "write" | "read"): Asked;
+  /** Lets a new client send a request, and wait at least `patienceUs` for the answer. */
+  ask(node: string, type: "write" | "read", patienceUs: number): Asked;
 };
 
 /** Thrown if the nodes make no progress although nothing keeps them from it. */
@@ -41,6 +41,8 @@ const patience = { timeouts: 40, usMin: 20_000_000 };
 const hopeTimeouts = 4;
 /** For how many election timeouts a leader must stay. */
 const calmTimeouts = 3;
+/** Catching up may take this many times longer: a follower may get only one entry with each heartbeat. */
+const catchUpFactor = 3;
 
 /** Waits until a condition holds, or for the time that `limitUs` returns. Returns whether it holds. */
 export function* until(world: NodeWorld, holds: () => boolean, limitUs: () => number): Waiting<boolean> {
@@ -93,7 +95,8 @@ export function* succeed(scene: Scene, type: "write" | "read"): Waiting<string |
   const { world, network, view } = scene;
   const sinceUs = world.nowUs;
   for (let leader = yield* elect(scene); leader !== undefined; leader = yield* elect(scene)) {
-    const asked = scene.ask(leader, type);
+    // Each client waits longer, since a first election that begins at once does not show how slow the nodes are.
+    const asked = scene.ask(leader, type, Math.min(world.nowUs - sinceUs, Math.round(limitUsOf(scene) / 4)));
     while (asked.call === null) yield Infinity;
     if (asked.call.outcome === "ok") return leader;
     if (network.isDisturbed) break;
@@ -112,8 +115,7 @@ export function* agree(scene: Scene): Waiting {
   const { world, network, view } = scene;
   const nodes = network.majority();
   const sinceUs = world.nowUs;
-  // A follower that is far behind may get only one entry with each heartbeat.
-  const leftUs = () => sinceUs + 3 * limitUsOf(scene) - world.nowUs;
+  const leftUs = () => sinceUs + catchUpFactor * limitUsOf(scene) - world.nowUs;
   for (let leader = yield* succeed(scene, "write"); leader !== undefined; leader = yield* succeed(scene, "write")) {
     if (network.isDisturbed) return;
     const own = view.of(leader);
@@ -128,7 +130,7 @@ export function* agree(scene: Scene): Waiting {
     if (leftUs() > 0) continue;
     const indexes = nodes.map((node) => `${view.of(node).commitIndex} on ${node}`);
     const what = `${listed(behind())} did not report an acknowledged write as committed. The commit index is ${listed(indexes)}`;
-    throw stall(scene, "all nodes catch up", what, rules.replicate);
+    throw stall(scene, "all nodes catch up", what, rules.replicate, catchUpFactor);
   }
 }
 
@@ -141,12 +143,12 @@ function limitUsOf({ network, view: { timeoutUs } }: Scene): number {
   return network.isDisturbed ? hopeTimeouts * timeoutUs : Math.max(patience.usMin, patience.timeouts * timeoutUs);
 }
 
-function stall(scene: Scene, property: RaftProperty, what: string, rule: string): Stall {
+function stall(scene: Scene, property: RaftProperty, what: string, rule: string, factor = 1): Stall {
   const { world, network, view } = scene;
   const nodes = network.majority();
   const common = { atUs: world.nowUs, reports: [] };
   const silent = nodes.filter((node) => !view.of(node).hasReported);
-  const time = seconds(limitUsOf(scene));
+  const time = seconds(factor * limitUsOf(scene));
   if (silent.length > 0) {
     const problem = `${listed(silent)} reported no role within ${time}.`;
     return new Stall({ ...common, property: "every node reports", nodes: silent, problem, rule: rules.report });

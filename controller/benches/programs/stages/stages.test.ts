@@ -105,6 +105,45 @@ test.each([
   expect(searchStage(reporting(raftOf({}), change), "replicate").failure?.property).toBe(property);
 });
 
+test.each([
+  ["entries", "raft_log", "follower", /followers too/],
+  ["entries", "raft_log", "leader", /leaders too/],
+  ["role", "raft_role", "leader", /Report each/],
+])("a Raft that omits its %s (%s) as a %s is advised to report", (_, type, role, advice) => {
+  const program = changed(raftOf({}), ({ send }) => {
+    let own = "";
+    return {
+      send: (to, body) => {
+        if (body.type === "raft_role") own = body["role"];
+        if (body.type !== type || own !== role) send(to, body);
+      },
+    };
+  });
+  expect(searchStage(program, "replicate").failure?.rule).toMatch(advice);
+});
+
+test("a Raft with a timeout of 5 s passes if its first election begins at once, and its answers take a heartbeat", () => {
+  const program = changed(raftOf({ timeoutMs: 5_000 }), ({ id, after, send }) => {
+    let timers = 0;
+    return {
+      after: (ms, then) => {
+        timers += 1;
+        return after(id === "n0" && timers === 1 ? 1 : ms, then);
+      },
+      send: (to, body) => {
+        if (body.in_reply_to === undefined) send(to, body);
+        else after(1_600, () => send(to, body));
+      },
+    };
+  });
+  expect(tryCase(program, { stage: "replicate", seed: 1, nodeCount: 3, schedule: "agree" })?.problem).toBeUndefined();
+});
+
+test("repeated messages count as a fault", () => {
+  const settings = stageSettings({ stage: "replicate", seed: 1, nodeCount: 3, schedule: "repeat:B" }, false);
+  expect(runInProcess(settings, raftOf({})).faults).toHaveLength(1);
+});
+
 test("a Raft without a log passes elect", () => {
   const program = reporting(raftOf({}), (report) => (report.type === "raft_log" ? null : report));
   const { failure } = searchStage((node) => ({ ...program(node), write: () => expect.unreachable() }), "elect");
