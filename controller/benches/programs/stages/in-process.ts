@@ -5,6 +5,7 @@ import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import type { StoryStep } from "../../../analysis/raft-story.ts";
 import { judgeTrial } from "../../../analysis/trial.ts";
 import { defaultConsistencyModel } from "../../../check/isolation/levels.ts";
+import type { RaftViolation } from "../../../check/raft/violation.ts";
 import { linearizableStore } from "../../../workload/registers.ts";
 import type { StageName } from "../../../workload/stages/names.ts";
 import { aimedCases } from "../../../workload/stages/plots.ts";
@@ -28,6 +29,7 @@ export type StageFailure = {
   readonly rule: string | null;
   readonly story: readonly StoryStep[];
   readonly result: TrialResult;
+  readonly violation: RaftViolation | null;
 };
 
 const sliceUs = 20_000;
@@ -118,5 +120,5 @@ export function failureOf({ stageCase, result, judged }: StageRun): StageFailure
   const broken = promises.find(({ verdict }) => verdict === "invalid");
   if (broken === undefined) return null;
   const problem = violation?.problem ?? broken.reason;
-  return { stageCase, property: propertyOf(judged) ?? broken.name, problem, rule, story, result };
+  return { stageCase, property: propertyOf(judged) ?? broken.name, problem, rule, story, result, violation };
 }
