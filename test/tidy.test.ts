@@ -41,6 +41,8 @@ const directWriters = [
   "controller/cli/client/hold.ts",
   "device/program/serve.ts",
   "controller/benches/programs/boards/agent/main.ts",
+  // It names standard error only in the text of a learner's bundle.
+  "controller/benches/programs/boards/bundles.ts",
 ];
 
 const root = fileURLToPath(new URL("..", import.meta.url));
