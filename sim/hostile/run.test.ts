@@ -35,7 +35,10 @@ describe.each(replicationKinds)("the core with %s under a hostile scheduler", (r
     ["any-answer-confirms-the-latest-round", "a read is confirmed by a majority"],
     ["allows-two-changes-at-once", "one change of members at a time"],
     ["snapshots-without-configuration", "a snapshot carries the configuration in force"],
-    ["mixes-parts-of-two-snapshots", isPush ? "a snapshot is the state at its index" : "a healed cluster comes to rest"],
+    [
+      "mixes-parts-of-two-snapshots",
+      isPush ? "a snapshot is the state at its index" : "a healed cluster comes to rest",
+    ],
     ["remembers-match-indexes", "a match index is true"],
     ["forgets-a-lease-at-restart", "a lease rests on promises that are kept"],
     ["a-save-covers-later-entries", "a board knows what is on its disk"],
