@@ -102,7 +102,7 @@ export class StageNetwork {
     const random = this.#random;
     const { noiseUs } = this;
     // Raft does not promise that a client's request, which a follower forwards, takes effect only once.
-    const mayRepeat = isFromLeader || !JSON.stringify(flight.message.body).includes("key");
+    const mayRepeat = isFromLeader || !/key/i.test(JSON.stringify(flight.message.body));
     if (mayRepeat) this.#sent.push(flight);
     if (this.#late.has(flight.message.dest)) this.#held.push(flight);
     else if (noiseUs !== null && random.chance(15, 100)) flight.lost = "noise";

@@ -43,6 +43,8 @@ const hopeTimeouts = 4;
 const calmTimeouts = 3;
 /** Catching up may take this many times longer: a follower may get only one entry with each heartbeat. */
 const catchUpFactor = 3;
+/** How many leaders in a row may lose their role before the others have caught up. */
+const lostLeadersMax = 10;
 
 /** Waits until a condition holds, or for the time that `limitUs` returns. Returns whether it holds. */
 export function* until(world: NodeWorld, holds: () => boolean, limitUs: () => number): Waiting<boolean> {
@@ -116,6 +118,7 @@ export function* agree(scene: Scene): Waiting {
   const nodes = network.majority();
   const sinceUs = world.nowUs;
   const leftUs = () => sinceUs + catchUpFactor * limitUsOf(scene) - world.nowUs;
+  let lostLeaders = 0;
   for (let leader = yield* succeed(scene, "write"); leader !== undefined; leader = yield* succeed(scene, "write")) {
     if (network.isDisturbed) return;
     const own = view.of(leader);
@@ -126,11 +129,16 @@ export function* agree(scene: Scene): Waiting {
     const limitUs = leftUs();
     yield* until(world, isOver, () => limitUs);
     if (behind().length === 0) return;
+    if (isOver()) lostLeaders += 1;
+    if (lostLeaders >= lostLeadersMax && world.nowUs - sinceUs >= patience.usMin) {
+      const what = `${lostLeaders} leaders lost their role before the others had committed their write`;
+      throw stall(scene, "a leader stays", what, rules.stay, world.nowUs - sinceUs);
+    }
     // A new leader commits old entries only with one of its own, so the loop writes again.
     if (leftUs() > 0) continue;
     const indexes = nodes.map((node) => `${view.of(node).commitIndex} on ${node}`);
     const what = `${listed(behind())} did not report an acknowledged write as committed. The commit index is ${listed(indexes)}`;
-    throw stall(scene, "all nodes catch up", what, rules.replicate, catchUpFactor);
+    throw stall(scene, "all nodes catch up", what, rules.replicate, world.nowUs - sinceUs);
   }
 }
 
@@ -143,12 +151,12 @@ function limitUsOf({ network, view: { timeoutUs } }: Scene): number {
   return network.isDisturbed ? hopeTimeouts * timeoutUs : Math.max(patience.usMin, patience.timeouts * timeoutUs);
 }
 
-function stall(scene: Scene, property: RaftProperty, what: string, rule: string, factor = 1): Stall {
+function stall(scene: Scene, property: RaftProperty, what: string, rule: string, waitedUs = limitUsOf(scene)): Stall {
   const { world, network, view } = scene;
   const nodes = network.majority();
   const common = { atUs: world.nowUs, reports: [] };
   const silent = nodes.filter((node) => !view.of(node).hasReported);
-  const time = seconds(factor * limitUsOf(scene));
+  const time = seconds(waitedUs);
   if (silent.length > 0) {
     const problem = `${listed(silent)} reported no role within ${time}.`;
     return new Stall({ ...common, property: "every node reports", nodes: silent, problem, rule: rules.report });

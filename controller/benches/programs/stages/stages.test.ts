@@ -144,6 +144,33 @@ test("repeated messages count as a fault", () => {
   expect(runInProcess(settings, raftOf({})).faults).toHaveLength(1);
 });
 
+test("a forwarded request is not repeated, also with the field names of Go", () => {
+  const counts = { sent: 0, received: 0 };
+  const program: Program = (node) => {
+    node.after(1, () => {
+      counts.sent += 1;
+      node.send(node.ids.find((id) => id !== node.id) ?? "", { type: "forwarded", Key: 1 });
+    });
+    const forwarded = () => {
+      counts.received += 1;
+    };
+    return { ...raftOf({})(node), forwarded };
+  };
+  runInProcess(stageSettings({ stage: "elect", seed: 1, nodeCount: 3, schedule: "repeat:ABC" }, false), program);
+  expect(counts).toEqual({ sent: 3, received: 3 });
+});
+
+test("leaders that commit, but send no heartbeats, do not stay", () => {
+  const program = changed(raftOf({ timeoutMs: 2_000 }), ({ send }) => ({
+    send: (to, body) => {
+      if (body.type !== "append" || body["entries"].length > 0) send(to, body);
+    },
+  }));
+  const failure = tryCase(program, { stage: "replicate", seed: 1, nodeCount: 3, schedule: "none" });
+  expect(failure?.property).toBe("a leader stays");
+  expect(failure?.problem).toContain("10 leaders lost their role");
+});
+
 test("a Raft without a log passes elect", () => {
   const program = reporting(raftOf({}), (report) => (report.type === "raft_log" ? null : report));
   const { failure } = searchStage((node) => ({ ...program(node), write: () => expect.unreachable() }), "elect");
