@@ -57,6 +57,8 @@ const plots: Readonly<Record<StageName, readonly Plot[]>> = {
     // A follower gets a new term without a vote, and replaces an entry.
     [3, "cut:A,write:A,elect:B,write:B,cut:AB,agree,cut:A,crash:A,start:A,wait"],
     [5, "load,crash:AB,elect:C,load,start:AB,crash:CD,elect:A,load"],
+    // The request of a rival reaches voters that have restarted.
+    [5, "cut:A,rivals,elect:B,crash:CDE,start:CDE,repeat:CDE", 4],
   ],
   "figure-8": [
     [3, "cut:A,write:A,elect:B,cut:AC,write:B,elect:A,wait,cut:BC,elect:B,agree", 3],

@@ -171,6 +171,15 @@ test("leaders that commit, but send no heartbeats, do not stay", () => {
   expect(failure?.problem).toContain("10 leaders lost their role");
 });
 
+test("a Raft that reports its saved vote, and then forgets it, fails at restart", () => {
+  const program = changed(raftOf({}), ({ saved, send }) => {
+    const { term, vote = null, log } = JSON.parse(JSON.stringify(saved ?? { term: 0, log: [] }));
+    send("bench", { type: "raft_vote", term, for: vote });
+    return { saved: { term, vote: null, log } };
+  });
+  expect(searchStage(program, "restart").failure?.property).toBe("one vote in a term");
+});
+
 test("a Raft without a log passes elect", () => {
   const program = reporting(raftOf({}), (report) => (report.type === "raft_log" ? null : report));
   const { failure } = searchStage((node) => ({ ...program(node), write: () => expect.unreachable() }), "elect");
