@@ -84,13 +84,13 @@ function judgeCalls(result: TrialResult, demands: TrialDemands, isWhole: boolean
   const { workload, workloadSettings } = demands;
   // A stage demands answers itself, when no fault prevents them.
   if (stage !== undefined) return isWhole && calls.length > 0 ? [workload.judge(calls, workloadSettings)] : [];
-  const isTotal = workload.isAlwaysAvailable === true && result.faults.length === 0 && !interrupted;
+  const isTotal = workload.isAlwaysAvailable === true && result.faults.length === 0;
   const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
   const hasAnswers = calls.length === 0 || calls.some(({ outcome }) => outcome === "ok");
   return [
     ...(hasAnswers ? [workload.judge(calls, workloadSettings)] : []),
     judgeAnswers(calls, workload, interrupted),
-    ...(availability === null ? [] : [judgeAvailability(calls, availability)]),
+    ...(availability === null || interrupted ? [] : [judgeAvailability(calls, availability)]),
   ];
 }
 

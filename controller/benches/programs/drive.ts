@@ -79,6 +79,7 @@ export class TrialDriver {
       }
     } finally {
       for (const node of trial.nodes) trial.world.crash(node);
+      if (this.interrupted) trial.giveUp();
     }
   }
 

@@ -20,6 +20,7 @@ import {
   startStore,
   startText,
 } from "./programs.fixture.ts";
+import { startInProcess } from "./run-trial.ts";
 import { type Options, tryHosts, tryProgram } from "./trial.fixture.ts";
 
 test.each([
@@ -139,6 +140,38 @@ test("Ctrl-C while a program computes in this process ends the run", async () =>
   };
   const { verdict, result } = await tryHosts("echo", () => ({ turn, kill: () => undefined }));
   expect({ verdict, interrupted: result.interrupted }).toEqual({ verdict: "unknown", interrupted: true });
+});
+
+test("Ctrl-C records a write that is not answered yet, since a read may have seen its value", async () => {
+  const execute = startStore();
+  let unanswered: unknown;
+  let isSeen = false;
+  const program: Program = () => ({
+    cas: execute,
+    write: (body) => {
+      const answer = execute(body);
+      if (unanswered !== undefined) return answer;
+      unanswered = body;
+      return undefined;
+    },
+    read: (body) => {
+      const answer = execute(body);
+      isSeen ||= body.key === unanswered?.key && answer.value === unanswered.value;
+      return answer;
+    },
+  });
+  const start = (...parts) => {
+    const host = startInProcess(program)(...parts);
+    const turn = (...input) => {
+      if (isSeen) throw new Interrupted(false);
+      host.turn(...input);
+    };
+    return { ...host, turn };
+  };
+  const options = { bench: meshBench(1), requestsPerSecond: 500 };
+  const { verdict, result } = await tryHosts("lin-kv", start, options);
+  expect({ verdict, interrupted: result.interrupted }).toEqual({ verdict: "unknown", interrupted: true });
+  expect(result.calls.filter(({ outcome }) => outcome === "info")[0]?.request).toMatchObject({ type: "write" });
 });
 
 test("Ctrl-C while a program in another process works on a turn ends the run", async () => {

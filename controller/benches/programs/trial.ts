@@ -134,6 +134,12 @@ export class Trial {
     }
   }
 
+  /** Ends the trial early. The open requests are recorded, since they may have had an effect. */
+  giveUp(): void {
+    this.load.stop();
+    this.#clients.giveUpAll();
+  }
+
   /** What was recorded, if the trial has not been interrupted and has not lagged. */
   result(failure: NodeFailure | null): TrialResult {
     const { nodes, beganAtUs, load, faults, world } = this;
