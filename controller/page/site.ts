@@ -17,6 +17,7 @@ import {
 } from "../ready.ts";
 import type { OpenedRun } from "./film/opened.ts";
 import { toPlainJson } from "./json.ts";
+import { readUnlisted } from "./stories/files.ts";
 
 /** A file of the page, with its media type. */
 export type SiteFile = { readonly type: string; readonly content: string | Uint8Array };
@@ -132,7 +133,7 @@ function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
 <link rel="stylesheet" href="page.css">
 <link rel="preload" href="font.woff2" as="font" type="font/woff2" crossorigin>
 <div id="page"></div>
-${dataElement("ready", { ...readOffered(), mutants: brokenRules })}
+${dataElement("ready", { ...readOffered(), unlisted: readUnlisted(), mutants: brokenRules })}
 ${opened === null ? "" : dataElement("opened", opened)}
 ${beside === null ? "" : dataElement("beside", beside)}
 <script src="tab.js"></script>

@@ -31,6 +31,21 @@ export type Address = RunAddress & {
   readonly beside: RunAddress | null;
 };
 
+/** What the page shows without an address. */
+export const usualAddress: Address = {
+  beside: null,
+  stored: null,
+  bench: "five-boards",
+  experiment: "free",
+  seed: 6,
+  mutant: null,
+  electionMs: null,
+  replication: null,
+  acts: [],
+  atUs: 3_200_000,
+  spanUs: null,
+};
+
 const storedRuns = "runs";
 const besideMark = "&beside=";
 

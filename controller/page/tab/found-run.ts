@@ -12,13 +12,13 @@ export function hasRunOf({ stored }: RunAddress, { contained }: Ready): boolean 
 }
 
 /** Whether an address names an experiment that is not offered. It may be one that exposes a mutant. */
-export function lacksExperiment({ stored, experiment }: RunAddress, { experiments }: Ready): boolean {
-  return stored === null && experiments.every(({ name }) => name !== experiment);
+export function lacksExperiment({ stored, experiment }: RunAddress, ready: Ready): boolean {
+  return stored === null && withUnlisted(ready).experiments.every(({ name }) => name !== experiment);
 }
 
 /** Finds the run for an address. Unknown names fall back to the first bench, the first experiment and no mutant. */
 export function findRun(address: RunAddress, ready: Ready): FoundRun {
-  const { benches, experiments, mutants, contained } = ready;
+  const { benches, experiments, mutants, contained } = withUnlisted(ready);
   const { seed, electionMs, acts } = address;
   const mutant = mutants.find(({ name }) => name === address.mutant)?.name ?? null;
   const stored = contained.find(({ run }) => run.name !== undefined && run.name === address.stored);
@@ -34,7 +34,9 @@ export function findRun(address: RunAddress, ready: Ready): FoundRun {
 
 export function addressOf({ bench, experiment, name, seed, mutant, acts }: RunDescription, ready: Ready): RunAddress {
   const { electionMinMs } = bench.timing;
-  const isOwn = ready.benches.some((each) => each.name === bench.name && each.timing.electionMinMs === electionMinMs);
+  const isOwn = withUnlisted(ready).benches.some(
+    (each) => each.name === bench.name && each.timing.electionMinMs === electionMinMs,
+  );
   return {
     stored: name ?? null,
     bench: bench.name,
@@ -45,4 +47,9 @@ export function addressOf({ bench, experiment, name, seed, mutant, acts }: RunDe
     electionMs: isOwn ? null : electionMinMs,
     replication: experiment.raft.replication ?? null,
   };
+}
+
+function withUnlisted(ready: Ready): Ready {
+  const { benches = [], experiments = [] } = ready.unlisted ?? {};
+  return { ...ready, benches: [...ready.benches, ...benches], experiments: [...ready.experiments, ...experiments] };
 }

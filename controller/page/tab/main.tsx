@@ -2,7 +2,7 @@
 
 import { effect } from "@preact/signals-core";
 import { render } from "preact";
-import { type Address, formatAddress, parseAddress } from "./address.ts";
+import { type Address, formatAddress, parseAddress, usualAddress as usual } from "./address.ts";
 import { App } from "./app.tsx";
 import { font } from "./drawing.ts";
 import { Engine, type WorkerScript } from "./engine.ts";
@@ -28,20 +28,6 @@ void document.fonts.load(font(16, 420));
 
 const renewAfterMs = 400;
 const glideMs = 400;
-/** What the page shows without an address. */
-const usual: Address = {
-  beside: null,
-  stored: null,
-  bench: "five-boards",
-  experiment: "free",
-  seed: 6,
-  mutant: null,
-  electionMs: null,
-  replication: null,
-  acts: [],
-  atUs: 3_200_000,
-  spanUs: null,
-};
 
 /** Starts the simulator's worker from its file or, in a single-file page, from the embedded `whole-worker.js`. */
 function startWorker(script: WorkerScript): Worker {

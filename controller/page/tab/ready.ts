@@ -13,6 +13,8 @@ export type FoundRun = { readonly run: RunDescription; readonly film: FilmPart |
 export type Ready = {
   readonly benches: readonly Bench[];
   readonly experiments: readonly Experiment[];
+  /** Those of the stories, which an address may name too. */
+  readonly unlisted?: Pick<Ready, "benches" | "experiments">;
   /** By the name of an experiment from a campaign: the conditions under which it runs. */
   readonly conditions?: { readonly [Name in string]?: Conditions | undefined };
   /** The rules that can be broken, and what follows from that. */

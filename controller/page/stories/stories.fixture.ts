@@ -1,0 +1,26 @@
+/** Tells a story in this thread. */
+
+import { mutants } from "../../../sim/mutants.ts";
+import { readOffered } from "../site.ts";
+import { filmed } from "../tab/failing-runs.fixture.ts";
+import { readUnlisted } from "./files.ts";
+import type { Story } from "./story.ts";
+import { type ToldStep, tell } from "./tell.ts";
+
+const ready = { ...readOffered(), unlisted: readUnlisted(), mutants, contained: [] };
+
+export function told(story: Story): Promise<readonly ToldStep[]> {
+  return tell(story, ready, filmed);
+}
+
+/** All that a reader reads, with the moments. */
+export function transcriptOf(steps: readonly ToldStep[]): string {
+  const lines = steps.flatMap(({ title, text, atUs, act, predict }, place) => [
+    `${place + 1}. ${title} (${atUs / 1_000} ms)`,
+    ...(predict === null ? [] : [`   ${predict.question}`]),
+    ...(predict?.choices ?? []).map((choice, at) => `   [${at === predict?.outcome ? "x" : " "}] ${choice}`),
+    ...(act === null ? [] : [`   ${act.prompt} <${act.button}: ${act.name} ${act.target}>`]),
+    `   ${text}`,
+  ]);
+  return `${lines.join("\n")}\n`;
+}

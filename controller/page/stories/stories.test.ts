@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import { stories } from "./all.ts";
+import { told, transcriptOf } from "./stories.fixture.ts";
+import type { Step } from "./story.ts";
+
+/** More does not fit on a phone above the picture. */
+const textLengthMax = 240;
+
+test.each(Object.entries(stories))("the story %s has all its moments, and its claims are true", async (id, story) => {
+  const steps = await told(story);
+  expect(steps.map(({ text }) => text).filter((text) => text.length > textLengthMax)).toEqual([]);
+  await expect(transcriptOf(steps)).toMatchFileSnapshot(`transcripts/${id}.txt`);
+});
+
+const never = { text: "No", happens: () => false };
+
+test.each<[Partial<Step>, string]>([
+  [{ claims: ({ boards }) => ({ "there are five": boards.length === 5 }) }, "not true at 0 µs that there are five"],
+  [{ at: (run) => run.when((now) => now.boardsThatAre("leader").length === 2) }, "The run has no moment after 0 µs"],
+  [{ at: () => 2_000_000 }, "it ends at 1000000 µs"],
+  [{ text: ({ leader }) => leader }, "The run has no leader"],
+  [{ predict: { question: "Yes?", choices: [never, never] } }, "0 of the prediction's choices happen"],
+  [{ act: { prompt: "Cut it.", button: "Cut" } }, "The run has no act"],
+])("a story that the run does not bear out is refused: %#", async (step, reason) => {
+  const runs = { only: { bench: "three-boards", experiment: "quiet", seed: 1, untilUs: 1_000_000 } };
+  await expect(told({ runs, steps: [{ title: "A lie", text: "", show: [], ...step }] })).rejects.toThrow(reason);
+});

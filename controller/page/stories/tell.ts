@@ -1,0 +1,123 @@
+/** Finds the moments and facts of a story in its runs. The tab and the tests use the same code. */
+
+import { messageOf } from "../../../device/errors.ts";
+import type { Act } from "../../experiment/acts.ts";
+import type { MessageKind } from "../film/film.ts";
+import { usualAddress } from "../tab/address.ts";
+import type { Branch } from "../tab/branch.ts";
+import { type Explanation, explain } from "../tab/cause/explanation.ts";
+import { findRun } from "../tab/found-run.ts";
+import type { Ready } from "../tab/ready.ts";
+import type { RunDescription } from "../worker/protocol.ts";
+import { required, Scene } from "./scene.ts";
+import type { Found, Part, Step, Story, StoryRun } from "./story.ts";
+
+/** A step with all that it leaves to the run. */
+export type ToldStep = {
+  readonly title: string;
+  readonly text: string;
+  readonly branch: Branch;
+  readonly beside: Branch | null;
+  /** The step plays from `fromUs` to `atUs`. A prediction or an act is asked for at `fromUs`. */
+  readonly fromUs: number;
+  readonly atUs: number;
+  readonly spanUs: number;
+  readonly show: readonly Part[];
+  readonly messages: readonly MessageKind[];
+  readonly hidesReplies: boolean;
+  /** Empty if no board is faded. */
+  readonly focus: readonly string[];
+  readonly explanation: Explanation | null;
+  /** `outcome` is the index of the choice that happens. */
+  readonly predict: { readonly question: string; readonly choices: readonly string[]; readonly outcome: number } | null;
+  readonly act: (Act & { readonly prompt: string; readonly button: string }) | null;
+};
+
+/** Simulates a run until a moment. */
+export type Simulate = (run: RunDescription, untilUs: number) => Branch | Promise<Branch>;
+
+/** The strip's span if nothing plays, and the room that it leaves before what does. */
+const usualSpanUs = 1_000_000;
+const spanFactor = 1.25;
+
+/** Runs a story. Rejects if a moment is missing or a claim is false, so that a story never tells what did not happen. */
+export async function tell(story: Story, ready: Ready, simulate: Simulate): Promise<readonly ToldStep[]> {
+  const filmed = Object.entries(story.runs).map(async ([name, each]) => {
+    const run = describe(each, ready);
+    return [name, await simulate(run, each.untilUs ?? run.experiment.durationUs)] as const;
+  });
+  const branches = new Map(await Promise.all(filmed));
+  const told: ToldStep[] = [];
+  for (const step of story.steps) {
+    try {
+      told.push(tellStep(step, told.at(-1), branches));
+    } catch (cause) {
+      throw new Error(`Step ${told.length + 1}, “${step.title}”: ${messageOf(cause)}`, { cause });
+    }
+  }
+  return told;
+}
+
+function describe(named: StoryRun, ready: Ready): RunDescription {
+  const { run } = findRun({ ...usualAddress, ...named }, ready);
+  // An address falls back to other runs, and a story must not.
+  required(run.experiment.name === named.experiment || null, `experiment ${named.experiment}`);
+  required(run.mutant === (named.mutant ?? null) || null, `mutant ${named.mutant}`);
+  return run;
+}
+
+function tellStep(step: Step, last: ToldStep | undefined, branches: ReadonlyMap<string, Branch>): ToldStep {
+  const branchOf = (name: string): Branch => required(branches.get(name), `name “${name}” in this story`);
+  const branch =
+    step.run === undefined ? (last?.branch ?? branchOf([...branches.keys()][0] ?? "")) : branchOf(step.run);
+  const beside = step.beside === undefined ? null : branchOf(step.beside);
+  const lastUs = last?.branch === branch ? last.atUs : null;
+  const before = new Scene(branch, lastUs ?? 0, beside);
+  const scene = before.at(Math.round(step.at?.(before) ?? before.nowUs));
+  const atUs = scene.nowUs;
+  for (const { film } of [branch, beside ?? branch]) {
+    required(atUs <= film.summary.endUs || null, `moment ${atUs} µs: it ends at ${film.summary.endUs} µs`);
+  }
+  const untrue = Object.entries(step.claims?.(scene) ?? {}).flatMap(([claim, holds]) => (holds ? [] : [claim]));
+  if (untrue.length > 0) throw new Error(`It is not true at ${atUs} µs that ${untrue.join(", or that ")}.`);
+  const startUs = Math.min(atUs, Math.round(step.from?.(scene) ?? lastUs ?? atUs));
+  const act = step.act && actOf(step.act, scene.at(step.from === undefined ? before.nowUs : startUs), scene);
+  const fromUs = act === undefined ? startUs : act.atUs - 1;
+  const explanation = step.explain === undefined ? null : explain(branch, step.explain(scene));
+  const playedUs = atUs - (explanation?.fromUs ?? fromUs);
+  return {
+    title: step.title,
+    text: find(step.text, scene),
+    branch,
+    beside,
+    fromUs,
+    atUs,
+    spanUs: find(step.spanUs ?? (spanFactor * playedUs || (last?.spanUs ?? usualSpanUs)), scene),
+    show: required(step.show ?? last?.show, "picture: the first step needs `show`"),
+    messages: step.messages ?? [],
+    hidesReplies: step.hidesReplies ?? false,
+    focus: find(step.focus ?? [], scene),
+    explanation,
+    predict: predictionOf(step, scene),
+    act: act ?? null,
+  };
+}
+
+function actOf({ prompt, button }: NonNullable<Step["act"]>, start: Scene, scene: Scene): NonNullable<ToldStep["act"]> {
+  const act = start.nextAct();
+  required(act.atUs <= scene.nowUs || null, "act in this step");
+  return { ...act, prompt: find(prompt, scene), button: find(button, scene) };
+}
+
+function predictionOf({ predict }: Step, scene: Scene): ToldStep["predict"] {
+  if (predict === undefined) return null;
+  const happened = predict.choices.map(({ happens }) => happens(scene));
+  const number = happened.filter(Boolean).length;
+  if (number !== 1) throw new Error(`${number} of the prediction's choices happen, and not one.`);
+  const choices = predict.choices.map(({ text }) => find(text, scene));
+  return { question: find(predict.question, scene), choices, outcome: happened.indexOf(true) };
+}
+
+function find<Value extends string | number | readonly string[]>(found: Found<Value>, scene: Scene): Value {
+  return typeof found === "function" ? found(scene) : found;
+}
