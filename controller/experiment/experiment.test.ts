@@ -155,6 +155,7 @@ describe("the ready experiments", () => {
       const kind = path.pathname.includes("/ready/") ? "local" : "simulated";
       expect(problems(experiment, readyBench(experiment.bench ?? "five-boards"), kind)).toEqual([]);
       expect(`${experiment.name}.yaml`).toBe(file);
+      expect(experiment.question).toMatch(/^[^.?]+\?$/);
       expect(experiment.description).not.toBe("");
       expect(text.split("\n").filter((line) => line.startsWith("# ")).length).toBeGreaterThanOrEqual(4);
       expect(experiment.durationUs).toBeGreaterThanOrEqual(20_000_000);

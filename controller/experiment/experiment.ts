@@ -54,7 +54,8 @@ export function resolveHead(file: ExperimentFile, fileName: string, problems: Pr
   if (durationUs < 1_000_000 || durationUs > durationUsMax) {
     problems.add(["duration"], `The experiment lasts ${duration}; it must last between 1s and 24h.`);
   }
-  return { name, description: description.trim(), bench, durationUs, seed };
+  const question = file.question === undefined ? {} : { question: file.question.trim() };
+  return { name, ...question, description: description.trim(), bench, durationUs, seed };
 }
 
 function resolveRaft(file: ExperimentFile, problems: Problems): RaftSettings {

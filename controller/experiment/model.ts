@@ -9,6 +9,8 @@ import type { Expectation } from "./file/expectations.ts";
 /** A workload, faults and expectations. It runs unchanged on every kind of bench. */
 export type Experiment = {
   readonly name: string;
+  /** What it answers, in one sentence for beginners. Every ready experiment has one. */
+  readonly question?: string;
   readonly description: string;
   /** The ready bench that it needs, if any. */
   readonly bench: string | null;

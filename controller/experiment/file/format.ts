@@ -10,10 +10,11 @@ import { formatWorkload } from "./workload.ts";
 
 /** The text of the experiment's file. `parseExperiment` restores the same experiment from it. */
 export function formatExperiment(experiment: Experiment): string {
-  const { name, description, bench, durationUs, seed, workload, raft, faults, expect } = experiment;
+  const { name, question, description, bench, durationUs, seed, workload, raft, faults, expect } = experiment;
   const { clockDriftPpmMax, snapshotAfterEntries, trailingEntries, leaseReads, entriesInFlightMax } = raft;
   const file = {
     name,
+    ...(question === undefined ? {} : { question }),
     ...(description === "" ? {} : { description }),
     ...(bench === null ? {} : { bench }),
     duration: formatDurationUs(durationUs),

@@ -224,6 +224,7 @@ const aProgram = "a command as a list, such as [python3, raft.py], or a file wit
 export const experimentFile = z
   .strictObject({
     name: title.optional().describe("The experiment's name; by default that of the file"),
+    question: z.string().max(200).optional().describe("The question that the experiment answers, in one sentence"),
     description: z.string().max(4000).optional().describe("What the experiment shows"),
     bench: name.optional().describe("The ready bench to use unless the command names another"),
     program: z

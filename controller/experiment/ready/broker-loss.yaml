@@ -3,6 +3,7 @@
 # and nothing may be lost. The broker returns without sessions and retained messages, so every client subscribes again.
 # Run it once more with `--bench inbox-per-board`, where each board has its own broker, and `target: inbox-1`.
 name: broker-loss
+question: What happens when the one machine that passes on all messages crashes?
 description: The only broker crashes and returns without its sessions and retained messages.
 bench: five-boards
 duration: 30s

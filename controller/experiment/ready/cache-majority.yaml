@@ -3,6 +3,7 @@
 # change, so every answer takes longer. When its cable is cut, its own client waits, and repeats its increment with the next
 # leader, where it counts once. Compare with cache-best-effort.
 name: cache-majority
+question: What does it cost a cache to copy first and answer later?
 description: The cache answers when a majority has a change; its leader is cut off, and nothing is lost.
 duration: 20s
 workload: { kind: cache, clients: 5, operationsPerSecond: 250 }

@@ -4,6 +4,7 @@
 # left on the smaller side of the trunk, where clients still reach it. Set the drift to -40, and a client may read values
 # from it that the other side has overwritten since.
 name: clock-drift-lease
+question: May a leader answer reads alone, trusting a clock that is a little slow?
 description: A leader with a slow clock answers reads alone while it is cut off with a minority.
 bench: two-switches
 duration: 32s

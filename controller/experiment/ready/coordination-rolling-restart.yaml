@@ -3,6 +3,7 @@
 # cluster waits for a whole session before it lets any expire. So the same client leads from the beginning to the end. Restart
 # the client's machine instead ("fault: power-cut, target: holder"), and another client leads after three seconds.
 name: coordination-rolling-restart
+question: Does an elected client stay in office while every board restarts?
 description: Every board is restarted once, and the elected client never loses its office.
 duration: 32s
 workload: { kind: election, clients: 5 }

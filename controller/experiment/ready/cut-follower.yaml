@@ -3,6 +3,7 @@
 # fifth answer. Watch what happens after the heal. The follower must not disturb the others by an election of its own,
 # which pre-vote prevents, and it catches up from the leader's log.
 name: cut-follower
+question: Do clients notice when a follower loses its cable?
 description: A follower's cable is cut; no client should notice.
 duration: 22s
 faults:

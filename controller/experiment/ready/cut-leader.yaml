@@ -3,6 +3,7 @@
 # old leader gets no answers from a majority and steps down, so that no client can read outdated values from it. Look for
 # the gap between the cut and the next answer: that is an election timeout and a vote.
 name: cut-leader
+question: Who takes over when the leader loses its cable?
 description: The leader's cable is cut three times; each time the others elect a new one.
 duration: 32s
 faults:

@@ -3,6 +3,7 @@
 # follower starts an election, and the others still commit: their cards are fast, and four of five are a majority. After
 # an election timeout, the leader transfers its leadership to one of them. A card that is only slow changes nothing.
 name: disk-stall-leader
+question: What if the leader can still send, but can no longer save?
 description: The leader's card stalls for some seconds; later it is only slow.
 duration: 32s
 faults:

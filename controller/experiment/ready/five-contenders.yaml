@@ -3,6 +3,7 @@
 # not four. Its token is greater than that of every earlier holder. Then the holder dies with its machine, and cannot release the
 # lock: the next client gets it when the session of the dead one has expired.
 name: five-contenders
+question: Who gets a lock next when its holder dies?
 description: Five clients take turns with a lock; one of them is lost with its board.
 duration: 28s
 workload: { kind: lock, clients: 5, hold: 1500ms }

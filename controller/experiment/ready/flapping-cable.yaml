@@ -3,6 +3,7 @@
 # miss heartbeats, but too short for an election, and delayed messages arrive from an earlier term. Terms distinguish old
 # messages from new ones; without pre-vote, the term would increase with every gap.
 name: flapping-cable
+question: Can a loose plug keep the boards from settling on a leader?
 description: The leader's cable opens and closes every few hundred milliseconds.
 duration: 30s
 faults:

@@ -3,6 +3,7 @@
 # expires, others get the lock and work. When it continues, its next line is a write. The write names the lock under which it
 # is made, so the boards refuse it. Without tokens ("tokens: false"), it overwrites all that the others have done.
 name: lock-holder-sleeps
+question: What stops a client that wakes up and believes that it still has the lock?
 description: The client with the lock is paused, loses the lock, and continues with a write.
 duration: 34s
 workload: { kind: lock, clients: 3, hold: 3s, tokens: true }

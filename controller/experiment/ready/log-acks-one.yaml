@@ -3,6 +3,7 @@
 # it. When its cable is cut, it goes on acknowledging the records of its own client. What happens to them when it returns?
 # Compare with log-acks-all. Then make the cut last longer.
 name: log-acks-one
+question: Is a record safe once its leader alone has confirmed it?
 description: Producers wait only for the partition's leader; it is cut off, and what it acknowledges meanwhile is lost.
 duration: 20s
 workload: { kind: event-log, clients: 5, operationsPerSecond: 50, acks: 1 }

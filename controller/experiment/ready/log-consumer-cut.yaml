@@ -4,6 +4,7 @@
 # last commit. How many records arrive twice?
 # Then try `commitEvery: 100ms`. No interval makes it exactly once.
 name: log-consumer-cut
+question: Why do some records arrive twice when a reader is cut off?
 description: A consumer is cut off while its group rebalances; no record is lost, but the group receives some twice.
 bench: five-boards
 duration: 20s

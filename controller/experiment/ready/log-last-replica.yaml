@@ -4,6 +4,7 @@
 # truncate records that they still had. Which setting saves them: `eligibleLeaders: true`, or `flushFirst: true`?
 # On local and netns benches a power cut only kills the process, and the machine's memory keeps the records.
 name: log-last-replica
+question: Can confirmed records vanish when one board loses its power?
 description: The last in-sync replica loses power before a flush, and records that acks=all has acknowledged are lost.
 bench: five-boards
 duration: 20s

@@ -3,6 +3,7 @@
 # the last few entries. The leader detects that its log does not reach back far enough, and sends the snapshot in parts,
 # then the entries after it.
 name: long-partition-snapshot
+question: How does a board catch up when the entries that it missed are gone?
 description: A follower misses more entries than the log still contains.
 duration: 36s
 workload: { clients: 8, operationsPerSecond: 80 }

@@ -3,6 +3,7 @@
 # Unflushed data are lost, and the last record may be incomplete. After the restart, the boards know only what is on
 # their cards, including their vote in the current term.
 name: power-cut-all
+question: What survives when all boards lose their power at once?
 description: All boards lose their power together, twice.
 duration: 30s
 faults:

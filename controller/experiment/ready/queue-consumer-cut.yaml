@@ -3,6 +3,7 @@
 # the cards are slow. Has it taken the item? It repeats its request under the same number, and the boards answer as the first time,
 # so every item is taken once. Boards that forget their answers lose items, or add them twice: "--mutant applies-a-retry-twice".
 name: queue-consumer-cut
+question: Does a client that repeats its request take two items from a queue?
 description: Clients that take items from a queue are cut off; no item is lost or taken twice.
 duration: 21s
 workload: { kind: queue, clients: 3 }

@@ -3,6 +3,7 @@
 # or help to lose entries that it had acknowledged. So it returns under a new identity, first receives the log, and votes
 # only once the others have added it. Until then, the old identity still counts for majorities.
 name: replace-board
+question: How does a board rejoin after it has forgotten everything?
 description: A follower, and later the leader, returns with an empty card.
 duration: 40s
 faults:

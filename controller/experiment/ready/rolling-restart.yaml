@@ -3,6 +3,7 @@
 # wait for at most one election. Each board keeps its identity, because its card still has its log and its vote.
 # Compare this with replace-board, where the card is lost.
 name: rolling-restart
+question: Can every board be restarted while clients keep working?
 description: Every board is restarted once, one after the other.
 duration: 32s
 faults:

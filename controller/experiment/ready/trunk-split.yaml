@@ -3,6 +3,7 @@
 # majority. A leader on the other side may believe for a while that it leads, but it cannot commit anything. Clients reach
 # both sides all the time, so a system that is not really consistent would fail here.
 name: trunk-split
+question: Which side carries on when two boards are split from three?
 description: Two boards on one side, three on the other, clients on both.
 bench: two-switches
 duration: 30s

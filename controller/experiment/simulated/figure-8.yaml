@@ -9,6 +9,7 @@
 # Raft is safe because a leader commits by counting only entries of its own term. Without that rule a client sees appended text
 # in one order, and later in another: run it with "--mutant commits-an-old-term-by-counting".
 name: figure-8
+question: Can an entry be overwritten although most boards have it?
 description: Entries of an old term reach a majority, and are overwritten by a later leader.
 bench: two-switches
 duration: 20s

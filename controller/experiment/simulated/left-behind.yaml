@@ -4,6 +4,7 @@
 # Only the comparison of logs in an election ensures that, since pi-4 and pi-5 may ask for votes first and support each other. Run it
 # with "--mutant votes-without-looking-at-the-log" to see them win.
 name: left-behind
+question: Can a board that missed many writes become the leader?
 description: Two boards that missed many entries return just when two others are lost.
 duration: 20s
 workload: { clients: 10, operationsPerSecond: 60, keys: 1, mix: { read: 1, append: 1 } }

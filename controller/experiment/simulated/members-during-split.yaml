@@ -3,6 +3,7 @@
 # the other, later three at once. With fewer members, two boards could be a majority, and both sides would decide. Raft allows one
 # change at a time, and a change of several boards needs the consent of the former members too; so pi-1 cannot complete any of them.
 name: members-during-split
+question: Can a leader regain a majority by removing the boards that it cannot reach?
 description: A leader that is cut off is asked to remove the boards that it cannot reach.
 bench: two-switches
 duration: 20s

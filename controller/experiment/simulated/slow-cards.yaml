@@ -3,6 +3,7 @@
 # must have been flushed on a majority of the cards. So writes are slow here, but none is lost. A board that acknowledged unflushed
 # entries would be faster, but would lose them: "--mutant acknowledges-before-durable" shows that.
 name: slow-cards
+question: Are confirmed writes lost if the power fails while the disks lag behind?
 description: All boards lose their power while many entries are not yet flushed.
 duration: 23s
 workload: { clients: 10, operationsPerSecond: 60, keys: 1, mix: { read: 1, append: 1 } }

@@ -3,6 +3,7 @@
 # knows the past only from this snapshot: the data, the sessions of clients, and which boards are members. When the trunk is cut, pi-5
 # is alone with the two boards that have left. If it still took them for members, they would be a majority with it.
 name: smaller-cluster
+question: Can boards that have left still help to form a majority?
 description: Two boards leave, and a third returns with a snapshot and meets them again.
 bench: two-switches
 duration: 20s
