@@ -1,5 +1,6 @@
 /** A guided story, as its author writes it. `tell.ts` finds its moments and facts in the runs. */
 
+import type { Act } from "../../experiment/acts.ts";
 import type { MessageKind } from "../film/film.ts";
 import type { RunAddress } from "../tab/address.ts";
 import type { FilmEvent } from "../tab/cause/film-event.ts";
@@ -16,7 +17,13 @@ export type Story = {
  * this one. It is simulated until `untilUs`, by default for the duration of the experiment.
  */
 export type StoryRun = Pick<RunAddress, "bench" | "experiment" | "seed"> &
-  Partial<RunAddress> & { readonly untilUs?: number };
+  Partial<RunAddress> & { readonly untilUs?: number; readonly cues?: readonly Cue[] };
+
+/**
+ * Acts whose moment depends on the run, such as a cut just when a board is elected. `before` is at the run's last act so far,
+ * and the moment must be within two seconds of it. Each cue costs one more simulation.
+ */
+export type Cue = { readonly at: (before: Scene) => number; readonly acts: readonly Omit<Act, "atUs">[] };
 
 /** A value, or a function that finds it in the run at the step's moment. */
 export type Found<Value> = Value | ((scene: Scene) => Value);

@@ -10,7 +10,7 @@ import { findRun } from "../tab/found-run.ts";
 import type { Ready } from "../tab/ready.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 import { required, Scene } from "./scene.ts";
-import type { Found, Part, Step, Story, StoryRun } from "./story.ts";
+import type { Cue, Found, Part, Step, Story, StoryRun } from "./story.ts";
 
 /** A step with all that it leaves to the run. */
 export type ToldStep = {
@@ -40,10 +40,13 @@ export type Simulate = (run: RunDescription, untilUs: number) => Branch | Promis
 const usualSpanUs = 1_000_000;
 const spanFactor = 1.25;
 
+/** How far after the last act a cue may search. */
+const cueRangeUs = 2_000_000;
+
 /** Runs a story. Rejects if a moment is missing or a claim is false, so that a story never tells what did not happen. */
 export async function tell(story: Story, ready: Ready, simulate: Simulate): Promise<readonly ToldStep[]> {
   const filmed = Object.entries(story.runs).map(async ([name, each]) => {
-    const run = describe(each, ready);
+    const run = await withCues(describe(each, ready), each.cues ?? [], simulate);
     return [name, await simulate(run, each.untilUs ?? run.experiment.durationUs)] as const;
   });
   const branches = new Map(await Promise.all(filmed));
@@ -63,6 +66,16 @@ function describe(named: StoryRun, ready: Ready): RunDescription {
   // An address falls back to other runs, and a story must not.
   required(run.experiment.name === named.experiment || null, `experiment ${named.experiment}`);
   required(run.mutant === (named.mutant ?? null) || null, `mutant ${named.mutant}`);
+  return run;
+}
+
+async function withCues(first: RunDescription, cues: readonly Cue[], simulate: Simulate): Promise<RunDescription> {
+  let run = first;
+  for (const { at, acts } of cues) {
+    const lastUs = run.acts.at(-1)?.atUs ?? 0;
+    const atUs = at(new Scene(await simulate(run, lastUs + cueRangeUs), lastUs));
+    run = { ...run, acts: [...run.acts, ...acts.map((act) => ({ ...act, atUs }))] };
+  }
   return run;
 }
 
