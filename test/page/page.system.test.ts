@@ -128,6 +128,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await page.getByRole("slider").press("ArrowLeft");
     await button(page, "Cut cable pi-3").click();
     await button(page, "next of 2 branches").waitFor();
+    await button(page, "more").click();
     await button(page, "compare").click();
     await button(page, /^The other branch/).click();
     await headline(page, "Only A has a fault: its clients wait").waitFor();
@@ -149,6 +150,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
 
   test("given pull, then a fetch is found and explained, and one click shows push beside it, also from the address", async () => {
     const page = await open(`${address}#five-boards/cut-leader?seed=6&at=2`);
+    await button(page, "more").click();
     await page.getByRole("combobox", { name: "Replication" }).selectOption("pull");
     await button(page, "beside push").waitFor();
     await button(page, "Pause").press("/");
@@ -271,6 +273,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
       const findBarriers = await barrierFinder(page);
       await button(page, /^pi-4 leads/).click();
       await page.getByRole("heading", { level: 1 }).getByRole("button").click();
+      await button(page, "more").click();
       await findBarriers("the page with its story and a board's menu");
       for (const name of ["Legend and keys", "compare", "a hundred runs", "break a rule"]) {
         await button(page, name).click();
@@ -338,6 +341,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
 
   test("given an edited experiment, then other runs have it as well, and the editor keeps its text", async () => {
     const page = await open(address);
+    await button(page, "more").click();
     await button(page, "edit").click();
     await page.getByRole("dialog").getByRole("textbox").press("ControlOrMeta+End");
     await button(page, "Run it here").click({ trial: true });

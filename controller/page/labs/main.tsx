@@ -4,6 +4,7 @@ import { effect, signal } from "@preact/signals-core";
 import { render } from "preact";
 import { messageOf } from "../../../device/errors.ts";
 import { loadScript } from "../tab/load-script.ts";
+import { keepNamesUnbroken } from "../tab/unbroken-text.ts";
 import { App, type AppProps } from "./app.tsx";
 import { Attempt } from "./attempt.ts";
 import type { TabLab } from "./tab-lab.ts";
@@ -17,6 +18,7 @@ const shown = signal<AppProps>({ labs: [], attempt: null, fault: null });
 /** Loaded while the learner reads the list. */
 const toolsLoaded = loadScript("labs-tools.js");
 
+keepNamesUnbroken();
 reportErrorsOf(start);
 addEventListener("hashchange", () => reportErrorsOf(open));
 draw();

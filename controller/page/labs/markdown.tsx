@@ -1,6 +1,7 @@
 /** Texts of labs, which are written in Markdown. */
 
 import { marked } from "marked";
+import { unbrokenHtml } from "../../unbroken.ts";
 
 type MarkdownProps = {
   readonly text: string;
@@ -15,5 +16,5 @@ export function Markdown({ text, withoutTitle }: MarkdownProps) {
     "$1",
   );
   // The text ships with Adrift, so it is trusted.
-  return <div class="text" dangerouslySetInnerHTML={{ __html: marked.parse(shown, { async: false }) }} />;
+  return <div class="text" dangerouslySetInnerHTML={{ __html: unbrokenHtml(marked.parse(shown, { async: false })) }} />;
 }

@@ -21,15 +21,15 @@ const choices: { readonly [State in "running" | "down" | "paused"]: readonly Cho
   paused: [{ act: "resume", label: "Resume", key: "z" }],
 };
 
-export function BoardMenu({ player, rows }: BoardMenuProps) {
+export function BoardMenu({ player }: BoardMenuProps) {
   const name = player.ui.selected.value;
-  const row = rows.find((each) => each.kind === "board" && each.name === name);
   const film = player.branch.value?.film;
-  if (name === null || row === undefined || film === undefined) return null;
+  if (name === null || !film?.bench.boards.some((board) => board.name === name)) return null;
   const { state } = spanAt(film.spansOf(name), player.nowUs.value);
   const kind = state === "down" || state === "paused" ? state : "running";
   return (
-    <ul class="board-menu" style={{ top: `${row.y + row.height / 2 - 12}px` }} aria-label={`What to do to ${name}`}>
+    <ul class="board-menu" aria-label={`What to do to ${name}`}>
+      <li class="subject">{name}</li>
       {choices[kind].map(({ act, label, key }) => {
         const refusal = player.live?.refusalOf(act, name) ?? null;
         return (

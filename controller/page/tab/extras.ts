@@ -11,7 +11,6 @@ import type { explainLast } from "./cause/last.ts";
 import type { pickEvent } from "./cause/pick.ts";
 import type { withExposingExperiments } from "./failing-runs.ts";
 import type { followBench } from "./follow-bench.ts";
-import type { Row } from "./layout.ts";
 import { loadScript, loadStyle } from "./load-script.ts";
 import type { drawMessageTexts } from "./message-texts.ts";
 import type { Player } from "./player.ts";
@@ -35,7 +34,7 @@ export type Extras = {
   readonly Panel: preact.FunctionComponent<PanelProps>;
 };
 
-export type BoardMenuProps = { readonly player: Player; readonly rows: readonly Row[] };
+export type BoardMenuProps = { readonly player: Player };
 
 /** Two runs, the upper one first. */
 export type ComparisonProps = { readonly player: Player; readonly runs: readonly [Branch, Branch] };

@@ -1,5 +1,6 @@
 /** The page footer: the controls, and an overview of the whole run. Clicking the overview seeks to that moment. */
 
+import type { ComponentChildren } from "preact";
 import { Canvas } from "./canvas.tsx";
 import { Controls } from "./controls.tsx";
 import { pickTime } from "./drag.ts";
@@ -8,13 +9,19 @@ import type { Player } from "./player.ts";
 import { useSize } from "./size.ts";
 import { formatMoment } from "./time.ts";
 
-type FootProps = { readonly player: Player; readonly view: Omit<OverviewView, "width" | "height"> };
+type FootProps = {
+  readonly player: Player;
+  readonly view: Omit<OverviewView, "width" | "height">;
+  /** A menu, which takes its room from the overview. */
+  readonly children?: ComponentChildren;
+};
 
-export function Foot({ player, view }: FootProps) {
+export function Foot({ player, view, children }: FootProps) {
   const [overview, size] = useSize<HTMLDivElement>();
   const period = overviewPeriod(view);
   return (
     <footer class="foot">
+      {children}
       <Controls player={player} />
       <div
         class="overview"

@@ -1,49 +1,31 @@
 /** The page header: what is shown, and a sentence about the latest event. */
 
 import { useState } from "preact/hooks";
-import { replicationOf } from "../../experiment/replication.ts";
-import { parseReplication } from "./address.ts";
 import { Aids } from "./aids.tsx";
-import { withOtherReplication } from "./branch.ts";
 import type { LiveBench } from "./live.ts";
+import { Navigation } from "./navigation.tsx";
 import type { PageProps, RunProps } from "./props.ts";
-import { formatMoment, withUnits } from "./time.ts";
-import type { DialogName } from "./ui-state.ts";
+import { formatMoment } from "./time.ts";
 
 export function Head({ player, branch, ready, onOpen }: PageProps) {
   const [isStoryOpen, setStoryOpen] = useState(false);
-  const { run, film } = branch;
+  const { film } = branch;
   const nowUs = player.nowUs.value;
   const hint = player.ui.hint.value;
   const sentence = film.summary.story.findLast(({ atUs }) => atUs <= nowUs);
   return (
     <header class="head">
-      <nav aria-label="What is shown">
-        <strong>Adrift</strong>
-        {player.live !== null ? (
-          <span>
-            {run.bench.name}, {player.live.opened.isSimulated ? "simulated" : "live"}
-            {replicationOf(run.experiment, run.bench) === "pull" && ", with pull"}
-          </span>
-        ) : run.recordedOn === "program" ? (
-          <span>{run.experiment.name}</span>
-        ) : (
-          <Choices player={player} branch={branch} ready={ready} onOpen={onOpen} />
-        )}
-        {isServed && <a href="labs.html">labs</a>}
-      </nav>
+      <Navigation player={player} branch={branch} ready={ready} onOpen={onOpen} />
       <Aids player={player} />
       {player.live !== null && <Task live={player.live} />}
       <h1 class={hint === null ? "" : "hint"}>
         <time>{formatMoment(nowUs, player.spanUs.value)}</time>
         <button type="button" aria-expanded={isStoryOpen} onClick={() => setStoryOpen(!isStoryOpen)}>
           <span aria-live="polite">
-            {withUnits(
-              player.live?.notice.value ??
-                hint ??
-                player.explained.value?.text ??
-                headline(sentence?.text ?? "The boards start, and wait for a leader."),
-            )}
+            {player.live?.notice.value ??
+              hint ??
+              player.explained.value?.text ??
+              headline(sentence?.text ?? "The boards start, and wait for a leader.")}
           </span>
         </button>
       </h1>
@@ -73,68 +55,6 @@ function Task({ live }: { readonly live: LiveBench }) {
 function headline(text: string): string {
   const end = text.indexOf(". ");
   return end === -1 ? text : text.slice(0, end + 1);
-}
-
-type ChoiceProps = {
-  readonly label: string;
-  readonly value: string;
-  readonly options: readonly { readonly name: string }[];
-  readonly onChoose: (name: string) => void;
-};
-
-function Choice({ label, value, options, onChoose }: ChoiceProps) {
-  return (
-    <select aria-label={label} value={value} onChange={({ currentTarget }) => onChoose(currentTarget.value)}>
-      {options.every(({ name }) => name !== value) && <option>{value}</option>}
-      {options.map(({ name }) => (
-        <option key={name}>{name}</option>
-      ))}
-    </select>
-  );
-}
-
-/** A page in a single file contains neither the editor nor the labs. */
-const isServed = document.getElementById("worker") === null;
-
-const replications = [{ name: "push" }, { name: "pull" }] as const;
-
-/** The options for simulated runs. */
-function Choices({ player, branch: { run }, ready, onOpen }: PageProps) {
-  const other = withOtherReplication(run);
-  const opener = (dialog: DialogName, label: string) => (
-    <button type="button" class="quiet" onClick={() => player.ui.dialog(dialog)}>
-      {label}
-    </button>
-  );
-  return (
-    <>
-      <Choice label="Bench" value={run.bench.name} options={ready.benches} onChoose={(bench) => onOpen({ bench })} />
-      <Choice
-        label="Experiment"
-        value={run.experiment.name}
-        options={ready.experiments}
-        onChoose={(experiment) => onOpen({ experiment })}
-      />
-      <Choice
-        label="Replication"
-        value={replicationOf(run.experiment, run.bench)}
-        options={replications}
-        onChoose={(name) => onOpen({ replication: parseReplication(name) })}
-      />
-      {run.recordedOn === undefined && (
-        <button type="button" class="quiet shortcut" onClick={() => player.compare(other)}>
-          beside {other.experiment.raft.replication}
-        </button>
-      )}
-      <button type="button" class="quiet" onClick={() => onOpen({ seed: (player.run ?? run).seed + 1 })}>
-        another run
-      </button>
-      {opener("compare", "compare")}
-      {isServed && run.conditions === undefined && opener("editor", "edit")}
-      {opener("seeds", "a hundred runs")}
-      {opener("rules", "break a rule")}
-    </>
-  );
 }
 
 /** The whole story so far. Clicking a line seeks to its moment. */

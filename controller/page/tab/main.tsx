@@ -11,7 +11,9 @@ import { addressOf, findRun, hasRunOf, lacksExperiment } from "./found-run.ts";
 import { pressKey } from "./keys.ts";
 import { Player } from "./player.ts";
 import { type FoundRun, type OpenRun, type Ready, readOpened, readReady } from "./ready.ts";
+import { keepNamesUnbroken } from "./unbroken-text.ts";
 
+keepNamesUnbroken();
 const ready = readReady();
 const root = document.getElementById("page") ?? document.body;
 const engine = new Engine(

@@ -18,6 +18,7 @@ import { readTheme } from "./theme.ts";
 
 /** Room for the labels above the first row, and below the last. */
 const top = 48;
+const stackedTop = 34;
 const bottom = 8;
 
 export function Stage({ player, branch }: RunProps) {
@@ -26,7 +27,16 @@ export function Stage({ player, branch }: RunProps) {
   const { film } = branch;
   const { bench, summary } = film;
   const { nowUs, spanUs, branches, current } = player;
-  const layout = useMemo(() => layOut(bench, top, sideSize.height - bottom), [bench, sideSize.height]);
+  // On a narrow page the table is below the strip, and each has rows of its own. Brokers have no history.
+  const isStacked = stripSize.height !== sideSize.height;
+  const layout = useMemo(
+    () => layOut(bench, isStacked ? stackedTop : top, sideSize.height - bottom),
+    [bench, isStacked, sideSize.height],
+  );
+  const { rows } = useMemo(
+    () => (isStacked ? layOut({ ...bench, brokers: [] }, stackedTop, stripSize.height) : layout),
+    [bench, isStacked, layout, stripSize.height],
+  );
   const boards = useMemo(() => layout.rows.filter(({ kind }) => kind === "board").map(({ name }) => name), [layout]);
   const slits = useMemo(() => slitsOf(bench, boards, summary.outages), [bench, boards, summary]);
   const theme = useMemo(() => readTheme(document.documentElement), [player.ui.theme.value]);
@@ -35,7 +45,7 @@ export function Stage({ player, branch }: RunProps) {
   const paper =
     player.isPlaying.value && reducedMotion.matches ? stillPaper(view, stripSize) : { ...view, ...stripSize };
   const explained = player.explained.value;
-  const stripView = { ...paper, rows: layout.rows, fontSize: 16, isExplained: explained !== null };
+  const stripView = { ...paper, rows, fontSize: isStacked ? 14 : 16, isExplained: explained !== null };
   const present: ShownStrip = { view: stripView, branch, aheadUs: 0 };
   const shown = useRef(present);
   shown.current = present;
@@ -54,16 +64,17 @@ export function Stage({ player, branch }: RunProps) {
           }}
         />
         <ul class="names" aria-hidden="true">
-          {layout.rows.map(({ kind, name, y }) => kind === "board" && <li style={{ top: `${y}px` }}>{name}</li>)}
+          {rows.map(({ kind, name, y }) => kind === "board" && <li style={{ top: `${y}px` }}>{name}</li>)}
         </ul>
-        <StripNote player={player} rows={layout.rows} />
+        <StripNote player={player} rows={rows} />
         <Histories story={summary.story} boards={boards} nowUs={nowUs.value} />
       </div>
       <div class="side" ref={side}>
         {sideSize.height > 0 && <Table player={player} film={film} nowUs={nowUs.value} layout={layout} {...sideSize} />}
-        {!player.isRecorded.value && BoardMenu !== undefined && <BoardMenu player={player} rows={layout.rows} />}
       </div>
-      <Foot player={player} view={{ ...view, boards, branches: branches.value, current: current.value }} />
+      <Foot player={player} view={{ ...view, boards, branches: branches.value, current: current.value }}>
+        {!player.isRecorded.value && BoardMenu !== undefined && <BoardMenu player={player} />}
+      </Foot>
     </>
   );
 }

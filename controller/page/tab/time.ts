@@ -42,8 +42,3 @@ export function formatSpeed(usPerSecond: number): string {
   const number = Number((usPerSecond / us).toFixed(1));
   return `${number} ${name} ${number === 1 ? "lasts" : "last"} 1 s`;
 }
-
-/** Keeps numbers and their units on the same line. */
-export function withUnits(text: string): string {
-  return text.replace(/(\d) (?=m?s\b)/g, "$1\u00a0");
-}

@@ -9,7 +9,6 @@ import { Foot } from "../foot.tsx";
 import { layOut } from "../layout.ts";
 import { slitsOf } from "../slits.ts";
 import { readTheme } from "../theme.ts";
-import { withUnits } from "../time.ts";
 import { align } from "./align.ts";
 import { describeDifference } from "./difference.ts";
 import { Figures } from "./figures.tsx";
@@ -52,11 +51,9 @@ export function Comparison({ player, runs }: ComparisonProps) {
             {seconds(Math.abs(sinceZeroUs))}
           </time>
           <span aria-live="polite">
-            {withUnits(
-              explained === null
-                ? describeDifference([film, lower.film], recoveries)
-                : `${explained.film === film ? "A" : "B"}: ${explained.text}`,
-            )}
+            {explained === null
+              ? describeDifference([film, lower.film], recoveries)
+              : `${explained.film === film ? "A" : "B"}: ${explained.text}`}
           </span>
         </h1>
       </header>

@@ -32,11 +32,8 @@ export function Half({ player, name, title, branch, view }: HalfProps) {
   const [strip, size] = useSize<HTMLDivElement>();
   const { film } = branch;
   const { bench, summary } = film;
-  // Brokers and switches have no history, and the other rows need the room.
-  const { rows } = useMemo(
-    () => layOut({ ...bench, brokers: [], switches: [] }, top, size.height - bottom),
-    [bench, size.height],
-  );
+  // Brokers have no history, and the other rows need the room.
+  const { rows } = useMemo(() => layOut({ ...bench, brokers: [] }, top, size.height - bottom), [bench, size.height]);
   const role = summary.roles.findLast(({ fromUs, toUs }) => fromUs <= view.nowUs && toUs > view.nowUs);
   const clients = rows.find(({ kind }) => kind === "clients");
   const explained = player.explained.value;
