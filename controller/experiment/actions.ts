@@ -26,6 +26,7 @@ export function effectsOf(fault: Fault, surroundings: Surroundings, planner: Pla
     case "flap":
       return cuts(resolveCables(fault.target, surroundings));
     case "split":
+      if (fault.byBrokers) return withheld(fault.groups);
       return separated({ kind: "split", groups: fault.groups }, bench, planner);
     case "isolate": {
       const boards = resolveBoards(fault.target, surroundings);
@@ -146,6 +147,14 @@ function separated(wish: Separation, bench: Bench, planner: Planner): Effects {
   const targets =
     cables.length > 0 ? cables : bench.boards.map(({ name }) => name).filter((name) => boards.includes(name));
   return { targets, effects: actions.map(withUndo) };
+}
+
+function withheld(groups: readonly (readonly string[])[]): Effects {
+  const boards = groups.flat();
+  const pairs = groups.flatMap((group) =>
+    group.flatMap((from) => boards.filter((to) => !group.includes(to)).map((to) => ({ from, to }))),
+  );
+  return { targets: boards, effects: pairs.map((pair) => withUndo({ kind: "withhold", ...pair })) };
 }
 
 function withUndo(action: PlanAction): Effect {

@@ -121,8 +121,8 @@ export type Fault =
   | { readonly kind: "flap"; readonly target: Target; readonly periodUs: number }
   /** Cuts one direction of boards' cables: `loses` is relative to the board. */
   | { readonly kind: "one-way"; readonly target: Target; readonly loses: "incoming" | "outgoing" }
-  /** Separates the groups from each other. */
-  | { readonly kind: "split"; readonly groups: readonly (readonly string[])[] }
+  /** Separates the groups from each other. `byBrokers`, which only acts set: without a cut, by withholding messages. */
+  | { readonly kind: "split"; readonly groups: readonly (readonly string[])[]; readonly byBrokers?: true }
   /** Separates the targeted boards from all others. */
   | { readonly kind: "isolate"; readonly target: Target }
   | { readonly kind: "switch-off"; readonly target: Target }

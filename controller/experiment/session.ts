@@ -11,6 +11,7 @@ import type { Bench } from "../../hardware/model.ts";
 import { chooseSufficientPart, demandLiveness, healPart } from "../../sim/checks/liveness.ts";
 import type { LivenessFailure } from "../../sim/checks/violation.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
+import { quietSessionMs } from "../../sim/cluster/sim-client.ts";
 import { World } from "../../sim/cluster/world.ts";
 import type { WorldSettings } from "../../sim/cluster/world-settings.ts";
 import { type Laws, lawful, unprotected } from "../../sim/laws.ts";
@@ -23,7 +24,7 @@ import type { Experiment, FaultKind } from "./model.ts";
 import type { Parts } from "./parts.ts";
 import type { RunEvent, SimulatedRun, StepEvent } from "./run-result.ts";
 import { planExperiment, type Step } from "./schedule.ts";
-import { carryOut, type SimulatedBenchOptions, viewOf } from "./simulated-bench.ts";
+import { carryOut, holdMessage, type SimulatedBenchOptions, viewOf } from "./simulated-bench.ts";
 import type { SlowHardware } from "./slow-hardware.ts";
 import { Triggers } from "./triggers.ts";
 
@@ -94,6 +95,8 @@ export class Session {
       ...replicaOptionsOf({ ...bench, raft: { ...bench.raft, ...experiment.raft }, rejoinAfterDamage: true }),
       ...settings.replica,
     };
+    const isQuiet = experiment.workload.clients === 0;
+    const sessions = { ...replica.sessions, ...(isQuiet && { timeToLiveMs: quietSessionMs }) };
     this.#settings = settings;
     this.hasWrongAnswer = () => hasWrongAnswer(parts.services, { experiment, bench }, this.history);
     this.#durationUs = experiment.durationUs;
@@ -104,7 +107,7 @@ export class Session {
     this.world = new World({
       ...settings,
       bench,
-      replica: { ...replica, raft: { ...replica.raft, ...settings.raft } },
+      replica: { ...replica, sessions, raft: { ...replica.raft, ...settings.raft } },
       workload: experiment.workload,
       record: (event) => this.history.push(event),
       stopsAtViolation: !showsDamage && !expectsWrongAnswer(experiment.expect),
@@ -123,6 +126,7 @@ export class Session {
     }
     this.world.powerOn();
     for (const client of this.world.clients) client.startWork();
+    if (isQuiet) this.world.spareClient.openSession();
     this.#reachCheckpoint();
   }
 
@@ -158,12 +162,13 @@ export class Session {
 
   /** Carries out an act now. The same acts at the same moments give an identical run. */
   act(act: Omit<Act, "atUs">): void {
-    const { nowUs } = this;
-    const effect = effectOf(act);
+    const { nowUs, world } = this;
+    const effect = effectOf(act, world.bench);
     switch (effect.kind) {
       case "begin": {
         this.#acts += 1;
-        const times = { times: 0, beginUs: nowUs, endUs: Number.POSITIVE_INFINITY, line: 0 };
+        const endUs = effect.fault.kind === "transfer-leadership" ? null : Number.POSITIVE_INFINITY;
+        const times = { times: 0, beginUs: nowUs, endUs, line: 0 };
         const occurrence = { id: -this.#acts, fault: effect.fault, ...times };
         this.#perform({ atUs: nowUs, kind: "begin", occurrence });
         return;
@@ -174,7 +179,14 @@ export class Session {
         }
         return;
       case "call":
-        this.world.spareClient.begin(effect.operation);
+        if (effect.board !== undefined) world.besideBoards.choose(effect.operation, world.board(effect.board));
+        world.spareClient.begin(effect.operation);
+        return;
+      case "timeOut":
+        world.timeOut(effect.board);
+        return;
+      case "hold":
+        holdMessage(world, effect);
         return;
       default:
         effect satisfies never;

@@ -5,6 +5,7 @@ import type { World } from "../../sim/cluster/world.ts";
 import type { SimDisk } from "../../sim/kernel/disk.ts";
 import type { ClusterView } from "../bench.ts";
 import type { BenchAction, DiskCondition } from "../bench-action.ts";
+import type { HeldMessage } from "./acts.ts";
 
 export type SimulatedBenchOptions = {
   /** Skips actions that would erase the data of a majority, which no protocol survives. */
@@ -121,6 +122,17 @@ export function carryOut(world: World, action: BenchAction, options: SimulatedBe
     default:
       action satisfies never;
   }
+}
+
+/** Loses or delays the message that a person has chosen. */
+export function holdMessage(world: World, { from, to, which, delayUs }: HeldMessage): void {
+  let others = Number(which);
+  const isMeant = ({ type }: { readonly type: string }): boolean => {
+    if (Number.isNaN(others)) return type === which;
+    others -= 1;
+    return others < 0;
+  };
+  world.network.intercept({ from: world.board(from).index, to: world.board(to).index, isMeant, delayUs });
 }
 
 /** Gives a simulated disk this condition, and ends its present one. */

@@ -18,6 +18,7 @@ import {
 import type { OpenedRun } from "./film/opened.ts";
 import { toPlainJson } from "./json.ts";
 import { readUnlisted } from "./stories/files.ts";
+import { sandboxBenches } from "./sandbox-benches.ts";
 
 /** A file of the page, with its media type. */
 export type SiteFile = { readonly type: string; readonly content: string | Uint8Array };
@@ -80,7 +81,8 @@ function experimentFiles(): readonly (readonly [string, SiteFile])[] {
   const ready = [...readyExperimentNames(), ...simulatedExperimentNames()].flatMap(
     (name) => readyExperiment(name) ?? [],
   );
-  return [free, ...ready].map(({ name, text }) => {
+  // A file needs at least one client, so the editor starts from `free` instead.
+  return [free, { ...free, name: "quiet.yaml" }, ...ready].map(({ name, text }) => {
     return [`experiments/${name}`, { type: "text/yaml; charset=utf-8", content: text }];
   });
 }
@@ -90,6 +92,13 @@ const freeFile = new URL("free.yaml", import.meta.url);
 /** The experiment without faults, in which the user causes them. */
 export function readFreeExperiment(): Experiment {
   return parseExperiment(readFileSync(freeFile, "utf8"), "free.yaml");
+}
+
+/** The same without clients of its own, so that the logs contain only what the user writes. */
+export function readQuietExperiment(): Experiment {
+  const free = readFreeExperiment();
+  const workload = { ...free.workload, clients: 0, timeoutUs: 2_000_000 };
+  return { ...free, name: "quiet", description: "Nothing happens by itself. You are the only client.", workload };
 }
 
 const labsPage: SiteFile = {
@@ -119,7 +128,10 @@ export function readOffered(): { readonly benches: readonly Bench[]; readonly ex
     const file = readyExperiment(name);
     return file === null ? [] : [parseExperiment(file.text, file.name)];
   });
-  return { benches, experiments: [readFreeExperiment(), ...experiments] };
+  return {
+    benches: [...benches, ...sandboxBenches()],
+    experiments: [readFreeExperiment(), readQuietExperiment(), ...experiments],
+  };
 }
 
 function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {

@@ -206,6 +206,11 @@ export class Replica {
     this.#input(onBoardGone, board);
   }
 
+  /** Lets the election timeout pass now, for demonstrations. */
+  timeOut(): void {
+    this.#input(({ raft }) => raft.expireElectionTimer(), null);
+  }
+
   /** Notes the quota that another board has reported for itself. */
   quotaReported(board: BoardId, bytes: number): void {
     this.#reportedQuotas.set(board, bytes);

@@ -11,6 +11,7 @@ import type { Fingerprint } from "../kernel/fingerprint.ts";
 import type { EventQueue } from "../kernel/queue.ts";
 import { lawful } from "../laws.ts";
 import type { Network } from "../network/network.ts";
+import type { BesideBoards } from "./beside-boards.ts";
 import type { RunningServices } from "./running-services.ts";
 import { SimBoard } from "./sim-board.ts";
 import type { WorldSettings } from "./world-settings.ts";
@@ -30,6 +31,7 @@ type Host = {
   readonly invariants: Invariants;
   readonly network: Network<WorldPayloads>;
   readonly services: RunningServices;
+  readonly besideBoards: BesideBoards;
   board(name: string): SimBoard;
   crash(name: string): void;
   start(name: string): void;
@@ -37,6 +39,8 @@ type Host = {
 
 /** A `Via` holds the broker and the client in one number. */
 export const viaBase = 65_536;
+/** The route of a client on the board's own machine. */
+export const besideVia = viaBase - 1;
 /** The wall clock at the start of every run: a day in 2026. */
 const epochUs = 1_780_000_000_000_000;
 const supervisorRestartUs = 1_000_000;
@@ -121,7 +125,8 @@ export class BoardWiring {
       },
       reply: (via, reply) => {
         world.invariants.replied(this.board, reply);
-        world.network.reply(index, Math.floor(via / viaBase), via % viaBase, reply);
+        if (via === besideVia) world.besideBoards.reply(this.board, reply);
+        else world.network.reply(index, Math.floor(via / viaBase), via % viaBase, reply);
       },
       takeRequests: (wanted) => world.network.subscribeRequests(index, wanted),
       publishStatus: (status) => {

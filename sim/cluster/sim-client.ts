@@ -28,6 +28,10 @@ type Open = {
   readonly onOutcome: (outcome: CallOutcome) => void;
 };
 
+/** How long a session lasts in a world without a workload, where a person may wait long between two writes. */
+export const quietSessionMs = 86_400_000;
+const openSessionEveryUs = 50_000;
+
 /** The board whose reply completed an operation; empty after a timeout. */
 type AnsweredBy = Pick<HistoryEvent, "board">;
 
@@ -60,7 +64,12 @@ export class SimClient {
     this.#client = createClient({
       name,
       random,
-      options: { deadlineUs: workload.timeoutUs, attemptTimeoutUs: workload.retryAfterUs, outstandingMax: pendingMax },
+      options: {
+        deadlineUs: workload.timeoutUs,
+        attemptTimeoutUs: workload.retryAfterUs,
+        outstandingMax: pendingMax,
+        ...(workload.clients === 0 && { sessionIdleUsMax: quietSessionMs * 1_000 }),
+      },
     });
     this.#operations = new OperationSource(workload, name, random);
     this.#thinkUs = Math.floor((1_000_000 * workload.clients * pendingMax) / workload.operationsPerSecond);
@@ -70,6 +79,14 @@ export class SimClient {
   startWork(): void {
     this.#working = true;
     this.#scheduleNext();
+  }
+
+  /** Opens a session as soon as there is a leader, so that a later write is a single entry. */
+  openSession(): void {
+    const { queue } = this.#settings;
+    if (this.#client.openSession(queue.nowUs)) return;
+    this.#settle();
+    queue.at(queue.nowUs + openSessionEveryUs, () => this.openSession());
   }
 
   /** Stops the workload. Pending operations continue. */

@@ -10,5 +10,7 @@ export type Watch<Message = PeerMessage> = {
   readonly arrived?: (message: Message) => void;
   /** It stopped at a cut cable. It may still arrive, late. */
   readonly stopped?: (message: Message) => void;
+  /** It was about to arrive, and a person's act holds it back for this long; `null`: for ever. */
+  readonly held?: (message: Message, delayUs: number | null) => void;
   readonly lost?: (message: Message, reason: LossReason) => void;
 };

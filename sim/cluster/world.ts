@@ -13,7 +13,8 @@ import { Fingerprint } from "../kernel/fingerprint.ts";
 import { EventQueue } from "../kernel/queue.ts";
 import { Network } from "../network/network.ts";
 import { defaultNetworkOptions } from "../network/network-types.ts";
-import { BoardWiring, viaBase, type WorldPayloads } from "./board-wiring.ts";
+import { BesideBoards } from "./beside-boards.ts";
+import { BoardWiring, besideVia, viaBase, type WorldPayloads } from "./board-wiring.ts";
 import { Inbound } from "./inbound.ts";
 import { LostDisks } from "./lost-disks.ts";
 import { Operator } from "./operator.ts";
@@ -39,6 +40,12 @@ export class World {
   readonly operator: Operator = new Operator(this);
   readonly lostDisks: LostDisks = new LostDisks(() => this.invariants.configurationsInForce);
   readonly services: RunningServices;
+  /** Lets the spare client ask a chosen board. */
+  readonly besideBoards: BesideBoards = new BesideBoards({
+    queue: this.queue,
+    toBoard: ({ index }, request) => this.#inbound.request(index, besideVia, request),
+    toClient: (reply, { name }) => this.#spareClient?.receive(reply, name),
+  });
   /** For experiments and tests. Independent of the numbers that the world itself draws. */
   readonly random: Random;
   readonly #fingerprint = new Fingerprint();
@@ -114,7 +121,13 @@ export class World {
   get spareClient(): SimClient {
     const { clients } = this;
     const random = this.random.fork("spare client");
-    this.#spareClient ??= new SimClient(this.#clientSettings(spareClientName, clients.length, random, spareMax));
+    const settings = this.#clientSettings(spareClientName, clients.length, random, spareMax);
+    this.#spareClient ??= new SimClient({
+      ...settings,
+      publish: (request) => {
+        if (!this.besideBoards.send(request)) settings.publish(request);
+      },
+    });
     this.network.clientStarted(this.boards.length + clients.length);
     return this.#spareClient;
   }
@@ -295,6 +308,15 @@ export class World {
     board.resume();
     this.services.faulted(board, { kind: "resume" });
     this.noteFault(`${name} goes on`, false);
+  }
+
+  /** Lets the election timeout of a running board pass now. */
+  timeOut(name: string): void {
+    const board = this.board(name);
+    if (board.state !== "running") return;
+    board.replica?.timeOut();
+    board.arm();
+    this.noteFault(`${name} times out`, true);
   }
 
   /** Lets the board's clock gain `driftPpm`, or lose it if negative. */

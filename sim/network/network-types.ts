@@ -76,6 +76,15 @@ export type Noise = {
   readonly delayUsMax: number;
 };
 
+/** Holds back one message between two boards: the next one to arrive for which `isMeant` is true. */
+export type Interception<Message> = {
+  readonly from: BoardIndex;
+  readonly to: BoardIndex;
+  readonly isMeant: (message: Message) => boolean;
+  /** `null`: the message is lost. */
+  readonly delayUs: number | null;
+};
+
 /** The direction that is cut. The first end is `ends[0]` in the bench, the second `ends[1]`. */
 export type CutDirection = "both" | "fromFirstEnd" | "fromSecondEnd";
 
@@ -92,7 +101,7 @@ export type LossReason =
   | "bufferFull"
   /** The connection ended while the message was in flight or waiting. */
   | "connectionEnded"
-  /** Lost by `Noise`. */
+  /** Lost by `Noise`, or by an `Interception`. */
   | "noise"
   /** Dropped by the broker (`setWithheld`). */
   | "withheld";

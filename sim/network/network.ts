@@ -19,6 +19,7 @@ import {
   type CutDirection,
   createNetworkCounters,
   type EndpointIndex,
+  type Interception,
   type NetworkCounters,
   type Noise,
   type Payloads,
@@ -209,6 +210,11 @@ export class Network<P extends Payloads> {
    */
   setWithheld(from: NodeName, to: NodeName, withheld: boolean): void {
     this.#router.setWithheld(this.#boardNamed(from), this.#boardNamed(to), withheld);
+  }
+
+  /** Loses or delays one message. Later ones overtake it, which TCP excludes but Raft tolerates. */
+  intercept(interception: Interception<P["raft"]>): void {
+    this.#router.interceptions.push(interception);
   }
 
   /** Sets faults beyond TCP; `null` ends them. */

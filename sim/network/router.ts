@@ -15,6 +15,7 @@ import type { NetworkSetup } from "./network-setup.ts";
 import type {
   BoardIndex,
   BrokerIndex,
+  Interception,
   LossReason,
   NetworkCounters,
   NetworkListener,
@@ -28,6 +29,8 @@ import { type Packet, type Subscription, toSubscribers } from "./packet.ts";
 export class Router<P extends Payloads> {
   /** Faults beyond TCP, if any. */
   noise: Noise | null = null;
+  /** Those that have not met their message yet. */
+  readonly interceptions: Interception<P["raft"]>[] = [];
 
   readonly #queue: EventQueue;
   readonly #random: Random;
@@ -134,6 +137,7 @@ export class Router<P extends Payloads> {
     const listener = this.#listener;
     const reader = receiver.endpoint.index;
     const broker = receiver.broker.index;
+    if (this.interceptions.length > 0 && this.#intercept(receiver, packet)) return;
     this.#counters.delivered += 1;
     switch (packet.kind) {
       case "raft":
@@ -169,6 +173,20 @@ export class Router<P extends Payloads> {
     const { endpoint, broker } = connection;
     this.#mix(up ? 6 : 7, endpoint.index, endpoint.index, broker.index);
     this.#listener.onConnection(endpoint.index, broker.index, up);
+  }
+
+  /** Loses or delays a packet if an interception means it. */
+  #intercept(receiver: Connection<P>, packet: Packet<P>): boolean {
+    if (packet.kind !== "raft") return false;
+    const at = this.interceptions.findIndex(
+      ({ from, to, isMeant }) => from === packet.from && to === packet.to && isMeant(packet.body),
+    );
+    const [found] = at === -1 ? [] : this.interceptions.splice(at, 1);
+    if (found === undefined) return false;
+    this.#watch.held?.(packet.body, found.delayUs);
+    if (found.delayUs === null) this.#lose(packet, "noise");
+    else this.#schedule(this.#queue.nowUs + found.delayUs, this.#onArrival, receiver, packet);
+    return true;
   }
 
   /** Keeps a packet until the stream is open again. */

@@ -69,10 +69,10 @@ export type FilmSpan = {
   readonly isCutOff: boolean;
 };
 
-/** A period in which a cable was cut, or a switch or broker was down. */
+/** A period in which a cable was cut, a switch or broker was down, or brokers withheld messages. */
 export type FilmOutage = {
-  readonly kind: "cable" | "node";
-  /** The name of the cable, switch or broker. */
+  readonly kind: "cable" | "node" | "messages";
+  /** The name of the cable, switch or broker; for messages, sender and receiver: `pi-1>pi-2`. */
   readonly name: string;
   readonly fromUs: number;
   /** `null` while it lasts. */
@@ -121,6 +121,18 @@ export type FilmContradiction = {
   readonly messages?: readonly number[];
 };
 
+/** A message that the user has dropped or delayed. */
+export type FilmHeldMessage = {
+  /** The boards, by their indexes in the bench. */
+  readonly from: number;
+  readonly to: number;
+  readonly sentUs: number;
+  /** When it would have arrived. */
+  readonly atUs: number;
+  /** `null`: it is lost. */
+  readonly delayUs: number | null;
+};
+
 /** A failure that clients may not have noticed, such as a broken invariant. */
 export type FilmFailure = { readonly atUs: number; readonly text: string };
 
@@ -133,6 +145,7 @@ export type FilmSummary = {
   readonly outages: readonly FilmOutage[];
   /** In chronological order. Empty for simulated and stored runs. */
   readonly cables: readonly FilmCable[];
+  readonly heldMessages?: readonly FilmHeldMessage[];
   readonly roles: readonly FilmRole[];
   /** What the page shows of a service that has no panel. */
   readonly sections: ByService<Section>;

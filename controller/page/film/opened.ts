@@ -54,3 +54,7 @@ export type PersonRequest = {
   readonly text: string;
   readonly task: { readonly cable: string; readonly to: "pull" | "plugIn" } | null;
 };
+
+/** The acts that no live bench supports, and why. */
+export const simulatedActs: readonly ActName[] = ["writeAt", "readAt", "split", "handOver", "timeOut", "drop", "delay"];
+export const onlySimulated = "Only a run that the page simulates can do this, not a live bench.";

@@ -21,6 +21,12 @@ export class Outages {
       case "heal":
         this.#end("cable", action.cable, atUs);
         return;
+      case "withhold":
+        this.#begin("messages", `${action.from}>${action.to}`, atUs);
+        return;
+      case "deliver":
+        this.#end("messages", `${action.from}>${action.to}`, atUs);
+        return;
       case "switchOff":
         this.#begin("node", action.switch, atUs);
         return;

@@ -7,7 +7,7 @@ import type { Parts } from "../../experiment/parts.ts";
 import type { RunEvent, SimulatedRun } from "../../experiment/run-result.ts";
 import { Session, type SimulationSettings } from "../../experiment/session.ts";
 import { FilmBuilder } from "./builder.ts";
-import type { Fate, FilmPart } from "./film.ts";
+import type { Fate, FilmHeldMessage, FilmPart } from "./film.ts";
 import { SharedTexts } from "./shared-texts.ts";
 
 /** The settings of a run, except for what the recorder itself observes. */
@@ -19,6 +19,7 @@ export class Recorder {
   readonly #builder: FilmBuilder;
   readonly #sentUs = new WeakMap<PeerMessage, number>();
   readonly #texts = new SharedTexts();
+  readonly #held: FilmHeldMessage[] = [];
   /** When the experiment of a campaign's run ends; `null` for other runs, which continue. */
   readonly #finishUs: number | null;
   #finished: SimulatedRun | null = null;
@@ -45,6 +46,7 @@ export class Recorder {
             this.#readLog(message.to);
           },
           stopped: (message) => this.#addMessage(message, "lost"),
+          held: (message, delayUs) => this.#addHeld(message, delayUs),
           lost: (message) => this.#addMessage(message, "lost"),
         },
       },
@@ -67,7 +69,8 @@ export class Recorder {
 
   /** The film since the last part. */
   takePart(): FilmPart {
-    return this.#builder.take(this.#finished ?? this.session.interrupt(), !this.session.isRunning);
+    const part = this.#builder.take(this.#finished ?? this.session.interrupt(), !this.session.isRunning);
+    return this.#held.length === 0 ? part : { ...part, summary: { ...part.summary, heldMessages: [...this.#held] } };
   }
 
   /** Starts the next part of the film now, and discards what was recorded so far. */
@@ -96,6 +99,12 @@ export class Recorder {
   #addMessage(message: PeerMessage, fate: Fate): void {
     const endUs = this.session.nowUs;
     this.#builder.addMessage(message, { sentUs: this.#sentUs.get(message) ?? endUs, endUs, fate });
+  }
+
+  #addHeld(message: PeerMessage, delayUs: number | null): void {
+    const atUs = this.session.nowUs;
+    const [from, to] = [this.#builder.placeOf(message.from) ?? 0, this.#builder.placeOf(message.to) ?? 0];
+    this.#held.push({ from, to, sentUs: this.#sentUs.get(message) ?? atUs, atUs, delayUs });
   }
 
   #readLog(member: string): void {

@@ -11,6 +11,7 @@ import { type Act, effectOf } from "../../experiment/acts.ts";
 import type { Experiment, Fault } from "../../experiment/model.ts";
 import { faultActions } from "../../planner/fault-actions.ts";
 import { UserError } from "../../shell.ts";
+import { onlySimulated, simulatedActs } from "../film/opened.ts";
 import { LiveClients } from "./live-clients.ts";
 import { LiveRecorder } from "./live-recorder.ts";
 
@@ -73,11 +74,12 @@ export class LiveRun {
   /** Carries out an act. Resolves with `null` when its effect was observed, or with the reason why it has failed. */
   async act({ name, target }: Omit<Act, "atUs">): Promise<string | null> {
     this.#notice = null;
-    const effect = effectOf({ name, target });
+    const effect = effectOf({ name, target }, this.#bench.bench);
     try {
+      if (simulatedActs.includes(name)) throw new UserError(onlySimulated);
       if (effect.kind === "call") await this.#clients.call(effect.operation);
       else if (effect.kind === "begin") await this.#begin(effect.fault);
-      else await this.#endAll(effect.part);
+      else if (effect.kind === "end") await this.#endAll(effect.part);
       return null;
     } catch (error) {
       this.#notice = { text: messageOf(error), atUs: this.recorder.nowUs };

@@ -12,7 +12,7 @@ const boardActs = ["kill", "off", "pause", "slow"] as const satisfies readonly A
 export function refusalsOf(bench: Bench, kind: BenchKind): readonly Refusal[] {
   if (kind === "simulated") return [];
   return actsOn(bench).flatMap((act) => {
-    const effect = effectOf(act);
+    const effect = effectOf(act, bench);
     if (effect.kind !== "begin") return [];
     const why = [...problemsOf(effect.fault, bench, kind).messages, ...systemProblems(effect.fault, kind)];
     return why.length === 0 ? [] : [{ ...act, why: why.join(" ") }];

@@ -100,10 +100,7 @@ function parseRun(text: string, usual: RunAddress): RunAddress | null {
     electionMs: parseElection(words.get("election")),
     replication: parseReplication(words.get("replication")),
     mutant: words.get("mutant"),
-    acts: (words.get("do") ?? "")
-      .split(",")
-      .flatMap(parseAct)
-      .toSorted((one, other) => one.atUs - other.atUs),
+    acts: parseActs(query),
   };
 }
 
@@ -121,8 +118,21 @@ function formatAct({ atUs, name, target }: Act): string {
   return `${seconds(atUs)}:${name}:${target.replace(/[^\w.=-]/gu, encodeURIComponent)}`;
 }
 
+function parseActs(query: string): readonly Act[] {
+  const written = /(?:^|&)do=([^&]*)/.exec(query)?.[1] ?? "";
+  // A value may contain an encoded comma, so split first, unless another program has encoded the separators too.
+  const acts = written.includes(":") ? written.split(",").map(decode) : decode(written).split(",");
+  return acts.flatMap(parseAct).toSorted((one, other) => one.atUs - other.atUs);
+}
+
+/** Unlike `decodeURIComponent`, never throws. */
+function decode(text: string): string {
+  return new URLSearchParams(`text=${text}`).get("text") ?? "";
+}
+
 function parseAct(text: string): readonly Act[] {
-  const [at = "", written = "", target = ""] = text.split(":");
+  const [at = "", written = "", ...rest] = text.split(":");
+  const target = rest.join(":");
   const atUs = parseSeconds(at);
   const name = actNames.find((each) => each === written);
   return atUs === null || name === undefined ? [] : [{ atUs, name, target }];

@@ -109,8 +109,10 @@ export class Engine {
 const commonPromises: readonly string[] = ["linearizable", "exactly-once", "available", "leader"];
 
 function scriptOf({ bench, experiment, mutant, conditions }: RunDescription): WorkerScript {
-  const hasRealCutters = bench.cutters.some(({ driver }) => driver !== "virtual");
-  const { workload, expect } = experiment;
+  const { workload, expect, faults } = experiment;
+  // Acts make brokers withhold messages without the planner.
+  const plainDrivers = faults.length === 0 ? ["virtual", "broker"] : ["virtual"];
+  const hasRealCutters = bench.cutters.some(({ driver }) => !plainDrivers.includes(driver));
   const needsService =
     workload.kind !== undefined || expect.some(({ promise }) => !commonPromises.includes(promise.kind));
   const isUsual =

@@ -3,7 +3,7 @@
 import { signal } from "@preact/signals-core";
 import type { ActName } from "../../experiment/acts.ts";
 import { Film, type Forgetting } from "../film/film.ts";
-import type { LivePart, OpenedBench, PersonRequest } from "../film/opened.ts";
+import { type LivePart, type OpenedBench, onlySimulated, type PersonRequest, simulatedActs } from "../film/opened.ts";
 
 const askEveryMs = 120;
 const retryEveryMs = 1_000;
@@ -40,6 +40,7 @@ export class LiveBench {
   /** Why the bench does not support an act; `null` if it does. */
   refusalOf(name: ActName, target: string): string | null {
     const { refusal, refusals } = this.opened;
+    if (simulatedActs.includes(name)) return onlySimulated;
     return refusal ?? refusals.find((each) => each.name === name && each.target === target)?.why ?? null;
   }
 

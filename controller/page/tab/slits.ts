@@ -27,7 +27,8 @@ export function slitsOf(bench: Bench, boards: readonly NodeName[], outages: read
     for (let after = 0; after + 1 < boards.length; after += 1) {
       const [above = "", below = ""] = boards.slice(after, after + 2);
       const slit = open.get(after);
-      const isParted = !receives(above, below) || !receives(below, above);
+      const isWithheld = names("messages").some((pair) => pair === `${above}>${below}` || pair === `${below}>${above}`);
+      const isParted = isWithheld || !receives(above, below) || !receives(below, above);
       if (isParted && slit === undefined) {
         const cause = causeOf(present.filter((each) => each.fromUs === atUs));
         open.set(after, { after, fromUs: atUs, toUs: null, cause });
@@ -43,6 +44,7 @@ export function slitsOf(bench: Bench, boards: readonly NodeName[], outages: read
 function causeOf(outages: readonly FilmOutage[]): string {
   const [first] = outages;
   if (first === undefined) return "";
+  if (first.kind === "messages") return "the network is split";
   if (outages.length > 1) {
     const areCables = outages.every(({ kind }) => kind === "cable");
     return areCables ? `${outages.length} cables are cut` : `${outages.length} parts of the network are down`;
