@@ -61,7 +61,7 @@ export function createCommandLine(shell: Shell): CommandLine {
     .description("five simulated boards, the leader's cable cut, a timeline and a verdict")
     .option("--seed <number>", "the seed of the run, a whole number", seedOption, 1)
     .addOption(replicationOption("push"))
-    .option("--open", "on a terminal: then show the run on the page, until Ctrl-C")
+    .option("--open", "on a terminal: then open the page with its stories and this run, until Ctrl-C")
     .action((options: DemoOptions) => exitWith(import("./demo.ts").then(({ demo }) => demo(shell, options))));
 
   program

@@ -41,18 +41,21 @@ export async function demo(shell: Shell, options: DemoOptions): Promise<ExitStat
   out.write(`${lines.join("\n")}\n`);
   if (folder !== null) await addPageToReport(folder, shell);
   const isInteractive = shell.input instanceof ReadStream && out.isTerminal;
-  if (options.open === true && isInteractive && !concluded.run.interrupted) await openPage(concluded, shell);
+  if (options.open === true && !concluded.run.interrupted) {
+    if (isInteractive) await openPage(concluded, shell);
+    else out.write(`\nFor guided stories and a bench to play with in your browser, run: ${adrift} open\n`);
+  }
   return statusOf(concluded.judgement.verdict);
 }
 
-/** Shows the run on the page until Ctrl-C. */
+/** Opens the page's first screen, which links to the run, until Ctrl-C. */
 async function openPage({ experiment, bench, run }: ConcludedRun<SimulatedRun>, shell: Shell): Promise<void> {
   const { serveUntilInterrupted } = await import("./open.ts");
   const { readSite } = await import("../page/site.ts");
   const description = { experiment, bench, seed: Number(run.seed), mutant: null, acts: [] };
-  const opened = { kind: "simulated", run: description, fingerprint: run.fingerprint } as const;
+  const opened = { kind: "simulated", run: description, fingerprint: run.fingerprint, isOnlyOffered: true } as const;
   shell.out.write("\n");
-  await serveUntilInterrupted(shell, await readSite(opened), { port: pagePort, browser: false });
+  await serveUntilInterrupted(shell, await readSite(opened), { port: pagePort, browser: true });
 }
 
 /** Wider lines are hard to read. */

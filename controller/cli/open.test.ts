@@ -120,8 +120,9 @@ describe("adrift open", () => {
 });
 
 describe("adrift demo --open", () => {
-  it("given no terminal, then it ends after the demonstration", async () => {
+  it("given no terminal, then it ends after the demonstration, and names the command for the page", async () => {
     const { status, out } = await adrift(["demo", "--open"]);
-    expect([status, out]).toEqual([0, expect.not.stringContaining("The page is at")]);
+    expect([status, out]).toEqual([0, expect.stringMatching(/in your browser, run: .*adrift open\n$/)]);
+    expect(out).not.toContain("The page is at");
   });
 });

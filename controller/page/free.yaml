@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../experiment/experiment.schema.json
-# What the page opens with: a quiet bench, on which the user causes all faults.
+# What the page plays with: a quiet bench, on which the user causes all faults.
 name: free
 description: Nothing fails by itself. Cut a cable.
 duration: 30s

@@ -17,6 +17,7 @@ import {
 } from "../ready.ts";
 import type { OpenedRun } from "./film/opened.ts";
 import { toPlainJson } from "./json.ts";
+import { startFile } from "./links.ts";
 import { readUnlisted } from "./stories/files.ts";
 import { sandboxBenches } from "./sandbox-benches.ts";
 
@@ -45,7 +46,7 @@ const bundledTypes = {
 /**
  * Reads all files.
  *
- * @param opened The run that the page opens with; `null` for a new run without faults.
+ * @param opened The run that the page opens with; `null` for the first screen.
  * @param beside The run to compare it with.
  */
 export async function readSite(opened: OpenedRun | null, beside: OpenedRun | null = null): Promise<Site> {
@@ -55,6 +56,7 @@ export async function readSite(opened: OpenedRun | null, beside: OpenedRun | nul
   return new Map([
     ...(await readPage(opened, beside)),
     ...experimentFiles(),
+    ...(opened?.kind === "live" ? [[startFile, htmlFile(indexPage(null, null))] as const] : []),
     ["labs.html", labsPage],
     ["labs.json", labs],
   ]);
@@ -71,8 +73,11 @@ export async function readPage(opened: OpenedRun | null, beside: OpenedRun | nul
   const bundled = Object.entries(bundledTypes).map(async ([name, type]): Promise<[string, SiteFile]> => {
     return [name, { type, content: await readFile(join(folder, name)) }];
   });
-  const index = { type: "text/html; charset=utf-8", content: indexPage(opened, beside) };
-  return new Map([["index.html", index], ...(await Promise.all(bundled))]);
+  return new Map([["index.html", htmlFile(indexPage(opened, beside))], ...(await Promise.all(bundled))]);
+}
+
+function htmlFile(content: string): SiteFile {
+  return { type: "text/html; charset=utf-8", content };
 }
 
 /** The texts of the ready experiments, for the editor. */
@@ -140,10 +145,11 @@ function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
-<title>Adrift</title>
+<title>Adrift: see how Raft works</title>
 <link rel="icon" href="data:,">
 <link rel="stylesheet" href="page.css">
 <link rel="preload" href="font.woff2" as="font" type="font/woff2" crossorigin>
+<noscript>Adrift runs Raft in your browser, so it needs JavaScript.</noscript>
 <div id="page"></div>
 ${dataElement("ready", { ...readOffered(), unlisted: readUnlisted(), mutants: brokenRules })}
 ${opened === null ? "" : dataElement("opened", opened)}

@@ -26,12 +26,16 @@ const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", arg
 try {
   const address = `http://127.0.0.1:${server.port}/`;
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-  const fromMs = performance.now();
   await page.goto(address);
+  await page.locator(".first-picture svg").waitFor();
+  const firstPictureMs = await paintedMs(page);
+  const fromMs = performance.now();
+  await page.getByRole("link", { name: /^Play/ }).click();
   await page.locator("svg.table").waitFor();
-  const firstPictureMs = performance.now() - fromMs;
+  const benchMs = performance.now() - fromMs;
   print("compressed, up to the first cut", `${(compressedBytes() / 1_000).toFixed(1)} kB`, "200 kB");
   print("first picture", `${firstPictureMs.toFixed(0)} ms`, "1,000 ms");
+  print("from Play to the bench", `${benchMs.toFixed(0)} ms`, "");
   print("from a click to the parted cable", `${(await cutMs(page)).toFixed(0)} ms`, "50 ms");
   const { perSecond, worstMs } = await frames(page);
   print(
@@ -69,6 +73,15 @@ function print(what: string, measured: string, budget: string): void {
 function compressedBytes(): number {
   const files = [...site].filter(([name]) => loaded.includes(name));
   return files.reduce((sum, [, { content }]) => sum + gzipSync(content, { level: 9 }).length, 0);
+}
+
+/** From the request for the page until the browser has painted the first screen, which is rendered all at once. */
+function paintedMs(page: Page): Promise<number> {
+  return page.evaluate<number>(`new Promise((resolve) => {
+    new PerformanceObserver((list) => {
+      for (const { startTime } of list.getEntriesByName("first-contentful-paint")) resolve(startTime);
+    }).observe({ type: "paint", buffered: true });
+  })`);
 }
 
 /** Clicks a cable in the page, and waits until it is drawn with two ends. */

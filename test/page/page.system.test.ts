@@ -50,7 +50,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   const openLatest = async () => open(await serve(openedRunOf(readRunFolder("latest", shell.folder))));
 
   test("given a new run, when a click cuts the leader's cable, then another board leads and all answers stay valid", async () => {
-    const page = await open(address);
+    const page = await open(`${address}#play`);
     await button(page, "Pause").waitFor();
     await button(page, "pi-3 leads, term 1").waitFor();
     await button(page, "Cut cable pi-3").hover();
@@ -112,7 +112,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given the address of a moment, then another browser shows the same", async () => {
-    const page = await open(address);
+    const page = await open(`${address}#play`);
     await button(page, "Cut cable pi-3").click();
     await button(page, /^pi-[1245] leads, term 2$/).waitFor();
     await button(page, "Pause").click();
@@ -340,7 +340,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given an edited experiment, then other runs have it as well, and the editor keeps its text", async () => {
-    const page = await open(address);
+    const page = await open(`${address}#play`);
     await button(page, "more").click();
     await button(page, "edit").click();
     await page.getByRole("dialog").getByRole("textbox").press("ControlOrMeta+End");
@@ -358,7 +358,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given any run, when the user breaks a rule, then a run that fails is opened, also from its address", async () => {
-    const page = await open(address);
+    const page = await open(`${address}#play`);
     await button(page, "break a rule").click();
     await button(page, /^takes-half-for-a-majority wrong answer/).click();
     await headline(page, "wrong answer").waitFor();
@@ -374,7 +374,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given a search for a failing run, when its dialog is closed, then the search ends", async () => {
-    const page = await open(address);
+    const page = await open(`${address}#play`);
     // The search cannot end without its worker.
     await page.route("**/whole-worker.js", () => undefined);
     await button(page, "break a rule").click();

@@ -3,7 +3,7 @@
 # them must agree, and votes for the crashed board are lost. A split vote costs one more timeout, which is random, so that
 # it is unlikely to happen twice.
 name: double-fault-election
-question: Can an election finish if another board crashes in the middle of it?
+question: Can three boards carry on when the other two fail within a moment?
 description: A follower crashes while the others elect a leader.
 duration: 32s
 faults:

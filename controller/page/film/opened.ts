@@ -8,7 +8,13 @@ import type { FilmPart } from "./film.ts";
 
 export type OpenedRun =
   /** A simulated run. The page replays a stored one, which must yield the same fingerprint; `null` for a new run. */
-  | { readonly kind: "simulated"; readonly run: RunDescription; readonly fingerprint: string | null }
+  | {
+      readonly kind: "simulated";
+      readonly run: RunDescription;
+      readonly fingerprint: string | null;
+      /** The page opens with its first screen, which links to the run. */
+      readonly isOnlyOffered?: true;
+    }
   /** A run of a real bench. It cannot be repeated, so the page gets its whole film. */
   | { readonly kind: "recorded"; readonly run: RunDescription; readonly film: FilmPart }
   /** A live bench. */

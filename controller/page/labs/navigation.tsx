@@ -5,7 +5,7 @@ import type { TabLab } from "./tab-lab.ts";
 export function Navigation({ lab }: { readonly lab: TabLab | null }) {
   return (
     <nav aria-label="What is shown">
-      <a href="index.html">
+      <a href="index.html#start">
         <strong>Adrift</strong>
       </a>
       {lab === null ? (

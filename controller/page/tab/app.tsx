@@ -4,15 +4,26 @@ import { extras } from "./extras.ts";
 import { Head } from "./head.tsx";
 import type { PageProps } from "./props.ts";
 import { Stage } from "./stage.tsx";
+import { Start } from "./start/start.tsx";
 import { Verdict } from "./verdict.tsx";
 
 export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
   const branch = player.branch.value;
   const failure = player.failure.value;
-  const { Dialogs, Comparison } = extras.value ?? {};
+  const { Dialogs, Comparison, Gallery } = extras.value ?? {};
   const beside = player.beside.value;
   // Subscribe to `revision`: the film is mutated in place as it grows.
   void player.revision.value;
+  const screen = player.ui.screen.value;
+  const Screen = screen === "gallery" ? Gallery : Start;
+  if (screen !== null && Screen !== undefined) return <Screen player={player} ready={ready} />;
+  if (screen !== null || (branch === null && failure === null)) {
+    return (
+      <main class="loading">
+        <p role="status">{player.ui.hint.value ?? "Loading…"}</p>
+      </main>
+    );
+  }
   return (
     <main class={beside === null ? "page" : "page comparison"}>
       {failure !== null && (

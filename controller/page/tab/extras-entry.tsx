@@ -11,6 +11,7 @@ import { Editor } from "./editor.tsx";
 import type { Extras } from "./extras.ts";
 import { withExposingExperiments } from "./failing-runs.ts";
 import { followBench } from "./follow-bench.ts";
+import { Gallery } from "./gallery/gallery.tsx";
 import { Legend } from "./legend.tsx";
 import { drawMessageTexts } from "./message-texts.ts";
 import type { PageProps } from "./props.ts";
@@ -37,6 +38,7 @@ function Dialogs(props: PageProps) {
 
 const program: Extras = {
   Dialogs,
+  Gallery,
   BoardMenu,
   Comparison,
   Panel,

@@ -17,10 +17,12 @@ import type { Player } from "./player.ts";
 import type { PageProps } from "./props.ts";
 import type { PanelProps } from "./services/service-panel.ts";
 import type { planSide } from "./sides.ts";
+import type { ScreenProps } from "./start/screen.tsx";
 
 /** What the script offers. */
 export type Extras = {
   readonly Dialogs: preact.FunctionComponent<PageProps>;
+  readonly Gallery: preact.FunctionComponent<ScreenProps>;
   readonly BoardMenu: preact.FunctionComponent<BoardMenuProps>;
   readonly pickEvent: typeof pickEvent;
   readonly explain: typeof explain;

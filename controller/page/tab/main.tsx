@@ -2,15 +2,16 @@
 
 import { effect } from "@preact/signals-core";
 import { render } from "preact";
-import { type Address, formatAddress, parseAddress, usualAddress as usual } from "./address.ts";
+import { type Address, formatAddress, usualAddress as usual } from "./address.ts";
 import { App } from "./app.tsx";
 import { font } from "./drawing.ts";
 import { Engine, type WorkerScript } from "./engine.ts";
 import { withExtras } from "./extras.ts";
-import { addressOf, findRun, hasRunOf, lacksExperiment } from "./found-run.ts";
+import { addressOf, findRun, lacksExperiment } from "./found-run.ts";
 import { pressKey } from "./keys.ts";
 import { Player } from "./player.ts";
 import { type FoundRun, type OpenRun, type Ready, readOpened, readReady } from "./ready.ts";
+import { followAddress } from "./start/follow-address.ts";
 import { keepNamesUnbroken } from "./unbroken-text.ts";
 
 keepNamesUnbroken();
@@ -81,27 +82,21 @@ let renewal = 0;
 effect(() => {
   clearTimeout(renewal);
   // Inside a report, leave the URL alone: it belongs to the report.
-  if (!location.protocol.startsWith("http")) return;
+  if (!location.protocol.startsWith("http") || player.ui.screen.value !== null) return;
   if (player.isPlaying.value || player.live !== null || player.branch.value === null) return;
   const address = formatAddress(currentAddress());
   renewal = setTimeout(() => history.replaceState(null, "", address), renewAfterMs);
 });
 
 const opened = readOpened();
-const [contained, beside = null] = ready.contained;
-const addressed = location.hash === "" ? null : parseAddress(location.hash, usual);
-// The address may be from another command that served this page before.
+const opensWithRun = opened !== null && !(opened.kind === "simulated" && opened.isOnlyOffered === true);
 if (opened?.kind === "live") void withExtras(player, ({ followBench }) => followBench(player, opened));
-else if (addressed !== null && hasRunOf(addressed, ready)) open(addressed);
-else if (contained !== undefined) show(contained, null, beside);
-else {
-  open(usual);
-  player.isPlaying.value = true;
-}
-addEventListener("hashchange", () => opened?.kind !== "live" && open(parseAddress(location.hash, usual)));
+else followAddress({ player, ready, opensWithRun, open, show });
 addEventListener("keydown", (event) => {
   const { target, key } = event;
   if (!(target instanceof Element) || event.ctrlKey || event.metaKey || event.altKey) return;
+  // Only the projector's key applies without a run. The space bar and the arrows scroll there.
+  if (player.ui.screen.value !== null && key !== "p") return;
   const presses = key === "Enter" || key === " ";
   // Browsers activate only native buttons by keyboard. Holding a key down clicks once.
   if (presses && target.matches("[role=button]")) {

@@ -2,14 +2,13 @@
 
 import { useState } from "preact/hooks";
 import { replicationOf } from "../../experiment/replication.ts";
+import { links } from "../links.ts";
 import { parseReplication } from "./address.ts";
 import { withOtherReplication } from "./branch.ts";
 import type { Player } from "./player.ts";
 import type { PageProps } from "./props.ts";
+import { HomeLink, isServed } from "./start/screen.tsx";
 import type { DialogName } from "./ui-state.ts";
-
-/** A page in a single file contains neither the editor nor the labs. */
-const isServed = document.getElementById("worker") === null;
 
 export function Navigation(props: PageProps) {
   const [isUnfolded, setUnfolded] = useState(false);
@@ -17,8 +16,9 @@ export function Navigation(props: PageProps) {
   const isSimulated = player.live === null && branch.run.recordedOn !== "program";
   return (
     <nav aria-label="What is shown">
-      <strong>Adrift</strong>
+      <HomeLink player={player} />
       <span class="shown">{isSimulated ? <RunChoice {...props} /> : describeRun(props)}</span>
+      {isSimulated && <a href={links.gallery}>experiments</a>}
       {isSimulated && <Opener player={player} dialog="rules" label="break a rule" />}
       {isServed && <a href="labs.html">labs</a>}
       {isSimulated && (
@@ -42,13 +42,7 @@ function describeRun({ player: { live }, branch: { run } }: PageProps): string {
 function RunChoice({ branch: { run }, ready, onOpen }: PageProps) {
   return (
     <>
-      <Choice
-        label="Experiment"
-        value={run.experiment.name}
-        options={ready.experiments}
-        onChoose={(experiment) => onOpen({ experiment })}
-      />
-      on
+      {run.experiment.name} on
       <Choice label="Bench" value={run.bench.name} options={ready.benches} onChoose={(bench) => onOpen({ bench })} />
     </>
   );

@@ -1,6 +1,7 @@
 /** The state of the page that does not belong to a run. */
 
 import { signal } from "@preact/signals-core";
+import type { ScreenName } from "../links.ts";
 import type { SidePlan } from "./sides.ts";
 
 /** The dialogs of the page. */
@@ -8,6 +9,10 @@ export type DialogName = "compare" | "legend" | "rules" | "write" | "seeds" | "s
 
 /** What the user has selected or opened, and how the page looks. */
 export class UiState {
+  /** What is shown instead of a run. */
+  readonly screen = signal<ScreenName | null>(null);
+  /** The address of the run that waits behind the screen; `null` before the first run. */
+  runHash: string | null = null;
   /** The name of the selected board. */
   readonly selected = signal<string | null>(null);
   /** Increases when the colours change. */

@@ -8,6 +8,7 @@ import type { ComparisonProps } from "../extras.ts";
 import { Foot } from "../foot.tsx";
 import { layOut } from "../layout.ts";
 import { slitsOf } from "../slits.ts";
+import { HomeLink } from "../start/screen.tsx";
 import { readTheme } from "../theme.ts";
 import { align } from "./align.ts";
 import { describeDifference } from "./difference.ts";
@@ -35,7 +36,7 @@ export function Comparison({ player, runs }: ComparisonProps) {
     <>
       <header class="head">
         <nav aria-label="What is shown">
-          <strong>Adrift</strong>
+          <HomeLink player={player} />
           <span>two runs, aligned at the {zeroName}</span>
           <button type="button" class="quiet" onClick={() => player.exchange(sinceZeroUs + zeroUs[1])}>
             exchange A and B

@@ -1,0 +1,18 @@
+/** The addresses that name no run. */
+
+export const links = {
+  start: "#start",
+  gallery: "#gallery",
+  /** A bench without faults, which plays at once. */
+  play: "#play",
+  /** The run that the page contains. */
+  kept: "#kept",
+  /** The election of the first screen's picture, explained. */
+  election: "#election",
+} as const;
+
+/** What the page can show instead of a run. */
+export type ScreenName = "start" | "gallery";
+
+/** A live bench occupies the page's player, so its server has the first screen in a file of its own. */
+export const startFile = "start.html";

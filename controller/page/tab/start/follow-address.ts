@@ -1,0 +1,76 @@
+/** Follows the page's address: to the first screen, the gallery, or a run. */
+
+import { effect } from "@preact/signals-core";
+import { links, type ScreenName } from "../../links.ts";
+import { type Address, parseAddress, usualAddress } from "../address.ts";
+import { withExtras } from "../extras.ts";
+import { hasRunOf } from "../found-run.ts";
+import type { Player } from "../player.ts";
+import type { FoundRun, Ready } from "../ready.ts";
+import picture from "./first-picture.json" with { type: "json" };
+
+export type Navigation = {
+  readonly player: Player;
+  readonly ready: Ready;
+  /** Whether the page without an address shows its contained run instead of the first screen. */
+  readonly opensWithRun: boolean;
+  open(address: Address): void;
+  show(found: FoundRun, atUs: number | null, beside: FoundRun | null): void;
+};
+
+/** Shows what the address names, now and after each change. */
+export function followAddress(navigation: Navigation): void {
+  const { ui } = navigation.player;
+  visit(location.hash, navigation);
+  addEventListener("hashchange", ({ oldURL }) => {
+    if (ui.screen.value === null) ui.runHash = new URL(oldURL).hash || links.kept;
+    visit(location.hash, navigation);
+  });
+  // In a report's frame, a link would be resolved against the report's address, and load the report into the frame.
+  addEventListener("click", (event) => {
+    const href = event.target instanceof Element ? event.target.closest("a")?.getAttribute("href") : null;
+    if (location.protocol !== "about:" || event.defaultPrevented || !href?.startsWith("#")) return;
+    event.preventDefault();
+    location.hash = href;
+  });
+}
+
+function visit(hash: string, navigation: Navigation): void {
+  const { player, ready, opensWithRun, open, show } = navigation;
+  const { ui } = player;
+  const [contained, beside = null] = ready.contained;
+  const address = parseAddress(hash, usualAddress);
+  // The address may be from another command that served this page before.
+  const isLacking = hash === "" || !hasRunOf(address, ready) || (hash === links.kept && contained === undefined);
+  const wanted = !isLacking ? hash : opensWithRun ? links.kept : links.start;
+  const isReturn = ui.screen.value !== null && wanted === ui.runHash;
+  ui.screen.value = screens[wanted] ?? null;
+  if (ui.screen.value !== null) {
+    player.isPlaying.value = false;
+    ui.dialog(null);
+    ui.showPlan(null);
+    if (wanted === links.gallery) void withExtras(player);
+    return;
+  }
+  if (wanted === links.play) player.isPlaying.value = true;
+  // The run is still there, with its branches and edits.
+  if (isReturn) return;
+  if (wanted === links.play) open({ ...usualAddress, spanUs: playSpanUs });
+  else if (wanted === links.election) showElection(navigation);
+  else if (wanted === links.kept && contained !== undefined) show(contained, null, beside);
+  else open(address);
+}
+
+const screens: { readonly [Hash in string]?: ScreenName } = { [links.start]: "start", [links.gallery]: "gallery" };
+const playSpanUs = 3_200_000;
+
+/** Opens the run of the first screen's picture, and explains its election when the film has arrived. */
+function showElection({ player, open }: Navigation): void {
+  open(parseAddress(picture.link, usualAddress));
+  const { run } = player;
+  const stop = effect(() => {
+    if (player.branch.value?.run !== run) return;
+    stop();
+    void withExtras(player, ({ explainLast }) => player.run === run && explainLast(player, true));
+  });
+}

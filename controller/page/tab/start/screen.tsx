@@ -1,0 +1,70 @@
+/** What the first screen and the gallery share: the navigation, and the focus when the user returns. */
+
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { links, type ScreenName, startFile } from "../../links.ts";
+import type { Player } from "../player.ts";
+import type { Ready } from "../ready.ts";
+
+export type ScreenProps = { readonly player: Player; readonly ready: Ready };
+
+type FrameProps = ScreenProps & { readonly name: ScreenName; readonly children: ComponentChildren };
+
+/** A page in a single file contains neither the editor nor the labs. */
+export const isServed = document.getElementById("worker") === null;
+
+/** The link by which the user last left each screen. */
+const chosen = new Map<ScreenName, string>();
+
+export function Screen({ player, name, children }: FrameProps) {
+  const main = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const link = [...(main.current?.querySelectorAll("a") ?? [])].find(({ hash }) => hash === chosen.get(name));
+    scrollTo(0, 0);
+    link?.focus();
+    return () => scrollTo(0, 0);
+  }, [name]);
+  const remember = ({ target }: Event): void => {
+    if (target instanceof HTMLAnchorElement) chosen.set(name, target.hash);
+  };
+  const { runHash } = player.ui;
+  return (
+    <main class="screen" ref={main} onFocusIn={remember}>
+      <nav aria-label="Adrift">
+        <HomeLink player={player} />
+        <a href={links.play}>play</a>
+        <a href={links.gallery} aria-current={name === "gallery" && "page"}>
+          experiments
+        </a>
+        {isServed && <a href="labs.html">labs</a>}
+        {runHash !== null && <a href={runHash}>back to the run</a>}
+      </nav>
+      {children}
+    </main>
+  );
+}
+
+/** The way back to the first screen. */
+export function HomeLink({ player }: Pick<ScreenProps, "player">) {
+  return (
+    <a
+      href={player.live === null ? links.start : startFile}
+      class="home"
+      title="To the first screen"
+      aria-current={player.ui.screen.value === "start" && "page"}
+    >
+      Adrift
+    </a>
+  );
+}
+
+/** A link to the run that the page contains, if there is one. */
+export function KeptLink({ ready }: Pick<ScreenProps, "ready">) {
+  const names = ready.contained.map(({ run }) => run.name ?? run.experiment.name);
+  if (names.length === 0) return null;
+  return (
+    <p class="kept">
+      From your terminal: <a href={links.kept}>the run {names.join(", beside ")}</a>
+    </p>
+  );
+}

@@ -1,0 +1,90 @@
+/** The first screen. It needs no simulator: its picture is prepared. */
+
+import { links } from "../../links.ts";
+import { storyLink, storyList } from "../../stories/list.ts";
+import { placeIn, SketchRows } from "../gallery/sketch-rows.tsx";
+import { termClass } from "../theme.ts";
+import picture from "./first-picture.json" with { type: "json" };
+import { KeptLink, Screen, type ScreenProps } from "./screen.tsx";
+
+export function Start(props: ScreenProps) {
+  const [first] = storyList;
+  return (
+    <Screen {...props} name="start">
+      <div class="opening">
+        <div>
+          <h1>See how Raft keeps computers in agreement</h1>
+          <p class="lead">
+            Raft lets several computers keep the same data, even when some fail. Here its real code runs in your
+            browser, on simulated Raspberry Pi boards. You can stop it, go back in time and cut its cables.
+          </p>
+          <div class="ways">
+            <a href={storyLink(first.id)} class="guided">
+              <strong>Start the first story</strong> One idea at a time, {first.minutes} minutes
+            </a>
+            <a href={links.play}>
+              <strong>Play</strong> Cut cables yourself
+            </a>
+          </div>
+          <KeptLink ready={props.ready} />
+        </div>
+        <FirstPicture />
+      </div>
+      <h2>Guided stories</h2>
+      <ol class="story-list">
+        {storyList.map(({ id, title, question, minutes }) => (
+          <li key={id}>
+            <a href={storyLink(id)}>
+              <strong>{question}</strong> {title}, {minutes} minutes
+            </a>
+          </li>
+        ))}
+      </ol>
+      <p>
+        After the stories, <a href={links.gallery}>the gallery of experiments</a> has more questions, each with a run
+        that answers it.
+      </p>
+    </Screen>
+  );
+}
+
+const step = 52;
+
+/** A real run, with words for readers who do not know the page's marks yet. */
+function FirstPicture() {
+  const { sketch } = picture;
+  const leaders = sketch.boards.flatMap(({ name, spans }, row) =>
+    spans.filter(({ role }) => role === "leader").map((span) => ({ ...span, name, row })),
+  );
+  const [old, next] = leaders.toSorted((one, other) => one.term - other.term);
+  const [cut] = sketch.slits;
+  if (old === undefined || next === undefined || cut === undefined) return null;
+  const label = (atMs: number, row: number) => ({ x: placeIn(sketch, atMs), y: step * (row + 0.5), dx: 8 });
+  return (
+    <figure class="first-picture">
+      <svg class="sketch" height={step * sketch.boards.length} aria-hidden="true">
+        <SketchRows sketch={sketch} step={step} />
+        {sketch.boards.map(({ name }, row) => (
+          <text {...label(sketch.fromMs, row)} dx={-44}>
+            {name}
+          </text>
+        ))}
+        <text class={`on ${termClass(old.term)}`} {...label(old.fromMs, old.row)}>
+          leads
+        </text>
+        <text class={`on ${termClass(next.term)}`} {...label(next.fromMs, next.row)}>
+          is elected, and leads
+        </text>
+        <text class="cut" {...label(old.toMs, old.row - 0.22)} dx={28}>
+          is cut off
+        </text>
+        <text {...label(cut.toMs, old.row - 0.22)}>is back</text>
+      </svg>
+      <figcaption>
+        Eleven seconds of a real run, from left to right. One board leads, and the others copy its data. When {old.name}{" "}
+        loses its cable, the others elect {next.name} and carry on.{" "}
+        <a href={links.election}>See this election, vote by vote</a>
+      </figcaption>
+    </figure>
+  );
+}

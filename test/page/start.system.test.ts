@@ -1,0 +1,148 @@
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Browser, BrowserContextOptions, FrameLocator, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { Film } from "../../controller/page/film/film.ts";
+import type { OpenedRun } from "../../controller/page/film/opened.ts";
+import { serveLivePage } from "../../controller/page/live/live-page.ts";
+import { servePage } from "../../controller/page/server.ts";
+import { readFreeExperiment, readOffered, readSite } from "../../controller/page/site.ts";
+import { storyLink, storyList } from "../../controller/page/stories/list.ts";
+import { createTestShell } from "../../controller/shell.fixture.ts";
+import { parseBench } from "../../hardware/bench.ts";
+import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import { barrierFinder } from "./barriers.ts";
+
+const link = (page: Page | FrameLocator, name: string | RegExp) => page.getByRole("link", { name, exact: true });
+const firstScreen = (page: Page | FrameLocator) => headline(page, "See how Raft");
+
+describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
+  const shell = createTestShell();
+  const toClose: (() => Promise<void>)[] = [];
+  const errors: string[] = [];
+  const bench = parseBench("boards: 3", "lesson.yaml");
+  let browser: Browser;
+  let address: string;
+
+  beforeAll(async () => {
+    browser = await launchBrowser();
+    address = await serve(null);
+  });
+  afterEach(async () => {
+    for (const context of browser.contexts()) await context.close();
+    expect(errors.splice(0)).toEqual([]);
+  });
+  afterAll(async () => {
+    await browser.close();
+    for (const close of toClose) await close();
+    shell.remove();
+  });
+
+  async function serve(opened: OpenedRun | null): Promise<string> {
+    const server = await servePage(await readSite(opened), 0);
+    toClose.push(() => server.close());
+    return `http://127.0.0.1:${server.port}/`;
+  }
+
+  const open = (place: string, options?: BrowserContextOptions) => visit(browser, place, errors, options);
+
+  test("given a simulator that has not loaded, then the first screen names Raft, shows a run and lists the stories", async () => {
+    const page = await browser.newPage();
+    await page.route(/(worker|extras)\.js$/, () => undefined);
+    await page.goto(address, { waitUntil: "commit" });
+    await firstScreen(page).waitFor();
+    await page.getByRole("figure").getByText("is elected, and leads").waitFor();
+    expect(await page.title()).toContain("Raft");
+    expect(await link(page, /^Start the first story/).getAttribute("href")).toBe(storyLink("copies"));
+    for (const { id, question } of storyList) {
+      expect(await page.getByRole("link", { name: question }).getAttribute("href")).toBe(storyLink(id));
+    }
+  });
+
+  test("given a cut in play, when the user visits the first screen and goes back, then the cut is still there", async () => {
+    const page = await open(address);
+    await link(page, /^Play/).press("Enter");
+    await button(page, "Cut cable pi-1").click();
+    await button(page, "Plug in cable pi-1").waitFor();
+    await link(page, "Adrift").click();
+    await firstScreen(page).waitFor();
+    await page.goBack();
+    await button(page, "Plug in cable pi-1").waitFor();
+    await page.goBack();
+    await firstScreen(page).waitFor();
+    expect(page.url()).toBe(address);
+  });
+
+  test("given no keyboard, then an election is explained from the first screen and from a run", async () => {
+    const page = await open(address);
+    await link(page, "See this election, vote by vote").click();
+    await headline(page, "3 of 5 votes").waitFor();
+    await button(page, "show everything again").click();
+    await button(page, "explain the last election").click();
+    await button(page, "show everything again").waitFor();
+  });
+
+  test("given the gallery, when a question is chosen, then its answer is shown, and back returns to the question", async () => {
+    const page = await open(`${address}#gallery`);
+    await headline(page, "Experiments").waitFor();
+    const questions = readOffered().experiments.flatMap(({ question }) => question ?? []);
+    expect((await page.locator(".exhibits strong").allTextContents()).toSorted()).toEqual(questions.toSorted());
+    await link(page, /log-acks-one$/).press("Enter");
+    await headline(page, "acknowledged records are gone").waitFor();
+    await page.goBack();
+    await page.locator("a:focus", { hasText: "log-acks-one" }).waitFor();
+  });
+
+  test.each([
+    { colorScheme: "light", viewport: { width: 1440, height: 900 } },
+    { colorScheme: "dark", viewport: { width: 390, height: 844 } },
+  ] as const)(
+    "given $colorScheme colours and $viewport.width pixels, then both fit and have no barrier",
+    async (options) => {
+      const page = await open(address, options);
+      const findBarriers = await barrierFinder(page);
+      for (const [name, heading] of [
+        ["Adrift", "See how Raft"],
+        ["experiments", "Experiments"],
+      ] as const) {
+        await link(page, name).click();
+        await headline(page, heading).waitFor();
+        await findBarriers(heading);
+        expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(options.viewport.width);
+      }
+    },
+  );
+
+  test("given a run that is only offered, as by `npm start`, then the first screen links to it", async () => {
+    const run = { bench, experiment: { ...readFreeExperiment(), name: "demo" }, seed: 1, mutant: null, acts: [] };
+    const page = await open(await serve({ kind: "simulated", run, fingerprint: null, isOnlyOffered: true }));
+    await link(page, "the run demo").click();
+    await page.getByRole("navigation").getByText("demo on").waitFor();
+  });
+
+  test("given a report on disk, then its page leads to the gallery, the first screen and back to the run", async () => {
+    await shell.adrift(["demo"]);
+    const report = await open(pathToFileURL(join(shell.folder, "runs/latest/report.html")).href);
+    const page = report.frameLocator("iframe");
+    await link(page, "experiments").click();
+    await link(page, /cut-follower$/).click();
+    await page.getByRole("navigation").getByText("cut-follower on").waitFor();
+    await link(page, "Adrift").click();
+    await link(page, /^the run .*demo$/).click();
+    await page.getByRole("navigation").getByText("demo on").waitFor();
+  });
+
+  test("given a live bench, then its page leads to the first screen, and back to the bench", async () => {
+    const recorder = { film: new Film(bench), nowUs: 0, update: () => undefined };
+    const source = { recorder, notice: null, act: () => undefined };
+    const opened = { bench, experiment: readFreeExperiment(), pulledByHand: [], refusal: null, refusals: [] };
+    const served = await serveLivePage({ source, person: null, opened, place: 0 });
+    toClose.push(() => served.close("The lesson is over."));
+    // Leaving the page aborts its request for the film, which is no error.
+    const page = await visit(browser, `http://127.0.0.1:${served.port}/`, []);
+    await link(page, "Adrift").click();
+    await firstScreen(page).waitFor();
+    await page.goBack();
+    await page.getByText("lesson, live").waitFor();
+  });
+});
