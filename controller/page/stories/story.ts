@@ -23,7 +23,11 @@ export type StoryRun = Pick<RunAddress, "bench" | "experiment" | "seed"> &
  * Acts whose moment depends on the run, such as a cut just when a board is elected. `before` is at the run's last act so far,
  * and the moment must be within two seconds of it. Each cue costs one more simulation.
  */
-export type Cue = { readonly at: (before: Scene) => number; readonly acts: readonly Omit<Act, "atUs">[] };
+export type Cue = {
+  readonly at: (before: Scene) => number;
+  /** In chronological order. Each happens at that moment, or `afterUs` later. */
+  readonly acts: readonly (Omit<Act, "atUs"> & { readonly afterUs?: number })[];
+};
 
 /** A value, or a function that finds it in the run at the step's moment. */
 export type Found<Value> = Value | ((scene: Scene) => Value);

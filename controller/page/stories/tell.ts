@@ -74,7 +74,7 @@ async function withCues(first: RunDescription, cues: readonly Cue[], simulate: S
   for (const { at, acts } of cues) {
     const lastUs = run.acts.at(-1)?.atUs ?? 0;
     const atUs = at(new Scene(await simulate(run, lastUs + cueRangeUs), lastUs));
-    run = { ...run, acts: [...run.acts, ...acts.map((act) => ({ ...act, atUs }))] };
+    run = { ...run, acts: [...run.acts, ...acts.map(({ afterUs = 0, ...act }) => ({ ...act, atUs: atUs + afterUs }))] };
   }
   return run;
 }
