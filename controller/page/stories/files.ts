@@ -14,8 +14,8 @@ function readAll<Parsed>(name: string, parse: (text: string, file: string) => Pa
   return readdirSync(folder).map((file) => parse(readFileSync(new URL(file, folder), "utf8"), file));
 }
 
-/** Here a file without a workload has no clients: the reader is the only one. */
+/** Here a workload that states neither `clients` nor `kind` has no clients: the reader is the only one. */
 function parseQuiet(text: string, file: string): Experiment {
   const experiment = parseExperiment(text, file);
-  return /^workload:/m.test(text) ? experiment : { ...experiment, workload: { ...experiment.workload, clients: 0 } };
+  return /\b(clients|kind):/.test(text) ? experiment : { ...experiment, workload: { ...experiment.workload, clients: 0 } };
 }
