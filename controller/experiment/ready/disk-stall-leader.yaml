@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../experiment.schema.json
 # The leader's card stops writing, as SD cards sometimes do, while its network still works. It still sends heartbeats, so no
-# follower starts an election, and the others still commit: their cards are fast, and four of five are a majority. After
-# an election timeout, the leader transfers its leadership to one of them. A card that is only slow changes nothing.
+# follower starts an election, and the others still commit: their cards are fast, and four of five are a majority. Make the
+# stall last 9 s, and the leader transfers its leadership to one of them. A card that is only slow changes nothing.
 name: disk-stall-leader
 question: What if the leader can still send, but can no longer save?
 description: The leader's card stalls for some seconds; later it is only slow.

@@ -31,7 +31,7 @@ export function Start(props: ScreenProps) {
         <FirstPicture />
       </div>
       <h2>Guided stories</h2>
-      <ol class="story-list">
+      <ol class="questions">
         {storyList.map(({ id, title, question, minutes }) => (
           <li key={id}>
             <a href={storyLink(id)}>
