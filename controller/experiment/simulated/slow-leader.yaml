@@ -3,7 +3,7 @@
 # other side elects the next leader before pi-1 detects, by its slow clock, that no majority answers. For about a quarter of
 # a second two boards believe that they lead. All answers of pi-1 in that time must still be correct.
 name: slow-leader
-question: What goes wrong while two boards both believe that they lead?
+question: Does it do harm if two boards both believe that they lead?
 description: A leader with a slow clock is cut off, and does not notice for a while that another leads.
 bench: two-switches
 duration: 30s

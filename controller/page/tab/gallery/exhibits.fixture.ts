@@ -1,6 +1,12 @@
 /** Chooses the runs of the gallery and the first screen, and sketches them. */
 
 import { createHash } from "node:crypto";
+import { Chronicler } from "../../../analysis/chronicler.ts";
+import { concludeRun } from "../../../analysis/conclude.ts";
+import { simulate } from "../../../experiment/simulate.ts";
+import { storyOf } from "../../../report/story.ts";
+import { services } from "../../../services/services.ts";
+import type { StoryLine } from "../../../story-line.ts";
 import { defaultBench } from "../../../ready.ts";
 import type { Film, FilmSpan } from "../../film/film.ts";
 import { readOffered } from "../../site.ts";
@@ -41,7 +47,7 @@ const points: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   "Locks and queues, as with ZooKeeper": {
     "five-contenders": /c\d gets the lock/,
     "lock-holder-cut": /stops its work/,
-    "lock-holder-sleeps": /refus|Its lock is lost/,
+    "lock-holder-sleeps": /refus/,
     "coordination-rolling-restart": /becomes the leader, in term 2/,
     "queue-consumer-cut": /has caught up/,
     "zookeeper-follower-cut": /reaches no majority/,
@@ -53,8 +59,8 @@ const points: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   "An event log, as with Kafka": {
     "log-acks-one": /are gone/,
     "log-acks-all": /Clients get answers again/,
-    "log-consumer-cut": /again|twice/,
-    "log-last-replica": /are gone|loses its power/,
+    "log-consumer-cut": /consumes partitions 0, 1 and 2/,
+    "log-last-replica": /pi-1 and pi-3 are in sync/,
   },
 };
 
@@ -93,24 +99,32 @@ export function exhibitOf(name: string): Exhibit {
   if (point === undefined) throw new Error(`${name}: no line of the story matches ${lines[name]}.`);
   const nextUs = story.find(({ atUs }) => atUs > point.atUs)?.atUs ?? Number.POSITIVE_INFINITY;
   const link = linkTo(run, Math.min(point.atUs + afterUs, nextUs - 1));
-  return { experiment: name, theme, link, source: sourceOf(name), sketch: sketchOf(film, shown) };
+  // Some lost records are found only by the final read, which the page's endless runs never make.
+  const whole = run.experiment.workload.kind === "event-log" ? finishedStoryOf(run) : story;
+  return { experiment: name, theme, link, source: sourceOf(name), sketch: sketchOf(film, whole, shown) };
 }
 
 /** The run of the first screen's picture. */
 export function firstPicture(): Pick<Exhibit, "link" | "sketch"> {
   const { run, film } = filmed(runOf("cut-leader"), firstCut.toMs * 1_000);
-  return { link: linkTo(run, 6_000_000), sketch: sketchOf(film, firstCut) };
+  return { link: linkTo(run, 6_000_000), sketch: sketchOf(film, film.summary.story, firstCut) };
 }
 
 function linkTo({ bench, experiment, seed }: RunDescription, atUs: number): string {
   return `#${bench.name}/${experiment.name}?seed=${seed}&at=${atUs / 1_000_000}&for=3.2`;
 }
 
-function sketchOf(film: Film, period: SketchPeriod): Sketch {
+function finishedStoryOf({ experiment, bench, seed }: RunDescription): readonly StoryLine[] {
+  const chronicler = new Chronicler(bench, services);
+  const result = simulate(experiment, bench, { seed, onEvent: (event) => chronicler.add(event) });
+  return storyOf(concludeRun(experiment, bench, result, chronicler));
+}
+
+function sketchOf(film: Film, story: readonly StoryLine[], period: SketchPeriod): Sketch {
   const { bench, summary } = film;
   const names = layOut(bench, 0, 1).rows.flatMap(({ kind, name }) => (kind === "board" ? [name] : []));
   const momentsOf = (wanted: string): number[] => {
-    const all = summary.story.filter(({ kind }) => kind === wanted).map(({ atUs }) => Math.round(atUs / 1_000));
+    const all = story.filter(({ kind }) => kind === wanted).map(({ atUs }) => Math.round(atUs / 1_000));
     return [...new Set(all)].filter((atMs) => atMs >= period.fromMs && atMs < period.toMs);
   };
   return {
@@ -121,7 +135,7 @@ function sketchOf(film: Film, period: SketchPeriod): Sketch {
     }),
     faultsMs: momentsOf("fault"),
     answers: answersOf(film, period),
-    harmMs: momentsOf("wrong"),
+    lossesMs: momentsOf("wrong"),
   };
 }
 

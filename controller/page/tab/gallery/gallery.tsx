@@ -47,9 +47,9 @@ const step = 14;
 const answersHeight = 18;
 
 function Picture({ sketch }: { readonly sketch: Sketch }) {
-  const { boards, faultsMs, answers, harmMs } = sketch;
+  const { boards, faultsMs, answers, lossesMs } = sketch;
   const bottom = top + step * boards.length + answersHeight + 4;
-  const [firstHarmMs] = harmMs;
+  const [lossMs] = lossesMs;
   const bars = [...answers].map((digit, at) => `M${at + 0.5} 9v-${digit}`).join("");
   return (
     <svg class="sketch" height={bottom} aria-hidden="true">
@@ -70,8 +70,8 @@ function Picture({ sketch }: { readonly sketch: Sketch }) {
       >
         <path class="answers" d={bars} />
       </svg>
-      {firstHarmMs !== undefined && (
-        <svg x={placeIn(sketch, firstHarmMs)} y={bottom - answersHeight} class="harm" aria-hidden="true">
+      {lossMs !== undefined && (
+        <svg x={placeIn(sketch, lossMs)} y={bottom - answersHeight} class="loss" aria-hidden="true">
           <rect width={52} height={answersHeight} rx={4} />
           <text x={6} y={14}>
             × lost

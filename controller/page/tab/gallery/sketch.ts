@@ -15,8 +15,8 @@ export type Sketch = SketchPeriod & {
   readonly faultsMs: readonly number[];
   /** A digit for each of equal parts of the period: 0 for no answers to clients, 9 for the most. */
   readonly answers: string;
-  /** When clients got answers that were wrong, or whose changes were lost. */
-  readonly harmMs: readonly number[];
+  /** When acknowledged changes were lost. */
+  readonly lossesMs: readonly number[];
 };
 
 /** A ready experiment in the gallery. */

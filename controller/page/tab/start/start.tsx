@@ -8,7 +8,6 @@ import picture from "./first-picture.json" with { type: "json" };
 import { KeptLink, Screen, type ScreenProps } from "./screen.tsx";
 
 export function Start(props: ScreenProps) {
-  const [first] = storyList;
   return (
     <Screen {...props} name="start">
       <div class="opening">
@@ -16,11 +15,11 @@ export function Start(props: ScreenProps) {
           <h1>See how Raft keeps computers in agreement</h1>
           <p class="lead">
             Raft lets several computers keep the same data, even when some fail. Here its real code runs in your
-            browser, on simulated Raspberry Pi boards. You can stop it, go back in time and cut its cables.
+            browser, on simulated Raspberry Pi boards. You can cut their cables, and go back in time.
           </p>
           <div class="ways">
-            <a href={storyLink(first.id)} class="guided">
-              <strong>Start the first story</strong> One idea at a time, {first.minutes} minutes
+            <a href={storyLink(storyList[0].id)} class="guided">
+              <strong>Start the first story</strong> One idea at a time
             </a>
             <a href={links.play}>
               <strong>Play</strong> Cut cables yourself
