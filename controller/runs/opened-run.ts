@@ -81,7 +81,8 @@ function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readon
   for (const event of completeEvents(parseLines<RunEvent>(kept, "events"), experiment)) {
     film.addEvent(event);
     if (event.kind === "board" && event.event.type === "committed") {
-      film.readLog(event.board, { ...unknownLog, commitIndex: event.event.index }, event.atUs);
+      const { index } = event.event;
+      film.logOf(event.board)?.read({ ...unknownLog, lastIndex: index, commitIndex: index }, event.atUs);
     }
     if (event.kind === "done") film.addAction(event.action, event.atUs);
     if (event.kind !== "step" || result.kind !== "simulated") continue;
@@ -105,7 +106,7 @@ function judgementIn({ verdict }: KeptRun, { durationUs }: RunResult): Partial<F
 }
 
 /** Runs store only the commit index of a board's log. That is enough to derive the board's copy of a service's state. */
-const unknownLog = { lastIndex: 0, lastTerm: 0, snapshotIndex: 0, termAt: () => null };
+const unknownLog = { snapshotIndex: 0, termAt: () => null, wordsAt: () => null };
 
 /** The name of the run's folder, even if it was opened as `latest`. */
 function nameOf({ path }: KeptRun): string {

@@ -141,21 +141,30 @@ export class BoardWiring {
   #createObserver(): Observer {
     const world = this.#world;
     const { invariants } = world;
+    const { watch } = this.#settings;
     return {
       event: (event) => this.#onEvent(event),
-      saving: (save) => invariants.saving(this.board, save),
+      saving: (save) => {
+        invariants.saving(this.board, save);
+        watch?.saving?.(this.board.name);
+      },
       saved: (saveId) => invariants.saved(this.board, saveId),
       restored: (snapshot) => {
         invariants.restored(this.board, snapshot);
         this.board.ports?.driver.restored();
+        watch?.snapshot?.(this.board.name);
       },
       applied: (entry, applied) => {
         invariants.applied(this.board, entry, applied);
         if (applied === null) return;
+        watch?.applied?.(this.board.name, entry);
         for (const part of world.services.parts) part.applied?.(this.board, entry.index, applied);
         this.board.ports?.driver.applied(entry.index, applied);
       },
-      compacted: (snapshot) => invariants.compacted(this.board, snapshot),
+      compacted: (snapshot) => {
+        invariants.compacted(this.board, snapshot);
+        watch?.snapshot?.(this.board.name);
+      },
       sessionActive: (session, silentUs) => {
         for (const part of world.services.parts) part.sessionActive?.(session, silentUs);
       },

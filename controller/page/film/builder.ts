@@ -14,9 +14,10 @@ import type { Service } from "../../services/service.ts";
 import { ClientEntries } from "./client-entries.ts";
 import { Columns } from "./columns.ts";
 import { type Fate, type FilmPart, fates, type MessageKind, messageColumns, messageKinds } from "./film.ts";
-import { type LogEnd, LogRecorder } from "./log-recorder.ts";
+import { LogRecorder } from "./log-recorder.ts";
 import { Outages } from "./outages.ts";
 import { filmOperations, summaryOf } from "./summary.ts";
+import { Texts } from "./texts.ts";
 
 /** When a message was sent, when its flight ended, and how. */
 export type Flight = { readonly sentUs: number; readonly endUs: number; readonly fate: Fate };
@@ -28,6 +29,7 @@ export class FilmBuilder {
   readonly #outages = new Outages();
   readonly #messages = new Columns(messageColumns);
   readonly #logs: readonly LogRecorder[];
+  readonly #texts = new Texts();
   readonly #entries = new ClientEntries();
   readonly #services: readonly Service[];
   #serviceEvents: Record<string, AnyEvent[]> = {};
@@ -43,7 +45,7 @@ export class FilmBuilder {
     this.#bench = bench;
     this.#chronicler = new Chronicler(bench, services);
     this.#services = services;
-    this.#logs = bench.boards.map(() => new LogRecorder());
+    this.#logs = bench.boards.map(() => new LogRecorder(this.#texts));
     this.#places = new Map(bench.boards.map(({ name }, place) => [name, place]));
   }
 
@@ -87,20 +89,15 @@ export class FilmBuilder {
     if ("entries" in message) this.#entries.add(message, endUs);
   }
 
-  /** Records the current end of a board's log. */
-  readLog(member: string, log: LogEnd, atUs: number): void {
-    this.#logOf(member)?.read(log, atUs);
-  }
-
-  /** Records that a board removed the entries after `last`, which has this term. */
-  truncateLog(member: string, last: number, term: number, atUs: number): void {
-    this.#logOf(member)?.truncate(last, term, atUs);
+  /** The recorder of a member's log and values; none if the bench has no such board. */
+  logOf(member: string): LogRecorder | undefined {
+    return this.#logs[this.placeOf(member) ?? -1];
   }
 
   /** Begins the next part at `atUs`, which is now. */
   beginPart(atUs: number): void {
     this.#messages.take();
-    for (const { rows } of this.#logs) rows.take();
+    LogRecorder.take(this.#logs, this.#texts);
     this.#serviceEvents = {};
     // Older entries cannot belong to an operation that is still open.
     this.#entries.forgetBefore(atUs - this.#experiment.workload.timeoutUs);
@@ -122,7 +119,7 @@ export class FilmBuilder {
     const part = {
       summary: summaryOf(concluded, this.#outages.all, isOver),
       messages: this.#messages.take(),
-      logs: this.#logs.map(({ rows }) => rows.take()),
+      ...LogRecorder.take(this.#logs, this.#texts),
       firstOperation: this.#operationsBefore + first,
       operations: filmOperations(operations.slice(first), this.#entries),
       serviceEvents: this.#serviceEvents,
@@ -141,10 +138,6 @@ export class FilmBuilder {
   forgetBefore(atUs: number): void {
     this.#chronicler.forgetBefore(atUs);
     this.#outages.forgetBefore(atUs);
-  }
-
-  #logOf(member: string): LogRecorder | undefined {
-    return this.#logs[this.placeOf(member) ?? -1];
   }
 }
 

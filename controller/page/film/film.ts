@@ -12,6 +12,7 @@ import type { AnyEvent, Figure, LaneSpan, Section } from "../../services/finding
 import type { StoryLine } from "../../story-line.ts";
 import { Columns, type Rows } from "./columns.ts";
 import { type FilmOperation, OperationList } from "./operation-list.ts";
+import { Texts, type TextsPart } from "./texts.ts";
 
 /** The kinds of messages between boards, by their number in a film. The last four are those of pull. */
 export const messageKinds = [
@@ -53,10 +54,26 @@ export const messageColumns = {
 } as const;
 
 /**
- * The end of a board's log after each change: its last entry with its term, and the last committed entry. Where several
- * entries were added at once, there is a row for each of their terms.
+ * The end of a board's log after each change: its last entry with its term, the last committed entry, and the last one in
+ * its snapshot. Each new entry has a row, with the number of its command's text. Unknown entries may share one, of term 0.
  */
-export const logColumns = { atUs: "f64", last: "u32", term: "u32", committed: "u32" } as const;
+export const logColumns = {
+  atUs: "f64",
+  last: "u32",
+  term: "u32",
+  command: "u32",
+  committed: "u32",
+  snapshot: "u32",
+} as const;
+
+/** The changes of a board's values, as numbers of texts. Value 0 removes the key, and key 0 removes all keys. */
+export const valueColumns = { atUs: "f64", key: "u32", value: "u32" } as const;
+
+/** After this many rows, all values are listed again, so that a reader need not go back further. */
+export const valueRowsMax = 250;
+
+/** The changes of what leaders know about a board's log. `next` is 0 if there is none. */
+export const progressColumns = { atUs: "f64", leader: "u8", match: "u32", next: "u32" } as const;
 
 /** A period in which a board's state and term did not change. `toUs` is `null` for the current one. */
 export type FilmSpan = {
@@ -172,6 +189,9 @@ export type FilmPart = {
   readonly messages: Rows<typeof messageColumns>;
   /** By board. */
   readonly logs: readonly Rows<typeof logColumns>[];
+  readonly values: readonly Rows<typeof valueColumns>[];
+  readonly progress: readonly Rows<typeof progressColumns>[];
+  readonly texts: TextsPart;
   /** The operations from number `firstOperation` on; some of them may replace earlier, open ones. */
   readonly firstOperation: number;
   readonly operations: readonly FilmOperation[];
@@ -207,6 +227,9 @@ export class Film {
   readonly messages = new Columns(messageColumns);
   /** By board. */
   readonly logs: readonly Columns<typeof logColumns>[];
+  readonly values: readonly Columns<typeof valueColumns>[];
+  readonly progress: readonly Columns<typeof progressColumns>[];
+  readonly texts = new Texts();
   readonly operations = new OperationList();
   /** Replaying a service's events up to a moment gives its state. Append-only: removing events replaces the array. */
   serviceEvents: Record<string, AnyEvent[]> = {};
@@ -215,6 +238,8 @@ export class Film {
   constructor(bench: Bench) {
     this.bench = bench;
     this.logs = bench.boards.map(() => new Columns(logColumns));
+    this.values = bench.boards.map(() => new Columns(valueColumns));
+    this.progress = bench.boards.map(() => new Columns(progressColumns));
   }
 
   /** The names of the services of which there is something to show. */
@@ -236,16 +261,17 @@ export class Film {
 
   /** Removes what happened from `atUs` on. The next part begins there, and replaces the summary and the operations. */
   cut(atUs: number): void {
-    for (const rows of [this.messages, ...this.logs]) rows.cut(atUs);
+    for (const rows of [this.messages, ...this.logs, ...this.values, ...this.progress]) rows.cut(atUs);
     this.serviceEvents = this.#serviceEventsWhere((event) => event.atUs < atUs);
   }
 
-  append({ summary, messages, logs, firstOperation, operations, serviceEvents }: FilmPart): void {
+  append(part: FilmPart): void {
+    const { summary, messages, firstOperation, operations, serviceEvents } = part;
     this.messages.appendRows(messages);
-    for (const [board, log] of this.logs.entries()) {
-      const rows = logs[board];
-      if (rows !== undefined) log.appendRows(rows);
-    }
+    for (const [board, rows] of part.logs.entries()) this.logs[board]?.appendRows(rows);
+    for (const [board, rows] of part.values.entries()) this.values[board]?.appendRows(rows);
+    for (const [board, rows] of part.progress.entries()) this.progress[board]?.appendRows(rows);
+    this.texts.append(part.texts);
     this.operations.replaceFrom(firstOperation, operations);
     for (const [service, events] of Object.entries(serviceEvents)) {
       this.serviceEvents[service] ??= [];
@@ -265,14 +291,18 @@ export class Film {
     // Stop a microsecond early, so that messages with the same time stay in one part.
     const endUs = limitUs == null ? summary.endUs : limitUs - 1;
     const { first: firstOperation, operations } = this.operations.since(afterUs);
+    // A copy that lacks the start of the film also needs what describes the state at that point.
+    const sinceUs = afterUs < this.fromUs ? 0 : afterUs + 1;
     return {
       summary: { ...summary, endUs },
       messages: messages.slice(first, messages.countBefore(endUs + 1)),
-      logs: logs.map((log) => log.slice(log.countBefore(afterUs + 1), log.countBefore(endUs + 1))),
+      logs: logs.map((rows) => rows.between(sinceUs, endUs)),
+      values: this.values.map((rows) => rows.between(sinceUs, endUs)),
+      progress: this.progress.map((rows) => rows.between(sinceUs, endUs)),
+      texts: this.texts.between(sinceUs, endUs),
       firstOperation,
       operations: operations.filter(({ fromUs }) => fromUs <= endUs),
-      // A copy that lacks the start of the film also needs the events that describe the state at that point.
-      serviceEvents: this.#serviceEventsWhere(({ atUs }) => (atUs > afterUs || afterUs < this.fromUs) && atUs <= endUs),
+      serviceEvents: this.#serviceEventsWhere(({ atUs }) => atUs >= sinceUs && atUs <= endUs),
     };
   }
 
@@ -285,8 +315,15 @@ export class Film {
     if (atUs <= this.fromUs) return;
     this.fromUs = atUs;
     this.messages.forget(this.messages.countBefore(atUs));
-    // Keep the last earlier row: it describes the log at `atUs`.
-    for (const log of this.logs) log.forget(Math.max(0, log.countBefore(atUs) - 1));
+    // Keep some earlier rows: they describe the logs and values at `atUs`.
+    for (const rows of [...this.logs, ...this.values, ...this.progress]) {
+      rows.forget(Math.max(0, rows.countBefore(atUs) - valueRowsMax));
+    }
+    const used = [
+      ...this.logs.map((rows) => rows.leastAboveZero("command")),
+      ...this.values.flatMap((rows) => [rows.leastAboveZero("key"), rows.leastAboveZero("value")]),
+    ];
+    this.texts.forgetBelow(Math.min(...used));
     this.operations.forgetBefore(atUs);
     for (const [name, events] of Object.entries(this.serviceEvents)) {
       const service = services.find((each) => each.name === name);

@@ -6,6 +6,7 @@ import type { Experiment } from "../../experiment/model.ts";
 import type { Parts } from "../../experiment/parts.ts";
 import type { RunEvent, SimulatedRun } from "../../experiment/run-result.ts";
 import { Session, type SimulationSettings } from "../../experiment/session.ts";
+import { BoardReader } from "./board-reader.ts";
 import { FilmBuilder } from "./builder.ts";
 import type { Fate, FilmHeldMessage, FilmPart } from "./film.ts";
 import { SharedTexts } from "./shared-texts.ts";
@@ -17,6 +18,7 @@ export type RecorderSettings = Omit<SimulationSettings, "onEvent" | "onAction" |
 export class Recorder {
   readonly session: Session;
   readonly #builder: FilmBuilder;
+  readonly #boards: BoardReader;
   readonly #sentUs = new WeakMap<PeerMessage, number>();
   readonly #texts = new SharedTexts();
   readonly #held: FilmHeldMessage[] = [];
@@ -28,6 +30,7 @@ export class Recorder {
 
   constructor(experiment: Experiment, bench: Bench, settings: RecorderSettings, parts: Parts) {
     this.#builder = new FilmBuilder(experiment, bench, parts.services);
+    this.#boards = new BoardReader(this.#builder, (place) => this.session.world.boards[place]?.replica);
     this.#finishUs = settings.adversarial === true ? experiment.durationUs : null;
     this.session = new Session(
       experiment,
@@ -47,6 +50,12 @@ export class Recorder {
           },
           stopped: (message) => this.#addMessage(message, "lost"),
           held: (message, delayUs) => this.#addHeld(message, delayUs),
+          saving: (board) => this.#readLog(board),
+          applied: (board, entry) => this.#boards.readValue(board, entry, this.session.nowUs),
+          snapshot: (board) => {
+            this.#readLog(board);
+            this.#boards.readValues(board, this.session.nowUs);
+          },
           lost: (message) => this.#addMessage(message, "lost"),
         },
       },
@@ -90,10 +99,8 @@ export class Recorder {
   #onEvent(event: RunEvent): void {
     this.#builder.addEvent(event);
     if (event.kind !== "board") return;
-    if (event.event.type === "committed") this.#readLog(event.board);
-    if (event.event.type !== "truncated") return;
-    const last = event.event.from - 1;
-    this.#builder.truncateLog(event.board, last, this.#raftOf(event.board)?.termAt(last) ?? 0, event.atUs);
+    if (event.event.type === "opened") this.#boards.readValues(event.board, event.atUs);
+    this.#readLog(event.board);
   }
 
   #addMessage(message: PeerMessage, fate: Fate): void {
@@ -108,11 +115,6 @@ export class Recorder {
   }
 
   #readLog(member: string): void {
-    const raft = this.#raftOf(member);
-    if (raft != null) this.#builder.readLog(member, raft, this.session.nowUs);
-  }
-
-  #raftOf(member: string) {
-    return this.session.world.boards[this.#builder.placeOf(member) ?? -1]?.replica?.raft;
+    this.#boards.readLog(member, this.session.nowUs);
   }
 }

@@ -1,27 +1,63 @@
 /** Converts the reports of a learner's Raft to the parts of a film that our boards fill too: logs and votes. */
 
+import type { Json } from "../../../device/json.ts";
+import { isEqual } from "../../../device/machine/json-equal.ts";
+import type { ReportedEntry } from "../../../device/node/raft-reports.ts";
 import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { ReportedLog } from "../../analysis/reported-log.ts";
-import type { FilmPart } from "./film.ts";
+import { emptyWords, keyValueWords, shortText } from "./entry-words.ts";
 import { LogRecorder } from "./log-recorder.ts";
+import { Texts } from "./texts.ts";
 
-/** The changes of each node's log. */
-export function reportedLogs(nodes: readonly string[], events: readonly NodeEvent[]): FilmPart["logs"] {
-  return nodes.map((node) => {
-    const [log, recorder] = [new ReportedLog(), new LogRecorder()];
-    const termAt = (index: number) => log.terms[index - 1] ?? null;
-    for (const event of events) {
-      if (!("node" in event) || event.node !== node) continue;
-      const kept = log.add(event);
-      const { terms, commitIndex } = log;
-      recorder.truncate(kept, termAt(kept) ?? 0, event.atUs);
-      recorder.read(
-        { lastIndex: terms.length, lastTerm: terms.at(-1) ?? 0, commitIndex, snapshotIndex: 0, termAt },
-        event.atUs,
-      );
+/** The changes of each node's log, and of the values that its committed entries give. */
+export function reportedLogs(nodes: readonly string[], events: readonly NodeEvent[]) {
+  const texts = new Texts();
+  const logs = new Map(nodes.map((node) => [node, new NodeLog(new LogRecorder(texts))]));
+  for (const event of events) if ("node" in event) logs.get(event.node)?.add(event);
+  const recorders = [...logs.values()].map(({ recorder }) => recorder);
+  return LogRecorder.take(recorders, texts);
+}
+
+class NodeLog {
+  readonly recorder: LogRecorder;
+  readonly #log = new ReportedLog();
+  readonly #values = new Map<string, Json>();
+  #applied = 0;
+
+  constructor(recorder: LogRecorder) {
+    this.recorder = recorder;
+  }
+
+  add(event: NodeEvent): void {
+    const { atUs } = event;
+    const kept = this.#log.add(event);
+    const { terms, commands, commitIndex } = this.#log;
+    if (event.kind === "starts") {
+      this.#applied = 0;
+      this.#values.clear();
+      this.recorder.setValues([], atUs);
     }
-    return recorder.rows.take();
-  });
+    const termAt = (index: number) => terms[index - 1] ?? null;
+    const wordsAt = (index: number) => (termAt(index) === 0 ? "dummy" : wordsOf(commands[index - 1] ?? null));
+    this.recorder.truncate(kept, atUs);
+    this.recorder.read({ lastIndex: terms.length, commitIndex, snapshotIndex: 0, termAt, wordsAt }, atUs);
+    for (; this.#applied < Math.min(commitIndex, terms.length); this.#applied += 1) {
+      const { type, key, value, from, to, create_if_not_exists: creates } = commands[this.#applied]?.body ?? {};
+      const name = shortText(key);
+      const held = this.#values.get(name);
+      const swaps = type === "cas" && (held === undefined ? creates === true : isEqual(held, from ?? null));
+      if (type !== "write" && !swaps) continue;
+      const next = (swaps ? to : value) ?? null;
+      this.#values.set(name, next);
+      this.recorder.setValue(name, shortText(next), atUs);
+    }
+  }
+}
+
+function wordsOf(command: ReportedEntry["command"]): string {
+  if (command === null) return emptyWords;
+  const { type, key, value, from = null, to = null } = command.body;
+  return keyValueWords(type, key, type === "cas" ? [from, to] : value);
 }
 
 /** A message that asks for a vote, or grants one. */

@@ -113,7 +113,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
       messageTexts: [...texts.keys()],
     },
     messages: messages.take(),
-    logs: reportedLogs(nodes, events),
+    ...reportedLogs(nodes, events),
     firstOperation: 0,
     operations,
     serviceEvents: {},

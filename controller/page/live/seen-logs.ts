@@ -1,21 +1,26 @@
 /** Derives the boards' logs from the messages between them: a leader sends entries, and followers acknowledge them. */
 
 import { acknowledgementOf, entriesOf } from "../../../device/raft/messages.ts";
+import type { Entry } from "../../../device/raft/types.ts";
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import { forgetOldest } from "../../../sim/kernel/forget-oldest.ts";
 import type { FilmBuilder } from "../film/builder.ts";
+import { entryWords } from "../film/entry-words.ts";
+import { SeenValues } from "./seen-values.ts";
 
-type SeenLog = { last: number; term: number; committed: number };
+/** Of the entry before those of a message, only the term is known. */
+type SeenEntry = Entry | Pick<Entry, "index" | "term">;
+type SeenLog = { last: number; committed: number; readonly entries: Map<number, SeenEntry> };
 
-/** How many recent entries have their terms remembered. */
-const termsMax = 1_000;
+/** How many recent entries of each board are remembered. */
+const entriesMax = 1_000;
 
 export class SeenLogs {
-  readonly #builder: Pick<FilmBuilder, "readLog" | "truncateLog">;
+  readonly #builder: Pick<FilmBuilder, "logOf" | "placeOf">;
   readonly #logs = new Map<string, SeenLog>();
-  readonly #terms = new Map<number, number>();
+  readonly #values = new SeenValues();
 
-  constructor(builder: Pick<FilmBuilder, "readLog" | "truncateLog">) {
+  constructor(builder: Pick<FilmBuilder, "logOf" | "placeOf">) {
     this.#builder = builder;
   }
 
@@ -25,40 +30,70 @@ export class SeenLogs {
     const carried = entriesOf(message);
     const acknowledged = acknowledgementOf(message);
     if (carried !== null) {
-      for (const entry of carried.entries) this.#setTerm(entry.index, entry.term);
-      const last = carried.entries.at(-1)?.index ?? carried.prevIndex;
-      this.#update(from, { last, committed: carried.commit }, term, atUs);
-    } else if ("match" in message) {
-      this.#update(from, { last: message.commit, committed: message.commit }, term, atUs);
+      const { prevIndex, prevTerm, entries, commit } = carried;
+      for (const entry of [{ index: prevIndex, term: prevTerm }, ...entries]) store(this.#logOf(from), entry);
+      this.#update(from, prevIndex + entries.length, commit, atUs);
     }
     if ("match" in message) {
-      this.#update(to, { last: message.match, committed: Math.min(message.commit, message.match) }, term, atUs);
+      this.#update(from, message.commit, message.commit, atUs);
+      this.#match(to, from, { term, match: message.match }, Math.min(message.commit, message.match), atUs);
     }
     if (acknowledged === null) return;
     // A fetch after an entry that the leader may lack acknowledges nothing.
     const { index, ifTerm } = acknowledged;
-    if (ifTerm === null || ifTerm === term) this.#update(from, { last: index, committed: 0 }, term, atUs);
+    if (ifTerm === null || ifTerm === term) this.#match(from, to, { term, match: index }, 0, atUs);
   }
 
-  /** A log grows, except that the first message of a later term may show that entries were removed. */
-  #update(member: string, seen: Pick<SeenLog, "last" | "committed">, term: number, atUs: number): void {
-    const log = this.#logs.get(member) ?? { last: 0, term: 0, committed: 0 };
-    this.#logs.set(member, log);
-    if (term > log.term && seen.last < log.last && seen.last >= log.committed) {
-      this.#builder.truncateLog(member, seen.last, this.#terms.get(seen.last) ?? 0, atUs);
-      log.last = seen.last;
+  /** The follower's log is the same as the leader's up to `match`. */
+  #match(follower: string, leader: string, known: { term: number; match: number }, commit: number, atUs: number): void {
+    const [log, { entries }] = [this.#logOf(follower), this.#logOf(leader)];
+    for (let index = Math.max(log.committed, known.match - entriesMax) + 1; index <= known.match; index += 1) {
+      const entry = entries.get(index);
+      if (entry !== undefined) store(log, entry);
     }
-    log.term = Math.max(log.term, term);
-    log.last = Math.max(log.last, seen.last);
-    log.committed = Math.max(log.committed, seen.committed);
-    const termAt = (index: number) => this.#terms.get(index) ?? null;
-    const end = { lastIndex: log.last, lastTerm: termAt(log.last) ?? term, commitIndex: log.committed };
-    if (log.last > 0) this.#builder.readLog(member, { ...end, snapshotIndex: 0, termAt }, atUs);
+    this.#update(follower, known.match, commit, atUs);
+    const place = this.#builder.placeOf(leader);
+    if (place !== null) this.#builder.logOf(follower)?.setProgress(place, { ...known, next: 0 }, atUs);
   }
 
-  #setTerm(index: number, term: number): void {
-    this.#terms.delete(index);
-    this.#terms.set(index, term);
-    forgetOldest(this.#terms, termsMax);
+  #update(member: string, last: number, committed: number, atUs: number): void {
+    const [log, recorder] = [this.#logOf(member), this.#builder.logOf(member)];
+    const applied = log.committed;
+    log.last = Math.max(log.last, last);
+    log.committed = Math.max(log.committed, committed);
+    const entryAt = (index: number): Entry | null => {
+      const entry = log.entries.get(index);
+      return entry !== undefined && "kind" in entry ? entry : null;
+    };
+    const termAt = (index: number) => log.entries.get(index)?.term ?? null;
+    const wordsAt = (index: number) => {
+      const entry = entryAt(index);
+      return entry && entryWords(entry);
+    };
+    recorder?.read({ lastIndex: log.last, commitIndex: log.committed, snapshotIndex: 0, termAt, wordsAt }, atUs);
+    if (log.committed - applied > entriesMax) recorder?.setValues([], atUs);
+    for (let index = Math.max(applied, log.committed - entriesMax) + 1; index <= log.committed; index += 1) {
+      const change = this.#values.changeBy(index, entryAt(index));
+      if (change === "unknown") recorder?.setValues([], atUs);
+      else if (change !== null) recorder?.setValue(change.key, change.value, atUs);
+    }
   }
+
+  #logOf(member: string): SeenLog {
+    const log = this.#logs.get(member) ?? { last: 0, committed: 0, entries: new Map() };
+    this.#logs.set(member, log);
+    return log;
+  }
+}
+
+/** An entry of another term replaces the board's own, and removes all later ones (§3.5). */
+function store(log: SeenLog, entry: SeenEntry): void {
+  const own = log.entries.get(entry.index);
+  if (own?.term === entry.term && "kind" in own) return;
+  if (own !== undefined && own.term !== entry.term) {
+    for (const index of log.entries.keys()) if (index > entry.index) log.entries.delete(index);
+    log.last = entry.index;
+  }
+  log.entries.set(entry.index, entry);
+  forgetOldest(log.entries, entriesMax);
 }

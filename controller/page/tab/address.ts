@@ -7,6 +7,7 @@
 
 import type { Replication } from "../../../hardware/model.ts";
 import { type Act, actNames } from "../../experiment/acts.ts";
+import { type LogFocus, type View, views } from "./ui-state.ts";
 
 /** A run in an address. */
 export type RunAddress = {
@@ -29,6 +30,10 @@ export type Address = RunAddress & {
   readonly spanUs: number | null;
   /** The run with which the first one is compared; `null` without one. */
   readonly beside: RunAddress | null;
+  /** `show=logs`. Left out: the messages. */
+  readonly view?: View;
+  /** `mark=pi-1,4,5`: boards and indexes in the view of logs. */
+  readonly logFocus?: LogFocus;
 };
 
 /** What the page shows without an address. */
@@ -49,10 +54,12 @@ export const usualAddress: Address = {
 const storedRuns = "runs";
 const besideMark = "&beside=";
 
-export function formatAddress({ atUs, spanUs, beside, ...run }: Address): string {
+export function formatAddress({ atUs, spanUs, beside, view = "messages", logFocus = {}, ...run }: Address): string {
+  const marks = [...(logFocus.boards ?? []), ...(logFocus.indexes ?? [])];
+  const logs = view === "messages" ? [] : [`show=${view}`, ...(marks.length === 0 ? [] : [`mark=${marks}`])];
   const span = spanUs === null ? [] : [`for=${seconds(spanUs)}`];
   const other = beside === null ? "" : besideMark + formatRun(beside, []);
-  return `#${formatRun(run, [`at=${seconds(atUs)}`, ...span])}${other}`;
+  return `#${formatRun(run, [`at=${seconds(atUs)}`, ...span, ...logs])}${other}`;
 }
 
 /** @param view Query parameters to append after those of the run. */
@@ -82,7 +89,16 @@ export function parseAddress(text: string, usual: Address): Address {
     atUs: parseSeconds(words.get("at")) ?? 0,
     spanUs: parseSeconds(words.get("for")),
     beside: beside === undefined ? null : parseRun(beside, usual),
+    ...parseView(words),
   };
+}
+
+function parseView(words: URLSearchParams): Pick<Address, "view" | "logFocus"> {
+  const view = views.find((each) => each === words.get("show"));
+  const marks = words.get("mark")?.match(/[^,]+/g) ?? [];
+  const isIndex = (mark: string): boolean => /^\d{1,9}$/.test(mark);
+  const logFocus = { boards: marks.filter((mark) => !isIndex(mark)), indexes: marks.filter(isIndex).map(Number) };
+  return view === undefined ? {} : { view, logFocus };
 }
 
 function parseRun(text: string, usual: RunAddress): RunAddress | null {

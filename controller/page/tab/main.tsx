@@ -42,6 +42,8 @@ function startWorker(script: WorkerScript): Worker {
 /** Opens the view of an address. */
 function open(address: Address, offered = ready): void {
   if (address.spanUs !== null) player.showSpan(address.spanUs);
+  player.ui.view.value = address.view ?? "messages";
+  player.ui.logFocus.value = address.logFocus ?? {};
   const { atUs, beside } = address;
   const showAmong = (all: Ready): void => show(findRun(address, all), atUs, beside && findRun(beside, all));
   if ([address, beside].some((each) => each !== null && lacksExperiment(each, offered))) {
@@ -63,6 +65,8 @@ function currentAddress(): Address {
     ...addressOf(run, ready),
     atUs: nowUs.value,
     spanUs: spanUs.value,
+    view: player.ui.view.value,
+    logFocus: player.ui.logFocus.value,
     beside: beside.value === null ? null : addressOf(beside.value.run, ready),
   };
 }

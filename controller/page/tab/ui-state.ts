@@ -7,6 +7,20 @@ import type { SidePlan } from "./sides.ts";
 /** The dialogs of the page. */
 export type DialogName = "compare" | "legend" | "rules" | "write" | "seeds" | "search" | "editor";
 
+/** What is shown to the left of the table. */
+export const views = ["messages", "logs", "both"] as const;
+export type View = (typeof views)[number];
+
+/** What the view of logs emphasises. `{}` shows everything alike. */
+export type LogFocus = {
+  /** These boards stand out, and the others fade. */
+  readonly boards?: readonly string[];
+  /** These columns are marked, and stay visible however long the logs are. */
+  readonly indexes?: readonly number[];
+  /** What a story has not introduced yet. `progress`: the leader's match and next index. */
+  readonly without?: readonly ("progress" | "values" | "commit" | "key")[];
+};
+
 /** What the user has selected or opened, and how the page looks. */
 export class UiState {
   /** What is shown instead of a run. */
@@ -23,6 +37,8 @@ export class UiState {
   readonly planned = signal<SidePlan | null>(null);
   /** Whether the page is enlarged for a projector. */
   readonly isProjected = signal(false);
+  readonly view = signal<View>("messages");
+  readonly logFocus = signal<LogFocus>({});
   readonly shownDialog = signal<DialogName | null>(null);
 
   /** Opens a dialog; `null` closes it. */
