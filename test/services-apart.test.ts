@@ -12,8 +12,8 @@ const services = [
     system: "Kafka",
     own: /(?:^|[/-])(?:kafka|event-log)[/.-]|^device\/(?:partitions|machine\/topics|machine\/groups)\//,
     folders: /\/(?:kafka|event-log)\/|^device\/(?:partitions|machine\/topics|machine\/groups)\//,
-    // Maelstrom has a workload of this name.
-    namesakes: ["controller/workload/", "controller/cli/trial/"],
+    // Maelstrom has a workload of this name. Pull replication and its mutants credit Kafka's Raft.
+    namesakes: ["controller/workload/", "controller/cli/trial/", "device/raft/", "sim/mutants.ts"],
   },
 ];
 

@@ -9,16 +9,17 @@ import type { Failure } from "./seed-run.ts";
 import type { Shrunk } from "./shrink.ts";
 
 /** A job for a worker. */
-export type Job = { readonly replication: Replication } & /** Runs one seed. */
-(
+export type Job = Task & { readonly replication: Replication };
+
+type Task =
+  /** Runs one seed. */
   | { readonly kind: "seed"; readonly seed: number; readonly mutant: string | null }
   /** Shrinks the faults of a failing seed. */
   | { readonly kind: "shrink"; readonly seed: number; readonly failure: Failure; readonly mutant: string | null }
   /** Finds the first seed that catches a mutant. */
   | { readonly kind: "hunt"; readonly mutant: string; readonly fromSeed: number; readonly seedsMax: number }
   /** Tests whether any of these seeds catches a mutant. */
-  | { readonly kind: "probe"; readonly mutant: string; readonly fromSeed: number; readonly seedsMax: number }
-);
+  | { readonly kind: "probe"; readonly mutant: string; readonly fromSeed: number; readonly seedsMax: number };
 
 /** The answer to the job of the same kind. */
 export type Answer = SeedSummary | ShrunkFailure | HuntResult | ProbeResult;

@@ -23,6 +23,8 @@ function applyChange(source: string, change: string): string {
       .map((line) => `\n${line.slice(1)}`)
       .join("");
   const parts = source.split(`${linesWith("-")}\n`);
-  if (parts.length !== 2) throw new RangeError(`This change fits in ${parts.length - 1} places, not in one:\n${change}`);
+  if (parts.length !== 2) {
+    throw new RangeError(`This change fits in ${parts.length - 1} places, not in one:\n${change}`);
+  }
   return parts.join(`${linesWith("+")}\n`);
 }

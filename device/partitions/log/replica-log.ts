@@ -3,12 +3,11 @@
 import { countLeading } from "../../lists.ts";
 import { success } from "../../storage/disk.ts";
 import type { DiskError, DiskResult, DiskRoom, Done, SegmentDisk } from "../../storage/index.ts";
-import { type BatchHeader, type Decompressors, readBatchHeader, stampBatch } from "../batch/index.ts";
+import { type Batch, type BatchHeader, type Decompressors, readBatchHeader, stampBatch } from "../batch/index.ts";
 import { Compactor } from "./compaction.ts";
 import { frameOf, prefixBytes, stepBytes } from "./frames.ts";
 import type { Log, LogDamage, Read, Refusal, SequenceCheck, TimedOffset } from "./log.ts";
 import { defaultLogSettings } from "./log.ts";
-import type { LogsOptions } from "./logs.ts";
 import { lostFile } from "./names.ts";
 import { Producers } from "./producers.ts";
 import { RecordWalker } from "./record-walker.ts";
@@ -33,7 +32,7 @@ export type Shared = {
   /** They limit the memory for reads from the disk, for the expanded batches of searches, and for compaction. */
   readonly locks: { readonly reads: Lock; readonly searches: Lock; readonly compaction: Lock };
   readonly onAppend: (log: ReplicaLog) => void;
-  readonly onBatch: LogsOptions["onBatch"];
+  readonly onBatch: ((log: Log, batch: Batch, isNew: boolean) => void) | undefined;
   readonly onChange: (log: Log) => void;
   readonly onError: (log: Log, error: DiskError) => void;
 };
