@@ -43,6 +43,11 @@ export type ServiceFindings = Findings & { readonly name: string };
 /** How many heartbeats a stall must last to be reported. */
 const stallHeartbeats = 4;
 
+/** How long a stall must last on this bench to be reported. */
+export function stallUsOf({ timing }: Bench): number {
+  return stallHeartbeats * timing.heartbeatMs * 1_000;
+}
+
 /** Judges a run whose events `chronicler` received. */
 export function concludeRun<Run extends RunResult>(
   experiment: Experiment,
@@ -77,7 +82,6 @@ export function concludeRun<Run extends RunResult>(
     deaths: run.kind === "simulated" ? [] : run.deaths,
     interrupted,
   };
-  const stallUs = stallHeartbeats * bench.timing.heartbeatMs * 1_000;
   return {
     experiment,
     bench,
@@ -88,7 +92,7 @@ export function concludeRun<Run extends RunResult>(
     contradiction: first?.contradiction ?? null,
     services,
     judgement: judgeRun(evidence),
-    stalls: availability.stalls(stallUs),
+    stalls: availability.stalls(stallUsOf(bench)),
     longestStall: availability.longestStall(),
     cuts: cutTimes(chronicle, run.kind === "simulated"),
     waits: hardwareTimes(chronicle, availability),

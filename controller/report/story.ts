@@ -3,9 +3,9 @@
  * returned and, if a client observed a wrong answer, which board gave it.
  */
 
-import type { Stall } from "../analysis/availability.ts";
+import { Availability, type Stall } from "../analysis/availability.ts";
 import { type Chronicle, type FaultSpan, openedCables } from "../analysis/chronicle.ts";
-import type { ConcludedRun } from "../analysis/conclude.ts";
+import { type ConcludedRun, stallUsOf } from "../analysis/conclude.ts";
 import type { Verdict } from "../check/check.ts";
 import type { Contradiction } from "../check/linearizability/contradiction.ts";
 import { replicationOf } from "../experiment/replication.ts";
@@ -18,7 +18,7 @@ import { hardwareStoryOf } from "./hardware-story.ts";
 
 /** The whole story, in the order of time. */
 export function storyOf(concluded: ConcludedRun): readonly StoryLine[] {
-  const { chronicle, stalls, run, contradiction, check, services } = concluded;
+  const { chronicle, run, contradiction, check, services } = concluded;
   const roles = services.flatMap(({ lanes }) => lanes).flatMap(({ spans }) => spans);
   const elections = [...chronicle.lanes.values()].flatMap((lane) => lane.find(({ state }) => state === "leader") ?? []);
   const firstLeaderUs = Math.min(chronicle.endUs, ...elections.map(({ fromUs }) => fromUs));
@@ -28,7 +28,7 @@ export function storyOf(concluded: ConcludedRun): readonly StoryLine[] {
     ...boardStoryOf(chronicle, replicationOf(concluded.experiment, chronicle.bench)),
     ...services.flatMap(({ story }) => story),
     ...catchUpLines(chronicle),
-    ...withoutAftermath(stalls).map((stall) => stallLine(stall, firstLeaderUs)),
+    ...stallLines(concluded, firstLeaderUs),
     ...failureLines(run),
     ...(contradiction === null ? [] : [wrongAnswerLine(contradiction, check)]),
   ];
@@ -101,6 +101,12 @@ function catchUpLines({ catchUps }: Chronicle): readonly StoryLine[] {
   return lines;
 }
 
+function stallLines({ services, stalls, bench, run }: ConcludedRun, firstLeaderUs: number): readonly StoryLine[] {
+  const [waiters] = services.flatMap((service) => service.waiters ?? []);
+  const own = waiters && new Availability(waiters.operations, run.durationUs).stalls(stallUsOf(bench));
+  return withoutAftermath(own ?? stalls).map((stall) => stallLine(stall, waiters?.name ?? "clients", firstLeaderUs));
+}
+
 /** Clients repeat their requests after an outage, so late answers within this time count as part of that outage. */
 const aftermathUs = 1_000_000;
 
@@ -119,16 +125,20 @@ function withoutAftermath(stalls: readonly Stall[]): readonly Stall[] {
   });
 }
 
-function stallLine({ fromUs, toUs, answered, operations, longestUs }: Stall, firstLeaderUs: number): StoryLine {
+function stallLine(
+  { fromUs, toUs, answered, operations, longestUs }: Stall,
+  who: string,
+  firstLeaderUs: number,
+): StoryLine {
   const waiting = count(operations, "operation");
   const line = (text: string): StoryLine => ({ atUs: toUs, kind: "clients", text });
   if (!answered) {
-    return line(`clients get no more answers: ${waiting} waited in vain, for ${seconds(toUs - fromUs)}.`);
+    return line(`${who} get no more answers: ${waiting} waited in vain, for ${seconds(toUs - fromUs)}.`);
   }
-  if (fromUs < firstLeaderUs) return line(`clients get answers; until now ${waiting} waited for a first leader.`);
+  if (fromUs < firstLeaderUs) return line(`${who} get answers; until now ${waiting} waited for a first leader.`);
   const slowest = operations === 1 ? "" : "the slowest ";
   return line(
-    `clients get answers again, after ${seconds(toUs - fromUs)} without any. ${waiting} waited, ${slowest}${seconds(longestUs)}.`,
+    `${who} get answers again, after ${seconds(toUs - fromUs)} without any. ${waiting} waited, ${slowest}${seconds(longestUs)}.`,
   );
 }
 

@@ -67,6 +67,10 @@ export type Findings = {
   /** For all reports, for `verdict.json`, and for the comparison of two runs. */
   readonly figures?: readonly Figure[];
   readonly losses?: readonly Loss[];
+  /** What the page shows instead while the run lasts, if only its end can prove a loss. */
+  readonly soFar?: { readonly figures: readonly Figure[]; readonly losses: readonly KnownLoss[] };
+  /** The clients whose waits the story reports, if the answers to others would hide them. */
+  readonly waiters?: { readonly name: string; readonly operations: readonly Operation[] };
 };
 
 /** A figure of a run. `verdict.json` has the `value` under the `name`; people see the `text` beside the `label`. */
@@ -77,13 +81,16 @@ export type Figure = {
   readonly text: string;
 };
 
+/** Answers whose changes are gone. `knownUs`: when a leader took over without them, or without the first of them. */
+export type KnownLoss = { readonly answers: readonly Operation[]; readonly knownUs: number };
+
 /** Changes that one board acknowledged during a period, and that are gone. Timelines draw their answers hollow. */
-export type Loss = Period & {
-  readonly board: string;
-  /** Completes "pi-1 answered them ..."; `null` if no fault explains the loss. */
-  readonly cause: string | null;
-  readonly answers: readonly Operation[];
-};
+export type Loss = Period &
+  KnownLoss & {
+    readonly board: string;
+    /** Completes "pi-1 answered them ..."; `null` if no fault explains the loss. */
+    readonly cause: string | null;
+  };
 
 /** The result for a promise, with the reason in whole sentences. */
 export type Judged = { readonly outcome: "kept" | "broken" | "undecided"; readonly detail: string };

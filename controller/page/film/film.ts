@@ -168,7 +168,7 @@ export type FilmSummary = {
   readonly sections: ByService<Section>;
   /** The figures of the whole run, if a service has some. */
   readonly figures?: readonly Figure[];
-  /** When each lost answer arrived, by `keyOf` its operation. Only if the answers need not have one order. */
+  /** From when each lost answer counts as lost, by `keyOf` its operation. Only if the answers need not have one order. */
   readonly lost?: Readonly<Record<string, number>> | undefined;
   readonly story: readonly StoryLine[];
   /** What followed each fault. */

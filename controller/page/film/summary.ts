@@ -1,18 +1,21 @@
 /** Converts a concluded run to the parts of a film that are replaced as a whole. */
 
 import type { BoardSpan, Chronicle } from "../../analysis/chronicle.ts";
-import { type ConcludedRun, lostAnswersOf } from "../../analysis/conclude.ts";
+import type { ConcludedRun } from "../../analysis/conclude.ts";
 import type { RunFailure } from "../../analysis/judge.ts";
+import type { Verdict } from "../../check/check.ts";
 import { describeTogether } from "../../check/explain.ts";
 import type { Operation } from "../../check/history/operations.ts";
 import { storyOf } from "../../report/story.ts";
+import type { KnownLoss } from "../../services/findings.ts";
 import type { ClientEntries } from "./client-entries.ts";
 import type { FilmContradiction, FilmFailure, FilmOutage, FilmSpan, FilmSummary } from "./film.ts";
 import { type FilmOperation, keyOf } from "./operation-list.ts";
 
 /** @param isOver Whether the experiment has ended, so that its expectations are decided. */
 export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[], isOver: boolean): FilmSummary {
-  const { bench, run, chronicle, recoveries, judgement, services } = concluded;
+  const { bench, run, chronicle, recoveries, judgement } = concluded;
+  const services = concluded.services.map((service) => (run.interrupted ? { ...service, ...service.soFar } : service));
   return {
     endUs: run.durationUs,
     boards: bench.boards.map(({ name }) => spansOf(chronicle.lanes.get(name) ?? [], run.durationUs)),
@@ -23,7 +26,7 @@ export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[
       .flatMap(({ spans }) => spans.map(({ fromUs, toUs, status }) => ({ fromUs, toUs, status }))),
     sections: Object.fromEntries(services.map(({ name, sections }) => [name, sections])),
     figures: services.flatMap(({ figures = [] }) => figures),
-    lost: lostOf(concluded),
+    lost: lostOf(concluded.check, services),
     story: storyOf(concluded),
     recoveries,
     contradiction: contradictionOf(concluded),
@@ -63,11 +66,15 @@ function clientOf(process: string): string {
   return process.split(".", 1)[0] ?? process;
 }
 
-function lostOf(concluded: ConcludedRun): FilmSummary["lost"] {
-  if (concluded.check.checks.some(({ name }) => name === "linearizable")) return undefined;
-  const lost = lostAnswersOf(concluded).map(({ process, invokedAtUs, completedAtUs }) => {
-    return [keyOf(clientOf(process), invokedAtUs, completedAtUs), completedAtUs ?? 0];
-  });
+function lostOf(check: Verdict, services: readonly { readonly losses?: readonly KnownLoss[] }[]) {
+  if (check.checks.some(({ name }) => name === "linearizable")) return undefined;
+  const lost = services
+    .flatMap(({ losses = [] }) => losses)
+    .flatMap(({ answers, knownUs }) =>
+      answers.map(({ process, invokedAtUs, completedAtUs }) => {
+        return [keyOf(clientOf(process), invokedAtUs, completedAtUs), Math.max(completedAtUs ?? 0, knownUs)] as const;
+      }),
+    );
   return Object.fromEntries(lost);
 }
 

@@ -8,7 +8,7 @@ import { type Cause, causeOf } from "../causes.ts";
 import type { AnalysedRun, Judged, Loss } from "../findings.ts";
 
 /** What one leader has lost. `knownUs`: when a client first reached its successor. */
-export type CacheLoss = Loss & { readonly why: Cause; readonly knownUs: number };
+export type CacheLoss = Loss & { readonly why: Cause };
 
 /** After a heal, a board may need this long to connect to its broker again. */
 const reconnectUs = 2_000_000;

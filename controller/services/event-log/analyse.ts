@@ -4,11 +4,13 @@ import { groupBy } from "../../../device/lists.ts";
 import type { EventLogEvent } from "../../../sim/services/event-log/events.ts";
 import type { EventLogSettings } from "../../../sim/services/event-log/settings.ts";
 import type { Verdict } from "../../check/check.ts";
+import type { Operation } from "../../check/history/operations.ts";
 import { lossSentence, type RecordLoss, type Tally, tallyOf } from "../../check/logs/logs.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { capitalized, count, grouped, listed, seconds } from "../../words.ts";
 import type { AnalysedRun, Block, Figure, Findings, Judged, Lane, Section } from "../findings.ts";
 import { type LeaderSpan, leadersOf } from "./leaders.ts";
+import { lossesInTakeovers } from "./takeovers.ts";
 
 /** The promises, for `expect`. */
 export const promises = ["explained-loss", "no-loss", "stored-once", "read-once"] as const;
@@ -36,17 +38,34 @@ export function analyse(events: readonly EventLogEvent[], run: AnalysedRun<Event
     ...memberLines(events),
     ...lossLines,
   ];
+  const sends = run.history.operations.filter(({ op }) => op === "send");
   return {
     promises: judgePromises(tally, withLeaderless(run.check, events, nameOf)),
     story: story.filter(({ atUs }) => atUs >= run.fromUs),
     lanes: shown.map(([partition, spans]) => laneOf(partition, spans, nameOf(partition))),
     sections: leadersSection(leaders, lossLines),
     figures: figuresOf(tally, settings),
-    losses: tally.losses.map(({ board, fromUs, toUs, allowed, records }) => {
+    losses: tally.losses.map((loss) => {
+      const { board, fromUs, toUs, allowed, records } = loss;
       const cause = allowed === null || allowed.doubtful === true ? null : allowed.cause;
-      return { board, fromUs, toUs, cause, answers: records.map(({ by }) => by) };
+      return { board, fromUs, toUs, cause, answers: records.map(({ by }) => by), knownUs: knownUsOf(loss, leaders) };
     }),
+    ...(!events.some(({ kind }) => kind === "readToEnd") && { soFar: soFar(events, sends, tally, settings) }),
+    // Consumers can read while a partition accepts no record. With `acks: 0`, producers do not wait.
+    ...(settings.acks !== 0 && { waiters: { name: "producers", operations: sends } }),
   };
+}
+
+/** Before the final read, only the replicas' logs show a loss. */
+function soFar(
+  events: readonly EventLogEvent[],
+  sends: readonly Operation[],
+  tally: Tally,
+  settings: EventLogSettings,
+) {
+  const losses = lossesInTakeovers(events, sends);
+  const lost = losses.reduce((sum, { answers }) => sum + answers.length, 0);
+  return { losses, figures: figuresOf({ ...tally, lost, unread: 0 }, settings) };
 }
 
 /** Adds why the final read could not finish, if a partition has ended without any replica that may lead. */
@@ -119,13 +138,20 @@ function memberLines(events: readonly EventLogEvent[]): readonly StoryLine[] {
 /** Names the next leader of the partition that lost the first of the records. */
 function lossLine(loss: RecordLoss, leaders: readonly LeaderSpan[]): StoryLine {
   const { board, fromUs, toUs, records } = loss;
-  const spans = leaders.filter(({ partition }) => records[0]?.by.key.endsWith(`/${partition}`));
+  const spans = leadersOfLoss(loss, leaders);
   const own = spans.findLastIndex((span) => span.board === board && span.fromUs <= fromUs);
   const next = own < 0 || loss.allowed?.read === true ? undefined : spans[own + 1];
   const successor =
     next === undefined ? "" : ` ${next.board} became leader without ${records.length === 1 ? "it" : "them"}.`;
-  const atUs = Math.max(toUs, spans.find((span) => span.fromUs >= fromUs)?.fromUs ?? 0);
-  return { atUs, kind: "wrong", text: `${lossSentence(loss)}${successor}` };
+  return { atUs: Math.max(toUs, knownUsOf(loss, leaders)), kind: "wrong", text: `${lossSentence(loss)}${successor}` };
+}
+
+function knownUsOf(loss: RecordLoss, leaders: readonly LeaderSpan[]): number {
+  return leadersOfLoss(loss, leaders).find(({ fromUs }) => fromUs >= loss.fromUs)?.fromUs ?? 0;
+}
+
+function leadersOfLoss({ records }: RecordLoss, leaders: readonly LeaderSpan[]): readonly LeaderSpan[] {
+  return leaders.filter(({ partition }) => records[0]?.by.key.endsWith(`/${partition}`));
 }
 
 function laneOf(partition: number, spans: readonly LeaderSpan[], name: string): Lane {
