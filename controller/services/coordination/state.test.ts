@@ -112,6 +112,6 @@ test("when the past is forgotten, then the same nodes, live sessions, watches an
   const [whole, rest] = [stateAfter(...events), stateAfter(...kept)];
   expect(rest.nodes).toEqual(whole.nodes);
   expect(rest.watches).toEqual(whole.watches);
-  expect(rest.holders).toEqual(whole.holders);
+  expect(rest.claims).toEqual(whole.claims);
   expect([...rest.sessions.keys()]).toEqual([1]);
 });

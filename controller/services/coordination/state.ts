@@ -32,6 +32,9 @@ export type TreeWatch = {
 /** A watch whose client has learned that the node is gone. */
 export type FiredWatch = TreeWatch & { readonly noticedUs: number };
 
+/** A client's belief that it has a lock. `doubts` and `sleeps`: it does not rely on the lock, but has not given it up. */
+export type Claim = { readonly path: string; readonly token: number; readonly belief: "holds" | "doubts" | "sleeps" };
+
 /** Tracks the state of the service, event by event. */
 export class CoordinationState {
   /** The nodes by path. */
@@ -40,8 +43,8 @@ export class CoordinationState {
   readonly sessions = new Map<number, SessionNow>();
   /** By client: the watch whose event has not reached it yet. */
   readonly watches = new Map<string, TreeWatch>();
-  /** The nodes of the clients that rely on a lock, by client. */
-  readonly holders = new Map<string, string>();
+  /** By client, until it releases its lock, notices that it is lost, or dies. */
+  readonly claims = new Map<string, Claim>();
   /** The clients that have died with their machines. */
   readonly dead = new Set<string>();
   /** In the order of time. */
@@ -135,18 +138,22 @@ export class CoordinationState {
         return;
       }
       case "holds":
-        this.holders.set(client, change.path);
+        this.claims.set(client, { path: change.path, token: change.token, belief: change.type });
         return;
+      case "doubts":
+      case "sleeps": {
+        const claim = this.claims.get(client);
+        if (claim !== undefined) this.claims.set(client, { ...claim, belief: change.type });
+        return;
+      }
       case "dies":
         this.dead.add(client);
         this.watches.delete(client);
-        this.holders.delete(client);
+        this.claims.delete(client);
         return;
-      case "doubts":
-      case "sleeps":
       case "releases":
       case "loses":
-        this.holders.delete(client);
+        this.claims.delete(client);
         return;
       case "refused":
         return;
@@ -193,5 +200,7 @@ export function withoutPast(events: readonly CoordinationEvent[], atUs: number):
 /** A later event with the same subject replaces the earlier one. */
 function subjectOf(event: CoordinationEvent): string {
   if (event.kind === "session") return `${event.session} ${event.change.type}`;
-  return event.kind === "tree" ? event.path : event.kind === "lock" ? event.client : event.kind;
+  if (event.kind !== "lock") return event.kind === "tree" ? event.path : event.kind;
+  // These need the event with which the client got its lock.
+  return ["doubts", "sleeps"].includes(event.change.type) ? `${event.client} is away` : event.client;
 }

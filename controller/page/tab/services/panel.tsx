@@ -30,7 +30,7 @@ export function Panel({ player, film }: PanelProps) {
             <Content key={name} player={player} film={film} events={film.serviceEvents[name] ?? []} />
           ),
         )}
-      {isOpen && <Figures figures={film.summary.figures ?? []} />}
+      {isOpen && <Figures summary={film.summary} />}
     </section>
   );
 }

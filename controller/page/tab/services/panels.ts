@@ -1,6 +1,7 @@
+import { cachePanel } from "./cache/panel.tsx";
 import { coordinationPanel } from "./coordination/panel.tsx";
 import { eventLogPanel } from "./event-log/panel.tsx";
 import type { ServicePanel } from "./service-panel.ts";
 
 /** The services that have a panel. For the others, the page shows the sections of their report. */
-export const panels: readonly ServicePanel[] = [coordinationPanel, eventLogPanel];
+export const panels: readonly ServicePanel[] = [coordinationPanel, cachePanel, eventLogPanel];

@@ -1,17 +1,19 @@
 /** The sections of a service's report, for a service without a panel. They cover the whole film, not the shown moment. */
 
 import type { JSX } from "preact";
-import type { Block, Figure, Section } from "../../../services/findings.ts";
+import type { Block, Section } from "../../../services/findings.ts";
+import { seconds } from "../../../words.ts";
+import type { FilmSummary } from "../../film/film.ts";
 
 export function Sections({ sections }: { readonly sections: readonly Section[] }) {
   return <div class="sections">{sections.map(({ title, blocks }) => [<h2>{title}</h2>, blocks.map(drawBlock)])}</div>;
 }
 
-export function Figures({ figures }: { readonly figures: readonly Figure[] }) {
+export function Figures({ summary: { figures = [], endUs } }: { readonly summary: FilmSummary }) {
   if (figures.length === 0) return null;
   const columns = [{ heading: "figure" }, { heading: "value" }];
   const table: Block = { kind: "table", columns, rows: figures.map(({ label, text }) => [label, text]) };
-  return <Sections sections={[{ title: "The whole run", blocks: [table] }]} />;
+  return <Sections sections={[{ title: `The whole run, up to ${seconds(endUs)}`, blocks: [table] }]} />;
 }
 
 function drawBlock(block: Block): JSX.Element {

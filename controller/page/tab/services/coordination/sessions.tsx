@@ -10,6 +10,7 @@ import type { Film } from "../../../film/film.ts";
 import { spanAt } from "../../board-state.ts";
 
 type SessionsProps = { readonly state: CoordinationState; readonly film: Film; readonly nowUs: number };
+type SessionProps = { readonly session: SessionNow; readonly nowUs: number };
 
 export function Sessions({ state, film, nowUs }: SessionsProps) {
   const sessions = presentSessions(state, nowUs);
@@ -52,17 +53,24 @@ function presentSessions({ sessions }: CoordinationState, nowUs: number): readon
     .toSorted(([, one], [, other]) => one.client.localeCompare(other.client, "en", { numeric: true }));
 }
 
-function TimeLeft({ session, nowUs }: { readonly session: SessionNow; readonly nowUs: number }) {
-  const { activeUs, timeoutUs, end } = session;
+function TimeLeft({ session, nowUs }: SessionProps) {
+  const { activeUs, end } = session;
   if (end !== null) return <>{end.type === "closed" ? "closed" : "has ended it"}</>;
   const leftUs = timeLeftAt(session, nowUs);
   return (
     <>
-      <span class="left">
-        <span style={{ width: `${(100 * leftUs) / timeoutUs}%` }} />
-      </span>
+      <TimeBar session={session} nowUs={nowUs} />
       {`${activeUs === null ? "≥ " : ""}${(leftUs / 1_000_000).toFixed(1)} s`}
     </>
+  );
+}
+
+/** The share of its timeout that a session has left. */
+export function TimeBar({ session, nowUs }: SessionProps) {
+  return (
+    <span class="left">
+      <span style={{ width: `${(100 * timeLeftAt(session, nowUs)) / session.timeoutUs}%` }} />
+    </span>
   );
 }
 

@@ -47,7 +47,7 @@ export function shortName(name: string): string {
 }
 
 /** Contenders are sorted by the numbers at the end of their names, others by name. */
-function byNumber(one: string, other: string): number {
+export function byNumber(one: string, other: string): number {
   const [first, second] = [one, other].map((path) => /\d{10}$/.exec(path)?.[0] ?? path);
   return (first ?? "") < (second ?? "") ? -1 : 1;
 }

@@ -43,7 +43,7 @@ export function Tree({ state, nodes, index, board }: TreeProps) {
               </th>
               {!isWide && (
                 <>
-                  <td>{owner !== null && (state.holders.get(owner) === path ? <b>{owner} has the lock</b> : owner)}</td>
+                  <td>{owner}</td>
                   <td>{watchers.join(", ")}</td>
                 </>
               )}

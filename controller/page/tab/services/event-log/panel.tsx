@@ -4,6 +4,8 @@ import { useMemo } from "preact/hooks";
 import type { EventLogEvent } from "../../../../../sim/services/event-log/events.ts";
 import { withoutPast } from "../../../../services/event-log/leaders.ts";
 import { count } from "../../../../words.ts";
+import type { Film } from "../../../film/film.ts";
+import { answersUntil, waitSentences } from "../answers.ts";
 import { Sections } from "../sections.tsx";
 import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { Group } from "./group.tsx";
@@ -42,6 +44,7 @@ function Content({ player, film, events }: ContentProps<EventLogEvent>) {
       {partitions.map(([name, partition]) => (
         <Partition key={name} partition={partition} film={film} nowUs={nowUs} />
       ))}
+      <Producers film={film} nowUs={nowUs} />
       {morePartitions > 0 && <p>{`Not shown: ${count(morePartitions, "older partition")}.`}</p>}
       {groups.map(([name, group]) => (
         <Group key={name} name={name} group={group} partitions={partitions} />
@@ -53,6 +56,18 @@ function Content({ player, film, events }: ContentProps<EventLogEvent>) {
   );
 }
 
+function Producers({ film, nowUs }: { readonly film: Film; readonly nowUs: number }) {
+  const last = answersUntil(film, nowUs, "send").at(-1);
+  return (
+    <>
+      {last !== undefined && <p>{`Last acknowledged: offset ${last.result}, by ${last.board} to ${last.client}.`}</p>}
+      {waitSentences(film, nowUs, "send").map((text) => (
+        <p>{text}</p>
+      ))}
+    </>
+  );
+}
+
 function Key() {
   const marks = [
     ["safe", "below the high watermark: all in-sync replicas have them, and consumers may read them"],
@@ -60,7 +75,7 @@ function Key() {
     ["doomed", "the leader lacks them: the replica will delete them"],
   ];
   return (
-    <>
+    <div class="aside">
       <h2>The records in a log</h2>
       <ul>
         {marks.map(([look, text]) => (
@@ -71,6 +86,6 @@ function Key() {
         ))}
       </ul>
       <p>The picture shows Raft, which decides these roles. It has its own leader and its own log.</p>
-    </>
+    </div>
   );
 }

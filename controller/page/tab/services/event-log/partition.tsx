@@ -8,8 +8,8 @@ import type { PartitionNow } from "./state.ts";
 
 type PartitionProps = { readonly partition: PartitionNow; readonly film: Film; readonly nowUs: number };
 
-/** The bars show at least this many offsets. */
-const widthMin = 32;
+/** The bars show at least this many offsets. At this width, each record is a box of its own. */
+const widthMin = 16;
 
 export function Partition({ partition, film, nowUs }: PartitionProps) {
   const { topic, partition: number, replicas, leaderEpoch } = partition.roles;
@@ -18,7 +18,7 @@ export function Partition({ partition, film, nowUs }: PartitionProps) {
     <>
       <h2>
         {`${topic}, partition ${number} `}
-        <span>{`leader epoch ${leaderEpoch}`}</span>
+        <span class="aside">{`leader epoch ${leaderEpoch}`}</span>
       </h2>
       <table class="replicas">
         <thead>
@@ -47,7 +47,7 @@ export function Partition({ partition, film, nowUs }: PartitionProps) {
           })}
         </tbody>
       </table>
-      <p>{watermarkSentence(partition)}</p>
+      <p class="detail">{watermarkSentence(partition)}</p>
       {lossSentences(partition).map((text) => (
         <p class="loss">{text}</p>
       ))}
@@ -77,14 +77,21 @@ function Bar({ partition, board, range: { from, width } }: BarProps) {
   const safeEnd = Math.min(sharedEnd, highWatermark ?? log.highWatermark);
   const percent = (offsets: number): string => `${(100 * offsets) / width}%`;
   const pieces = [
-    ["safe", safeEnd - from],
-    ["above", sharedEnd - safeEnd],
-    ["doomed", log.endOffset - sharedEnd],
+    ["safe", from, safeEnd],
+    ["above", safeEnd, sharedEnd],
+    ["doomed", sharedEnd, log.endOffset],
   ] as const;
+  const boxes = pieces.flatMap(([look, start, end]) => {
+    if (end <= start) return [];
+    if (width > widthMin) return <span class={look} style={{ width: percent(end - start) }} />;
+    return Array.from({ length: end - start }, (_, at) => (
+      <span class={`record ${look}`} style={{ width: percent(1) }} data-offset={start + at} />
+    ));
+  });
   return (
-    <span class="offsets">
-      {pieces.map(([look, offsets]) => offsets > 0 && <span class={look} style={{ width: percent(offsets) }} />)}
-      {highWatermark !== null && <span class="watermark" style={{ left: percent(highWatermark - from) }} />}
+    <span class="offsets" aria-hidden="true">
+      {boxes}
+      {highWatermark !== null && <span class="watermark detail" style={{ left: percent(highWatermark - from) }} />}
     </span>
   );
 }

@@ -1,0 +1,152 @@
+/** The locks at one moment: who holds each, who waits, who only believes that it holds it, and the protected writes. */
+
+import { groupBy } from "../../../../../device/lists.ts";
+import {
+  type Claim,
+  type CoordinationEvent,
+  type CoordinationState,
+  type SessionNow,
+  timeLeftAt,
+} from "../../../../services/coordination/state.ts";
+import { listed, seconds } from "../../../../words.ts";
+import type { Film } from "../../../film/film.ts";
+import { spanAt } from "../../board-state.ts";
+import { byNumber } from "./tree-rows.ts";
+
+/** `holds`: its node is the first in the queue. `believes`: its node is gone, and it has not noticed. */
+export type Contender = {
+  readonly client: string;
+  readonly role: "holds" | "waits" | "believes";
+  /** The client before it in the queue. */
+  readonly behind: string | null;
+  /** `null` if it does not believe that it has the lock, and for clients that report nothing, such as stock ones. */
+  readonly claim: Claim | null;
+  readonly session: SessionNow | null;
+};
+
+export type LockNow = { readonly folder: string; readonly contenders: readonly Contender[] };
+
+/** How our clients, kazoo and Curator name their nodes. */
+const contenderPath = /(?:__lock__|-lock-)\d{10}$/;
+
+export function locksOf(state: CoordinationState): readonly LockNow[] {
+  const { claims, sessions } = state;
+  const queued = queuedNodes(state);
+  const gone = [...claims].flatMap(([client, { path }]) => (queued.has(path) ? [] : [[path, client] as const]));
+  const byFolder = groupBy([...queued, ...gone], ([path]) => path.slice(0, path.lastIndexOf("/")));
+  const latest = new Map([...sessions.values()].map((session) => [session.client, session]));
+  return [...byFolder].map(([folder, nodes]) => {
+    const contenders = nodes.map(([path, client], place): Contender => {
+      const role = queued.has(path) ? (place === 0 ? "holds" : "waits") : "believes";
+      const claim = claims.get(client);
+      return {
+        client,
+        role,
+        behind: role === "waits" ? (nodes[place - 1]?.[1] ?? null) : null,
+        claim: claim?.path === path ? claim : null,
+        session: latest.get(client) ?? null,
+      };
+    });
+    return { folder, contenders };
+  });
+}
+
+/** The owners of the contenders' nodes, by path, in the order of the queues. Without a tree, only the latest claim is known. */
+function queuedNodes({ nodes, claims, lost }: CoordinationState): ReadonlyMap<string, string> {
+  if (lost !== null) {
+    const latest = [...claims].sort(([, one], [, other]) => one.token - other.token).slice(-1);
+    return new Map(latest.map(([client, { path }]) => [path, client]));
+  }
+  const paths = [...nodes.keys()].filter((path) => contenderPath.test(path)).sort(byNumber);
+  return new Map(paths.map((path) => [path, nodes.get(path)?.owner ?? "a client"]));
+}
+
+export function roleWords({ role, behind }: Contender): string {
+  if (role === "waits") return `waits behind ${behind}`;
+  return role === "holds" ? "holds the lock" : "only believes that it holds the lock";
+}
+
+/** What keeps a contender from working, and the state of its session. */
+export function sessionWords(
+  { client, claim, session }: Contender,
+  state: CoordinationState,
+  film: Film,
+  nowUs: number,
+) {
+  if (session === null) return "";
+  const isPaused = spanAt(film.spansOf(session.board), nowUs).state === "paused";
+  const doubt = claim?.belief === "doubts" ? "It is in doubt, and has stopped its work. " : "";
+  const trouble = state.dead.has(client) ? "It is off. " : isPaused ? "It is paused. " : doubt;
+  if (session.end !== null) return `${trouble}Its session ended at ${seconds(session.end.atUs)}.`;
+  const leftUs = timeLeftAt(session, nowUs);
+  // A healthy client renews its session before half of the timeout has passed.
+  if (trouble === "" && 2 * leftUs > session.timeoutUs) return "Its session is alive.";
+  if (leftUs === 0) return `${trouble}Its session is about to end.`;
+  return `${trouble}Its session ${session.activeUs === null ? "may end" : "ends"} in ${(leftUs / 1_000_000).toFixed(1)} s.`;
+}
+
+/** `null` unless several clients believe that they hold the lock. A client in doubt does not. */
+export function conflictSentence({ contenders }: LockNow): string | null {
+  const sure = contenders.filter(({ claim }) => claim !== null && claim.belief !== "doubts");
+  if (sure.length < 2) return null;
+  const holder = sure.find(({ role }) => role === "holds");
+  const names = listed(sure.map(({ client }) => client).sort());
+  return `${names} each believe that they hold the lock. ${holder === undefined ? "None" : `Only ${holder.client}`} does.`;
+}
+
+/** A holder's write of the number that the lock protects. */
+export type ProtectedWrite = {
+  readonly client: string;
+  /** When it was sent. */
+  readonly atUs: number;
+  readonly value: number;
+  readonly outcome: "open" | "accepted" | "refused" | "failed" | "unknown";
+  /** The greater or equal number that the store had accepted before this one was sent; `null` if there was none. */
+  readonly overwrites: number | null;
+};
+
+/** The longest session timeout: a lock without a holder can be silent for so long. */
+const recentUs = 60_000_000;
+
+/** The recent writes, oldest first. The history has each as `cas till [2,3]`. */
+export function writesUntil(
+  film: Film,
+  events: readonly CoordinationEvent[],
+  nowUs: number,
+): readonly ProtectedWrite[] {
+  let latest: { readonly value: number; readonly toUs: number } | null = null;
+  return film.operations.between(nowUs - recentUs, nowUs).flatMap(({ client, text, fromUs, toUs, outcome }) => {
+    const value = Number(/^cas \S+ \[\w+,(\d+)\]/.exec(text)?.[1]);
+    if (Number.isNaN(value)) return [];
+    const write = { client, atUs: fromUs, value, overwrites: null };
+    if (toUs === null || toUs > nowUs) return { ...write, outcome: "open" };
+    if (outcome === "failed")
+      return { ...write, outcome: isRefused(events, client, fromUs, toUs) ? "refused" : outcome };
+    if (outcome !== "ok") return { ...write, outcome };
+    const overwrites = latest !== null && latest.toUs <= fromUs && latest.value >= value ? latest.value : null;
+    latest = { value, toUs };
+    return { ...write, outcome: "accepted", overwrites };
+  });
+}
+
+/** On real benches, a client notes the refusal a moment after it has recorded the answer. */
+const noteUs = 100_000;
+
+function isRefused(events: readonly CoordinationEvent[], client: string, fromUs: number, toUs: number): boolean {
+  return events.some((event) => {
+    const isThen = event.atUs >= fromUs && event.atUs <= toUs + noteUs;
+    return isThen && event.kind === "lock" && event.client === client && event.change.type === "refused";
+  });
+}
+
+const outcomes = {
+  open: "no answer yet",
+  accepted: "accepted",
+  refused: "refused, since its token is old",
+  failed: "failed",
+  unknown: "the outcome is unknown",
+} as const;
+
+export function writeSentence({ client, value, outcome, overwrites }: ProtectedWrite): string {
+  return `${client} writes ${value}: ${outcomes[outcome]}${overwrites === null ? "" : `, and overwrites ${overwrites}`}.`;
+}
