@@ -22,6 +22,7 @@ const listsAndSchemas = [
   "controller/benches/speed/peers.ts",
   "controller/cli/local/protocol-options.ts",
   "controller/cli/services/commands.ts",
+  "controller/page/stories/all.ts",
   "controller/page/tab/services/panels.ts",
   "controller/services/services.ts",
   "device/board/configuration/configuration-schema.ts",

@@ -36,6 +36,7 @@ export type Found<Value> = Value | ((scene: Scene) => Value);
  * What a picture can show. `strip`: the history. `boards`: each board with its role and its cable. `terms`, `timers` and
  * `values` add to `boards`: the term's number, the election timer, and the keys and values. `logs`: the view of logs and
  * state. `client`: the reader's writes and reads. `clients`: all operations, in the strip. `service`: the service's panel.
+ * `detail` adds that panel's second idea, such as sessions.
  */
 export type Part =
   | "strip"
@@ -47,6 +48,7 @@ export type Part =
   | "client"
   | "clients"
   | "service"
+  | "detail"
   | "verdict";
 
 /** One idea. A step that names no `run` or `show` keeps that of the step before. Nothing else is kept. */

@@ -1,0 +1,5 @@
+# yaml-language-server: $schema=../../../experiment/experiment.schema.json
+name: lock-with-tokens
+description: Two clients take turns with a lock, and write with fencing tokens.
+duration: 30s
+workload: { kind: lock, clients: 2, operationsPerSecond: 1, hold: 3s, tokens: true }

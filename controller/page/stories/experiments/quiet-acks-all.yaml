@@ -1,0 +1,5 @@
+# yaml-language-server: $schema=../../../experiment/experiment.schema.json
+name: quiet-acks-all
+description: Three producers slowly write to one partition, with acks=all.
+duration: 30s
+workload: { kind: event-log, clients: 3, operationsPerSecond: 2, consumers: 0, acks: all }
