@@ -11,7 +11,7 @@ import type { Recovery } from "../../analysis/recovery.ts";
 import type { AnyEvent, Figure, LaneSpan, Section } from "../../services/findings.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { Columns, type Rows } from "./columns.ts";
-import { type FilmOperation, OperationList } from "./operation-list.ts";
+import { type FilmOperation, keyOf, OperationList } from "./operation-list.ts";
 import { Texts, type TextsPart } from "./texts.ts";
 
 /** The kinds of messages between boards, by their number in a film. The last four are those of pull. */
@@ -257,6 +257,16 @@ export class Film {
   /** The states of a board; none if there is no such board. */
   spansOf(board: string | null): readonly FilmSpan[] {
     return this.summary.boards[this.placeOf(board)] ?? [];
+  }
+
+  /** Whether the change that an answer acknowledged is gone at a moment. */
+  isLostAt({ client, fromUs, toUs }: FilmOperation, atUs: number): boolean {
+    return (this.summary.lost?.[keyOf(client, fromUs, toUs)] ?? Number.POSITIVE_INFINITY) <= atUs;
+  }
+
+  /** How many acknowledged changes are gone at a moment. */
+  lostAt(atUs: number): number {
+    return Object.values(this.summary.lost ?? {}).filter((lostUs) => lostUs <= atUs).length;
   }
 
   /** Removes what happened from `atUs` on. The next part begins there, and replaces the summary and the operations. */

@@ -34,7 +34,7 @@ export function nextOf(scene: Scene, op: string, wanted: Wanted = {}): Answer {
 
 /** How many acknowledged changes are lost by now. */
 export function lostOf({ film, nowUs }: Scene): number {
-  return Object.values(film.summary.lost ?? {}).filter((atUs) => atUs <= nowUs).length;
+  return film.lostAt(nowUs);
 }
 
 /** Whether a client waits for an answer. */

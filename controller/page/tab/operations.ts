@@ -2,7 +2,7 @@
 
 import { seconds } from "../../words.ts";
 import type { Film, FilmContradiction } from "../film/film.ts";
-import { type FilmOperation, keyOf } from "../film/operation-list.ts";
+import type { FilmOperation } from "../film/operation-list.ts";
 import { type Drawing, fade, fillDisc, font, strokeLine } from "./drawing.ts";
 import type { Row } from "./layout.ts";
 
@@ -48,7 +48,7 @@ function drawOperation(drawing: Drawing, operation: FilmOperation, { y, gap, tex
   const [from, to] = [Math.max(0, x(operation.fromUs)), x(toUs)];
   // Bars of neighbouring lines do not touch.
   const half = Math.min(4, gap / 2 - 1);
-  if (isLostAt(drawing.film, operation, nowUs)) {
+  if (drawing.film.isLostAt(operation, nowUs)) {
     // Filled, so that the outlines of overlapping answers do not merge.
     canvas.fillStyle = theme.paper;
     canvas.strokeStyle = theme.cut;
@@ -85,11 +85,6 @@ function drawOperation(drawing: Drawing, operation: FilmOperation, { y, gap, tex
   }
   canvas.fillStyle = theme.ink;
   canvas.fillText(text, isOpen ? from + 6 : to + 7, y + fontSize * 0.3);
-}
-
-/** Whether the change that an answer acknowledged is gone at this moment. */
-export function isLostAt({ summary }: Film, { client, fromUs, toUs }: FilmOperation, atUs: number): boolean {
-  return (summary.lost?.[keyOf(client, fromUs, toUs)] ?? Number.POSITIVE_INFINITY) <= atUs;
 }
 
 function describeWait({ client, fromUs, outcome }: FilmOperation, toUs: number, isOpen: boolean): string {

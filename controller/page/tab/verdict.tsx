@@ -56,7 +56,7 @@ function wordsOf({ player, branch }: RunProps): Words {
   if (isOver && summary.undecided) return { isInvalid: false, title: "? Unknown", text: summary.undecided };
   if (player.live !== null && branch.run.experiment.workload.clients === 0) return unchecked;
   const answers = operations.answersAt(nowUs);
-  const lost = summary.lost && Object.values(summary.lost).filter((atUs) => atUs <= nowUs).length;
+  const lost = summary.lost && branch.film.lostAt(nowUs);
   const claim = lost === undefined ? "explained by one order" : `${grouped(lost)} of them lost`;
   const text =
     answers === 0

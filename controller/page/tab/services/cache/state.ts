@@ -5,7 +5,6 @@ import type { CacheEvent } from "../../../../../sim/services/cache/events.ts";
 import { leadersOf } from "../../../../services/cache/leaders.ts";
 import { count } from "../../../../words.ts";
 import type { Film } from "../../../film/film.ts";
-import { isLostAt } from "../../operations.ts";
 import { type Answer, answersUntil, recentUs } from "../answers.ts";
 
 /** `alone`: its board has been cut off since before the request. Other copies take milliseconds, and are not recorded. */
@@ -27,9 +26,9 @@ export function cacheAt(film: Film, events: readonly CacheEvent[], nowUs: number
   const fromUs = Math.min(nowUs - recentUs, cutsUs.get(leader ?? "") ?? nowUs);
   const increments = answersUntil(film, nowUs, "add", fromUs).map((answer): Increment => {
     const isAlone = answer.fromUs >= (cutsUs.get(answer.board ?? "") ?? Number.POSITIVE_INFINITY);
-    return { ...answer, fate: isLostAt(film, answer, nowUs) ? "lost" : isAlone ? "alone" : "answered" };
+    return { ...answer, fate: film.isLostAt(answer, nowUs) ? "lost" : isAlone ? "alone" : "answered" };
   });
-  return { leader, increments, lost: Object.values(film.summary.lost ?? {}).filter((atUs) => atUs <= nowUs).length };
+  return { leader, increments, lost: film.lostAt(nowUs) };
 }
 
 /** The increments that only one board has, and those that are lost. */
