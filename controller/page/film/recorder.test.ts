@@ -1,10 +1,12 @@
 import { expect, test } from "vitest";
+import { isObject } from "../../../device/json.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { allParts } from "../../experiment/parts.ts";
 import { Session } from "../../experiment/session.ts";
 import { readyBench, readyExperiment } from "../../ready.ts";
-import { logAt } from "../tab/logs.ts";
+import { boardLogAt, logsAt } from "../tab/log-view/state.ts";
+import { entryWords, shortText } from "./entry-words.ts";
 import { Film } from "./film.ts";
 import { Recorder } from "./recorder.ts";
 
@@ -27,7 +29,7 @@ test("given a film in several parts, then it is the same as in one", () => {
   expect(parts.summary).toEqual(whole.summary);
   expect(parts.operations).toEqual(whole.operations);
   expect(parts.messages.length).toBe(whole.messages.length);
-  expect(parts.logs.map((log) => log.length)).toEqual(whole.logs.map((log) => log.length));
+  for (const atUs of [900_000, 5_200_000, 11_000_000]) expect(logsAt(parts, atUs)).toEqual(logsAt(whole, atUs));
 });
 
 test("given clients with a lock, then their film in several parts is the same, and observing them does not change the run", () => {
@@ -44,21 +46,46 @@ test("given clients with a lock, then their film in several parts is the same, a
 });
 
 test.each(["cut-leader", "double-fault-election", "long-partition-snapshot"])(
-  "given %s, then the film shows the log that each board has",
+  "given %s, then the whole film shows what each board had at earlier moments",
   (name) => {
-    const stopsUs = [3_000_000, 5_200_000, 6_000_000, 10_700_000, 14_000_000];
     const { film, recorder } = record(name, []);
-    for (const atUs of stopsUs) {
-      recorder.session.to(atUs);
-      film.append(recorder.takePart());
-      for (const [place, { replica }] of recorder.session.world.boards.entries()) {
-        const raft = replica?.raft;
-        if (raft == null) continue;
-        const log = logAt(film, place, atUs, 20);
-        const terms = log.terms.map((_, at) => raft.termAt(log.last - log.terms.length + 1 + at));
-        expect(log.last, `${bench.boards[place]?.name} at ${atUs}`).toBe(raft.lastIndex);
-        expect(log.terms.map((term, at) => (terms[at] === null ? null : term))).toEqual(terms);
+    const { session } = recorder;
+    const moments = Array.from({ length: 40 }, (_, step) => {
+      const atUs = (step + 1) * 350_003;
+      session.to(atUs);
+      return { atUs, boards: session.world.boards.map(({ name: board }) => stateOf(session, board)) };
+    });
+    film.append(recorder.takePart());
+    for (const { atUs, boards } of moments) {
+      for (const { board, entries, followers, ...state } of boards.filter((each) => each !== null)) {
+        const log = boardLogAt(film, board, atUs, 20);
+        const { last, committed, snapshot } = log;
+        expect({ last, committed, snapshot, values: log.values }, `${board} at ${atUs}`).toEqual(state);
+        expect(log.entries.filter((entry) => entry.state !== "compacted")).toMatchObject(entries);
+        for (const { member, ...known } of followers) {
+          const { progress } = boardLogAt(film, member, atUs);
+          if (boards.filter((each) => each?.followers.length).length === 1) expect(progress).toEqual(known);
+        }
       }
     }
   },
 );
+
+function stateOf({ world }: Session, board: string) {
+  const { raft, machines } = world.board(board).replica ?? {};
+  if (raft == null || machines == null) return null;
+  const indexes = Array.from({ length: 20 }, (_, at) => raft.lastIndex - 19 + at);
+  const entries = indexes.flatMap((index) => (index > raft.snapshotIndex && raft.entryAt(index)) || []);
+  const items = [...(machines.machines.get("kv")?.snapshot() ?? [])].filter(isObject);
+  return {
+    board,
+    last: raft.lastIndex,
+    committed: raft.commitIndex,
+    snapshot: raft.snapshotIndex,
+    entries: entries.map((entry) => ({ index: entry.index, term: entry.term, command: entryWords(entry) })),
+    values: new Map(items.map(({ key, value }) => [key, shortText(value)])),
+    followers: raft.followers().map(({ member, matchIndex }) => {
+      return { member, leader: board, match: matchIndex, next: raft.nextIndexOf(member) };
+    }),
+  };
+}

@@ -25,7 +25,7 @@ export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
     );
   }
   return (
-    <main class={beside === null ? "page" : "page comparison"}>
+    <main class={beside === null ? `page shows-${player.ui.view.value}` : "page comparison"}>
       {failure !== null && (
         <p class="failure" role="alert">
           The simulator stopped: {failure}. Reload the page to start again.

@@ -13,6 +13,7 @@ import { withExposingExperiments } from "./failing-runs.ts";
 import { followBench } from "./follow-bench.ts";
 import { Gallery } from "./gallery/gallery.tsx";
 import { Legend } from "./legend.tsx";
+import { LogView } from "./log-view/view.tsx";
 import { drawMessageTexts } from "./message-texts.ts";
 import type { PageProps } from "./props.ts";
 import { Rules } from "./rules.tsx";
@@ -41,6 +42,7 @@ const program: Extras = {
   Gallery,
   BoardMenu,
   Comparison,
+  LogView,
   Panel,
   withExposingExperiments,
   pickEvent,

@@ -12,6 +12,7 @@ import type { pickEvent } from "./cause/pick.ts";
 import type { withExposingExperiments } from "./failing-runs.ts";
 import type { followBench } from "./follow-bench.ts";
 import { loadScript, loadStyle } from "./load-script.ts";
+import type { LogViewProps } from "./log-view/view.tsx";
 import type { drawMessageTexts } from "./message-texts.ts";
 import type { Player } from "./player.ts";
 import type { PageProps } from "./props.ts";
@@ -33,6 +34,7 @@ export type Extras = {
   readonly drawExplanation: typeof drawExplanation;
   readonly drawMessageTexts: typeof drawMessageTexts;
   readonly Comparison: preact.FunctionComponent<ComparisonProps>;
+  readonly LogView: preact.FunctionComponent<LogViewProps>;
   readonly Panel: preact.FunctionComponent<PanelProps>;
 };
 

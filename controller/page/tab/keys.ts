@@ -35,6 +35,7 @@ export function pressKey({ key, shiftKey, repeat = false }: PressedKey, player: 
     "/": () => player.ui.dialog("search"),
     w: () => player.ui.dialog("write"),
     p: () => (player.ui.isProjected.value = !player.ui.isProjected.value),
+    l: () => (player.ui.view.value = player.ui.view.value === "messages" ? "logs" : "messages"),
     "?": () => player.ui.dialog("legend"),
     h: () => player.acts.perform("healAll", ""),
     ...(player.live?.request.value == null ? {} : { Enter: () => player.live?.answer("entered") }),

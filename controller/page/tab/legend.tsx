@@ -13,7 +13,7 @@ const marks = [
   ["commit", "A number on a bar: the leader has committed this entry."],
   ["fetch", "With pull, a dot on a follower's line: it sends the leader a fetch. Zoom in for the answer."],
   ["parked", "A thin line along a bar: the leader has parked a fetch, until it has news for its sender."],
-  ["entry", "A square: an entry of the log. A hollow one is not committed yet."],
+  ["entry", "A numbered box: an entry of the log. A dashed one is not committed yet. “logs” shows its command."],
   ["lost", "A hollow red box among the answers: the change was acknowledged, and is lost."],
 ] as const;
 
@@ -40,6 +40,7 @@ const keys = [
   ["s", "separate it from the others: shows the cables, and cuts them when pressed again"],
   ["h", "heal everything"],
   ["w", "make a client write"],
+  ["l", "logs and values, or messages"],
   ["b", "next branch"],
   ["/", "find messages: vote term=3 to=pi-2"],
   ["p", "large type for a projector"],

@@ -78,7 +78,7 @@ effect(() => {
   const hasPanel = film !== undefined && film.services.length > 0;
   const isNeeded = hasPanel || run?.recordedOn === "program" || player.beside.value !== null;
   const isAskedFor = player.ui.shownDialog.value !== null || player.ui.selected.value !== null;
-  if (isNeeded || isAskedFor) void withExtras(player);
+  if (isNeeded || player.ui.view.value !== "messages" || isAskedFor) void withExtras(player);
 });
 
 // Browsers rate-limit URL changes, so update the URL only after the run has been paused for a moment.

@@ -15,6 +15,7 @@ import { drawStrip } from "./strip.ts";
 import { StripNote } from "./strip-note.tsx";
 import { Table } from "./table.tsx";
 import { readTheme } from "./theme.ts";
+import { ViewChoice } from "./view-choice.tsx";
 
 /** Room for the labels above the first row, and below the last. */
 const top = 48;
@@ -50,7 +51,8 @@ export function Stage({ player, branch }: RunProps) {
   const shown = useRef(present);
   shown.current = present;
   const pointer = useMemo(() => handleStrip(player, shown), [player]);
-  const { Panel, BoardMenu } = extras.value ?? {};
+  const shows = player.ui.view.value;
+  const { LogView, Panel, BoardMenu } = extras.value ?? {};
   return (
     <>
       {film.services.length > 0 && Panel !== undefined && <Panel player={player} film={film} />}
@@ -58,6 +60,7 @@ export function Stage({ player, branch }: RunProps) {
         <Canvas
           {...paper}
           draw={(canvas) => {
+            if (shows === "logs") return;
             drawStrip(canvas, stripView);
             extras.value?.drawMessageTexts(canvas, stripView);
             if (explained !== null) extras.value?.drawExplanation(canvas, stripView, explained);
@@ -69,6 +72,16 @@ export function Stage({ player, branch }: RunProps) {
         <StripNote player={player} rows={rows} />
         <Histories story={summary.story} boards={boards} nowUs={nowUs.value} />
       </div>
+      {shows !== "messages" && LogView !== undefined && (
+        <LogView
+          film={film}
+          nowUs={nowUs.value}
+          focus={player.ui.logFocus.value}
+          rows={isStacked ? undefined : rows}
+          isLive={player.live !== null}
+        />
+      )}
+      <ViewChoice ui={player.ui} />
       <div class="side" ref={side}>
         {sideSize.height > 0 && <Table player={player} film={film} nowUs={nowUs.value} layout={layout} {...sideSize} />}
       </div>

@@ -12,6 +12,7 @@ import type { Layout, Row } from "./layout.ts";
 import { logAt, type ShownLog } from "./logs.ts";
 import type { Player } from "./player.ts";
 import type { Size } from "./size.ts";
+import { SmallLog, smallLogMax } from "./small-log.tsx";
 import { termClass } from "./theme.ts";
 
 type TableProps = Size & {
@@ -27,16 +28,14 @@ const plugMin = 216;
 /** Brokers with longer names have no room for a description. */
 const namesMax = 6;
 /** Boards shorter than this have no room for their logs. */
-const logHeightMin = 40;
+const logHeightMin = 36;
 /** With more cables than this, as in a large full mesh, none are drawn: they would cover each other. */
 const cablesMax = 60;
-/** The number of log entries shown at each board. */
-const entries = 12;
 
 export function Table(props: TableProps) {
   const { player, film, nowUs, layout, width, height } = props;
   const { bench } = film;
-  const logs = bench.boards.map((_, board) => logAt(film, board, nowUs, 4 * entries));
+  const logs = bench.boards.map((_, board) => logAt(film, board, nowUs, smallLogMax));
   const last = Math.max(...logs.map((log) => log.last));
   const place = placesIn(width);
   const drawn = bench.cables.length > cablesMax ? [] : bench.cables;
@@ -46,9 +45,6 @@ export function Table(props: TableProps) {
   const top = (layout.rows[0]?.y ?? 0) - (layout.rows[0]?.height ?? 0) / 2;
   return (
     <svg class="table" width={width} height={height} role="group" aria-label="The bench">
-      <text class="small" x={place.text} y={top - 16}>
-        {last === 0 ? "" : `log, entries ${Math.max(1, last - entries + 1)} to ${last}`}
-      </text>
       <text class="small end" x={place.switchRight} y={top - 16}>
         {player.isRecorded.value ? "" : "click a cable to cut it"}
       </text>
@@ -138,7 +134,7 @@ function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
   const { selected } = player.ui;
   const board = film.placeOf(row.name);
   const now = boardAt(film, board, nowUs);
-  const height = Math.min(68, row.height - 16);
+  const height = Math.min(68, Math.max(row.height - 16, Math.min(40, row.height - 4)));
   const hasLog = height >= logHeightMin;
   // The election timeouts of learners' nodes are unknown.
   const hasTimer = now.state === "follower" && film.summary.messageTexts === undefined;
@@ -165,11 +161,12 @@ function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
           </tspan>
         </text>
         {hasLog && (
-          <Log
+          <SmallLog
             log={logs[board]}
             last={last}
             x={place.text}
-            y={row.y + 0.07 * height}
+            y={row.y + 0.04 * height}
+            height={Math.min(20, 0.39 * height)}
             width={place.plug - place.text - 20}
           />
         )}
@@ -202,40 +199,6 @@ function TermCircle({ now, row: { y, height }, timer }: { now: BoardNow; row: Ro
       <text y={y + radius * 0.26} font-size={radius * 0.76}>
         {state === "down" ? "×" : state === "running" && term === 0 ? "" : term}
       </text>
-    </g>
-  );
-}
-
-type LogProps = { log: ShownLog | undefined; last: number; x: number; y: number; width: number };
-
-/** This board's copies of the cluster's latest log entries. Uncommitted entries are hollow. */
-function Log({ log, last, x, y, width }: LogProps) {
-  if (log === undefined) return null;
-  const step = Math.min(17, width / entries);
-  const size = Math.min(15, step - 2);
-  const first = Math.max(1, last - entries + 1);
-  return (
-    <g class="log">
-      {Array.from({ length: Math.min(entries, last) }, (_, at) => {
-        const index = first + at;
-        const left = x + at * step;
-        const term = log.terms[index - (log.last - log.terms.length + 1)];
-        if (index > log.last || term === undefined) {
-          return <line key={index} x1={left + 3} x2={left + size - 3} y1={y + size / 2} y2={y + size / 2} />;
-        }
-        const kind = index <= log.committed ? "committed" : "uncommitted";
-        return (
-          <rect
-            key={index}
-            class={`${termClass(term)} ${kind}`}
-            x={left + 1}
-            y={y}
-            width={size - 1}
-            height={size - 1}
-            rx={2}
-          />
-        );
-      })}
     </g>
   );
 }

@@ -17,7 +17,7 @@ export function colourOf(term: number, { terms, ...theme }: Theme): string {
 
 /** The CSS class with the colours of a term. */
 export function termClass(term: number): string {
-  return `term-${((term - 1) % termColours) + 1}`;
+  return term === 0 ? "no-term" : `term-${((term - 1) % termColours) + 1}`;
 }
 
 export function textColourOn(term: number, { onTerms, ink }: Theme): string {
