@@ -57,12 +57,17 @@ export async function bundlePage(folder) {
       editor: "controller/page/editor/entry.ts",
       page: "controller/page/tab/page.css",
       extras: "controller/page/tab/extras.css",
+      stories: "controller/page/tab/stories/stories.css",
       labs: "controller/page/labs/main.tsx",
       "labs-judge": "controller/page/labs/judge-entry.ts",
       "labs-tools": "controller/page/labs/tools-entry.ts",
     }),
     bundle(folder, { labs: "controller/page/labs/labs.css" }),
-    bundle(folder, { extras: "controller/page/tab/extras-entry.tsx" }, [packagesOfPage]),
+    bundle(
+      folder,
+      { extras: "controller/page/tab/extras-entry.tsx", stories: "controller/page/tab/stories/entry.tsx" },
+      [packagesOfPage],
+    ),
   ]);
   const files = [
     ...outputs.flat(),

@@ -1,7 +1,14 @@
 /** Opens the page in Chromium. */
 
 import { existsSync } from "node:fs";
-import { type Browser, type BrowserContextOptions, chromium, type FrameLocator, type Page } from "playwright-core";
+import {
+  type Browser,
+  type BrowserContextOptions,
+  chromium,
+  type FrameLocator,
+  firefox,
+  type Page,
+} from "playwright-core";
 import { lacks } from "./parts.fixture.ts";
 
 /** The headless shell is Chromium without its windows and menus. With it, the tests need a third less processor time. */
@@ -14,6 +21,13 @@ export const lacksBrowser: boolean = lacks(executablePath);
 export function launchBrowser(): Promise<Browser> {
   // Chromium's sandbox does not work for root.
   return chromium.launch({ executablePath, args: ["--no-sandbox"] });
+}
+
+export const firefoxPath = "/usr/bin/firefox-esr";
+
+/** Debian's Firefox is driven by WebDriver BiDi, since it lacks Playwright's own protocol. */
+export function launchFirefox(): Promise<Browser> {
+  return firefox.launch({ channel: "moz-firefox", executablePath: firefoxPath });
 }
 
 /** Opens an address as a new visitor. Adds to `errors` what the browser reports. */

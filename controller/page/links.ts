@@ -12,7 +12,7 @@ export const links = {
 } as const;
 
 /** What the page can show instead of a run. */
-export type ScreenName = "start" | "gallery";
+export type ScreenName = "start" | "gallery" | "story";
 
 /** A live bench occupies the page's player, so its server has the first screen in a file of its own. */
 export const startFile = "start.html";

@@ -18,8 +18,8 @@ import {
 import type { OpenedRun } from "./film/opened.ts";
 import { toPlainJson } from "./json.ts";
 import { startFile } from "./links.ts";
-import { readUnlisted } from "./stories/files.ts";
 import { sandboxBenches } from "./sandbox-benches.ts";
+import { readUnlisted } from "./stories/files.ts";
 
 /** A file of the page, with its media type. */
 export type SiteFile = { readonly type: string; readonly content: string | Uint8Array };
@@ -32,12 +32,14 @@ const bundledTypes = {
   "worker.js": "text/javascript; charset=utf-8",
   "whole-worker.js": "text/javascript; charset=utf-8",
   "extras.js": "text/javascript; charset=utf-8",
+  "stories.js": "text/javascript; charset=utf-8",
   "editor.js": "text/javascript; charset=utf-8",
   "labs.js": "text/javascript; charset=utf-8",
   "labs-tools.js": "text/javascript; charset=utf-8",
   "labs-judge.js": "text/javascript; charset=utf-8",
   "page.css": "text/css; charset=utf-8",
   "extras.css": "text/css; charset=utf-8",
+  "stories.css": "text/css; charset=utf-8",
   "labs.css": "text/css; charset=utf-8",
   "font.woff2": "font/woff2",
   "font-license.txt": "text/plain; charset=utf-8",

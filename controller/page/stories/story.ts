@@ -75,6 +75,8 @@ export type Step = {
   /** The messages in the strip; by default none. Replies are visible only close up, unless `hidesReplies` is set. */
   readonly messages?: readonly MessageKind[];
   readonly hidesReplies?: boolean;
+  /** For a reader who has not heard of leaders yet. */
+  readonly hidesRoles?: boolean;
   /** The boards that matter. The others are faded. */
   readonly focus?: Found<readonly string[]>;
   /** An event to draw with its causes and effects. */

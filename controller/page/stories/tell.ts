@@ -25,6 +25,7 @@ export type ToldStep = {
   readonly show: readonly Part[];
   readonly messages: readonly MessageKind[];
   readonly hidesReplies: boolean;
+  readonly hidesRoles: boolean;
   /** Empty if no board is faded. */
   readonly focus: readonly string[];
   readonly explanation: Explanation | null;
@@ -109,6 +110,7 @@ function tellStep(step: Step, last: ToldStep | undefined, branches: ReadonlyMap<
     show: required(step.show ?? last?.show, "picture: the first step needs `show`"),
     messages: step.messages ?? [],
     hidesReplies: step.hidesReplies ?? false,
+    hidesRoles: step.hidesRoles ?? false,
     focus: find(step.focus ?? [], scene),
     explanation,
     predict: predictionOf(step, scene),

@@ -5,20 +5,26 @@ import type { Player } from "./player.ts";
 export function Aids({ player }: { readonly player: Player }) {
   return (
     <p class="aids">
-      <button
-        type="button"
-        title="Large type for a projector: key p"
-        aria-label="Large type for a projector"
-        aria-pressed={player.ui.isProjected.value}
-        onClick={() => {
-          player.ui.isProjected.value = !player.ui.isProjected.value;
-        }}
-      >
-        A<sup>{player.ui.isProjected.value ? "−" : "+"}</sup>
-      </button>
+      <ProjectorButton player={player} />
       <button type="button" aria-label="Legend and keys" onClick={() => player.ui.dialog("legend")}>
         ?
       </button>
     </p>
+  );
+}
+
+export function ProjectorButton({ player }: { readonly player: Player }) {
+  return (
+    <button
+      type="button"
+      title="Large type for a projector: key p"
+      aria-label="Large type for a projector"
+      aria-pressed={player.ui.isProjected.value}
+      onClick={() => {
+        player.ui.isProjected.value = !player.ui.isProjected.value;
+      }}
+    >
+      A<sup>{player.ui.isProjected.value ? "−" : "+"}</sup>
+    </button>
   );
 }

@@ -5,6 +5,7 @@ import { Head } from "./head.tsx";
 import type { PageProps } from "./props.ts";
 import { Stage } from "./stage.tsx";
 import { Start } from "./start/start.tsx";
+import { StoryScreen } from "./stories/loader.tsx";
 import { Verdict } from "./verdict.tsx";
 
 export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
@@ -15,7 +16,7 @@ export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
   // Subscribe to `revision`: the film is mutated in place as it grows.
   void player.revision.value;
   const screen = player.ui.screen.value;
-  const Screen = screen === "gallery" ? Gallery : Start;
+  const Screen = screen === "gallery" ? Gallery : screen === "story" ? StoryScreen : Start;
   if (screen !== null && Screen !== undefined) return <Screen player={player} ready={ready} />;
   if (screen !== null || (branch === null && failure === null)) {
     return (

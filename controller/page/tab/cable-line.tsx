@@ -103,12 +103,12 @@ function Half({ curve }: { readonly curve: Curve }) {
 /** A cubic Bézier curve. */
 type Curve = readonly [Point, Point, Point, Point];
 
-function pathOf(curve: Curve): string {
+export function pathOf(curve: Curve): string {
   const [start, ...others] = curve.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`);
   return `M${start}C${others.join(" ")}`;
 }
 
-function curveBetween([one, other]: readonly [Plug, Plug]): Curve {
+export function curveBetween([one, other]: readonly [Plug, Plug]): Curve {
   // A cable between two switches curves to the left, and one between two boards to the right.
   const bow = one.isSwitch ? -60 : other.isSwitch ? 0 : (other.y - one.y) / 2;
   const x = (one.x + other.x) / 2 + bow;

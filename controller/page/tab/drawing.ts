@@ -1,6 +1,6 @@
 /** What the parts of the strip have in common. */
 
-import type { Film } from "../film/film.ts";
+import type { Film, MessageKind } from "../film/film.ts";
 import type { Row } from "./layout.ts";
 import type { Slit } from "./slits.ts";
 import type { Theme } from "./theme.ts";
@@ -20,6 +20,12 @@ export type StripView = {
   readonly isExplained: boolean;
   /** The moment from which the time axis counts, and its name. Default: the start of the run. */
   readonly zero?: { readonly us: number; readonly name: string };
+  /** What a step of a story shows. Default: everything. */
+  readonly only?: {
+    readonly messages: readonly MessageKind[];
+    readonly hasReplies: boolean;
+    readonly hasTerms: boolean;
+  };
   /** The size of text in pixels. */
   readonly fontSize: number;
 };

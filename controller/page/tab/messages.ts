@@ -10,6 +10,8 @@ import { colourOf } from "./theme.ts";
 const drawnMax = 4_000;
 /** Heartbeats further apart than this are drawn as arrows. */
 const arrowsFromPx = 100;
+/** A story shows few messages, so there is room for arrows sooner. */
+const storyArrowsFromPx = 40;
 const lineAlphaMax = 0.75;
 
 /** `from` and `to` are indexes of rows. */
@@ -30,12 +32,16 @@ const repeatedWithinUs = 200_000;
 
 export function drawMessages(drawing: Drawing): void {
   const { first, end } = visibleRows(drawing);
-  if (end - first > drawnMax) {
+  if (end - first > drawnMax && drawing.only === undefined) {
     drawTint(drawing);
     return;
   }
   const alpha = Math.min(lineAlphaMax, 0.12 + heartbeatPx(drawing) / 40);
-  drawEach(drawing, messagesOf(drawing, first, end), { alpha, widthOf: () => 1 });
+  const { only } = drawing;
+  const shown = messagesOf(drawing, first, end).filter(
+    ({ kind, isReply }) => only === undefined || (only.messages.includes(kind) && (only.hasReplies || !isReply)),
+  );
+  drawEach(drawing, shown, { alpha, widthOf: () => (only === undefined ? 1 : 1.5) });
 }
 
 /** Draws only the given messages, highlighted. @param widths Line widths, by row in the film. */
@@ -87,7 +93,7 @@ function heartbeatPx({ film, spanUs, width }: PlacedView): number {
 
 /** Whether messages are drawn as arrows. */
 export function isClose(view: PlacedView): boolean {
-  return heartbeatPx(view) > arrowsFromPx;
+  return heartbeatPx(view) > (view.only === undefined ? arrowsFromPx : storyArrowsFromPx);
 }
 
 function messagesOf({ film, boards, nowUs }: PlacedView, first: number, end: number): readonly Message[] {
@@ -204,7 +210,7 @@ const words: { readonly [Kind in MessageKind]?: string } = {
 };
 
 /** Writes each vote request next to its sender, once for all receivers. */
-function drawWords({ canvas, theme, boards, x, fontSize }: Drawing, messages: readonly Message[]): void {
+function drawWords({ canvas, theme, boards, x, fontSize, width }: Drawing, messages: readonly Message[]): void {
   canvas.font = font(fontSize - 1, 560);
   canvas.fillStyle = theme.ink;
   const written = new Set<string>();
@@ -215,7 +221,7 @@ function drawWords({ canvas, theme, boards, x, fontSize }: Drawing, messages: re
     if (text === undefined || isReply || written.has(key)) continue;
     written.add(key);
     const sentence = `“${text}${kind === "vote" ? ` ${term}.` : ""}”`;
-    const left = Math.max(free, x(sentUs));
+    const left = Math.max(free, Math.min(x(sentUs), width - 32 - canvas.measureText(sentence).width));
     canvas.fillText(sentence, left, (boards[from]?.y ?? 0) - 22);
     free = left + canvas.measureText(sentence).width + 12;
   }

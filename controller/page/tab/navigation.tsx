@@ -8,6 +8,7 @@ import { withOtherReplication } from "./branch.ts";
 import type { Player } from "./player.ts";
 import type { PageProps } from "./props.ts";
 import { HomeLink, isServed } from "./start/screen.tsx";
+import { storyAddress } from "./stories/loader.tsx";
 import type { DialogName } from "./ui-state.ts";
 
 export function Navigation(props: PageProps) {
@@ -17,6 +18,7 @@ export function Navigation(props: PageProps) {
   return (
     <nav aria-label="What is shown">
       <HomeLink player={player} />
+      {storyAddress.value !== null && <a href={storyAddress.value}>back to the story</a>}
       <span class="shown">{isSimulated ? <RunChoice {...props} /> : describeRun(props)}</span>
       {isSimulated && <a href={links.gallery}>experiments</a>}
       {isSimulated && <Opener player={player} dialog="rules" label="break a rule" />}

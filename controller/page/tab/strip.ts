@@ -27,7 +27,7 @@ export function drawStrip(canvas: CanvasRenderingContext2D, view: StripView): vo
   drawMessages(drawing);
   for (const row of drawing.boards) drawBoard(drawing, row, spansOf(drawing, row));
   for (const row of drawing.boards) drawQuestions(drawing, row, spansOf(drawing, row));
-  drawCommits(drawing);
+  if (view.only?.messages.some((kind) => kind === "append" || kind === "fetch") !== false) drawCommits(drawing);
   for (const slit of drawing.slits) drawSlit(drawing, slit);
   const clients = rows.find(({ kind }) => kind === "clients");
   if (clients === undefined) return;
@@ -110,7 +110,7 @@ function drawQuestions(drawing: Drawing, { y }: Row, spans: readonly FilmSpan[])
 type Bar = { readonly from: number; readonly to: number; readonly y: number; readonly barHeight: number };
 
 /** A leader's bar, hatched while it only believes that it leads. */
-function drawBar({ canvas, theme, fontSize }: Drawing, span: FilmSpan, { from, to, y, barHeight }: Bar): void {
+function drawBar({ canvas, theme, fontSize, only }: Drawing, span: FilmSpan, { from, to, y, barHeight }: Bar): void {
   const colour = colourOf(span.term, theme);
   const top = y - barHeight / 2;
   if (span.isCutOff) {
@@ -136,7 +136,7 @@ function drawBar({ canvas, theme, fontSize }: Drawing, span: FilmSpan, { from, t
   }
   canvas.fillStyle = colour;
   canvas.fillRect(from, top, to - from, barHeight);
-  const text = `leads in term ${span.term}`;
+  const text = only?.hasTerms === false ? "leads" : `leads in term ${span.term}`;
   canvas.font = font(fontSize, 700);
   const left = Math.max(from, 0) + 18;
   if (left + canvas.measureText(text).width > to - 40) return;

@@ -178,7 +178,7 @@ function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
 }
 
 /** The circle at the end of a board's history, with its term. The ring around it is the election timer. */
-function TermCircle({ now, row: { y, height }, timer }: { now: BoardNow; row: Row; timer: number | null }) {
+export function TermCircle({ now, row: { y, height }, timer }: { now: BoardNow; row: Row; timer: number | null }) {
   const { state, term } = now;
   const radius = Math.min(circleRadiusMax, height * 0.46);
   const colour = term === 0 || state === "down" ? "no-term" : termClass(term);
@@ -213,7 +213,11 @@ function Port({ x, y, height, isUp }: { x: number; y: number; height: number; is
 }
 
 /** The two ends of a cable, boards first; `null` if one of them is not in the picture. */
-function plugsOf({ ends }: Cable, { rows, switches }: Layout, place: Places): readonly [Plug, Plug] | null {
+export function plugsOf(
+  { ends }: Cable,
+  { rows, switches }: Layout,
+  place: Pick<Places, "plug" | "switchLeft">,
+): readonly [Plug, Plug] | null {
   const plugs = ends.flatMap(({ node, port }): readonly Plug[] => {
     const row = rows.find(({ name, kind }) => name === node && kind !== "clients");
     if (row !== undefined) return [{ x: place.plug + 8, y: row.y, isSwitch: false }];

@@ -1,4 +1,4 @@
-/** Follows the page's address: to the first screen, the gallery, or a run. */
+/** Follows the page's address: to the first screen, the gallery, a story, or a run. */
 
 import { effect } from "@preact/signals-core";
 import { links, type ScreenName } from "../../links.ts";
@@ -7,6 +7,7 @@ import { withExtras } from "../extras.ts";
 import { hasRunOf } from "../found-run.ts";
 import type { Player } from "../player.ts";
 import type { FoundRun, Ready } from "../ready.ts";
+import { openStory } from "../stories/loader.tsx";
 import picture from "./first-picture.json" with { type: "json" };
 
 export type Navigation = {
@@ -44,11 +45,12 @@ function visit(hash: string, navigation: Navigation): void {
   const isLacking = hash === "" || !hasRunOf(address, ready) || (hash === links.kept && contained === undefined);
   const wanted = !isLacking ? hash : opensWithRun ? links.kept : links.start;
   const isReturn = ui.screen.value !== null && wanted === ui.runHash;
-  ui.screen.value = screens[wanted] ?? null;
+  ui.screen.value = wanted.startsWith("#story/") ? "story" : (screens[wanted] ?? null);
   if (ui.screen.value !== null) {
     player.isPlaying.value = false;
     ui.dialog(null);
     ui.showPlan(null);
+    if (ui.screen.value === "story") openStory(wanted);
     if (wanted === links.gallery) void withExtras(player);
     return;
   }

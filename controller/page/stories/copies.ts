@@ -1,0 +1,157 @@
+/** The first story: from one board with one value to a leader and a majority, one thing at a time. */
+
+import { boardLogAt } from "../tab/log-view/state.ts";
+import type { Scene } from "./scene.ts";
+import type { Story } from "./story.ts";
+
+const second = 1_000_000;
+/** The board that is switched off, and later cut off. */
+const unlucky = "pi-2";
+
+const xOn = ({ film, nowUs }: Scene, board: string): string | undefined =>
+  boardLogAt(film, board, nowUs).values.get("x");
+const holders = (run: Scene, value: string): readonly string[] => run.boards.filter((name) => xOn(run, name) === value);
+const isAnswered = ({ film, nowUs }: Scene, start: string): boolean =>
+  [...film.operations].some(
+    ({ text, outcome, toUs }) => text.startsWith(start) && outcome === "ok" && (toUs ?? 0) <= nowUs,
+  );
+
+export const copies: Story = {
+  runs: {
+    one: {
+      bench: "one-board",
+      experiment: "quiet",
+      seed: 1,
+      untilUs: 5 * second,
+      acts: [
+        { atUs: 2 * second, name: "write", target: "x=1" },
+        { atUs: 3 * second, name: "off", target: "pi-1" },
+        { atUs: 3.1 * second, name: "read", target: "x" },
+      ],
+    },
+    three: {
+      bench: "three-boards",
+      experiment: "quiet",
+      seed: 1,
+      untilUs: 12 * second,
+      acts: [
+        { atUs: 2 * second, name: "write", target: "x=1" },
+        { atUs: 3 * second, name: "off", target: unlucky },
+        { atUs: 3.1 * second, name: "read", target: "x" },
+        { atUs: 4 * second, name: "start", target: unlucky },
+        { atUs: 7 * second, name: "cut", target: unlucky },
+        { atUs: 7.1 * second, name: "write", target: "x=2" },
+        { atUs: 8 * second, name: "readAt", target: `${unlucky}.x` },
+        { atUs: 9 * second, name: "heal", target: unlucky },
+      ],
+    },
+  },
+  steps: [
+    {
+      title: "One board",
+      run: "one",
+      at: () => 1.9 * second,
+      text: "This is pi-1, a small computer on a network: a board. Its job is to remember values for you.",
+      show: ["boards", "values", "client"],
+      hidesRoles: true,
+    },
+    {
+      title: "One value",
+      act: { prompt: "Give it something to remember.", button: "Write x = 1" },
+      at: (run) => run.nextAnswer("write").toUs + 10_000,
+      text: "pi-1 has stored x = 1, and has told you so. Whoever asks for x now gets 1.",
+      claims: (run) => ({ "it is stored": xOn(run, "pi-1") === "1", "it is answered": isAnswered(run, 'write x "1"') }),
+      hidesRoles: true,
+    },
+    {
+      title: "The board fails",
+      act: { prompt: "But computers fail. Switch pi-1 off: click on it.", button: "Switch it off" },
+      at: () => 4 * second,
+      text: "You ask for x, and no answer comes. With one board, one failure stops everything.",
+      claims: (run) => ({ "a read waits": run.waiting.length === 1 }),
+      hidesRoles: true,
+    },
+    {
+      title: "Three copies",
+      run: "three",
+      act: { prompt: "So let us start again with three boards, and write the same value.", button: "Write x = 1" },
+      at: (run) => run.when((now) => holders(now, "1").length === 3),
+      text: "The boards pass the value on through their cables. Now each of them has a copy of x = 1.",
+      hidesRoles: true,
+    },
+    {
+      title: "One of three fails",
+      predict: {
+        question: `In a moment ${unlucky} fails, and then you ask for x. What will you get?`,
+        choices: [
+          { text: "No answer, as before", happens: (run) => !isAnswered(run, "read") },
+          { text: "x = 1", happens: (run) => isAnswered(run, 'read x → "1"') },
+        ],
+      },
+      act: { prompt: `Find out: switch ${unlucky} off.`, button: "Switch it off" },
+      at: () => 3.2 * second,
+      text: "The other two boards still have the value, and you get your answer. That is why we keep copies.",
+      hidesRoles: true,
+    },
+    {
+      title: "A cable breaks",
+      from: () => 6.9 * second,
+      act: {
+        prompt: `${unlucky} runs again. But cables fail too: click the marked one to cut it.`,
+        button: "Cut the cable",
+      },
+      at: () => 7.05 * second,
+      text: `${unlucky} still runs, and still has its copy. But it hears nothing from the other two, and they hear nothing from it.`,
+      claims: (run) => ({ "it has its copy": xOn(run, unlucky) === "1", "it is cut off": run.board(unlucky).isCutOff }),
+      hidesRoles: true,
+    },
+    {
+      title: "The copies disagree",
+      act: { prompt: "Now change the value.", button: "Write x = 2" },
+      at: (run) => run.when((now) => holders(now, "2").length === 2),
+      text: `Two boards say x = 2, and ${unlucky} still says x = 1. That is the price of copies: they can disagree, so they need rules.`,
+      claims: (run) => ({ "one is behind": xOn(run, unlucky) === "1" }),
+      hidesRoles: true,
+    },
+    {
+      title: "Rule 1: one leader",
+      text: ({ leader }) =>
+        `Rule 1: one board leads, here ${leader}. Every write goes to the leader, which puts the writes in order and passes them on.`,
+      claims: (run) => ({ "the leader answered": run.lastAnswer("write").board === run.leader }),
+      focus: ({ leader }) => [leader],
+    },
+    {
+      title: "Rule 2: a majority",
+      text: "Rule 2: nothing counts until more than half of the boards agree: a majority. 2 of 3 boards have x = 2, so your write counts.",
+      claims: (run) => ({ "it is answered": isAnswered(run, 'write x "2"') }),
+      focus: (run) => holders(run, "2"),
+    },
+    {
+      title: "Ask the lonely board",
+      predict: {
+        question: `You walk over to ${unlucky}, which is still cut off, and ask it for x. What will you get?`,
+        choices: [
+          {
+            text: "x = 1",
+            happens: (run) => run.lastAnswer("read").fromUs >= 8 * second && run.lastAnswer().text.endsWith('"1"'),
+          },
+          { text: "x = 2", happens: (run) => isAnswered(run, 'read x → "2"') },
+          { text: "No value at all", happens: (run) => run.waiting.length === 1 || run.lastAnswer().outcome !== "ok" },
+        ],
+      },
+      at: () => 8.1 * second,
+      text: `${unlucky} alone is 1 of 3, no majority, so it cannot know whether its copy is still right. It gives you no value rather than an old one.`,
+      focus: [unlucky],
+    },
+    {
+      title: "The copies agree again",
+      act: { prompt: `Plug the cable of ${unlucky} in again.`, button: "Plug it in" },
+      at: (run) => run.when((now) => holders(now, "2").length === 3),
+      text: `The leader sends ${unlucky} the write that it missed. All three copies agree again.`,
+    },
+    {
+      title: "This is Raft",
+      text: "Copies, one leader, and a majority for every decision: this is Raft. But what if the leader itself fails?",
+    },
+  ],
+};

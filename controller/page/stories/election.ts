@@ -1,0 +1,208 @@
+/** The story of an election: heartbeats, timers, a cut, terms, votes, and the return of the old leader. */
+
+import { electionOf } from "../tab/cause/film-event.ts";
+import { required, type Scene } from "./scene.ts";
+import type { Story } from "./story.ts";
+
+const cutUs = 2_000_000;
+const healUs = 3_000_000;
+const old = "pi-3";
+/** Three heartbeats, and the few milliseconds of the votes. */
+const spansUs = { heartbeats: 160_000, votes: 3_200 } as const;
+
+const others = (run: Scene): readonly string[] => run.boards.filter((name) => name !== old);
+const hasCandidate = (run: Scene): boolean => others(run).some((name) => run.board(name).state === "candidate");
+const timeoutUs = (run: Scene): number => run.at(cutUs).when(hasCandidate);
+const electedUs = (run: Scene): number =>
+  run.at(cutUs).when((now) => now.boardsThatAre("leader").some((name) => name !== old));
+/** The board whose timer runs out first. */
+const first = (run: Scene): string =>
+  required(
+    run
+      .at(timeoutUs(run))
+      .boardsThatAre("candidate")
+      .find((name) => name !== old),
+    "candidate",
+  );
+/** The boards whose yes has reached it. */
+const supporters = (run: Scene, kind: "preVote" | "vote"): readonly string[] =>
+  run
+    .messages({ kind, to: first(run), isGranted: true, fate: "arrived" }, cutUs)
+    .flatMap(({ from, endUs }) => (endUs <= run.nowUs ? [from] : []));
+const follow = (run: Scene, leader: string, boards: readonly string[]): boolean =>
+  boards.every((name) => name === leader || run.board(name).words === `follows ${leader}`);
+
+export const election: Story = {
+  runs: {
+    only: {
+      bench: "five-boards",
+      experiment: "quiet",
+      seed: 6,
+      untilUs: 7_000_000,
+      acts: [
+        { atUs: cutUs, name: "cut", target: old },
+        { atUs: healUs, name: "heal", target: old },
+      ],
+    },
+  },
+  steps: [
+    {
+      title: "One leads, four follow",
+      at: () => cutUs - 400_000,
+      text: `Five boards keep copies of the same values. One of them, ${old}, is the leader, and the other four follow it.`,
+      claims: (run) => ({ "all follow it": run.leader === old && follow(run, old, run.boards) }),
+      show: ["boards"],
+    },
+    {
+      title: "Heartbeats",
+      at: ({ nowUs }) => nowUs + spansUs.heartbeats,
+      text: ({ film }) =>
+        `Each board now leaves a line as time passes. Every ${film.bench.timing.heartbeatMs} ms the leader sends the others a small message, a heartbeat: “I am still here.”`,
+      claims: (run) => ({
+        "heartbeats arrive": others(run).every(
+          (to) => run.messages({ kind: "heartbeat", from: old, to }, run.nowUs - spansUs.heartbeats).length >= 3,
+        ),
+      }),
+      show: ["strip", "boards"],
+      spanUs: spansUs.heartbeats,
+      messages: ["heartbeat"],
+      hidesReplies: true,
+    },
+    {
+      title: "Timers",
+      at: ({ nowUs }) => nowUs + spansUs.heartbeats,
+      text: "Each follower has a timer: the dark ring. It runs down all the time, and every heartbeat fills it up again.",
+      show: ["strip", "boards", "timers"],
+      spanUs: spansUs.heartbeats,
+      messages: ["heartbeat"],
+      hidesReplies: true,
+    },
+    {
+      title: "The cable is cut",
+      act: {
+        prompt: `What if the heartbeats stop? Cut the leader's cable: click the marked one.`,
+        button: "Cut the cable",
+      },
+      at: () => cutUs + 200_000,
+      text: `${old} still sends heartbeats, but they end at the cut. Nothing fills the timers up, so they run down.`,
+      claims: (run) => ({
+        "it sends": run.messages({ kind: "heartbeat", from: old, fate: "lost" }, cutUs).length > 0,
+        "none arrives": run.messages({ from: old, fate: "arrived" }, cutUs).length === 0,
+      }),
+      spanUs: 400_000,
+      messages: ["heartbeat"],
+      hidesReplies: true,
+    },
+    {
+      title: "Who acts first?",
+      predict: {
+        question: "Four boards have lost their leader. Which of them tries to take over?",
+        choices: [
+          { text: "Always the first one, pi-1", happens: (run) => first(run) === "pi-1" },
+          { text: "The one whose timer ends first", happens: (run) => run.at(electedUs(run)).leader === first(run) },
+          { text: "All four at once", happens: (run) => run.boardsThatAre("candidate").length >= 4 },
+        ],
+      },
+      at: timeoutUs,
+      text: (run) =>
+        `When its ring is empty, each board waits a random moment longer, so that they rarely act together. This time ${first(run)} is first.`,
+      spanUs: 500_000,
+      messages: ["heartbeat"],
+      hidesReplies: true,
+      focus: (run) => [first(run)],
+    },
+    {
+      title: "A trial question",
+      at: (run) => run.nextMessage({ kind: "vote", from: first(run) }).sentUs,
+      from: timeoutUs,
+      text: (run) =>
+        `In slow motion: ${first(run)} first checks its chances, a step called pre-vote. The others miss the leader too, so they answer yes: the dotted arrows.`,
+      claims: (run) => ({ "two say yes": supporters(run, "preVote").length >= 2 }),
+      show: ["strip", "boards"],
+      spanUs: spansUs.votes / 2,
+      messages: ["preVote"],
+    },
+    {
+      title: "A new term",
+      at: (run) => run.when((now) => others(now).every((name) => now.board(name).term === 2)),
+      text: (run) =>
+        `Now the real election. Each election has a number, its term, shown in the circles: ${first(run)} starts term 2, votes for itself, and asks the others for their votes.`,
+      claims: (run) => ({ "the old term is 1": run.board(old).term === 1 }),
+      show: ["strip", "boards", "terms"],
+      spanUs: spansUs.votes / 2,
+      messages: ["vote"],
+    },
+    {
+      title: "Counting votes",
+      predict: {
+        question: (run) => `How many votes does ${first(run)} need to win, its own included?`,
+        choices: [2, 3, 4, 5].map((votes) => ({
+          text: `${votes} of 5`,
+          happens: (run) => supporters(run, "vote").length + 1 === votes,
+        })),
+      },
+      at: electedUs,
+      text: (run) =>
+        `${supporters(run, "vote").toSorted().join(" and ")} vote for ${run.leader}. With its own vote that is 3 of 5, a majority: it leads, without waiting for the rest.`,
+      claims: (run) => ({ "it has three votes": supporters(run, "vote").length === 2 }),
+      spanUs: spansUs.votes,
+      messages: ["vote"],
+    },
+    {
+      title: "Why only one can win",
+      at: ({ nowUs }) => nowUs + 1_500,
+      text: "Each board gives only one vote in a term. Two winners would need 3 + 3 votes from 5 boards, so a term never has two leaders.",
+      claims: (run) => {
+        const voters = run.messages({ kind: "vote", term: 2, isGranted: true }).map(({ from }) => from);
+        return { "none votes twice": new Set(voters).size === voters.length };
+      },
+      spanUs: 2 * spansUs.votes,
+      explain: (run) => required(electionOf(run.film, run.film.placeOf(run.leader), 2), "election"),
+    },
+    {
+      title: "And the old leader?",
+      predict: {
+        question: `${old} is still cut off, and has heard nothing of this. What does it do?`,
+        choices: [
+          {
+            text: "It leads for ever",
+            happens: (run) => run.board(old).state === "leader" && run.board(old).term === 1,
+          },
+          { text: "It elects itself again", happens: (run) => run.board(old).term > 1 },
+          { text: "It gives up, and cannot win", happens: (run) => run.board(old).words === "asks in vain" },
+        ],
+      },
+      at: () => healUs - 100_000,
+      text: `No board answers ${old}, so it stops leading. It asks for votes, but alone it is 1 of 5: no majority.`,
+      claims: (run) => ({ "it asks": run.messages({ kind: "preVote", from: old, fate: "lost" }, cutUs).length > 0 }),
+      spanUs: 1_200_000,
+      focus: [old],
+    },
+    {
+      title: "The old leader returns",
+      predict: {
+        question: `The cable of ${old} is about to be plugged in again. Who will lead then?`,
+        choices: [
+          { text: `${old} again`, happens: (run) => run.leader === old },
+          {
+            text: (run) => `Still ${first(run)}`,
+            happens: (run) => run.leader === first(run) && run.board(run.leader).term === 2,
+          },
+          { text: "They vote again", happens: (run) => run.leader !== old && run.board(run.leader).term > 2 },
+        ],
+      },
+      act: { prompt: `Find out: plug the cable of ${old} in.`, button: "Plug it in" },
+      at: (run) => run.when((now) => now.board(old).term === 2) + 200_000,
+      text: (run) =>
+        `${old} hears of term 2, which is newer than its term 1. The higher term always wins, so it follows ${run.leader}.`,
+      claims: (run) => ({ "it follows": follow(run, run.leader, [old]) && run.board(old).term === 2 }),
+      spanUs: ({ nowUs }) => nowUs - cutUs + 400_000,
+      focus: (run) => [old, run.leader],
+    },
+    {
+      title: "The whole election",
+      text: (run) =>
+        `That is an election: silence, a timer, a new term, a majority of votes. ${Math.round((electedUs(run) - cutUs) / 1_000)} ms after the cut there was a new leader, and no person had to help.`,
+    },
+  ],
+};

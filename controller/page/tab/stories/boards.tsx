@@ -1,0 +1,127 @@
+/** The boards of a story with their cables: the page's table, reduced to what a step shows. */
+
+import type { Bench } from "../../../../hardware/model.ts";
+import type { Film } from "../../film/film.ts";
+import { boardAt, timerAt } from "../board-state.ts";
+import { CableShape, curveBetween, pathOf } from "../cable-line.tsx";
+import type { Layout, Row } from "../layout.ts";
+import { boardLogAt } from "../log-view/state.ts";
+import type { Size } from "../size.ts";
+import { plugsOf, TermCircle } from "../table.tsx";
+import type { Reading } from "./reading.ts";
+
+type BoardsProps = Size & {
+  readonly reading: Reading;
+  readonly film: Film;
+  /** The part of the film's bench that is drawn. */
+  readonly bench: Bench;
+  readonly layout: Layout;
+  readonly focus: readonly string[];
+  readonly isNarrow: boolean;
+};
+
+export function Boards(props: BoardsProps) {
+  const { reading, film, bench, layout, width, height, isNarrow } = props;
+  const nowUs = reading.player.nowUs.value;
+  const switchWidth = isNarrow ? 16 : 28;
+  const place = {
+    plug: isNarrow ? 128 : Math.round(0.66 * width),
+    switchLeft: width - switchWidth - (isNarrow ? 4 : 24),
+  };
+  return (
+    <svg class="table" width={width} height={height} role="group" aria-label="The boards">
+      {layout.rows.map((row) =>
+        row.kind === "board" ? (
+          <Board key={row.name} row={row} plug={place.plug} {...props} />
+        ) : (
+          <text key={row.name} class="name" x={isNarrow ? 12 : 38} y={row.y + 6}>
+            clients
+          </text>
+        ),
+      )}
+      {layout.switches.map(({ name, top, ports }) => (
+        <g key={name} class="switch">
+          <rect x={place.switchLeft} y={top} width={switchWidth} height={(ports.at(-1)?.y ?? top) - top + 24} rx={7} />
+        </g>
+      ))}
+      {bench.cables.map((cable) => {
+        const { name } = cable;
+        const plugs = plugsOf(cable, layout, place);
+        if (plugs === null) return null;
+        const isCut = film.summary.outages.some(
+          (each) =>
+            each.kind === "cable" && each.name === name && each.fromUs <= nowUs && (each.toUs ?? nowUs + 1) > nowUs,
+        );
+        const asked = askedOf(props, "cable", name);
+        return (
+          <g key={`${name} ${asked !== null}`} class={`cable ${isCut ? "cut" : "whole"}`} {...asked}>
+            <path class="target" d={pathOf(curveBetween(plugs))} />
+            <CableShape plugs={plugs} look={isCut ? "cut" : "whole"} leaseLeft={null} />
+          </g>
+        );
+      })}
+    </svg>
+  );
+}
+
+/** The attributes that make a cable or a board the button for the act that the step asks for; `null` for all others. */
+function askedOf({ reading, film }: BoardsProps, kind: "cable" | "board", name: string) {
+  const { act, branch } = reading.step;
+  if (reading.phase.value !== "act" || act?.target !== name || film !== branch.film) return null;
+  if ((act.name === "cut" || act.name === "heal") !== (kind === "cable")) return null;
+  const onKeyDown = ({ key }: KeyboardEvent): void => {
+    if (key === "Enter" || key === " ") reading.play();
+  };
+  return {
+    role: "button",
+    tabindex: 0,
+    "aria-label": `${kind} ${name}`,
+    onClick: () => reading.play(),
+    onKeyDown,
+  } as const;
+}
+
+/** Boards that are lower than this have room for one line. */
+const twoLinesMin = 36;
+
+function Board(props: BoardsProps & { readonly row: Row; readonly plug: number }) {
+  const { reading, film, row, plug, focus, isNarrow } = props;
+  const { show } = reading.step;
+  const nowUs = reading.player.nowUs.value;
+  const place = film.placeOf(row.name);
+  const now = boardAt(film, place, nowUs);
+  const height = Math.min(72, row.height - 8);
+  const x = isNarrow ? 28 : 42;
+  const hasTimer = show.includes("timers") && now.state === "follower";
+  const hasRoles = !reading.step.hidesRoles;
+  const words = hasRoles || now.state === "down" ? now.words : now.isCutOff ? "is cut off" : "";
+  const isFaded = focus.length > 0 && !focus.includes(row.name);
+  const values = show.includes("values") ? [...boardLogAt(film, row.name, nowUs).values].slice(0, 2) : [];
+  const hasTwoLines = words !== "" && height >= twoLinesMin;
+  return (
+    <g class={`board ${now.state} ${isFaded ? "faded" : ""}`} data-board={row.name}>
+      <g {...askedOf(props, "board", row.name)}>
+        <rect class="body" x={0} y={row.y - height / 2} width={plug} height={height} rx={9} />
+        <text class="name" x={x} y={row.y + (hasTwoLines ? -3 : 6)}>
+          {`${row.name} `}
+          <tspan class={now.isWrong ? "state wrong" : "state"} {...(hasTwoLines && { x, dy: "1.2em" })}>
+            {hasTwoLines || !isNarrow ? words : ""}
+          </tspan>
+        </text>
+        {values.map(([key, value], at) => (
+          <text key={key} class="value end" x={plug - 18} y={row.y + (at - values.length / 2 + 0.85) * 26}>
+            {key} = {value}
+          </text>
+        ))}
+        <rect class="plug" x={plug - 6} y={row.y - 9} width={14} height={18} rx={3} />
+      </g>
+      {hasRoles && (
+        <TermCircle
+          now={now}
+          row={isNarrow ? { ...row, height: Math.min(row.height, 48) } : row}
+          timer={hasTimer ? timerAt(film, place, nowUs) : null}
+        />
+      )}
+    </g>
+  );
+}

@@ -1,0 +1,69 @@
+/** The entry point of the script that `loader.tsx` loads. */
+
+import { signal } from "@preact/signals-core";
+import { messageOf } from "../../../../device/errors.ts";
+import { Film } from "../../film/film.ts";
+import { links } from "../../links.ts";
+import { stories } from "../../stories/all.ts";
+import { type ListedStory, type StoryId, storyList } from "../../stories/list.ts";
+import { type Simulate, tell } from "../../stories/tell.ts";
+import type { Engine } from "../engine.ts";
+import type { StoriesProps } from "./loader.tsx";
+import { Reading } from "./reading.ts";
+import { StoryView } from "./view.tsx";
+
+/** Each story that was opened: its reading, why it cannot be told, or `null` while it is simulated. */
+const readings = signal<{ readonly [Id in StoryId]?: Reading | string | null }>({});
+
+function Stories(props: StoriesProps) {
+  const [, id, step] = props.address.split("/");
+  const listed = storyList.find((each) => each.id === id);
+  if (listed === undefined) return <Notice text={`There is no story “${id}”.`} />;
+  const reading = readings.value[listed.id];
+  if (reading === undefined) void open(listed, props);
+  if (typeof reading === "string") return <Notice text={`“${listed.title}” cannot be told. ${reading}`} />;
+  if (reading != null) return <StoryView {...props} listed={listed} reading={reading} number={Number(step)} />;
+  const failure = props.player.failure.value;
+  if (failure !== null) return <Notice text={`The simulator stopped: ${failure}. Reload the page to start again.`} />;
+  return (
+    <main class="loading">
+      <p role="status">{listed.question}</p>
+    </main>
+  );
+}
+
+async function open({ id }: ListedStory, { player: { engine }, ready }: StoriesProps): Promise<void> {
+  const note = (reading: Reading | string | null): void => {
+    readings.value = { ...readings.value, [id]: reading };
+  };
+  note(null);
+  try {
+    const story = stories[id];
+    note(story ? new Reading(await tell(story, ready, simulateIn(engine)), engine) : "It is not written.");
+  } catch (error) {
+    note(messageOf(error));
+  }
+}
+
+function simulateIn(engine: Engine): Simulate {
+  return (run, untilUs) =>
+    new Promise((resolve) => {
+      const simulated = engine.run(run, untilUs, (part) => {
+        const film = new Film(run.bench);
+        film.append(part);
+        simulated.forget();
+        resolve({ run, film });
+      });
+    });
+}
+
+function Notice({ text }: { readonly text: string }) {
+  return (
+    <main class="loading">
+      <p role="alert">{text}</p>
+      <a href={links.start}>To the list of stories</a>
+    </main>
+  );
+}
+
+Object.assign(globalThis, { adriftStories: Stories });

@@ -1,0 +1,145 @@
+/** A reader's way through one story: the step, what it still asks for, and the playing of its period. */
+
+import { batch, signal } from "@preact/signals-core";
+import { required } from "../../stories/scene.ts";
+import type { ToldStep } from "../../stories/tell.ts";
+import type { Engine } from "../engine.ts";
+import { type Period, periodBetween } from "../period.ts";
+import { Player } from "../player.ts";
+
+/** `predict` and `act` wait for the reader. */
+export type Phase = "predict" | "act" | "play" | "done";
+
+/** A movement of the picture. A glide zooms and pans; otherwise time passes evenly. */
+type Move = { readonly to: Period; readonly durationMs: number; readonly isGlide: boolean };
+
+const glideMs = 600;
+/** Messages in the strip need more time to be followed than changes of boards and logs. */
+const playMs = { withStrip: 2_800, without: 1_400 } as const;
+
+export class Reading {
+  readonly steps: readonly ToldStep[];
+  /** Holds the shown run and moment for the views that stories share with the page. It never simulates. */
+  readonly player: Player;
+  readonly phase = signal<Phase>("done");
+  /** The index of the step; -1 before the first. */
+  place = -1;
+  /** By step: the index of the reader's choice, or `null` if the question was skipped. */
+  readonly guesses = new Map<number, number | null>();
+  #moves: readonly Move[] = [];
+  #moveFrom: Period = { nowUs: 0, spanUs: 1 };
+  #movedMs = 0;
+
+  constructor(steps: readonly ToldStep[], engine: Engine) {
+    this.steps = steps;
+    this.player = new Player(engine);
+  }
+
+  get step(): ToldStep {
+    return required(this.steps[this.place], `step ${this.place + 1}`);
+  }
+
+  /** Whether the step's text would give away what the reader has yet to see. */
+  get isOutcomeHidden(): boolean {
+    const phase = this.phase.value;
+    return phase === "predict" || phase === "act" || (phase === "play" && this.step.predict !== null);
+  }
+
+  /** Goes to a step, or to the nearest one that exists. An earlier step that was read is shown at its end. */
+  show(wanted: number): void {
+    const place = Math.max(0, Math.min(this.steps.length - 1, Math.trunc(wanted) || 0));
+    if (place === this.place) return;
+    const [isBack, isNext] = [place < this.place, place === this.place + 1];
+    this.place = place;
+    const { branch, fromUs, spanUs, predict } = this.step;
+    const { player } = this;
+    const asks = predict !== null && !this.guesses.has(place);
+    batch(() => {
+      if (!isNext || player.branch.peek() !== branch) this.#set({ nowUs: fromUs, spanUs });
+      player.branches.value = [branch];
+      if (asks) this.#wait("predict");
+      else if (isBack) this.finish();
+      else this.#actOrPlay();
+    });
+  }
+
+  /** @param choice `null` skips the question. */
+  guess(choice: number | null): void {
+    this.guesses.set(this.place, choice);
+    this.#actOrPlay();
+  }
+
+  /** Does what the step waits for. Returns `false` if it waits for nothing, so that the next step is due. */
+  proceed(): boolean {
+    const phase = this.phase.peek();
+    if (phase === "predict") this.guess(null);
+    else if (phase === "act") this.play();
+    else if (this.isOutcomeHidden) this.finish();
+    else return false;
+    return true;
+  }
+
+  /** Plays the step. Of a period that is longer than the strip, only the end is played slowly. */
+  play(): void {
+    const { fromUs, atUs, spanUs, show } = this.step;
+    const start = { nowUs: Math.max(fromUs, atUs - spanUs), spanUs };
+    const durationMs = show.includes("strip") ? playMs.withStrip : playMs.without;
+    const end = { to: { nowUs: atUs, spanUs }, durationMs, isGlide: false };
+    const glide = {
+      to: start,
+      durationMs: show.includes("strip") || start.nowUs > fromUs ? glideMs : 0,
+      isGlide: true,
+    };
+    this.#start(start.nowUs < atUs ? [glide, end] : [glide]);
+    this.phase.value = "play";
+  }
+
+  /** Jumps to the end of the step. */
+  finish(): void {
+    this.#start([]);
+    this.#set({ nowUs: this.step.atUs, spanUs: this.step.spanUs });
+    this.phase.value = "done";
+  }
+
+  /** Advances the picture by real time. `Infinity` jumps to where it would come to rest. */
+  tick(elapsedMs: number): void {
+    this.#movedMs += elapsedMs;
+    for (let [move] = this.#moves; move !== undefined; [move] = this.#moves) {
+      const { to, durationMs, isGlide } = move;
+      if (this.#movedMs < durationMs) {
+        const [from, part] = [this.#moveFrom, this.#movedMs / durationMs];
+        this.#set(
+          isGlide ? periodBetween(from, to, part) : { ...to, nowUs: from.nowUs + (to.nowUs - from.nowUs) * part },
+        );
+        return;
+      }
+      this.#set(to);
+      this.#movedMs -= durationMs;
+      this.#moveFrom = to;
+      this.#moves = this.#moves.slice(1);
+    }
+    if (this.phase.peek() === "play") this.phase.value = "done";
+  }
+
+  #actOrPlay(): void {
+    if (this.step.act === null) this.play();
+    else this.#wait("act");
+  }
+
+  #wait(phase: Phase): void {
+    const to = { nowUs: this.step.fromUs, spanUs: this.player.spanUs.peek() };
+    this.#start([{ to, durationMs: glideMs, isGlide: true }]);
+    this.phase.value = phase;
+  }
+
+  #start(moves: readonly Move[]): void {
+    this.#moves = moves;
+    this.#moveFrom = { nowUs: this.player.nowUs.peek(), spanUs: this.player.spanUs.peek() };
+    this.#movedMs = 0;
+  }
+
+  #set({ nowUs, spanUs }: Period): void {
+    this.player.nowUs.value = Math.round(nowUs);
+    this.player.spanUs.value = spanUs;
+  }
+}

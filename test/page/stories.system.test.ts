@@ -1,0 +1,153 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import type { Browser, BrowserContextOptions, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { readSite } from "../../controller/page/site.ts";
+import { stories } from "../../controller/page/stories/all.ts";
+import { storyLink, storyList } from "../../controller/page/stories/list.ts";
+import { told } from "../../controller/page/stories/stories.fixture.ts";
+import { button, firefoxPath, lacksBrowser, launchBrowser, launchFirefox, visit } from "../browser.fixture.ts";
+import { lacks } from "../parts.fixture.ts";
+import { barrierFinder } from "./barriers.ts";
+import { walk } from "./story-walk.ts";
+
+const phone = { viewport: { width: 390, height: 844 }, reducedMotion: "reduce" } as const;
+const folder = "/a/class/";
+
+describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a web server", () => {
+  const errors: string[] = [];
+  const server = createServer();
+  let browser: Browser;
+  let address: string;
+
+  beforeAll(async () => {
+    const site = await readSite(null);
+    server.on("request", ({ url = "" }, response) => {
+      const file = url.startsWith(folder) ? site.get(url.slice(folder.length) || "index.html") : undefined;
+      response.writeHead(file === undefined ? 404 : 200, { "content-type": file?.type ?? "text/plain" });
+      response.end(file?.content);
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    address = `http://127.0.0.1:${(server.address() as AddressInfo).port}${folder}`;
+    browser = await launchBrowser();
+  });
+  afterEach(async () => {
+    for (const context of browser.contexts()) await context.close();
+    expect(errors.splice(0)).toEqual([]);
+  });
+  afterAll(async () => {
+    await browser.close();
+    server.closeAllConnections();
+    server.close();
+  });
+
+  const open = (hash: string, options?: BrowserContextOptions) => visit(browser, address + hash, errors, options);
+  const reach = (page: Page, step: string, phase = "done") =>
+    page.locator(`main[data-step="${step}"][data-phase="${phase}"]`).waitFor();
+
+  test.each(storyList)(
+    "a phone shows each step of $id as Node.js tells it, with its picture and Next",
+    async ({ id, lab }) => {
+      const story = stories[id] ?? expect.unreachable();
+      const page = await open(storyLink(id), phone);
+      const expectNoBarriers = await barrierFinder(page);
+      const [texts, checked] = [[] as string[], new Set<string>()];
+      await walk(page, id, async ({ step, phase }) => {
+        const { text, pictureHeight, isInside, look } = await page.evaluate<Measured>(measure);
+        expect({ step, isInside, hasPicture: pictureHeight >= 400 }).toEqual({
+          step,
+          isInside: true,
+          hasPicture: true,
+        });
+        if (phase === "done") texts.push(text);
+        if (!checked.has(look) && checked.size < 3) await expectNoBarriers(`step ${step}`);
+        checked.add(look);
+      });
+      expect(texts).toEqual((await told(story)).map(({ text }) => text));
+      expect(await page.locator("a.lab").getAttribute("href")).toBe(`labs.html#${lab}`);
+    },
+  );
+
+  test("a prediction hides the outcome until the reader has chosen, and the step has played", async () => {
+    const page = await open(storyLink("election", 8));
+    await reach(page, "election/8", "predict");
+    expect(await page.getByText("a majority").count()).toBe(0);
+    await (await barrierFinder(page))("a prediction");
+    await button(page, "5 of 5").click();
+    await page.getByText("What happened: 3 of 5").waitFor();
+    await page.getByText("You expected: 5 of 5").waitFor();
+    await page.getByText("a majority").waitFor();
+  });
+
+  test("the reader goes to a step by the list, takes over, and returns by the link and by the browser", async () => {
+    const page = await open("", { reducedMotion: "reduce" });
+    await page.getByRole("link", { name: "An election" }).click();
+    await page.getByText("step 1 of").click();
+    await page.getByRole("link", { name: "The cable is cut" }).click();
+    await button(page, "cable pi-3").click();
+    await reach(page, "election/4");
+    await page.getByRole("link", { name: "try it from here" }).click();
+    await button(page, "pi-3 believes it leads, term 1").waitFor();
+    await button(page, "Plug in cable pi-3").click();
+    await button(page, "Cut cable pi-3").waitFor();
+    await page.getByRole("link", { name: "back to the story" }).click();
+    await reach(page, "election/4");
+    await button(page, "Back").click();
+    await reach(page, "election/3");
+    await page.goBack();
+    await reach(page, "election/4", "act");
+  });
+
+  test("the last step leads to its lab and to the next story, and a wrong address to the nearest place", async () => {
+    const page = await open(storyLink("copies", 99), { reducedMotion: "reduce" });
+    await button(page, "Next story: An election").click();
+    await reach(page, "election/1");
+    await page.goBack();
+    await page.getByRole("link", { name: "lab 2" }).click();
+    await page.getByRole("heading", { name: "It may go away" }).waitFor();
+    await page.goto(`${address}#story/nothing/1`);
+    await page.getByText("There is no story “nothing”.").waitFor();
+  });
+
+  test.skipIf(lacks(firefoxPath))("in Firefox, the keyboard is enough to read, predict and act", async () => {
+    const firefox = await launchFirefox();
+    try {
+      const page = await visit(firefox, address + storyLink("election", 3), errors);
+      const press = async (...keys: readonly string[]) => {
+        for (const key of keys) await page.keyboard.press(key);
+      };
+      await page.locator(".next:focus").waitFor();
+      await press("ArrowRight");
+      await reach(page, "election/4", "act");
+      await press("Shift+Tab", "Shift+Tab", "Shift+Tab");
+      await page.locator(".cable:focus").waitFor();
+      await press("Enter");
+      await page.locator(".cable.cut").waitFor();
+      await page.locator(".next:focus").waitFor();
+      await press("Enter");
+      await reach(page, "election/5", "predict");
+      await press("Shift+Tab", "Shift+Tab", "Shift+Tab", "Enter");
+      await page.getByText("You expected: All four at once").waitFor();
+      await page.getByText("What happened: The one whose timer ends first").waitFor();
+      await (await barrierFinder(page))("after a prediction");
+      await press("ArrowLeft");
+      await reach(page, "election/4");
+    } finally {
+      await firefox.close();
+    }
+  });
+});
+
+/** `look` is the same for steps with the same parts in the same phase. */
+type Measured = { text: string; pictureHeight: number; isInside: boolean; look: string };
+
+const measure = `({
+  text: document.querySelector(".step-text").textContent,
+  pictureHeight: document.querySelector(".step-picture").clientHeight,
+  isInside: [".step-words", ".step-picture", ".next"].every((name) => {
+    const { top, right, bottom } = document.querySelector(name).getBoundingClientRect();
+    return top >= 0 && right <= innerWidth && bottom <= innerHeight;
+  }),
+  look: document.querySelector(".step-picture").className + document.querySelector("main").dataset.phase,
+})`;

@@ -1,0 +1,47 @@
+/**
+ * Saves a screenshot of every step of stories, on a laptop and on a phone:
+ * `npm run page:stories -- FOLDER [ID...] [--dark] [--projector]`.
+ */
+
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { servePage } from "../../controller/page/server.ts";
+import { readPage } from "../../controller/page/site.ts";
+import { storyLink, storyList } from "../../controller/page/stories/list.ts";
+import { launchBrowser, visit } from "../browser.fixture.ts";
+import { walk } from "./story-walk.ts";
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { dark: { type: "boolean" }, projector: { type: "boolean" } },
+});
+const [folder, ...ids] = positionals;
+const chosen = storyList.filter(({ id }) => ids.length === 0 || ids.includes(id));
+if (folder === undefined || chosen.length < ids.length) {
+  throw new Error(`Name a folder, and any of these stories: ${storyList.map(({ id }) => id).join(", ")}.`);
+}
+const viewports = [{ width: 1440, height: 900 }, ...(values.projector ? [] : [{ width: 390, height: 844 }])];
+
+const server = await servePage(await readPage(null), 0);
+const browser = await launchBrowser();
+const errors: string[] = [];
+try {
+  for (const { id } of chosen) {
+    for (const viewport of viewports) {
+      const options = { viewport, reducedMotion: "reduce", colorScheme: values.dark ? "dark" : "light" } as const;
+      const page = await visit(browser, `http://127.0.0.1:${server.port}/${storyLink(id)}`, errors, options);
+      if (values.projector) await page.keyboard.press("p");
+      await walk(page, id, async ({ step, phase }) => {
+        const part = { predict: "a-predict", act: "b-act" }[phase] ?? "c";
+        await page.screenshot({
+          path: join(folder, `${id}-${viewport.width}-${String(step).padStart(2, "0")}${part}.png`),
+        });
+      });
+      await page.close();
+    }
+  }
+} finally {
+  await browser.close();
+  await server.close();
+  for (const error of errors) process.stderr.write(`${error}\n`);
+}
