@@ -5,6 +5,8 @@ import { allParts } from "../experiment/parts.ts";
 import { Film } from "./film/film.ts";
 import { messagesBefore } from "./film/film-message.ts";
 import { readOffered, readQuietExperiment } from "./site.ts";
+import { ownOperations } from "./tab/sandbox/own-operations.ts";
+import { leaderAt, planSplit, sandboxSeed } from "./tab/sandbox/split.ts";
 import { Course } from "./worker/course.ts";
 
 const { benches } = readOffered();
@@ -30,14 +32,15 @@ function play(
     .map(([seconds, name, target]): Act => {
       return { atUs: Math.round(seconds * 1_000_000), name, target };
     });
-  const course = new Course({ bench, experiment, seed, mutant: null, acts }, 0, { ...allParts, mutants: [] });
+  const run = { bench, experiment, seed, mutant: null, acts };
+  const course = new Course(run, 0, { ...allParts, mutants: [] });
   while (course.nowUs < untilUs && !course.recorder.isOver) course.to(Math.min(untilUs, course.nowUs + stepUs));
   const film = new Film(bench);
   film.append(course.recorder.takePart());
   const { world, fingerprint } = course.recorder.session;
   expect([film.summary.failure, film.summary.contradiction]).toEqual([null, null]);
   const answers = [...film.operations].map(({ text, outcome, board }) => [text.split(" → ")[1], outcome, board]);
-  return { film, world, fingerprint, answers };
+  return { run, film, world, fingerprint, answers };
 }
 
 describe("the acts of the sandbox", () => {
@@ -90,6 +93,31 @@ describe("the acts of the sandbox", () => {
     const { answers } = play(bench, split);
     expect(answers.map(([, outcome]) => outcome)).toEqual(["unknown", "failed", "ok", "ok"]);
     expect(answers[3]?.[0]).toBe('"new"');
+  });
+
+  test("given a write in the minority, then the client shows the wait, the timeout and the lost entry", () => {
+    const branch = play("boards-5", split);
+    const answersAt = (atUs: number) =>
+      ownOperations(branch, atUs).map(({ request, answer }) => `${request} ${answer}`);
+    expect(answersAt(2_050_000)).toEqual([
+      'write x = "old" at pi-1: waits. pi-1 has it, but no majority: only 2 of 5.',
+      "read x at pi-1: waits. pi-1 reaches no majority, so its value may be out of date.",
+    ]);
+    expect(answersAt(7_500_000)).toEqual([
+      expect.stringMatching(/no answer in 2.* cannot know the outcome. pi-1 has lost its entry to a newer leader.$/),
+      "read x at pi-1: refused. pi-1 reaches no majority, so its value may be out of date.",
+      expect.stringMatching(/^write x = "new": done/),
+      'read x at pi-2: pi-2 answers "new".',
+    ]);
+  });
+
+  test("given a bench and its leader, then a split is planned only if both sides stay connected", () => {
+    const sideOf = (bench: string, leader: string) => planSplit(benchNamed(bench), leader, true)?.side;
+    expect(sideOf("boards-5", "pi-4")).toEqual(["pi-4", "pi-5"]);
+    expect(sideOf("two-switches", "pi-2")).toEqual(["pi-1", "pi-2"]);
+    expect(sideOf("three-boards", "pi-2")).toEqual(["pi-2"]);
+    expect([sideOf("two-switches", "pi-3"), sideOf("five-boards", "pi-1")]).toEqual([undefined, undefined]);
+    expect(leaderAt(play("boards-5", [], { seed: sandboxSeed, untilUs: 900_000 }).film, 900_000)?.name).toBe("pi-1");
   });
 
   test("given a timeout while the leader lives, then the board asks in vain; without a leader, it is elected", () => {

@@ -290,11 +290,9 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
       await page.getByRole("dialog").getByRole("textbox").waitFor();
       await findBarriers("the editor");
       await page.keyboard.press("Escape");
-      for (const key of ["w", "/"]) {
-        await page.keyboard.press(key);
-        await findBarriers(`the dialog of the key ${key}`);
-        await page.keyboard.press("Escape");
-      }
+      await page.keyboard.press("/");
+      await findBarriers("the search");
+      await page.keyboard.press("Escape");
       await button(page, "compare").click();
       await button(page, /^Another seed/).click();
       await page.getByRole("region", { name: /^B: / }).waitFor();

@@ -2,10 +2,12 @@
 
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import type { Bench } from "../../../hardware/model.ts";
+import type { Act } from "../../experiment/acts.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { Parts } from "../../experiment/parts.ts";
 import type { RunEvent, SimulatedRun } from "../../experiment/run-result.ts";
 import { Session, type SimulationSettings } from "../../experiment/session.ts";
+import { type ForcedTimeout, withActs } from "./act-story.ts";
 import { BoardReader } from "./board-reader.ts";
 import { FilmBuilder } from "./builder.ts";
 import type { Fate, FilmHeldMessage, FilmPart } from "./film.ts";
@@ -22,6 +24,7 @@ export class Recorder {
   readonly #sentUs = new WeakMap<PeerMessage, number>();
   readonly #texts = new SharedTexts();
   readonly #held: FilmHeldMessage[] = [];
+  readonly #timeouts: ForcedTimeout[] = [];
   /** When the experiment of a campaign's run ends; `null` for other runs, which continue. */
   readonly #finishUs: number | null;
   #finished: SimulatedRun | null = null;
@@ -76,10 +79,17 @@ export class Recorder {
     if (this.#finishUs !== null && !this.session.isRunning) this.#finished = this.session.finish();
   }
 
+  /** Carries out an act now. */
+  act(act: Omit<Act, "atUs">): void {
+    const board = act.name === "timeOut" ? this.#builder.placeOf(act.target) : null;
+    if (board !== null) this.#timeouts.push({ board, atUs: this.session.nowUs });
+    this.session.act(act);
+  }
+
   /** The film since the last part. */
   takePart(): FilmPart {
     const part = this.#builder.take(this.#finished ?? this.session.interrupt(), !this.session.isRunning);
-    return this.#held.length === 0 ? part : { ...part, summary: { ...part.summary, heldMessages: [...this.#held] } };
+    return { ...part, summary: withActs(part.summary, this.session.world.bench, this.#held, this.#timeouts) };
   }
 
   /** Starts the next part of the film now, and discards what was recorded so far. */

@@ -7,6 +7,7 @@ import { spanAt } from "./board-state.ts";
 import type { Branch } from "./branch.ts";
 import type { LiveBench } from "./live.ts";
 import { previewCut } from "./preview.ts";
+import { leaderAt } from "./sandbox/split.ts";
 import type { SidePlan } from "./sides.ts";
 import type { UiState } from "./ui-state.ts";
 
@@ -60,6 +61,20 @@ export class Acts {
     });
   }
 
+  /** Why an act is impossible at the cursor; `null` if it is possible. */
+  refusalOf(name: ActName, target: string): string | null {
+    const { live, branch, nowUs } = this.#player;
+    if (live !== null) return live.refusalOf(name, target);
+    if (branch.value === null || (name !== "timeOut" && name !== "handOver")) return null;
+    const { film, run } = branch.value;
+    const { state } = spanAt(film.spansOf(target), nowUs.value);
+    if (state === "leader") return name === "timeOut" ? "A leader has no election timer." : `${target} leads already.`;
+    if (state === "down" || state === "paused") return `${target} does not run.`;
+    if (name === "handOver")
+      return leaderAt(film, nowUs.value) === null ? "No board leads, so none can hand over." : null;
+    return run.experiment.raft.leaseReads ? "This run has lease reads, which rely on every board's timeout." : null;
+  }
+
   /** Does nothing in a recorded run. */
   perform(name: ActName, target: string): void {
     const player = this.#player;
@@ -69,6 +84,8 @@ export class Acts {
       void this.#performLive(player.live, name, target);
       return;
     }
+    player.ui.hint.value = this.refusalOf(name, target);
+    if (player.ui.hint.value !== null) return;
     this.#setPending(target, { name, untilUs: Number.POSITIVE_INFINITY });
     player.branchOff(name, target);
   }

@@ -3,6 +3,7 @@
 import { extras } from "./extras.ts";
 import { Head } from "./head.tsx";
 import type { PageProps } from "./props.ts";
+import { Sandbox } from "./sandbox/sandbox.tsx";
 import { Stage } from "./stage.tsx";
 import { Start } from "./start/start.tsx";
 import { StoryScreen } from "./stories/loader.tsx";
@@ -39,7 +40,9 @@ export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
           <>
             <Head player={player} branch={branch} ready={ready} onOpen={onOpen} />
             <Verdict player={player} branch={branch} />
-            <Stage player={player} branch={branch} />
+            <Stage player={player} branch={branch}>
+              {!player.isRecorded.value && <Sandbox player={player} branch={branch} ready={ready} onOpen={onOpen} />}
+            </Stage>
           </>
         ))}
       {branch !== null && Dialogs !== undefined && (

@@ -16,6 +16,8 @@ const choices: { readonly [State in "running" | "down" | "paused"]: readonly Cho
     { act: "pause", label: "Pause", key: "z" },
     { act: "off", label: "Switch off", key: "o" },
     { act: "slow", label: "Slow disk", key: "d" },
+    { act: "timeOut", label: "Time out now", key: "t" },
+    { act: "handOver", label: "Make it lead", key: "m" },
   ],
   down: [{ act: "start", label: "Start", key: "k" }],
   paused: [{ act: "resume", label: "Resume", key: "z" }],
@@ -31,7 +33,7 @@ export function BoardMenu({ player }: BoardMenuProps) {
     <ul class="board-menu" aria-label={`What to do to ${name}`}>
       <li class="subject">{name}</li>
       {choices[kind].map(({ act, label, key }) => {
-        const refusal = player.live?.refusalOf(act, name) ?? null;
+        const refusal = player.acts.refusalOf(act, name);
         return (
           <li key={act}>
             <button

@@ -21,7 +21,6 @@ import { Search } from "./search.tsx";
 import { Seeds } from "./seeds.tsx";
 import { Panel } from "./services/panel.tsx";
 import { planSide } from "./sides.ts";
-import { Write } from "./write.tsx";
 
 function Dialogs(props: PageProps) {
   return (
@@ -31,7 +30,6 @@ function Dialogs(props: PageProps) {
       <Editor {...props} />
       <Search {...props} />
       <Seeds {...props} />
-      <Write {...props} />
       <Rules {...props} />
     </>
   );

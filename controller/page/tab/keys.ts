@@ -3,6 +3,7 @@
 import { showSidePlan } from "./board-drag.ts";
 import { withExtras } from "./extras.ts";
 import type { Player } from "./player.ts";
+import { valueFieldId } from "./sandbox/client-form.tsx";
 
 type PressedKey = Pick<KeyboardEvent, "key" | "shiftKey"> & {
   /** Whether the browser repeats it, because it is held down. */
@@ -33,7 +34,7 @@ export function pressKey({ key, shiftKey, repeat = false }: PressedKey, player: 
     "=": () => player.faster(2),
     "+": () => player.faster(2),
     "/": () => player.ui.dialog("search"),
-    w: () => player.ui.dialog("write"),
+    w: () => document.querySelector<HTMLInputElement>(`#${valueFieldId}`)?.focus(),
     p: () => (player.ui.isProjected.value = !player.ui.isProjected.value),
     l: () => (player.ui.view.value = player.ui.view.value === "messages" ? "logs" : "messages"),
     "?": () => player.ui.dialog("legend"),
@@ -52,6 +53,8 @@ export function pressKey({ key, shiftKey, repeat = false }: PressedKey, player: 
           c: () => player.acts.toggleCableOf(board),
           k: () => player.acts.toggleBoard(board, "kill", "start"),
           z: () => player.acts.toggleBoard(board, "pause", "resume"),
+          t: () => player.acts.perform("timeOut", board),
+          m: () => player.acts.perform("handOver", board),
           d: () => player.acts.perform("slow", board),
           // First shows the plan, then carries it out.
           s: () =>

@@ -55,7 +55,11 @@ export function drawChosenMessages(drawing: Drawing, widths: ReadonlyMap<number,
 type Clarity = { readonly alpha: number; readonly widthOf: (message: Message) => number };
 
 function drawEach(drawing: Drawing, messages: readonly Message[], { alpha, widthOf }: Clarity): void {
+  const { heldMessages = [] } = drawing.film.summary;
   for (const message of messages) {
+    const { sentUs, endUs } = message;
+    // These have a mark of their own.
+    if (heldMessages.some((held) => held.sentUs === sentUs && held.atUs + (held.delayUs ?? 0) === endUs)) continue;
     if (isClose(drawing)) drawArrow(drawing, message, Math.max(alpha, 0.8), 1.5 * widthOf(message));
     else if (!message.isReply) drawLine(drawing, message, alpha, widthOf(message));
   }

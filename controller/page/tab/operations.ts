@@ -89,7 +89,7 @@ function drawOperation(drawing: Drawing, operation: FilmOperation, { y, gap, tex
 
 function describeWait({ client, fromUs, outcome }: FilmOperation, toUs: number, isOpen: boolean): string {
   const waited = seconds(toUs - fromUs);
-  if (isOpen) return `${client} has waited ${waited}`;
+  if (isOpen) return `${client} ${client === "you" ? "have" : "has"} waited ${waited}`;
   if (outcome === "failed") return "refused";
   return outcome === "unknown" ? "outcome unknown" : `waited ${waited}`;
 }

@@ -151,7 +151,7 @@ describe("the address", () => {
       replication: "pull",
       acts: [
         { atUs: 4_200_000, name: "cut", target: "pi-3" },
-        { atUs: 5_000_001, name: "write", target: "x=a&b c 😀" },
+        { atUs: 5_000_001, name: "write", target: "x=a&b, c: 1+1 % 😀" },
       ],
       atUs: 5_250_000,
       spanUs: 3_200_000,

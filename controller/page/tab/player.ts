@@ -250,16 +250,21 @@ export class Player {
     if (besideUs < wantedUs) this.#besideRun?.extend(wantedUs + aheadUs);
   }
 
-  /** Starts the run again, with an act at the cursor instead of all later ones. */
-  branchOff(name: ActName, target: string): void {
+  /**
+   * Starts the run again, with an act at the cursor instead of all later ones.
+   *
+   * @param explained For an act on the explained event: its time, and the moment to show with the zoom from before.
+   */
+  branchOff(name: ActName, target: string, explained?: { readonly atUs: number; readonly shownUs: number }): void {
     const branch = this.branch.value;
     if (branch === null) return;
-    const atUs = this.nowUs.value;
+    const { atUs, shownUs } = explained ?? { atUs: this.nowUs.value, shownUs: this.nowUs.value };
+    if (explained !== undefined) this.showSpan(this.#beforeExplanation?.spanUs ?? this.spanUs.value);
     const run = this.#starting ?? branch.run;
     const acts = [...run.acts.filter((act) => act.atUs <= atUs), { atUs, name, target }];
     // A future that the user has not seen is not kept.
     const kept = this.branches.value.filter((each) => each !== branch || this.#seenUs > atUs);
-    this.#start({ ...run, acts }, atUs, kept);
+    this.#start({ ...run, acts }, shownUs, kept);
   }
 
   /** Moves to the previous or next sentence of the story. */

@@ -1,5 +1,6 @@
 /** The picture: history on the left, the present on the right, and the whole run below. */
 
+import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { Canvas } from "./canvas.tsx";
 import { handleStrip, type ShownStrip, zoomByWheel } from "./drag.ts";
@@ -22,7 +23,8 @@ const top = 48;
 const stackedTop = 34;
 const bottom = 8;
 
-export function Stage({ player, branch }: RunProps) {
+/** The children stand between the picture and the footer. */
+export function Stage({ player, branch, children }: RunProps & { readonly children?: ComponentChildren }) {
   const [strip, stripSize] = useSize<HTMLDivElement>();
   const [side, sideSize] = useSize<HTMLDivElement>();
   const { film } = branch;
@@ -85,6 +87,7 @@ export function Stage({ player, branch }: RunProps) {
       <div class="side" ref={side}>
         {sideSize.height > 0 && <Table player={player} film={film} nowUs={nowUs.value} layout={layout} {...sideSize} />}
       </div>
+      {children}
       <Foot player={player} view={{ ...view, boards, branches: branches.value, current: current.value }}>
         {!player.isRecorded.value && BoardMenu !== undefined && <BoardMenu player={player} />}
       </Foot>

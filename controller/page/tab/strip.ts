@@ -9,6 +9,7 @@ import { type Drawing, fillDisc, font, placeView, type StripView, slitY, strokeL
 import type { Row } from "./layout.ts";
 import { drawMessages } from "./messages.ts";
 import { drawContradiction, drawOperations } from "./operations.ts";
+import { drawHeldMessages } from "./sandbox/held-messages.ts";
 import type { Slit } from "./slits.ts";
 import { colourOf, textColourOn } from "./theme.ts";
 import { ticksOf } from "./time.ts";
@@ -29,6 +30,7 @@ export function drawStrip(canvas: CanvasRenderingContext2D, view: StripView): vo
   for (const row of drawing.boards) drawQuestions(drawing, row, spansOf(drawing, row));
   if (view.only?.messages.some((kind) => kind === "append" || kind === "fetch") !== false) drawCommits(drawing);
   for (const slit of drawing.slits) drawSlit(drawing, slit);
+  drawHeldMessages(drawing);
   const clients = rows.find(({ kind }) => kind === "clients");
   if (clients === undefined) return;
   drawOperations(drawing, clients);

@@ -11,6 +11,8 @@ import { type CableNow, cableAt } from "./cable-state.ts";
 import type { Layout, Row } from "./layout.ts";
 import { logAt, type ShownLog } from "./logs.ts";
 import type { Player } from "./player.ts";
+import { isWithholding } from "./sandbox/split.ts";
+import { SplitLines } from "./sandbox/split-lines.tsx";
 import type { Size } from "./size.ts";
 import { SmallLog, smallLogMax } from "./small-log.tsx";
 import { termClass } from "./theme.ts";
@@ -74,6 +76,7 @@ export function Table(props: TableProps) {
         if (plugs === null || now === undefined) return null;
         return <CableLine key={cable.name} player={player} name={cable.name} plugs={plugs} now={now} />;
       })}
+      <SplitLines film={film} nowUs={nowUs} rows={layout.rows} width={place.plug} />
       {film.operations.length > 0 && <ClientsLine layout={layout} place={place} />}
     </svg>
   );
@@ -121,7 +124,7 @@ function Machine(props: MachineProps) {
         {row.name}
         {place.plug > 235 && row.name.length <= namesMax && (
           <tspan class="state" dx={7}>
-            passes messages on
+            {isWithholding(film, nowUs) ? "keeps sides apart" : "passes messages on"}
           </tspan>
         )}
       </text>

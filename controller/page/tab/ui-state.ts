@@ -5,7 +5,7 @@ import type { ScreenName } from "../links.ts";
 import type { SidePlan } from "./sides.ts";
 
 /** The dialogs of the page. */
-export type DialogName = "compare" | "legend" | "rules" | "write" | "seeds" | "search" | "editor";
+export type DialogName = "compare" | "legend" | "rules" | "seeds" | "search" | "editor";
 
 /** What is shown to the left of the table. */
 export const views = ["messages", "logs", "both"] as const;

@@ -58,7 +58,7 @@ export class Course {
     for (const act of this.#run.acts.slice(this.#done)) {
       if (act.atUs > untilUs) break;
       this.recorder.to(act.atUs);
-      this.recorder.session.act(act);
+      this.recorder.act(act);
       this.#done += 1;
     }
     this.recorder.to(untilUs);

@@ -57,7 +57,7 @@ function visit(hash: string, navigation: Navigation): void {
   if (wanted === links.play) player.isPlaying.value = true;
   // The run is still there, with its branches and edits.
   if (isReturn) return;
-  if (wanted === links.play) open({ ...usualAddress, spanUs: playSpanUs });
+  if (wanted === links.play) open({ ...usualAddress, experiment: "quiet", spanUs: playSpanUs });
   else if (wanted === links.election) showElection(navigation);
   else if (wanted === links.kept && contained !== undefined) show(contained, null, beside);
   else open(address);

@@ -1,0 +1,113 @@
+/** Describes the operations of the user's own client at one moment: the wait, the answer, the refusal or the timeout. */
+
+import { type Act, effectOf } from "../../../experiment/acts.ts";
+import { seconds } from "../../../words.ts";
+import type { Film } from "../../film/film.ts";
+import type { FilmOperation } from "../../film/operation-list.ts";
+import { spanAt } from "../board-state.ts";
+import type { Branch } from "../branch.ts";
+import { logAt } from "../logs.ts";
+import { leaderAt } from "./split.ts";
+
+export type OwnOperation = { readonly request: string; readonly answer: string; readonly isOpen: boolean };
+
+/** An operation, and the board at which the user asked; `null` for any. */
+type Asked = FilmOperation & { readonly asked: string | null; readonly isWrite: boolean };
+
+/** Among the operations of other clients, older ones are not looked for. */
+const recentUs = 120_000_000;
+/** A write is in the leader's log within this time, if its client has a session. */
+const arrivalUs = 1_000;
+/** A client that was idle for longer opens a new session, so its next entry is not the write. */
+const sessionIdleUs = 20_000_000;
+
+/** The operations that have begun by `nowUs`, the latest last. */
+export function ownOperations(branch: Branch, nowUs: number): readonly OwnOperation[] {
+  const { film, run } = branch;
+  const isQuiet = run.experiment.workload.clients === 0;
+  const own = film.operations.between(isQuiet ? 0 : nowUs - recentUs, nowUs).filter(({ client }) => client === "you");
+  return own.map((operation, at) => {
+    const { text, fromUs, toUs } = operation;
+    const earlier = own.slice(0, at);
+    const asked = askedBoard(branch, fromUs, earlier.filter((each) => each.fromUs === fromUs).length);
+    const isWrite = text.startsWith("write");
+    const hasSession =
+      isQuiet ||
+      earlier.some((each) => each.text.startsWith("write") && isAnswered(each, fromUs - sessionIdleUs, fromUs));
+    const isOpen = toUs === null || toUs > nowUs;
+    const whole = { ...operation, asked, isWrite };
+    const copies =
+      isWrite && hasSession && (isOpen || operation.outcome !== "ok") ? copiesOf(film, whole, nowUs) : null;
+    const request = text.replace(/ → .*$/, "").replace(/^(write (?:"(?:[^"\\]|\\.)*"|\S+)) /, "$1 = ");
+    return {
+      request: `${request}${asked === null ? "" : ` at ${asked}`}:`,
+      answer: isOpen ? waitOf(film, whole, nowUs, copies) : endOf(film, whole, copies),
+      isOpen,
+    };
+  });
+}
+
+function isAnswered({ outcome, fromUs, toUs }: FilmOperation, sinceUs: number, untilUs: number): boolean {
+  return outcome === "ok" && fromUs >= sinceUs && toUs !== null && toUs <= untilUs;
+}
+
+/** @param before How many operations began at the same moment before it. */
+function askedBoard({ run }: Branch, atUs: number, before: number): string | null {
+  const boardOf = (act: Act) => {
+    const effect = effectOf(act, run.bench);
+    return effect.kind === "call" ? [effect.board ?? null] : [];
+  };
+  return run.acts.filter((act) => act.atUs === atUs).flatMap(boardOf)[before] ?? null;
+}
+
+function waitOf(film: Film, { asked, isWrite }: Asked, nowUs: number, copies: string | null): string {
+  const { state = null, isCutOff = false } = asked === null ? {} : spanAt(film.spansOf(asked), nowUs);
+  if (state === "down" || state === "paused") return `waits. ${asked} is ${state === "down" ? "off" : "paused"}.`;
+  if (copies !== null) return `waits. ${copies}`;
+  if (isCutOff) return `waits. ${asked} reaches no majority${isWrite ? "" : ", so its value may be out of date"}.`;
+  return asked === null && leaderAt(film, nowUs) === null ? "waits for a leader." : "waits for the answer.";
+}
+
+function endOf(film: Film, operation: Asked, copies: string | null): string {
+  const { outcome, board, text, fromUs, toUs, asked, isWrite } = operation;
+  if (outcome === "ok") {
+    const value = / → (.*)$/.exec(text)?.[1] ?? "null";
+    const by = board ?? "The cluster";
+    if (isWrite) return `done. ${by} has confirmed it.`;
+    return value === "null" ? `${by} answers that it has no value.` : `${by} answers ${value}.`;
+  }
+  if (outcome === "failed" && board !== null) {
+    return asked === null ? `${board} refuses it.` : `refused. ${whyRefused(film, asked, isWrite, toUs ?? fromUs)}`;
+  }
+  const timeout = `no answer in ${seconds((toUs ?? fromUs) - fromUs)}`;
+  if (outcome === "failed") return `${timeout}.${isWrite ? " It was not stored." : ""}`;
+  return `${timeout}, so the client cannot know the outcome.${copies === null ? "" : ` ${copies}`}`;
+}
+
+function whyRefused(film: Film, board: string, isWrite: boolean, atUs: number): string {
+  const { state, term, isCutOff } = spanAt(film.spansOf(board), atUs);
+  if (!isWrite && isCutOff) return `${board} reaches no majority, so its value may be out of date.`;
+  if (state === "leader") return `${board} cannot take it right now. Try again.`;
+  const leader = leaderAt(film, atUs);
+  const isKnown = isWrite && state === "follower" && !isCutOff && leader?.term === term;
+  if (isKnown) return `${board} is not the leader, and says: ask ${leader.name}.`;
+  return isWrite ? `${board} is not the leader, and reaches none.` : `${board} reaches no leader.`;
+}
+
+/** A sentence about the entry of a write; `null` if the film shows none. */
+function copiesOf(film: Film, { asked, fromUs }: Asked, nowUs: number): string | null {
+  const name = asked ?? leaderAt(film, fromUs)?.name ?? null;
+  const place = film.placeOf(name);
+  const { state, term } = spanAt(film.spansOf(name), fromUs);
+  const { last: index } = logAt(film, place, Math.min(nowUs, fromUs + arrivalUs), 0);
+  if (state !== "leader" || index <= logAt(film, place, fromUs, 0).last) return null;
+  const hasIt = (board: number): boolean => {
+    const { last } = logAt(film, board, nowUs, 0);
+    return last >= index && logAt(film, board, nowUs, last - index + 1).terms[0] === term;
+  };
+  const { boards } = film.bench;
+  const copies = boards.filter((_, board) => hasIt(board)).length;
+  if (!hasIt(place)) return asked === null ? null : `${name} has lost its entry to a newer leader.`;
+  const share = `${copies} of ${boards.length}`;
+  return 2 * copies > boards.length ? `It is on ${share} boards.` : `${name} has it, but no majority: only ${share}.`;
+}

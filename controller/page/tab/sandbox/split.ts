@@ -1,0 +1,62 @@
+/** Plans the split of a bench into two sides, and finds the sides that exist at a moment. */
+
+import { reachability } from "../../../../hardware/graph.ts";
+import type { Bench, NodeName } from "../../../../hardware/model.ts";
+import { cablesToSplit } from "../../../../hardware/split.ts";
+import { splitsByBrokers } from "../../../experiment/acts.ts";
+import type { Film } from "../../film/film.ts";
+import { spanAt } from "../board-state.ts";
+import { groupsOf } from "../preview.ts";
+
+/** With this seed, pi-1 is the first leader of `boards-5` without other clients, so one line separates the two sides. */
+export const sandboxSeed = 4;
+
+/** The board that leads the latest term. */
+export function leaderAt(film: Film, atUs: number): { readonly name: NodeName; readonly term: number } | null {
+  const leaders = film.bench.boards.flatMap(({ name }) => {
+    const { state, term } = spanAt(film.spansOf(name), atUs);
+    return state === "leader" ? [{ name, term }] : [];
+  });
+  return leaders.toSorted((one, other) => other.term - one.term)[0] ?? null;
+}
+
+/** The boards of the smaller side, and the cables to cut; none if brokers separate the sides. */
+export type SplitPlan = { readonly side: readonly NodeName[]; readonly cables: readonly string[] };
+
+/** A split with the leader and its neighbours on the smaller side; `null` if no such side would stay connected. */
+export function planSplit(bench: Bench, leader: NodeName, mayUseBrokers: boolean): SplitPlan | null {
+  const boards = bench.boards.map(({ name }) => name);
+  const size = Math.floor(boards.length / 2);
+  const starts = [0, boards.length - size, ...boards.keys()];
+  const sides = starts.map((start) => boards.slice(start, start + size));
+  for (const side of sides.filter((each) => each.length === size && each.includes(leader))) {
+    if (mayUseBrokers && splitsByBrokers(bench)) return { side, cables: [] };
+    const cables = cablesToSplit(bench, [side, boards.filter((name) => !side.includes(name))]);
+    if (groupsOf(bench, new Set(cables)).length === 2) return { side, cables };
+  }
+  return null;
+}
+
+/** The groups of boards that can exchange messages at a moment. */
+export function sidesAt({ bench, summary }: Film, atUs: number): readonly (readonly NodeName[])[] {
+  const present = summary.outages.filter(({ fromUs, toUs }) => fromUs <= atUs && (toUs === null || toUs > atUs));
+  if (present.length === 0) return [bench.boards.map(({ name }) => name)];
+  const names = (kind: string) => new Set(present.filter((each) => each.kind === kind).map(({ name }) => name));
+  const { receives } = reachability(bench, { cutCables: names("cable"), downNodes: names("node") });
+  const withheld = names("messages");
+  const delivers = (from: NodeName, to: NodeName): boolean => receives(to, from) && !withheld.has(`${from}>${to}`);
+  const sides: NodeName[][] = [];
+  for (const { name } of bench.boards) {
+    const side = sides.find(([first = ""]) => delivers(first, name) && delivers(name, first));
+    if (side === undefined) sides.push([name]);
+    else side.push(name);
+  }
+  return sides;
+}
+
+/** Whether brokers separate boards at a moment. */
+export function isWithholding({ summary }: Film, atUs: number): boolean {
+  return summary.outages.some(
+    ({ kind, fromUs, toUs }) => kind === "messages" && fromUs <= atUs && (toUs ?? Number.POSITIVE_INFINITY) > atUs,
+  );
+}

@@ -1,0 +1,120 @@
+import { type Browser, firefox, type Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { servePage } from "../../controller/page/server.ts";
+import { readSite } from "../../controller/page/site.ts";
+import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import { lacks } from "../parts.fixture.ts";
+import { barrierFinder } from "./barriers.ts";
+
+const firefoxPath = "/usr/bin/firefox-esr";
+const browsers = [
+  { name: "Chromium", isLacking: lacksBrowser, launch: launchBrowser },
+  {
+    name: "Firefox",
+    isLacking: lacks(firefoxPath),
+    launch: () => firefox.launch({ channel: "moz-firefox", executablePath: firefoxPath }),
+  },
+];
+
+const said = (page: Page, text: string) =>
+  page.getByRole("region", { name: "Sandbox" }).getByRole("status").getByText(text).waitFor();
+
+/** Moves the focus to a control with the Tab key, and presses Enter. */
+async function press(page: Page, name: string): Promise<void> {
+  const isFocused = () => button(page, name).evaluate((element) => element.matches(":focus"));
+  for (let tabs = 0; !(await isFocused()); tabs += 1) {
+    expect(tabs, `tabs to ${name}`).toBeLessThan(12);
+    await page.keyboard.press("Tab");
+  }
+  await page.keyboard.press("Enter");
+}
+
+for (const { name, isLacking, launch } of browsers) {
+  describe.skipIf(isLacking)(`the sandbox in ${name}`, () => {
+    const errors: string[] = [];
+    let browser: Browser;
+    let server: Awaited<ReturnType<typeof servePage>>;
+    const open = (hash: string, width: number, height: number) =>
+      visit(browser, `http://127.0.0.1:${server.port}/${hash}`, errors, { viewport: { width, height } });
+
+    beforeAll(async () => {
+      server = await servePage(await readSite(null), 0);
+      browser = await launch();
+    });
+    afterEach(async () => {
+      for (const context of browser.contexts()) await context.close();
+      expect(errors.splice(0)).toEqual([]);
+    });
+    afterAll(async () => {
+      await browser.close();
+      await server.close();
+    });
+
+    test("by pointer: the minority cannot commit a write, the majority can, and a link repeats it", async () => {
+      const page = await open("#play", 1440, 900);
+      await button(page, "Pause").click();
+      await button(page, "Split 2 | 3").click();
+      await said(page, "The bench five-boards cannot split like that");
+      await button(page, "Use a bench that can").click();
+      await said(page, "you can write at pi-1");
+      await page.getByText("↑ 2: too few | ↓ 3: majority").waitFor();
+      await button(page, "Write").click();
+      await said(page, "pi-1 has it, but no majority: only 2 of 5.");
+      await button(page, /^pi-[345] leads, term 2$/).waitFor();
+      await button(page, "Pause").click();
+      await (await barrierFinder(page))("a split");
+      await page.getByLabel("Ask at").selectOption("any board");
+      await button(page, "Write").click();
+      await said(page, "has confirmed it.");
+      await button(page, "Heal").click();
+      await said(page, "pi-1 has lost its entry to a newer leader.");
+      await button(page, "Pause").click();
+      await page.waitForURL(/healAll/);
+      await page.reload();
+      await said(page, "pi-1 has lost its entry to a newer leader.");
+      await page.getByRole("heading", { name: "Valid so far" }).waitFor();
+    });
+
+    test("by pointer: a click picks a message, and dropping it starts a branch", async () => {
+      const page = await open("#boards-2/quiet?seed=4&at=2&for=1", 1440, 900);
+      const { x = 0, y = 0, height = 0 } = (await button(page, /^pi-1 leads/).boundingBox()) ?? {};
+      await button(page, "Drop it").click({ force: true });
+      await said(page, "Pick a message first");
+      // Heartbeats are 47 px apart, and a click reaches 10 px.
+      for (const left of [100, 116, 132]) {
+        await page.mouse.click(x - left, y + height + 10);
+        await page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
+        if (await button(page, "Next message").isVisible()) break;
+      }
+      await button(page, "Drop it").click();
+      await headline(page, "A message from pi-1 to pi-2 is dropped.").waitFor();
+      await button(page, "next of 2 branches").waitFor();
+    });
+
+    test("by keyboard, on a phone: write, read, delay a message, time out, and choose the boards", async () => {
+      const page = await open("#boards-3/quiet?seed=4&at=2", 390, 844);
+      await button(page, "pi-1 leads, term 1").waitFor();
+      for (const key of ["w", "Control+a", ..."a, b", "Enter"]) await page.keyboard.press(key);
+      await said(page, "done. pi-1 has confirmed it.");
+      for (const key of ["Tab", "ArrowDown", "ArrowDown"]) await page.keyboard.press(key);
+      await press(page, "Write");
+      await said(page, "pi-2 is not the leader, and says: ask pi-1.");
+      await press(page, "Read");
+      await said(page, 'pi-2 answers "a, b".');
+      await press(page, "Pick a message");
+      await button(page, "Next message").waitFor();
+      await press(page, "Delay it");
+      await headline(page, "is delayed by 100 ms.").waitFor();
+      for (const key of ["1", "t"]) await page.keyboard.press(key);
+      await headline(page, "A leader has no election timer.").waitFor();
+      for (const key of ["3", "t"]) await page.keyboard.press(key);
+      await headline(page, "pi-3 times out").waitFor();
+      await page.keyboard.press("ArrowRight");
+      await headline(page, "boards that still have a leader ignore its request").waitFor();
+      await (await barrierFinder(page))("a phone");
+      expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(390);
+      await page.getByLabel("Number of boards").press("ArrowDown");
+      await button(page, "pi-4 follows pi-1, term 1").waitFor();
+    });
+  });
+}
