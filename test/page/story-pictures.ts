@@ -1,5 +1,5 @@
 /**
- * Saves a screenshot of every step of stories, on a laptop and on a phone:
+ * Saves a screenshot of every step of stories, on a laptop and on a phone, and a sheet of them all:
  * `npm run page:stories -- FOLDER [ID...] [--dark] [--projector]`.
  */
 
@@ -31,12 +31,17 @@ try {
       const options = { viewport, reducedMotion: "reduce", colorScheme: values.dark ? "dark" : "light" } as const;
       const page = await visit(browser, `http://127.0.0.1:${server.port}/${storyLink(id)}`, errors, options);
       if (values.projector) await page.keyboard.press("p");
+      const pictures: Buffer[] = [];
       await walk(page, id, async ({ step, phase }) => {
         const part = { predict: "a-predict", act: "b-act" }[phase] ?? "c";
-        await page.screenshot({
-          path: join(folder, `${id}-${viewport.width}-${String(step).padStart(2, "0")}${part}.png`),
-        });
+        const path = join(folder, `${id}-${viewport.width}-${String(step).padStart(2, "0")}${part}.png`);
+        pictures.push(await page.screenshot({ path }));
       });
+      const images = pictures.map((picture) => `<img src="data:image/png;base64,${picture.toString("base64")}">`);
+      await page.goto("about:blank");
+      await page.setViewportSize({ width: 2000, height: 100 });
+      await page.setContent(`<style>img { width: ${viewport.width > 1000 ? 490 : 276}px; outline: 1px solid }</style>${images.join(" ")}`);
+      await page.screenshot({ path: join(folder, `${id}-${viewport.width}-all.png`), fullPage: true });
       await page.close();
     }
   }

@@ -4,6 +4,7 @@ import type { Act } from "../../experiment/acts.ts";
 import type { MessageKind } from "../film/film.ts";
 import type { RunAddress } from "../tab/address.ts";
 import type { FilmEvent } from "../tab/cause/film-event.ts";
+import type { LogFocus } from "../tab/ui-state.ts";
 import type { Scene } from "./scene.ts";
 
 export type Story = {
@@ -79,6 +80,10 @@ export type Step = {
   readonly hidesRoles?: boolean;
   /** The boards that matter. The others are faded. */
   readonly focus?: Found<readonly string[]>;
+  /** The columns of the logs that matter. */
+  readonly indexes?: Found<readonly number[]>;
+  /** What the view of logs leaves out; by default the leader's match and next index. */
+  readonly without?: LogFocus["without"];
   /** An event to draw with its causes and effects. */
   readonly explain?: (scene: Scene) => FilmEvent;
   /** Asked before the step plays. */

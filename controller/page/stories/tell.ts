@@ -28,6 +28,8 @@ export type ToldStep = {
   readonly hidesRoles: boolean;
   /** Empty if no board is faded. */
   readonly focus: readonly string[];
+  readonly indexes: readonly number[];
+  readonly without: NonNullable<Step["without"]>;
   readonly explanation: Explanation | null;
   /** `outcome` is the index of the choice that happens. */
   readonly predict: { readonly question: string; readonly choices: readonly string[]; readonly outcome: number } | null;
@@ -112,6 +114,8 @@ function tellStep(step: Step, last: ToldStep | undefined, branches: ReadonlyMap<
     hidesReplies: step.hidesReplies ?? false,
     hidesRoles: step.hidesRoles ?? false,
     focus: find(step.focus ?? [], scene),
+    indexes: find(step.indexes ?? [], scene),
+    without: step.without ?? ["progress"],
     explanation,
     predict: predictionOf(step, scene),
     act: act ?? null,
@@ -133,6 +137,6 @@ function predictionOf({ predict }: Step, scene: Scene): ToldStep["predict"] {
   return { question: find(predict.question, scene), choices, outcome: happened.indexOf(true) };
 }
 
-function find<Value extends string | number | readonly string[]>(found: Found<Value>, scene: Scene): Value {
+function find<Value extends string | number | readonly unknown[]>(found: Found<Value>, scene: Scene): Value {
   return typeof found === "function" ? found(scene) : found;
 }

@@ -18,18 +18,19 @@ type BoardsProps = Size & {
   readonly layout: Layout;
   readonly focus: readonly string[];
   readonly isNarrow: boolean;
+  readonly scale: number;
 };
 
 export function Boards(props: BoardsProps) {
-  const { reading, film, bench, layout, width, height, isNarrow } = props;
+  const { reading, film, bench, layout, width, height, isNarrow, scale } = props;
   const nowUs = reading.player.nowUs.value;
   const switchWidth = isNarrow ? 16 : 28;
   const place = {
-    plug: isNarrow ? 128 : Math.round(0.66 * width),
+    plug: isNarrow ? 128 : Math.round((reading.step.show.includes("values") ? 0.66 : 0.56) * width),
     switchLeft: width - switchWidth - (isNarrow ? 4 : 24),
   };
   return (
-    <svg class="table" width={width} height={height} role="group" aria-label="The boards">
+    <svg class="table" width={width * scale} height={height * scale} viewBox={`0 0 ${width} ${height}`} role="group" aria-label="The boards">
       {layout.rows.map((row) =>
         row.kind === "board" ? (
           <Board key={row.name} row={row} plug={place.plug} {...props} />
@@ -94,7 +95,9 @@ function Board(props: BoardsProps & { readonly row: Row; readonly plug: number }
   const x = isNarrow ? 28 : 42;
   const hasTimer = show.includes("timers") && now.state === "follower";
   const hasRoles = !reading.step.hidesRoles;
-  const words = hasRoles || now.state === "down" ? now.words : now.isCutOff ? "is cut off" : "";
+  // Asking for votes means nothing to a reader who has not heard of elections.
+  const isJustCutOff = now.isCutOff && (!hasRoles || (show.includes("values") && now.state === "candidate"));
+  const words = now.state === "down" ? now.words : isJustCutOff ? "is cut off" : hasRoles ? now.words : "";
   const isFaded = focus.length > 0 && !focus.includes(row.name);
   const values = show.includes("values") ? [...boardLogAt(film, row.name, nowUs).values].slice(0, 2) : [];
   const hasTwoLines = words !== "" && height >= twoLinesMin;

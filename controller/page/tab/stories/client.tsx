@@ -36,7 +36,7 @@ function requestOf({ text }: FilmOperation): string {
 function answerOf({ text, fromUs, toUs, outcome, board }: FilmOperation, nowUs: number): string {
   if (toUs === null || toUs > nowUs)
     return nowUs - fromUs < 100_000 ? "waiting" : `waiting for ${seconds(nowUs - fromUs)}`;
-  if (outcome !== "ok") return outcome === "failed" ? "refused" : "no answer";
+  if (outcome !== "ok") return outcome === "failed" ? `${board ?? "The boards"}: “I cannot do that now.”` : "no answer";
   const [, key, value] = /^read (\S+) → (.*)/.exec(text.replaceAll('"', "")) ?? [];
   return `${board ?? "The boards"}: “${value === undefined ? "Done" : `${key} = ${value}`}.”`;
 }

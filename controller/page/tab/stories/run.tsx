@@ -1,0 +1,126 @@
+/** One run in a step's picture: its history or its logs, and at the right its boards as they are at the shown moment. */
+
+import { useMemo } from "preact/hooks";
+import type { Bench } from "../../../../hardware/model.ts";
+import { replicationOf } from "../../../experiment/replication.ts";
+import type { Part } from "../../stories/story.ts";
+import type { Branch } from "../branch.ts";
+import { Canvas } from "../canvas.tsx";
+import { drawExplanation } from "../cause/draw.ts";
+import type { StripView } from "../drawing.ts";
+import { type Layout, layOut, type Row } from "../layout.ts";
+import { LogView } from "../log-view/view.tsx";
+import type { Player } from "../player.ts";
+import { type Size, useSize } from "../size.ts";
+import { slitsOf } from "../slits.ts";
+import { drawStrip } from "../strip.ts";
+import { readTheme } from "../theme.ts";
+import { Boards } from "./boards.tsx";
+import type { Reading } from "./reading.ts";
+
+type RunProps = { readonly reading: Reading; readonly page: Player; readonly branch: Branch };
+
+/** The widths of the boards with their cables. */
+const boardsWidths = { wide: 440, besideLogs: 340, narrow: 190 } as const;
+/** In less than this, the boards beside a strip are narrow, and logs name the boards themselves. */
+const narrowBelow = 800;
+/** Room above and below the rows: for the time axis, and for the indexes and the key of the logs. */
+const margins = { strip: [40, 4], logs: [32, 48], boards: [4, 4] } as const;
+const rowHeightMax = 92;
+/** Boards that have the picture to themselves are enlarged. */
+const scaleMax = 1.6;
+
+export function Run(props: RunProps) {
+  const [element, size] = useSize<HTMLDivElement>();
+  const { reading, branch } = props;
+  const { step, player, isOutcomeHidden } = reading;
+  const { film, run } = branch;
+  const has = (part: Part): boolean => step.show.includes(part);
+  const left = has("logs") ? "logs" : has("strip") ? "strip" : "boards";
+  const isNarrow = left !== "boards" && size.width < narrowBelow;
+  const hasBoards = left !== "logs" || (has("boards") && !isNarrow);
+  const [above, below] = margins[left];
+  const rowsHeight = above + film.bench.boards.length * rowHeightMax + below;
+  const fitting = Math.min(scaleMax, size.height / rowsHeight, size.width / (boardsWidths.wide + 80));
+  const scale = left === "boards" ? Math.max(1, fitting) : 1;
+  const height = size.height / scale;
+  const usualWidth = left === "logs" ? boardsWidths.besideLogs : Math.min(boardsWidths.wide, size.width - 40);
+  const width = isNarrow ? boardsWidths.narrow : usualWidth;
+  const bench = useMemo(() => withoutBrokers(film.bench), [film]);
+  const hasClients = has("clients");
+  const layout = useMemo(() => centred(bench, above, height - below, hasClients), [bench, above, below, height, hasClients]);
+  const focus = isOutcomeHidden ? [] : step.focus;
+  return (
+    <div
+      class={`step-run ${isNarrow ? "narrow" : ""}`}
+      style={left === "logs" && hasBoards ? { maxHeight: `${rowsHeight}px` } : {}}
+      ref={element}
+    >
+      {step.beside !== null && <h2>{replicationOf(run.experiment, run.bench)}</h2>}
+      {left === "strip" && (
+        <Strip {...props} {...{ height, focus, isNarrow }} rows={layout.rows} width={Math.max(1, size.width - width)} />
+      )}
+      {left === "logs" && (
+        <LogView
+          film={film}
+          nowUs={player.nowUs.value}
+          focus={{ boards: focus, indexes: isOutcomeHidden ? [] : step.indexes, without: step.without }}
+          rows={hasBoards ? layout.rows : undefined}
+        />
+      )}
+      {hasBoards && height > 0 && <Boards {...{ reading, film, bench, layout, focus, isNarrow, width, height, scale }} />}
+    </div>
+  );
+}
+
+type StripProps = RunProps &
+  Size & { readonly rows: readonly Row[]; readonly focus: readonly string[]; readonly isNarrow: boolean };
+
+const fadedAlpha = 0.7;
+
+function Strip({ reading, page, branch: { film }, rows, focus, isNarrow, width, height }: StripProps) {
+  const { step, player } = reading;
+  const slits = useMemo(() => {
+    const boards = rows.flatMap(({ kind, name }) => (kind === "board" ? [name] : []));
+    return slitsOf(film.bench, boards, film.summary.outages);
+  }, [film, rows]);
+  const theme = useMemo(() => readTheme(document.documentElement), [page.ui.theme.value]);
+  const explanation = step.explanation?.film === film && reading.phase.value !== "predict" ? step.explanation : null;
+  const view: StripView = {
+    ...{ film, rows, slits, theme, width, height, nowUs: player.nowUs.value, spanUs: player.spanUs.value },
+    fontSize: isNarrow ? 14 : 18,
+    isExplained: explanation !== null,
+    only: { messages: step.messages, hasReplies: !step.hidesReplies, hasTerms: step.show.includes("terms") },
+  };
+  const draw = (canvas: CanvasRenderingContext2D): void => {
+    drawStrip(canvas, view);
+    canvas.globalAlpha = fadedAlpha;
+    canvas.fillStyle = theme.paper;
+    for (const { kind, name, y } of focus.length === 0 ? [] : rows) {
+      const hasLed = film.spansOf(name).some(({ state, fromUs }) => state === "leader" && fromUs <= view.nowUs);
+      // A leader's bar has words on it, which must stay legible.
+      if (kind === "board" && !focus.includes(name) && !hasLed) canvas.fillRect(0, y - 3, width, 6);
+    }
+    canvas.globalAlpha = 1;
+    if (explanation !== null) drawExplanation(canvas, view, explanation);
+  };
+  return <Canvas width={width} height={height} draw={draw} />;
+}
+
+/** Brokers only pass messages on, and stories do not speak of them. */
+function withoutBrokers(bench: Bench): Bench {
+  const isBroker = (node: string): boolean => bench.brokers.some((each) => each.name === node && each.node === node);
+  const cables = bench.cables.filter(({ ends }) => !ends.some(({ node }) => isBroker(node)));
+  return { ...bench, brokers: [], cables };
+}
+
+/** Places the rows in the middle between `top` and `bottom`. */
+function centred(bench: Bench, top: number, bottom: number, hasClients: boolean): Layout {
+  // `layOut` always ends with the row of the clients, which is this many rows high.
+  const clients = 0.9;
+  const shown = bench.boards.length + (hasClients ? clients : 0);
+  const unit = Math.max(1, Math.min(rowHeightMax, (bottom - top) / shown));
+  const first = (top + bottom - unit * shown) / 2;
+  const { rows, switches } = layOut(bench, first, first + unit * (bench.boards.length + clients));
+  return { switches, rows: rows.filter(({ kind }) => hasClients || kind !== "clients") };
+}
