@@ -24,9 +24,9 @@ export function boardAt({ bench, summary }: Film, board: number, atUs: number): 
   const own = summary.boards[board] ?? [];
   const span = spanAt(own, atUs);
   const { state, term, isCutOff } = span;
-  const leaders = bench.boards.filter((_, place) =>
-    summary.boards[place]?.some((each) => each.state === "leader" && each.term === term && each.fromUs <= atUs),
-  );
+  const hasLed = (each: FilmSpan): boolean => each.state === "leader" && each.term === term && each.fromUs <= atUs;
+  // A former leader of this term does not follow itself.
+  const leaders = bench.boards.filter((_, place) => place !== board && summary.boards[place]?.some(hasLed));
   // Under a mutant, a term can have two leaders, and a board that is cut off can win.
   const leader = leaders.length > 1 ? `one of ${leaders.length} leaders` : (leaders[0]?.name ?? null);
   const willWin = own.find((each) => each.fromUs > atUs && each.state !== "candidate")?.state === "leader";
