@@ -6,14 +6,21 @@ import { lock } from "./coordination/lock.ts";
 import { acks } from "./event-log/acks.ts";
 import { copies } from "./copies.ts";
 import { election } from "./election.ts";
+import { figure8 } from "./figure-8.ts";
 import type { StoryId } from "./list.ts";
+import { pull } from "./pull.ts";
+import { split } from "./split.ts";
 import type { Story } from "./story.ts";
+import { write } from "./write.ts";
 
 export const stories: { readonly [Id in StoryId]?: Story } = {
   copies,
   election,
-  // write,
+  write,
+  split,
+  "figure-8": figure8,
   lock,
   cache,
   acks,
+  pull,
 };

@@ -17,5 +17,7 @@ function readAll<Parsed>(name: string, parse: (text: string, file: string) => Pa
 /** Here a workload that states neither `clients` nor `kind` has no clients: the reader is the only one. */
 function parseQuiet(text: string, file: string): Experiment {
   const experiment = parseExperiment(text, file);
-  return /\b(clients|kind):/.test(text) ? experiment : { ...experiment, workload: { ...experiment.workload, clients: 0 } };
+  return /\b(clients|kind):/.test(text)
+    ? experiment
+    : { ...experiment, workload: { ...experiment.workload, clients: 0 } };
 }

@@ -1,0 +1,238 @@
+/**
+ * The story “Figure 8”, after that figure of the Raft paper (§3.6.2). Leaders begin their terms with an entry, and send entries
+ * one at a time. Cuts of the trunk take the place of the crashes of the paper's S1.
+ */
+
+import { are, areLogsSettled, boardsWithX, committers, entriesOf, holders, indexOf } from "./log-facts.ts";
+import type { Scene } from "./scene.ts";
+import type { Cue, Story, StoryRun } from "./story.ts";
+
+const old = "x = 2";
+const four = ["pi-1", "pi-2", "pi-3", "pi-4"];
+
+/** Time for a board to store an entry, and for its leader to count it. */
+const storedUs = 30_000;
+
+const untilTerm3: StoryRun = {
+  bench: "two-switches",
+  experiment: "one-entry-at-a-time",
+  seed: 1,
+  acts: [
+    { atUs: 100_000, name: "timeOut", target: "pi-1" },
+    { atUs: 1_000_000, name: "writeAt", target: "pi-1.x=1" },
+    { atUs: 1_500_000, name: "cut", target: "trunk" },
+    { atUs: 1_520_000, name: "writeAt", target: "pi-1.x=2" },
+    { atUs: 1_600_000, name: "drop", target: "pi-5.pi-3.append" },
+    { atUs: 1_600_000, name: "drop", target: "pi-5.pi-4.append" },
+    { atUs: 1_752_000, name: "timeOut", target: "pi-5" },
+  ],
+};
+
+const pi5Fails: Cue = {
+  at: (run) => run.when((now) => now.board("pi-5").state === "leader") + storedUs,
+  acts: [
+    { name: "off", target: "pi-5" },
+    { name: "heal", target: "trunk", afterUs: 1_000 },
+    { name: "timeOut", target: "pi-1", afterUs: 200_000 },
+  ],
+};
+
+const pi5Returns = [
+  { name: "cut", target: "trunk", afterUs: storedUs },
+  { name: "start", target: "pi-5", afterUs: storedUs + 1_000 },
+] as const;
+
+const onlyOldEntrySpreads: Cue = {
+  at: (run) => run.when((now) => holders(now, old).length === 4),
+  acts: [{ name: "drop", target: "pi-1.pi-3.append" }, { name: "drop", target: "pi-1.pi-4.append" }, ...pi5Returns],
+};
+
+const newEntrySpreads: Cue = { at: (run) => run.when((now) => holdersOfTerm(now, 3).length === 4), acts: pi5Returns };
+
+const readersDisagree: Cue = {
+  at: (run) => run.when((now) => holders(now, old).length === 2) + storedUs,
+  acts: [
+    { name: "heal", target: "trunk", afterUs: 200_000 },
+    { name: "readAt", target: "pi-1.x", afterUs: 1_700_000 },
+    { name: "readAt", target: "pi-5.x", afterUs: 1_750_000 },
+  ],
+};
+
+/** The boards that have an entry of this term. */
+function holdersOfTerm(scene: Scene, term: number): readonly string[] {
+  return scene.boards.filter((board) => entriesOf(scene, board).some((entry) => entry.term === term));
+}
+
+/** The last moment before the trunk is cut again. */
+function beforeSecondCut(run: Scene): number {
+  return run.at(run.when((now) => holders(now, old).length === 4)).nextAct("cut").atUs - 1;
+}
+
+/** Whether a board of the large side has won a term after pi-1's second one. */
+function hasFourthLeader(now: Scene): boolean {
+  return now.boardsThatAre("leader").some((board) => now.board(board).term > 3);
+}
+
+export const figure8: Story = {
+  runs: {
+    broken: {
+      ...untilTerm3,
+      mutant: "commits-an-old-term-by-counting",
+      cues: [pi5Fails, onlyOldEntrySpreads, readersDisagree],
+    },
+    waits: { ...untilTerm3, cues: [pi5Fails, onlyOldEntrySpreads] },
+    commits: { ...untilTerm3, cues: [pi5Fails, newEntrySpreads] },
+  },
+  steps: [
+    {
+      title: "A rule that sounds right",
+      run: "broken",
+      at: (run) => run.nextAct("cut").atUs - 1,
+      text: "“An entry on a majority is committed.” That sounds right, and these five boards believe it. Figure 8 of the Raft paper shows how it goes wrong.",
+      claims: (now) => ({ "x is 1": boardsWithX(now, 1).length === 5, "pi-1 leads": now.leader === "pi-1" }),
+      show: ["logs", "boards", "terms"],
+    },
+    {
+      title: "Term 1: two copies",
+      at: (run) => run.when((now) => holders(now, old).length === 2),
+      text: (now) =>
+        `It begins like the last story. The network splits, and pi-1 gets x = 2, entry ${indexOf(now, old)}, onto only two boards.`,
+      claims: (now) => ({ "pi-1 and pi-2 have it": are(holders(now, old), "pi-1", "pi-2") }),
+      focus: ["pi-1", "pi-2"],
+    },
+    {
+      title: "Term 2: a rival entry",
+      at: (run) => run.nextAct("off").atUs,
+      text: (now) =>
+        `pi-5 wins term 2, and adds its own entry ${indexOf(now, old)}. Before a copy reaches another board, pi-5 loses power. Remember that entry: it is still on pi-5's disk.`,
+      claims: (now) => ({
+        "only pi-5 has an entry of term 2": are(holdersOfTerm(now, 2), "pi-5"),
+        "it has the same index": now.log("pi-5").last === indexOf(now, old),
+        "pi-5 is off": are(now.boardsThatAre("down"), "pi-5"),
+      }),
+      focus: ["pi-5"],
+    },
+    {
+      title: "Term 3: pi-1 again",
+      act: { prompt: "Join the two sides again.", button: "Heal the cable" },
+      at: (run) => run.when((now) => holdersOfTerm(now, 3).length > 0),
+      text: (now) =>
+        `pi-1 wins term 3, and begins it with entry ${now.log("pi-1").last}. Now it sends the others what they lack, one entry at a time.`,
+      claims: (now) => ({ "pi-1 leads in term 3": now.leader === "pi-1" && now.board("pi-1").term === 3 }),
+      focus: ["pi-1"],
+    },
+    {
+      title: "An old entry on a majority",
+      at: beforeSecondCut,
+      text: "The old entry x = 2, from term 1, is now on four of five boards. pi-1 counts the copies, commits it, and sets its x to 2.",
+      claims: (now) => ({
+        "four boards have it": are(holders(now, old), ...four),
+        "pi-1 has applied it": boardsWithX(now, 2).includes("pi-1"),
+      }),
+      focus: four,
+    },
+    {
+      title: "A second split",
+      act: { prompt: "pi-3 and pi-4 have no entry of term 3 yet. Cut the cable now.", button: "Cut the cable" },
+      at: (run) => run.when((now) => now.board("pi-5").state !== "down"),
+      text: "pi-5 comes back, and the three need a leader. A board votes only for a log that is at least as new as its own: the term of the last entry decides, and then the length.",
+      claims: (now) => ({ "only the two have an entry of term 3": are(holdersOfTerm(now, 3), "pi-1", "pi-2") }),
+      focus: ["pi-3", "pi-4", "pi-5"],
+    },
+    {
+      title: "Who wins?",
+      predict: {
+        question: "Look at the last entries of pi-3, pi-4 and pi-5. Who will win the election?",
+        choices: [
+          { text: "pi-3 or pi-4, which have x = 2", happens: (now) => ["pi-3", "pi-4"].includes(now.leader) },
+          { text: "pi-5, which lacks it", happens: (now) => now.leader === "pi-5" },
+        ],
+      },
+      at: (run) => run.when(hasFourthLeader),
+      text: "pi-5's log ends in term 2, and theirs in term 1. So pi-5's log counts as newer, and pi-5 wins, although it lacks x = 2.",
+      claims: (now) => ({
+        "their logs end in term 1": ["pi-3", "pi-4"].every((board) => now.log(board).terms.at(-1) === 1),
+        "pi-5 lacks x = 2": are(holders(now, old), ...four),
+      }),
+      focus: ["pi-3", "pi-4", "pi-5"],
+    },
+    {
+      title: "A committed entry is lost",
+      at: (run) => run.when((now) => holders(now, old).length === 0 && areLogsSettled(now)),
+      text: "The leader's log wins, also after the cable is healed: x = 2 is overwritten everywhere. But pi-1 has already applied it, and cannot take that back.",
+      claims: (now) => ({
+        "x is 2 at pi-1": boardsWithX(now, 2).includes("pi-1"),
+        "x is 1 at pi-5": boardsWithX(now, 1).includes("pi-5"),
+      }),
+    },
+    {
+      title: "A wrong answer",
+      act: { prompt: "Read x twice: first at pi-1, then at pi-5.", button: "Read x twice" },
+      at: (run) => run.at(run.nextAnswer("read").toUs).nextAnswer("read").toUs,
+      text: "pi-1 answers 2, and then pi-5 answers 1, although no client wrote 1 again. A value that you have seen is gone: the rule is wrong.",
+      claims: ({ film: { summary }, nowUs }) => ({
+        "the checker finds this answer wrong": summary.contradiction?.atUs === nowUs,
+      }),
+      show: ["logs", "boards", "terms", "client", "verdict"],
+      focus: ["pi-1", "pi-5"],
+    },
+    {
+      title: "The right rule",
+      run: "waits",
+      at: beforeSecondCut,
+      text: "Back to term 3, now with Raft's real rule: a leader counts copies only of entries from its own term. x = 2 is from term 1, so it stays uncommitted, even on four boards.",
+      claims: (now) => ({
+        "pi-1 leads in term 3": now.leader === "pi-1" && now.board("pi-1").term === 3,
+        "four boards have it": are(holders(now, old), ...four),
+        "it is not committed": committers(now, old).length === 0,
+      }),
+      show: ["logs", "boards", "terms"],
+      focus: four,
+    },
+    {
+      title: "The same faults again",
+      predict: {
+        question: "The cable is cut again, and pi-5 comes back. Does the right rule keep x = 2 on pi-3 and pi-4?",
+        choices: [
+          { text: "Yes, now it stays", happens: (now) => holders(now, old).includes("pi-3") },
+          { text: "No, it is overwritten again", happens: (now) => !holders(now, old).includes("pi-3") },
+        ],
+      },
+      at: (run) => run.when((now) => hasFourthLeader(now) && now.log("pi-3").committed > indexOf(now, old)),
+      text: "pi-5 wins and overwrites it, as before. But this time no board has applied x = 2, and no client has seen it, so no harm is done.",
+      claims: (now) => ({
+        "pi-5 leads": now.leader === "pi-5",
+        "no board has applied it": boardsWithX(now, 2).length === 0,
+        "the run is valid": now.film.summary.contradiction === null && now.film.summary.failure === null,
+      }),
+      focus: ["pi-3", "pi-4", "pi-5"],
+    },
+    {
+      title: "How an old entry commits",
+      run: "commits",
+      at: beforeSecondCut,
+      text: (now) =>
+        `Back once more, and the cable lasts a moment longer. Entry ${now.log("pi-1").last}, from pi-1's own term, reaches a majority too. That commits it, and with it all entries before it.`,
+      claims: (now) => ({
+        "four boards have the entry of term 3": are(holdersOfTerm(now, 3), ...four),
+        "x = 2 is committed": committers(now, old).includes("pi-1"),
+      }),
+      focus: four,
+    },
+    {
+      title: "Can pi-5 still win?",
+      predict: {
+        question: "Again the cable is cut, and pi-5 comes back. Who will win this time?",
+        choices: [
+          { text: "pi-3 or pi-4", happens: (now) => ["pi-3", "pi-4"].includes(now.leader) },
+          { text: "pi-5", happens: (now) => now.leader === "pi-5" },
+        ],
+      },
+      at: (run) => run.when((now) => committers(now, old).includes("pi-5")),
+      text: ({ leader }) =>
+        `The logs of pi-3 and pi-4 ended in term 3, so pi-5 could not get their votes. ${leader} wins, and x = 2 stays: every majority contains a board that protects it.`,
+      claims: (now) => ({ "all boards have x = 2": holders(now, old).length === 5 }),
+      focus: ["pi-3", "pi-4", "pi-5"],
+    },
+  ],
+};

@@ -1,0 +1,145 @@
+/** The story “Push and pull”: the same write, when the leader sends entries and when followers fetch them. */
+
+import { endOfFetch } from "../film/fetches.ts";
+import { messageAt } from "../film/film-message.ts";
+import { areLogsSettled, boardsWithX, committers, entriesOf, holders, indexOf } from "./log-facts.ts";
+import { type NamedMessage, required, type Scene } from "./scene.ts";
+import type { Story, StoryRun } from "./story.ts";
+
+const written = "x = 1";
+const fetches = { kind: "fetch", isReply: false } as const;
+
+const either: StoryRun = {
+  bench: "three-boards",
+  experiment: "quiet",
+  seed: 1,
+  untilUs: 2_000_000,
+  acts: [
+    { atUs: 100_000, name: "timeOut", target: "pi-1" },
+    { atUs: 1_025_000, name: "writeAt", target: "pi-1.x=1" },
+  ],
+};
+
+/** Three heartbeat intervals. */
+const quietUs = 160_000;
+
+function writtenUs(now: Scene): number {
+  return now.at(0).nextAct("writeAt").atUs;
+}
+
+/** How long the leader kept the fetch of pi-2 that it answered last. */
+function parkedUs(now: Scene): number {
+  const { row, endUs } = required(now.messages({ ...fetches, from: "pi-2" }).at(-2), "answered fetch of pi-2");
+  return endOfFetch(now.film, messageAt(now.film, row)).atUs - endUs;
+}
+
+/** The last fetch that pi-2 has sent. */
+function lastFetch(now: Scene): NamedMessage {
+  return required(now.messages({ ...fetches, from: "pi-2" }).at(-1), "fetch of pi-2");
+}
+
+/** The followers' messages that report the written entry, and have arrived. */
+function reports(now: Scene): readonly NamedMessage[] {
+  return now.messages({ to: "pi-1", number: indexOf(now, written) }).filter(({ endUs }) => endUs <= now.nowUs);
+}
+
+/** The later moment of the two runs. */
+function inBoth(run: Scene, find: (run: Scene) => number): number {
+  return Math.max(find(run), find(run.beside));
+}
+
+export const pull: Story = {
+  runs: { push: { ...either, replication: "push" }, pull: { ...either, replication: "pull" } },
+  steps: [
+    {
+      title: "Push",
+      run: "push",
+      from: ({ nowUs }) => nowUs - quietUs,
+      at: (run) => run.nextAct("writeAt").atUs - 1,
+      text: "So far, the leader has always spoken first. It sends, or pushes, heartbeats and entries, and the followers only reply.",
+      claims: (now) => ({ "pi-1 leads": now.leader === "pi-1" }),
+      show: ["strip", "boards"],
+      spanUs: quietUs,
+      messages: ["heartbeat"],
+      hidesReplies: true,
+    },
+    {
+      title: "Pull",
+      run: "pull",
+      from: (now) => lastFetch(now).sentUs,
+      at: (run) => run.at(run.nextAct("writeAt").atUs - quietUs).nextMessage({ ...fetches, from: "pi-2" }).endUs + 300,
+      text: "Raft also works the other way round. Here each follower asks the leader: “What comes after my last entry?” This request is called a fetch.",
+      claims: (now) => ({
+        "pi-1 leads": now.leader === "pi-1",
+        "it pushes nothing": now.messages({ kind: "append" }).length + now.messages({ kind: "heartbeat" }).length === 0,
+      }),
+      spanUs: 1_500,
+      messages: ["fetch"],
+      hidesReplies: true,
+    },
+    {
+      title: "Nothing new",
+      predict: {
+        question: "The leader has no new entry. What does it do with the fetch?",
+        choices: [
+          { text: "It answers “nothing” at once", happens: (now) => parkedUs(now) < 1_000 },
+          { text: "It keeps the fetch waiting", happens: (now) => parkedUs(now) >= 1_000 },
+        ],
+      },
+      at: (run) => run.nextAct("writeAt").atUs - 1,
+      text: (now) =>
+        `The leader parks the fetch until it has news. After ${now.film.bench.timing.heartbeatMs} ms at most it answers anyway, which serves as a heartbeat, and the follower fetches again.`,
+      claims: (now) => ({ "it answers in time": parkedUs(now) <= now.film.bench.timing.heartbeatMs * 1_000 }),
+      spanUs: quietUs,
+      messages: ["fetch"],
+    },
+    {
+      title: "The same write in both",
+      run: "push",
+      beside: "pull",
+      from: (now) => now.at(0).nextAct("writeAt").atUs - 1,
+      act: { prompt: "Now both at once: push above, pull below. Write to both leaders.", button: "Write x = 1" },
+      at: (run) => inBoth(run, (each) => each.when((now) => holders(now, written).length === 3)),
+      text: "Above, the leader pushes the new entry. Below, it answers the parked fetches with it. Both need just one message for each follower.",
+      claims: (now) => ({
+        "it is pushed": now.messages({ kind: "append", isReply: false, entries: 1 }, writtenUs(now)).length === 2,
+        "it is fetched": now.beside.messages({ kind: "fetch", isReply: true, entries: 1 }, writtenUs(now)).length === 2,
+      }),
+      spanUs: 1_500,
+      messages: ["append", "fetch"],
+    },
+    {
+      title: "Who has the entry?",
+      beside: "pull",
+      predict: {
+        question: "With push, a follower confirms each entry. With pull, how does the leader learn that it is stored?",
+        choices: [
+          {
+            text: "From a special confirmation",
+            happens: ({ beside }) => reports(beside).some(({ isReply }) => isReply),
+          },
+          { text: "From the next fetch", happens: ({ beside }) => reports(beside).some(({ isReply }) => !isReply) },
+          { text: "It never does", happens: ({ beside }) => reports(beside).length === 0 },
+        ],
+      },
+      at: (run) => inBoth(run, (each) => each.when((now) => committers(now, written).length > 0)),
+      text: (now) =>
+        `A follower stores entry ${indexOf(now, written)}, and only then asks what comes after it. So its next fetch is the confirmation, and the leader counts fetches to find a majority.`,
+      messages: ["append", "fetch"],
+      spanUs: (now) => 1.25 * (now.nowUs - writtenUs(now)),
+    },
+    {
+      title: "The same result",
+      at: (run) => inBoth(run, (each) => each.when((now) => boardsWithX(now, 1).length === 3)),
+      text: "A majority, a commit, an answer: both ways end with the same logs. Only who speaks first differs: the Raft paper pushes, and Kafka's Raft pulls.",
+      beside: "pull",
+      claims: (now) => ({
+        "both have settled": areLogsSettled(now) && areLogsSettled(now.beside),
+        "the logs are the same":
+          JSON.stringify(entriesOf(now, "pi-1")) === JSON.stringify(entriesOf(now.beside, "pi-1")),
+        "both writes succeeded": [now, now.beside].every((each) => each.lastAnswer().outcome === "ok"),
+      }),
+      show: ["logs", "boards"],
+    },
+  ],
+};
