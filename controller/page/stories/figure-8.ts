@@ -111,6 +111,7 @@ export const figure8: Story = {
         "pi-5 is off": are(now.boardsThatAre("down"), "pi-5"),
       }),
       focus: ["pi-5"],
+      indexes: (now) => [indexOf(now, old)],
     },
     {
       title: "Term 3: pi-1 again",
@@ -130,6 +131,7 @@ export const figure8: Story = {
         "pi-1 has applied it": boardsWithX(now, 2).includes("pi-1"),
       }),
       focus: four,
+      indexes: (now) => [indexOf(now, old)],
     },
     {
       title: "A second split",
@@ -138,6 +140,7 @@ export const figure8: Story = {
       text: "pi-5 comes back, and the three need a leader. A board votes only for a log that is at least as new as its own: the term of the last entry decides, and then the length.",
       claims: (now) => ({ "only the two have an entry of term 3": are(holdersOfTerm(now, 3), "pi-1", "pi-2") }),
       focus: ["pi-3", "pi-4", "pi-5"],
+      indexes: (now) => [indexOf(now, old)],
     },
     {
       title: "Who wins?",
@@ -188,6 +191,7 @@ export const figure8: Story = {
       }),
       show: ["logs", "boards", "terms"],
       focus: four,
+      indexes: (now) => [indexOf(now, old)],
     },
     {
       title: "The same faults again",
@@ -218,6 +222,7 @@ export const figure8: Story = {
         "x = 2 is committed": committers(now, old).includes("pi-1"),
       }),
       focus: four,
+      indexes: (now) => [now.log("pi-1").last],
     },
     {
       title: "Can pi-5 still win?",

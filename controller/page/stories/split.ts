@@ -90,6 +90,7 @@ export const split: Story = {
         "only the two have x = 2": are(holders(now, lost), ...two),
       }),
       focus: three,
+      indexes: (now) => [indexOf(now, lost)],
     },
     {
       title: "A write on the large side",
@@ -141,6 +142,7 @@ export const split: Story = {
           (board) => entriesOf(now, board)[indexOf(now, lost) - 1]?.term === 2,
         ),
       }),
+      indexes: (now) => [indexOf(now, lost)],
     },
     {
       title: "What becomes of x = 2?",
