@@ -145,7 +145,7 @@ type Measured = { text: string; pictureHeight: number; isInside: boolean; look: 
 const measure = `({
   text: document.querySelector(".step-text").textContent,
   pictureHeight: document.querySelector(".step-picture").clientHeight,
-  isInside: [".step-words", ".step-picture", ".next"].every((name) => {
+  isInside: [".step-words", ".step-picture", "button.next"].every((name) => {
     const { top, right, bottom } = document.querySelector(name).getBoundingClientRect();
     return top >= 0 && right <= innerWidth && bottom <= innerHeight;
   }),

@@ -13,7 +13,7 @@ export type Stop = { readonly step: number; readonly phase: string };
 export async function walk(page: Page, id: StoryId, onStop: (stop: Stop) => Promise<void>): Promise<void> {
   for (let step = 1; ; step += 1) {
     const main = page.locator(`main[data-step="${id}/${step}"]`);
-    const next = main.locator(".next");
+    const next = main.locator("button.next");
     for (;;) {
       const phase = (await main.getAttribute("data-phase")) ?? "";
       await onStop({ step, phase });

@@ -5,6 +5,9 @@ import type { Story } from "./story.ts";
 
 const [first, second] = ["x = 1", "x = 2"];
 
+/** The key speaks of commits, which the first steps have not introduced. */
+const beforeCommits = ["progress", "commit", "key"] as const;
+
 export const write: Story = {
   runs: {
     only: {
@@ -33,19 +36,21 @@ export const write: Story = {
         "all boards have two entries": areLogsSettled(now) && entriesOf(now, "pi-1").length === 2,
       }),
       show: ["logs", "boards", "client"],
+      without: beforeCommits,
     },
     {
       title: "The leader adds an entry",
       act: { prompt: "Every write goes to the leader. Ask pi-1 to set x to 1.", button: "Write x = 1" },
       at: (run) => run.when((now) => holders(now, first).length > 0),
       text: (now) =>
-        `pi-1 adds your write to its log, as entry ${indexOf(now, first)}. It does not change x yet, and you wait: if pi-1 broke now, the only copy would be gone.`,
+        `pi-1 adds your write to its log, as entry ${indexOf(now, first)}. The dashed edge means “not final”: with only one copy, pi-1 neither changes x nor answers you.`,
       claims: (now) => ({
         "only pi-1 has the entry": are(holders(now, first), "pi-1"),
         "x is unchanged": boardsWithX(now, 1).length === 0,
         "the client waits": now.waiting.length === 1,
       }),
       focus: ["pi-1"],
+      without: beforeCommits,
     },
     {
       title: "Copies",
@@ -57,6 +62,7 @@ export const write: Story = {
           now.messages({ kind: "append", isReply: false, number: indexOf(now, first) }).length === 4,
         "it is not committed": committers(now, first).length === 0,
       }),
+      without: beforeCommits,
     },
     {
       title: "Enough copies?",
@@ -68,7 +74,7 @@ export const write: Story = {
         ],
       },
       at: (run) => run.when((now) => committers(now, first).length > 0),
-      text: "Three of five boards, a majority, have stored the entry. So pi-1 commits it: the entry is now final, and no later leader will remove it.",
+      text: "Three of five boards, a majority, have stored the entry. So pi-1 commits it: the entry is now solid and final, and no later leader will remove it.",
       focus: (now) => holders(now, first),
     },
     {

@@ -18,17 +18,21 @@ export type LogViewProps = {
   /** The rows of the table beside it. Without them, the view names the boards, and is as high as it needs. */
   readonly rows?: readonly Row[] | undefined;
   readonly isLive?: boolean;
+  /** For logs that stay short: shows exactly this many columns, as large as they fit. */
+  readonly count?: number | undefined;
 };
 
 /** Below this width, a board's name and values are a line above its entries. */
 const narrowBelow = 480;
-const widths = { short: 72, long: 84, values: 150, shortValues: 92, name: 128, margins: 64, narrowMargins: 20 };
+const widths = { short: 72, long: 84, largest: 156, values: 150, shortValues: 92, name: 128, margins: 64, narrowMargins: 20 };
 /** The commands and values that fit the short widths. */
 const shortLengthMax = 8;
+/** Columns from this width on have larger text. */
+const largeFrom = 120;
 const ownRowHeight = 76;
 const valueHeight = 15;
 
-export function LogView({ film, nowUs, focus, rows, isLive = false }: LogViewProps) {
+export function LogView({ film, nowUs, focus, rows, isLive = false, count }: LogViewProps) {
   const [element, { width }] = useSize<HTMLElement>();
   /** The last column, if the user has left the end. */
   const [until, setUntil] = useState<number | null>(null);
@@ -54,12 +58,14 @@ export function LogView({ film, nowUs, focus, rows, isLive = false }: LogViewPro
     : widths.margins + valuesWidth + (rows === undefined ? widths.name : 0);
   const isLong = ({ command }: { readonly command: string | null }) =>
     command?.split(" ").some((word) => word.length > shortLengthMax) === true;
-  const cell = logs.some(({ entries }) => entries.some(isLong)) && width > 560 ? widths.long : widths.short;
-  const room = Math.max(2, (width - beside) / cell);
+  const usualCell = logs.some(({ entries }) => entries.some(isLong)) && width > 560 ? widths.long : widths.short;
+  const cell = count === undefined ? usualCell : Math.min(widths.largest, Math.max(0, width - beside) / count);
+  const room = count ?? Math.max(2, (width - beside) / cell);
   const last = Math.max(...logs.map((log) => log.last));
   const page = Math.floor(room);
   const isAtEnd = until === null || until > last;
-  const runs = isAtEnd ? chooseColumns(logs, indexes, room) : [{ from: Math.max(1, until - page + 1), to: until }];
+  const to = count ?? (isAtEnd ? null : until);
+  const runs = to === null ? chooseColumns(logs, indexes, room) : [{ from: Math.max(1, to - page + 1), to }];
   const columns = runs.flatMap((run, at) => [...(at === 0 ? [] : [null]), ...indexesOf(run)]);
   const earlier = (runs.findLast(({ from }) => from > 1)?.from ?? 1) - 1;
 
@@ -67,6 +73,7 @@ export function LogView({ film, nowUs, focus, rows, isLive = false }: LogViewPro
   const looks = [
     rows === undefined ? "apart" : "aligned",
     ...(isNarrow ? ["narrow"] : rowHeight < 54 ? ["low", "one-line"] : rowHeight < 72 ? ["low"] : []),
+    ...(cell >= largeFrom && rowHeight >= ownRowHeight ? ["roomy"] : []),
     ...without.map((part) => `without-${part}`),
   ];
   return (

@@ -10,6 +10,7 @@ import { drawExplanation } from "../cause/draw.ts";
 import type { StripView } from "../drawing.ts";
 import { type Layout, layOut, type Row } from "../layout.ts";
 import { LogView } from "../log-view/view.tsx";
+import { logAt } from "../logs.ts";
 import type { Player } from "../player.ts";
 import { type Size, useSize } from "../size.ts";
 import { slitsOf } from "../slits.ts";
@@ -66,11 +67,22 @@ export function Run(props: RunProps) {
           nowUs={player.nowUs.value}
           focus={{ boards: focus, indexes: isOutcomeHidden ? [] : step.indexes, without: step.without }}
           rows={hasBoards ? layout.rows : undefined}
+          count={longestLog(reading)}
         />
       )}
       {hasBoards && height > 0 && <Boards {...{ reading, film, bench, layout, focus, isNarrow, width, height, scale }} />}
     </div>
   );
+}
+
+/** More entries than this do not fit side by side on a phone. */
+const entriesMax = 6;
+
+/** The most entries that a log has in the story, so that its columns never move; `undefined` if they are too many. */
+function longestLog({ steps }: Reading): number | undefined {
+  const lengths = steps.flatMap(({ branch: { film }, atUs }) => film.logs.map((_, at) => logAt(film, at, atUs, 0).last));
+  const longest = Math.max(1, ...lengths);
+  return longest > entriesMax ? undefined : longest;
 }
 
 type StripProps = RunProps &
