@@ -1,6 +1,6 @@
 /** A simulated client: draws operations, sends requests, and records the history. */
 
-import { type Call, type CallOutcome, type Client, createClient } from "../../device/client/client.ts";
+import { type Call, type CallOutcome, createClient, type SingleClient } from "../../device/client/client.ts";
 import { type KeyValueOperation, keyValueCall } from "../../device/client/key-value-call.ts";
 import type { Random } from "../../device/random.ts";
 import type { Reply, Request } from "../../device/transport/protocol.ts";
@@ -39,7 +39,7 @@ type AnsweredBy = Pick<HistoryEvent, "board">;
 export class SimClient {
   readonly name: string;
   readonly #settings: SimClientSettings;
-  readonly #client: Client;
+  readonly #client: SingleClient;
   readonly #operations: OperationSource;
   readonly #thinkUs: number;
   /** The processes without a pending operation. */
