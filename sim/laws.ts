@@ -23,12 +23,15 @@ export type Laws = {
   readonly upkeepRules: UpkeepRules;
   /**
    * Called at each start of a board, since a mutant may keep state or use the board's clock. The result creates the
-   * board's empty machines, except those that services add.
+   * board's empty machines, except those that services add. A machine with broken rules passes them through `review`.
    */
-  readonly machines: (monotonicUs: () => number) => () => readonly Machine[];
+  readonly machines: (monotonicUs: () => number, review?: Review) => () => readonly Machine[];
   /** The rules of services, by name. A service that is missing follows its correct rules. */
   readonly services?: Readonly<Record<string, unknown>>;
 };
+
+/** Returns the rules to follow instead of `broken`. */
+export type Review = <Set>(broken: Set, correct: Set) => Set;
 
 /** A set of rules with one broken. */
 export type Mutant = {
@@ -37,6 +40,11 @@ export type Mutant = {
   readonly section: string;
   /** The consequence, in one sentence. */
   readonly consequence: string;
+  /**
+   * What a board does whenever the broken rule differs from the correct one. Completes "pi-1 ...". `{0}`, `{1}` and so on stand
+   * for the rule's arguments, `{broken}` and `{correct}` for the two results.
+   */
+  readonly decision: string;
   readonly laws: Laws;
   /** The service without which no world can catch it. */
   readonly service?: string;
@@ -56,12 +64,18 @@ export const lawful: Laws = {
   machines: () => () => createFirstMachines(),
 };
 
+/** The correct rules, except for these of consensus. */
+export function consensus(broken: Partial<Rules>): Laws {
+  const all = { ...correctRules.rules, ...broken };
+  return { ...lawful, rules: () => all };
+}
+
 /** The correct rules, but `create` replaces the machine of the same name. It is called like `Laws.machines`. */
-export function withMachine(create: (monotonicUs: () => number) => () => Machine): Laws {
+export function withMachine(create: (monotonicUs: () => number, review?: Review) => () => Machine): Laws {
   return {
     ...lawful,
-    machines(monotonicUs) {
-      const createMachine = create(monotonicUs);
+    machines(monotonicUs, review) {
+      const createMachine = create(monotonicUs, review);
       return () => {
         const own = createMachine();
         return createFirstMachines().map((machine) => (machine.name === own.name ? own : machine));

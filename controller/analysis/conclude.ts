@@ -1,6 +1,7 @@
 /** Concludes a run: combines its records into the judgement and the data for reports. */
 
 import type { Bench } from "../../hardware/bench.ts";
+import type { Mutant } from "../../sim/laws.ts";
 import type { Verdict } from "../check/check.ts";
 import { type History, historyOf, type Operation } from "../check/history/operations.ts";
 import { type Contradiction, firstContradiction } from "../check/linearizability/contradiction.ts";
@@ -35,6 +36,14 @@ export type ConcludedRun<Run extends RunResult = RunResult> = {
   readonly cuts: readonly CutTimes[];
   readonly waits: readonly HardwareTimes[];
   readonly recoveries: readonly Recovery[];
+  /** Only after `traceRule`, for a failed run with a mutant. */
+  readonly brokenRule?: BrokenRule;
+};
+
+/** The mutant of a run, and its decision that led to the failure; `null` if none was found. */
+export type BrokenRule = Pick<Mutant, "name" | "consequence"> & {
+  /** `board` is `null` for the resource that a lock protects. `text` completes "pi-1 ...". */
+  readonly decision: { readonly atUs: number; readonly board: string | null; readonly text: string } | null;
 };
 
 /** What the service of this name has found. */

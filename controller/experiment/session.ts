@@ -41,7 +41,7 @@ export type Conditions = WorldConditions & {
   readonly raft?: Partial<RaftOptions>;
 };
 
-type Observers = Pick<WorldSettings, "checkDisk" | "watchLimits" | "watch">;
+type Observers = Pick<WorldSettings, "checkDisk" | "watchLimits" | "watch" | "onTurn">;
 
 /** Settings of the simulation that experiments do not have. */
 export type SimulationSettings = Conditions &

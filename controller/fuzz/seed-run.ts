@@ -6,7 +6,7 @@ import { watchLimits } from "../../sim/checks/limit-watch.ts";
 import { demandRepairOfLoss } from "../../sim/cluster/unnoticed-loss.ts";
 import { type History, historyOf } from "../check/history/operations.ts";
 import type { SimulatedRun } from "../experiment/run-result.ts";
-import type { Conditions } from "../experiment/session.ts";
+import type { Conditions, SimulationSettings } from "../experiment/session.ts";
 import { type RunSettings, simulate } from "../experiment/simulate.ts";
 import { checkerOf } from "../services/check-history.ts";
 import { serviceOf } from "../services/service.ts";
@@ -38,18 +38,17 @@ export type SeedResult = {
 export function runSeed(seed: number, { onlyFaults, replication, ...settings }: SeedOptions = {}): SeedResult {
   const drawn = drawScenario(seed, replication);
   const scenario = onlyFaults === undefined ? drawn : withFaults(drawn, onlyFaults);
-  const run = simulate(scenario.experiment, scenario.bench, {
-    seed,
-    ...conditionsOf(scenario),
-    checkDisk: createDiskTrials(seed, scenario.bench.cluster),
-    watchLimits,
-    demandMore: demandRepairOfLoss,
-    ...settings,
-  });
+  const run = simulate(scenario.experiment, scenario.bench, { ...settingsOfSeed(seed, scenario), ...settings });
   const history = historyOf(run.history);
   const { failure, undecided } = judge(run, history, scenario);
   const countLost = failure === null ? serviceOf(services, scenario.experiment.workload)?.countLost : undefined;
   return { seed, scenario, run, failure, undecided, lostRecords: countLost?.(history, scenario) ?? 0 };
+}
+
+/** The settings of one run of a seed. They have state, so each run needs its own. */
+export function settingsOfSeed(seed: number, scenario: Scenario): SimulationSettings {
+  const checkDisk = createDiskTrials(seed, scenario.bench.cluster);
+  return { seed, ...conditionsOf(scenario), checkDisk, watchLimits, demandMore: demandRepairOfLoss };
 }
 
 /** The conditions that a scenario adds to its experiment. */

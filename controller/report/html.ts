@@ -13,7 +13,8 @@ import { cutTable, type Table } from "./cut-table.ts";
 import { hardwareSentence, hardwareTable } from "./hardware-table.ts";
 import { type Markup, markup, trusted } from "./markup.ts";
 import { framePlace } from "./page-frame.ts";
-import { expectationHtml, factsHtml, figuresHtml, madeAt, type Row, reportPage, storyLineHtml } from "./report-html.ts";
+import { explanationOf } from "./explanation/explanation.ts";
+import { expectationHtml, explanationHtml, factsHtml, figuresHtml, madeAt, type Row, reportPage, storyLineHtml } from "./report-html.ts";
 import { sectionHtml } from "./section-html.ts";
 import { storyOf } from "./story.ts";
 import { leadersTable, timelineLegend, timelineSvg } from "./timeline-svg.ts";
@@ -26,6 +27,7 @@ import { leadersTable, timelineLegend, timelineSvg } from "./timeline-svg.ts";
 export function renderReport(run: ConcludedRun, record: RunRecord, folder: string): string {
   const { judgement, experiment } = run;
   const content = markup`${facts(run, record)}
+${explanationHtml(explanationOf(run))}
 ${expectations(run)}
 ${contradictionSection(run)}
 ${trusted(framePlace)}

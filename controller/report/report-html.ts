@@ -1,6 +1,7 @@
 /** The parts that all HTML reports share. */
 
 import { readFileSync } from "node:fs";
+import { type FailureExplanation, sentencesOf } from "../failure-explanation.ts";
 import type { StoryLine } from "../story-line.ts";
 import { seconds } from "../words.ts";
 import { type Markup, markup, trusted } from "./markup.ts";
@@ -50,6 +51,13 @@ export function figuresHtml(figures: readonly Row[]): Markup {
 /** An item of a list with the class `expectations`. */
 export function expectationHtml(look: "met" | "unmet" | "open", name: string, detail: string): Markup {
   return markup`<li class="${look}"><b>${name}</b><span>${detail}</span></li>`;
+}
+
+/** The section with the three sentences about a failure; `null` without one. */
+export function explanationHtml(explanation: FailureExplanation | null): Markup | null {
+  if (explanation === null) return null;
+  const items = sentencesOf(explanation).map(({ heading, text }) => markup`<li><b>${heading}</b><span>${text}</span></li>`);
+  return markup`<section><h2>What went wrong</h2><ol class="explanation">${items}</ol></section>`;
 }
 
 /** An item of a list with the class `story`. */

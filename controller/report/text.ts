@@ -7,6 +7,8 @@ import type { StoryLine } from "../story-line.ts";
 import { alignedRows, count, grouped, seconds } from "../words.ts";
 import { caveats } from "./caveats.ts";
 import { cutTable, type Table } from "./cut-table.ts";
+import { explanationOf } from "./explanation/explanation.ts";
+import { type FailureExplanation, sentencesOf } from "../failure-explanation.ts";
 import { hardwareSentence, hardwareTable } from "./hardware-table.ts";
 import { drawLanes } from "./lanes.ts";
 import type { Colour, Paint } from "./paint.ts";
@@ -90,7 +92,16 @@ function verdictLines(concluded: ConcludedRun, { columns, paint }: Layout): read
   for (const caveat of caveats(concluded)) lines.push("", ...wrapped(caveat, columns - 1));
   if (run.interrupted) lines.push(`The run was stopped after ${seconds(run.durationUs)}: this report is incomplete.`);
   if (check.verdict === "invalid") lines.push("", ...check.diagram.split("\n").map((line) => `  ${line}`));
-  return lines;
+  return [...lines, ...explanationLines(explanationOf(concluded), columns)];
+}
+
+/** An empty line and the numbered sentences; no line without an explanation. */
+export function explanationLines(explanation: FailureExplanation | null, columns: number): readonly string[] {
+  if (explanation === null) return [];
+  const lines = sentencesOf(explanation).flatMap(({ text }, place) =>
+    wrapped(text, columns - 6).map((part, at) => (at === 0 ? `  ${place + 1}. ${part}` : `     ${part}`)),
+  );
+  return ["", ...lines];
 }
 
 function expectationLines(

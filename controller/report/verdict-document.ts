@@ -2,6 +2,7 @@
 
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { caveats } from "./caveats.ts";
+import { explanationOf } from "./explanation/explanation.ts";
 import { withFormerLosses } from "./former-fields.ts";
 import { hardwareUs } from "./hardware-table.ts";
 
@@ -22,6 +23,7 @@ export function verdictDocument(concluded: ConcludedRun) {
     findings: judgement.findings,
     history: { verdict: check.verdict, reason: check.reason, ...check.statistics },
     ...(isInvalid ? { contradiction, operations: check.operations, diagram: check.diagram } : {}),
+    explanation: explanationOf(concluded),
     ...figuresOf(concluded),
     stalls,
     longestStall,

@@ -2,7 +2,8 @@
 
 import type { Mutant } from "../../sim/laws.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
-import { concludeRun } from "../analysis/conclude.ts";
+import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";
+import { type Repeat, traceRule } from "../analysis/trace-rule.ts";
 import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
 import type { SimulationSettings } from "../experiment/session.ts";
 import { simulateBySeconds } from "../experiment/simulate.ts";
@@ -55,6 +56,22 @@ export async function simulateWithProgress(
   }
 }
 
+/** Adds the mutant's decision that led to a run's failure. Ctrl-C ends the search. */
+export async function withBrokenRule(
+  concluded: ConcludedRun<SimulatedRun>,
+  repeat: Repeat,
+  shell: Shell,
+): Promise<ConcludedRun<SimulatedRun>> {
+  const interruption = shell.noteInterruption();
+  const search = traceRule(concluded, repeat);
+  while (!interruption.isRequested) {
+    const next = search.next();
+    if (next.done === true) return next.value;
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  return concluded;
+}
+
 /** Runs a simulation, judges the run and stores it in a new folder under `runs/`. */
 export async function simulateAndKeep(simulation: Simulation, shell: Shell): Promise<KeptRun<SimulatedRun>> {
   const startedAt = new Date();
@@ -65,7 +82,9 @@ export async function simulateAndKeep(simulation: Simulation, shell: Shell): Pro
     chronicler.add(event);
     folder?.addEvent(event);
   });
-  const concluded = concludeRun(experiment, bench, run, chronicler);
+  const judged = concludeRun(experiment, bench, run, chronicler);
+  const repeat = mutant && { mutant, createSettings: () => ({ ...settings, showsDamage: true }) };
+  const concluded = repeat === undefined ? judged : await withBrokenRule(judged, repeat, shell);
   if (folder === null) return { concluded, folder };
   const source = { kind: "experiment", ...(mutant === undefined ? {} : { mutant: mutant.name }) } as const;
   const ending = { folder, concluded, files: simulation, source, seed: settings.seed, startedAt, shell };

@@ -71,6 +71,8 @@ export type Findings = {
   readonly soFar?: { readonly figures: readonly Figure[]; readonly losses: readonly KnownLoss[] };
   /** The clients whose waits the story reports, if the answers to others would hide them. */
   readonly waiters?: { readonly name: string; readonly operations: readonly Operation[] };
+  /** The setting that allows these losses, as an experiment's file has it. */
+  readonly weakSetting?: string;
 };
 
 /** A figure of a run. `verdict.json` has the `value` under the `name`; people see the `text` beside the `label`. */

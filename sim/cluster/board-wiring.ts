@@ -82,6 +82,7 @@ export class BoardWiring {
       laws,
       createServiceMachines: (board) => world.services.parts.flatMap((part) => part.createMachine?.(board) ?? []),
       openPorts: (board) => world.services.openPorts(board),
+      onTurn: settings.onTurn,
     });
   }
 

@@ -30,6 +30,7 @@ export type SimBoardSettings = {
   /** Creates the ports of a new process; `null`: the board has none. */
   readonly openPorts: (board: SimBoard) => Ports | null;
   readonly createServiceMachines: (board: SimBoard) => readonly Machine[];
+  readonly onTurn?: ((board: string) => void) | undefined;
 };
 
 /** The TCP ports of a board's process, and the driver of their gateways. */
@@ -131,6 +132,7 @@ export class SimBoard {
     });
     this.#ports = settings.openPorts(this);
     this.#replica.start();
+    settings.onTurn?.(this.name);
   }
 
   /** Ends the process (`crashed`), or cuts the machine's power (`off`). */
@@ -183,6 +185,7 @@ export class SimBoard {
     if (this.#replica === null) return;
     if (this.#state === "running") this.#ports?.driver.settle();
     const localUs = Math.min(this.#replica.nextWakeUs(), this.#ports?.driver.nextWakeUs() ?? Number.POSITIVE_INFINITY);
+    this.#settings.onTurn?.(this.name);
     if (localUs === Number.POSITIVE_INFINITY) return;
     const { queue, clock } = this.#settings;
     const worldUs = Math.max(queue.nowUs, clock.worldUs(localUs));

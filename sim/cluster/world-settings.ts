@@ -56,6 +56,8 @@ export type WorldSettings = {
   readonly onEvent?: (event: WorldEvent) => void;
   /** Observes the messages between boards. */
   readonly watch?: Watch;
+  /** Called whenever a board has started or has handled an input. */
+  readonly onTurn?: (board: string) => void;
 };
 
 /** An event of a board, the begin or end of a fault, or an event of a service. */

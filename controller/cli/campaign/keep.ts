@@ -11,7 +11,8 @@ import type { RunSource } from "../../experiment/run-result.ts";
 import { failingSchedule } from "../../fuzz/hostile-seed.ts";
 import { keptScenario } from "../../fuzz/kept-run.ts";
 import { isHostileSeed } from "../../fuzz/seed.ts";
-import { runSeed } from "../../fuzz/seed-run.ts";
+import { withBrokenRule } from "../../runs/simulated.ts";
+import { runSeed, settingsOfSeed } from "../../fuzz/seed-run.ts";
 import { adrift } from "../../invocation.ts";
 import { readyBench } from "../../ready.ts";
 import { writtenExperiment } from "../../runs/drawn-run.ts";
@@ -29,7 +30,8 @@ export async function keepSeed(
   replication: Replication,
 ): Promise<string | null> {
   const startedAt = new Date();
-  const laws = mutantNamed(mutant ?? "")?.laws ?? lawful;
+  const broken = mutantNamed(mutant ?? "");
+  const laws = broken?.laws ?? lawful;
   if (isHostileSeed(seed)) {
     const schedule = failingSchedule(seed, laws, replication, onlyFaults);
     return keepSchedule({ seed, mutant, schedule, startedAt }, transcribe(schedule, laws.rules), shell);
@@ -52,7 +54,9 @@ export async function keepSeed(
       folder.addEvent(event);
     },
   });
-  const concluded = concludeRun(experiment, bench, run, chronicler);
+  const judged = concludeRun(experiment, bench, run, chronicler);
+  const repeat = broken && { mutant: broken, createSettings: () => settingsOfSeed(seed, scenario) };
+  const concluded = repeat === undefined ? judged : await withBrokenRule(judged, repeat, shell);
   const source = { kind: "fuzz", mutant, onlyFaults } as const;
   const stored = keepRun({ folder, concluded, files, source, seed, startedAt, shell });
   if (stored !== null) await addPageToReport(stored, shell);

@@ -39,6 +39,7 @@ export function analyse(events: readonly CacheEvent[], run: AnalysedRun): Findin
     sections: leadersSection(leaders, epochs, losses),
     figures: figuresOf(epochs, settings, run.scheduleEndUs),
     losses,
+    ...(settings.mode === "best-effort" && { weakSetting: "mode: best-effort" }),
   };
 }
 

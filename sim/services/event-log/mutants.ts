@@ -15,66 +15,77 @@ export const eventLogMutants: readonly Mutant[] = [
     name: "acknowledges-before-the-high-watermark",
     section,
     consequence: "Records that `acks=all` has acknowledged are lost with their leader.",
+    decision: "was ready to acknowledge the records before offset {broken}, although the in-sync replicas had confirmed only those before {correct}",
     laws: broken({ acknowledgedOffset: (_acks, ownOffset) => ownOffset }),
   },
   {
     name: "shrinks-its-isr-without-asking",
     section,
     consequence: "A leader commits records that the replica which succeeds it does not have.",
+    decision: "counted on a new list of in-sync replicas before the controller had agreed to it",
     laws: broken({ countedReplicas: (isr, requested) => requested ?? isr }),
   },
   {
     name: "elects-outside-the-isr",
     section,
     consequence: "A replica that has missed committed records leads, and the others delete them.",
+    decision: "chose a partition's leader among all its replicas, whether they were in sync or not",
     laws: broken({ candidates: ({ replicas }) => replicas }),
   },
   {
     name: "truncates-to-its-high-watermark",
     section,
     consequence: "A follower deletes committed records, which are lost if it must lead next (KIP-101).",
+    decision: "began to follow and deleted its records from offset {broken} on, without asking the leader",
     laws: broken({ offsetKeptByFollower: (_endOffset, highWatermark) => highWatermark }),
   },
   {
     name: "trusts-a-rebooted-replica",
     section,
     consequence: "A replica enters the ISR for records that it has lost since its last fetch (KIP-903).",
+    decision: "accepted a replica as in sync for what it had fetched before it registered again",
     laws: broken({ mayEnterIsr: (board) => !board.isFenced }),
   },
   {
     name: "forgets-producers-at-failover",
     section,
     consequence: "A new leader appends a batch again that an idempotent producer repeats.",
+    decision: "took a repeated batch for a new one, because an earlier leader had appended the original",
     laws: broken({ recognisesRepetition: (endOffset, epochStartOffset) => endOffset > epochStartOffset }),
   },
   {
     name: "answers-a-repetition-too-early",
     section,
     consequence: "A repeated batch is acknowledged while only the leader has the original.",
+    decision: "acknowledged a repeated batch without waiting for the original to be replicated",
     laws: broken({ offsetAwaitedByRepetition: () => 0 }),
   },
   {
     name: "accepts-commits-of-an-old-generation",
     section,
     consequence: "A consumer that was removed from its group overwrites the offsets of its successor.",
+    decision: "accepted offsets from a consumer that was not a member of its group's generation {2}",
     laws: broken({ acceptsCommit: () => true }),
   },
   {
     name: "keeps-the-generation",
     section,
     consequence: "After a rebalance, a partition's former owner can still commit its offsets.",
+    decision: "rebalanced a group and kept generation {broken}, instead of beginning generation {correct}",
     laws: broken({ nextGeneration: (generation) => Math.max(1, generation) }),
   },
   {
     name: "serves-above-the-high-watermark",
     section,
     consequence: "A consumer reads a record that the next leader replaces.",
+    decision: "let consumers read up to offset {broken}, although only the records before {correct} were committed",
     laws: broken({ consumersBound: (_highWatermark, endOffset) => endOffset }),
   },
   {
     name: "deletes-the-open-segment",
     section,
     consequence: "Retention deletes the newest records before consumers have read them.",
+    decision: "let retention delete the segment that it was still writing",
     laws: broken({
       mustDeleteSegment: (segment, settings) =>
         segment.isOpen
@@ -87,6 +98,7 @@ export const eventLogMutants: readonly Mutant[] = [
     section,
     consequence:
       "After the ISR has shrunk, producers time out although all its members have their records (KAFKA-13091).",
+    decision: "did not check which records were committed after its in-sync replicas had changed",
     laws: broken({ advancesAfterIsrChange: () => false }),
   },
 ];
