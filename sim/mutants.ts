@@ -40,7 +40,8 @@ export const mutants: readonly Mutant[] = [
     name: "votes-without-looking-at-the-log",
     section: "§3.6.1",
     consequence: "A board that lacks committed entries becomes leader and overwrites them.",
-    decision: "accepted a candidate whose log ended at entry {1} of term {0}, although its own was newer, with entry {3} of term {2}",
+    decision:
+      "accepted a candidate whose log ended at entry {1} of term {0}, although its own was newer, with entry {3} of term {2}",
     laws: consensus({ isLogUpToDate: () => true }),
   },
   {
@@ -82,7 +83,8 @@ export const mutants: readonly Mutant[] = [
     name: "commits-an-old-term-by-counting",
     section: "§3.6.2",
     consequence: "An entry on a majority counts as committed, but a later leader overwrites it (Figure 3.7).",
-    decision: "committed an entry of term {0} by counting its copies, although it led in term {1} and may count only entries of that term",
+    decision:
+      "committed an entry of term {0} by counting its copies, although it led in term {1} and may count only entries of that term",
     laws: consensus({ mayCommitByCounting: (entryTerm) => entryTerm !== null }),
   },
   {
@@ -112,7 +114,8 @@ export const mutants: readonly Mutant[] = [
     name: "answers-before-commit",
     section: "§3.5",
     consequence: "A write is acknowledged although the next leader may never have received it.",
-    decision: "was ready to apply and answer the entries up to {broken}, although it knew only those up to {correct} to be committed",
+    decision:
+      "was ready to apply and answer the entries up to {broken}, although it knew only those up to {correct} to be committed",
     laws: consensus({ appliableIndex: (commitIndex, durableIndex) => Math.max(commitIndex, durableIndex) }),
   },
   {
@@ -208,7 +211,8 @@ export const mutants: readonly Mutant[] = [
     name: "commits-beyond-what-was-verified",
     section: "§3.5",
     consequence: "A follower applies old entries of its own that its leader does not have.",
-    decision: "took its entries up to {broken} for committed, although it had compared only those up to {1} with the leader's",
+    decision:
+      "took its entries up to {broken} for committed, although it had compared only those up to {1} with the leader's",
     laws: consensus({
       followerCommitIndex: (leaderCommit, _verifiedIndex, lastIndex) => Math.min(leaderCommit, lastIndex),
     }),
@@ -238,7 +242,8 @@ export const mutants: readonly Mutant[] = [
     name: "votes-for-the-longer-log",
     section: "§3.6.1",
     consequence: "A log full of entries that were never committed wins against one that has the committed ones.",
-    decision: "compared logs only by length: a candidate's ended at entry {1} of term {0}, and its own at entry {3} of term {2}",
+    decision:
+      "compared logs only by length: a candidate's ended at entry {1} of term {0}, and its own at entry {3} of term {2}",
     laws: consensus({
       isLogUpToDate: (_candidateTerm, candidateIndex, _ownTerm, ownIndex) => candidateIndex >= ownIndex,
     }),
@@ -248,7 +253,8 @@ export const mutants: readonly Mutant[] = [
     section: "§3.5",
     replication: "push",
     consequence: "A leader counts old entries of a follower that differ from its own.",
-    decision: "acknowledged the entries up to {broken}, although it had compared only those up to {correct} with the leader's",
+    decision:
+      "acknowledged the entries up to {broken}, although it had compared only those up to {correct} with the leader's",
     laws: consensus({ acknowledgedIndex: (_verifiedIndex, lastIndex) => lastIndex }),
   },
   {

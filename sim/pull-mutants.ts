@@ -46,4 +46,3 @@ export const pullMutants: readonly Mutant[] = [
     laws: consensus({ isCommitNews: () => false }),
   },
 ];
-

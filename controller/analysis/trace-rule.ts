@@ -37,7 +37,7 @@ const laterUs = 1_000_000;
 const eventsMax = 3_000_000;
 
 /** Adds `brokenRule` to a run that has failed. Yields after each repetition. */
-export function* traceRule(concluded: Concluded, repeat: Repeat): Generator<void, Concluded, void> {
+export function* traceRule(concluded: Concluded, repeat: Repeat): Generator<undefined, Concluded, void> {
   const symptom = symptomOf(concluded);
   if (symptom === null) return concluded;
   const { name, consequence } = repeat.mutant;
@@ -56,7 +56,7 @@ export function play(session: Session, { acts = [], isEndless = false }: Script,
   return isEndless || session.isRunning ? session.interrupt() : session.finish();
 }
 
-function* search(run: Concluded, repeat: Repeat, symptom: Symptom): Generator<void, BrokenRule["decision"], void> {
+function* search(run: Concluded, repeat: Repeat, symptom: Symptom): Generator<undefined, BrokenRule["decision"], void> {
   let failing = attempt(run, repeat, symptom, Number.POSITIVE_INFINITY);
   yield;
   if (!failing.fails || attempt(run, repeat, symptom, 0).fails) return null;

@@ -1,5 +1,6 @@
 /** The verdict of `adrift check` on a history of any format. */
 
+import { type FailureExplanation, unknownCause } from "../failure-explanation.ts";
 import { judge, type Verdict, type VerdictName } from "./check.ts";
 import { judgeEpochs } from "./epochs.ts";
 import { concurrentOrder, firstTie, type Moment } from "./history/equal-times.ts";
@@ -15,6 +16,7 @@ import type { JepsenHistory } from "./jepsen/pairing.ts";
 import { checkKeys, diagramOfFinding } from "./jepsen/verdict.ts";
 import { Budget, checkLimits } from "./linearizability/budget.ts";
 import { judgeWithLogs } from "./logs/logs.ts";
+import { wrongAnswerOf } from "./wrong-answer/wrong-answer.ts";
 
 /** The options of `adrift check` that affect the verdict. Plain JSON. */
 export type Question = Omit<ModelOptions, "budget"> & {
@@ -28,6 +30,8 @@ export type AnyVerdict = (Verdict | JepsenVerdict) & {
   readonly model: string | null;
   /** What the user should know about the verdict, in whole sentences. */
   readonly notes: readonly string[];
+  /** Only for a wrong answer in a history of our own format. */
+  readonly explanation?: FailureExplanation;
 };
 
 type JepsenVerdict = Required<Omit<Finding, "name">> & {
@@ -84,7 +88,16 @@ function judgeOwn(history: History, file: string, question: Question, nowMs: () 
     },
   });
   const ofEpochs = result.verdict === "invalid" ? notesOnEpochs(history, nowMs) : [];
-  return { ...result, model: null, notes: [...notes, ...ofEpochs, ...notesOnOutcomes(result.statistics)] };
+  const verdict = { ...result, model: null, notes: [...notes, ...ofEpochs, ...notesOnOutcomes(result.statistics)] };
+  const answer = wrongAnswerOf(history, result);
+  if (answer === null) return verdict;
+  const cause = unknownCause(
+    "The cause is not known: a history shows what clients saw, but not what the servers decided.",
+  );
+  return {
+    ...verdict,
+    explanation: { kind: "wrong answer", observed: answer.observed, impossible: answer.impossible, cause },
+  };
 }
 
 /** Explains why a run can be valid although its history is not linearizable. */

@@ -7,7 +7,7 @@ import { ChoiceError, modelNamed, requireConsistencyModels } from "../check/jeps
 import { models } from "../check/jepsen/models.ts";
 import { createProgressBar } from "../progress.ts";
 import { painter } from "../report/paint.ts";
-import { outcomesText, verdictWord, wrapped } from "../report/text.ts";
+import { explanationLines, outcomesText, verdictWord, wrapped } from "../report/text.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
 import { count, grouped, seconds } from "../words.ts";
 import { Checker } from "./checker.ts";
@@ -147,6 +147,9 @@ function textOf(verdict: AnyVerdict, question: Question, { out }: Shell): string
     `${verdictWord(verdict.verdict, paint)}  ${summaryOf(verdict, question)}`,
     checks.join("\n"),
     verdict.diagram.replaceAll(/^(?=.)/gm, "  "),
+    explanationLines(verdict.explanation ?? null, out.columns)
+      .slice(1)
+      .join("\n"),
     ...verdict.notes.map((note) => wrapped(note, out.columns - 1).join("\n")),
   ];
   return `${paragraphs.filter((paragraph) => paragraph !== "").join("\n\n")}\n`;

@@ -1,7 +1,7 @@
 /** Runs the judge's jobs, in a child process or in a web worker. */
 
 import { stackOf } from "../../device/errors.ts";
-import { type Checks, grade, trySeeds } from "./grade.ts";
+import { type Checks, grade, request } from "./grade.ts";
 import type { Job, JudgeMessage } from "./jobs.ts";
 
 /** Never throws: an internal error in Adrift is returned as a `fault` message. */
@@ -20,7 +20,7 @@ function run(job: Job, checks: Checks) {
     case "seeds": {
       const endMs = performance.now() + job.forMs;
       const shouldContinue = (seeds: number) => seeds < job.seedsMax && performance.now() < endMs;
-      return trySeeds(checks, job.bundle, job.checks, job.fromSeed, shouldContinue);
+      return request(checks, job.bundle, job.checks, job.fromSeed, shouldContinue);
     }
     default:
       return job satisfies never;

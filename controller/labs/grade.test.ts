@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { allChecks } from "./checks.ts";
-import { grade, trySeeds } from "./grade.ts";
+import { grade, request } from "./grade.ts";
 
 const map = '{"version":3,"sources":[],"names":[],"mappings":""}';
 
@@ -34,7 +34,7 @@ test("given code that fails only in a larger random case, then its mistake is re
   };`;
   const bundle = { code, map };
   expect(grade(allChecks, bundle, ["lease-ends"], null)).toMatchObject({ failure: null });
-  expect(trySeeds(allChecks, bundle, ["lease-ends"], 1, (seeds) => seeds < 10)).toEqual({
+  expect(request(allChecks, bundle, ["lease-ends"], 1, (seeds) => seeds < 10)).toEqual({
     problem: expect.stringContaining("`leaseUntil` returned soon"),
     place: null,
   });

@@ -101,7 +101,7 @@ function labFailureOf(checks: Checks, learner: Learner, check: CheckName, failur
 export type Trials = { readonly seeds: number; readonly failure: LabFailure | null };
 
 /** Tries the larger random cases of all checks, while `shouldContinue` returns true. */
-export function trySeeds(
+export function request(
   checks: Checks,
   bundle: Bundle,
   names: readonly CheckName[],

@@ -10,11 +10,20 @@ import { count, grouped, seconds } from "../words.ts";
 import { caveats } from "./caveats.ts";
 import { contradictionSection } from "./contradiction.ts";
 import { cutTable, type Table } from "./cut-table.ts";
+import { explanationOf } from "./explanation/explanation.ts";
 import { hardwareSentence, hardwareTable } from "./hardware-table.ts";
 import { type Markup, markup, trusted } from "./markup.ts";
 import { framePlace } from "./page-frame.ts";
-import { explanationOf } from "./explanation/explanation.ts";
-import { expectationHtml, explanationHtml, factsHtml, figuresHtml, madeAt, type Row, reportPage, storyLineHtml } from "./report-html.ts";
+import {
+  expectationHtml,
+  explanationHtml,
+  factsHtml,
+  figuresHtml,
+  madeAt,
+  type Row,
+  reportPage,
+  storyLineHtml,
+} from "./report-html.ts";
 import { sectionHtml } from "./section-html.ts";
 import { storyOf } from "./story.ts";
 import { leadersTable, timelineLegend, timelineSvg } from "./timeline-svg.ts";

@@ -56,7 +56,9 @@ export function expectationHtml(look: "met" | "unmet" | "open", name: string, de
 /** The section with the three sentences about a failure; `null` without one. */
 export function explanationHtml(explanation: FailureExplanation | null): Markup | null {
   if (explanation === null) return null;
-  const items = sentencesOf(explanation).map(({ heading, text }) => markup`<li><b>${heading}</b><span>${text}</span></li>`);
+  const items = sentencesOf(explanation).map(
+    ({ heading, text }) => markup`<li><b>${heading}</b><span>${text}</span></li>`,
+  );
   return markup`<section><h2>What went wrong</h2><ol class="explanation">${items}</ol></section>`;
 }
 

@@ -3,12 +3,12 @@
 import { printable } from "../../device/printable.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { JudgedExpectation } from "../analysis/judge.ts";
+import { type FailureExplanation, sentencesOf } from "../failure-explanation.ts";
 import type { StoryLine } from "../story-line.ts";
 import { alignedRows, count, grouped, seconds } from "../words.ts";
 import { caveats } from "./caveats.ts";
 import { cutTable, type Table } from "./cut-table.ts";
 import { explanationOf } from "./explanation/explanation.ts";
-import { type FailureExplanation, sentencesOf } from "../failure-explanation.ts";
 import { hardwareSentence, hardwareTable } from "./hardware-table.ts";
 import { drawLanes } from "./lanes.ts";
 import type { Colour, Paint } from "./paint.ts";

@@ -1,5 +1,6 @@
 /** The result of `adrift test` as JSON: `verdict.json`, and most of the output with `--json`. */
 
+import { trialExplanationOf } from "./explanation/trial.ts";
 import { type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
 
 /** The verdict with its reasons and figures. */
@@ -9,6 +10,7 @@ export function trialDocument(trial: ReportedTrial) {
     verdict: judged.verdict,
     promises: judged.promises.map(({ name, verdict, reason, calls }) => ({ name, verdict, reason, calls })),
     failure: result.failure,
+    explanation: trialExplanationOf(trial),
     advice: judged.advice,
     story: judged.story,
     violation: judged.violation,

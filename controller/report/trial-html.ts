@@ -4,12 +4,22 @@ import type { Flight } from "../../sim/nodes/nodes.ts";
 import { lossReasons } from "../analysis/trial.ts";
 import { isClient, type Quantiles } from "../analysis/trial-costs.ts";
 import { grouped, seconds } from "../words.ts";
+import { bodyText } from "./body-text.ts";
+import { trialExplanationOf } from "./explanation/trial.ts";
 import { type Markup, markup, trusted } from "./markup.ts";
 import { framePlace } from "./page-frame.ts";
-import { expectationHtml, factsHtml, figuresHtml, madeAt, type Row, reportPage, storyLineHtml } from "./report-html.ts";
+import {
+  expectationHtml,
+  explanationHtml,
+  factsHtml,
+  figuresHtml,
+  madeAt,
+  type Row,
+  reportPage,
+  storyLineHtml,
+} from "./report-html.ts";
 import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
 import { trialPlots } from "./trial-plots.ts";
-import { bodyText } from "./trial-text.ts";
 
 /** Renders the page: the promises, a picture of the messages that show what went wrong, and how to run it again. */
 export function renderTrialReport(
@@ -26,6 +36,7 @@ export function renderTrialReport(
   ];
   const promises = judged.promises.map(({ name, verdict, reason }) => expectationHtml(looks[verdict], name, reason));
   const content = markup`${factsHtml(facts, trialCaveats(trial))}
+${explanationHtml(trialExplanationOf(trial))}
 <section><h2>Promises</h2><ul class="expectations">${promises}</ul>${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
 ${stepsHtml(trial)}
 ${lastErrors(trial)}

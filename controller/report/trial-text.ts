@@ -1,15 +1,15 @@
 /** Renders the result of a trial for a terminal. */
 
-import { stringifyExact } from "../../device/node/exact-json.ts";
-import type { Body } from "../../device/node/message.ts";
 import { printable } from "../../device/printable.ts";
 import type { Flight } from "../../sim/nodes/nodes.ts";
 import { lossReasons } from "../analysis/trial.ts";
 import type { Quantiles } from "../analysis/trial-costs.ts";
 import { count, seconds } from "../words.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
+import { bodyText } from "./body-text.ts";
+import { trialExplanationOf } from "./explanation/trial.ts";
 import type { Paint } from "./paint.ts";
-import { outcomesText, verdictWord, wrapped } from "./text.ts";
+import { explanationLines, outcomesText, verdictWord, wrapped } from "./text.ts";
 import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
 
 /** The verdict, each promise, and the messages that show what went wrong. */
@@ -28,6 +28,7 @@ export function trialText(
       lines.push(at === 0 ? `${marks[each]} ${name.padEnd(width)}  ${part}` : `${" ".repeat(width + 4)}${part}`);
     }
   }
+  lines.push(...explanationLines(trialExplanationOf(trial), columns));
   const { lastErrors } = result.failure ?? { lastErrors: [] };
   if (lastErrors.length > 0) lines.push("", ...lastErrors.map((line) => `    ${paint("dim", line)}`));
   if (story.length > 0) lines.push("", ...storyLines(result, story, columns, paint));
@@ -95,11 +96,4 @@ function messageLine({ by, message: { dest, body }, lost, meant }: Flight, colum
   const loss = lost !== null ? `  lost: ${lossReasons[lost]}` : meant !== undefined ? "  a lie" : "";
   const text = `${route}${bodyText(body, Math.max(20, columns - 14 - loss.length))}${loss}`;
   return loss === "" ? text : paint("red", text);
-}
-
-/** The content of a message without its ids, shortened: `broadcast message: 17`. */
-export function bodyText({ type = "", msg_id: _, in_reply_to: __, ...fields }: Body, lengthMax: number): string {
-  const parts = Object.entries(fields).map(([field, value]) => `${field}: ${stringifyExact(value)}`);
-  const text = printable([type, ...parts].join("  "));
-  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
 }

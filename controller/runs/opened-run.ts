@@ -22,6 +22,7 @@ import { FilmBuilder } from "../page/film/builder.ts";
 import type { FilmSummary } from "../page/film/film.ts";
 import type { OpenedRun } from "../page/film/opened.ts";
 import { failureOf } from "../page/film/summary.ts";
+import { explanationOf } from "../report/explanation/explanation.ts";
 import { services } from "../services/services.ts";
 import { UserError } from "../shell.ts";
 import { completeEvents } from "./format-1.ts";
@@ -77,7 +78,7 @@ function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readon
     );
   }
   const { experiment, bench } = inputsOf(kept);
-  const film = new FilmBuilder(experiment, bench, services);
+  const film = new FilmBuilder(experiment, bench, services, explanationOf);
   for (const event of completeEvents(parseLines<RunEvent>(kept, "events"), experiment)) {
     film.addEvent(event);
     if (event.kind === "board" && event.event.type === "committed") {
@@ -96,10 +97,16 @@ function recorded(kept: KeptRun, result: RunResult): Extract<OpenedRun, { readon
 
 /** The stored judgement, since the records lack broken invariants and, in format 1, processes that died. */
 function judgementIn({ verdict }: KeptRun, { durationUs }: RunResult): Partial<FilmSummary> {
-  const { verdict: name, findings, expectations } = JSON.parse(verdict) as Judgement;
+  const {
+    verdict: name,
+    findings,
+    expectations,
+    explanation,
+  } = JSON.parse(verdict) as Judgement & Pick<FilmSummary, "explanation">;
   const open = expectations.filter(({ met }) => met === null).map(({ expects, detail }) => `${expects}: ${detail}`);
   return {
     ...(name === "unknown" && { undecided: open.join(" ") || "The run ended early." }),
+    ...(explanation && { explanation }),
     failure: failureOf(findings, durationUs),
     expectations: expectations.map(({ expects, met, detail }) => ({ expects, met, detail })),
   };

@@ -7,7 +7,7 @@ import { program } from "commander";
 import { seedsMax } from "../../controller/cli/lab/class.ts";
 import { allChecks } from "../../controller/labs/checks.ts";
 import { bundleExperiment, isExperiment } from "../../controller/labs/experiment-bundle.ts";
-import { grade, trySeeds } from "../../controller/labs/grade.ts";
+import { grade, request } from "../../controller/labs/grade.ts";
 import type { Lab } from "../../controller/labs/lab.ts";
 import { findLab, readLabs } from "../../controller/labs/lab-folders.ts";
 import { type Bundle, LearnerMistake, type Mistake } from "../../controller/labs/learner.ts";
@@ -72,7 +72,7 @@ function outcomeOf(lab: Lab, text: string): "caught" | "caught only by a seed" |
   const checks = lab.checks.map(({ check }) => check).filter((check) => check !== "second-bench");
   const result = grade(allChecks, code, checks, null);
   if ("problem" in result || result.failure !== null) return "caught";
-  const trials = trySeeds(allChecks, code, checks, 1, (tried) => tried < seeds);
+  const trials = request(allChecks, code, checks, 1, (tried) => tried < seeds);
   return "problem" in trials || trials.failure !== null ? "caught only by a seed" : "survived";
 }
 

@@ -24,7 +24,11 @@ type Case = {
  * @param all The operations on the key, with `wrong`.
  * @param shown The operations to prefer as witnesses.
  */
-export function simpleReason(wrong: Operation, all: readonly Operation[], shown: readonly Operation[]): Sentence | null {
+export function simpleReason(
+  wrong: Operation,
+  all: readonly Operation[],
+  shown: readonly Operation[],
+): Sentence | null {
   const changes = all.filter((each) => each !== wrong && mayChange(each) && !isBefore(wrong, each));
   const lines = new Set(shown.map(({ invokeLine }) => invokeLine));
   const rank = (each: Operation): number => (lines.has(each.invokeLine) ? 2 : 0) + (mayChange(each) ? 1 : 0);
@@ -44,7 +48,11 @@ function lostText({ wrong, key, changes, before }: Case): Sentence | null {
   if (typeof text !== "string" || !changes.every(({ op }) => op === "append")) return null;
   const lost = before.find(({ op, value }) => op === "append" && typeof value === "string" && !text.includes(value));
   if (lost !== undefined) {
-    return witnessed(lost, `${valueText(lost.value)} was appended`, "and no client removed text, but this answer lacks it");
+    return witnessed(
+      lost,
+      `${valueText(lost.value)} was appended`,
+      "and no client removed text, but this answer lacks it",
+    );
   }
   for (const earlier of before) {
     const left = leftBy(earlier);
@@ -78,12 +86,17 @@ function neverWritten({ wrong, key, found, changes }: Case): Sentence | null {
 
 /** Two operations have each replaced a value that the key had only once. */
 function replacedTwice({ wrong, key, found, changes }: Case): Sentence | null {
-  const replaces = (each: Operation): boolean => found != null && isSame(foundBy(each), found) && !mayLeave(each, found);
+  const replaces = (each: Operation): boolean =>
+    found != null && isSame(foundBy(each), found) && !mayLeave(each, found);
   if (found == null || isEmpty(wrong, found) || !replaces(wrong)) return null;
   const other = changes.find((each) => replaces(each) && (each.completeLine ?? 0) < (wrong.completeLine ?? 0));
   if (other === undefined || changes.filter((each) => mayLeave(each, found)).length > 1) return null;
   const what = `it had changed ${key} from ${valueText(found)} to ${valueText(leftBy(other))}`;
-  return witnessed(other, what, `and ${key} became ${valueText(found)} only once, so only one of them can have found that value`);
+  return witnessed(
+    other,
+    what,
+    `and ${key} became ${valueText(found)} only once, so only one of them can have found that value`,
+  );
 }
 
 /** A stale read or a lost write: the key had another value after each operation that can have left this one. */
@@ -121,8 +134,10 @@ function foundBy({ op, value, result, outcome }: Operation): Json | undefined {
   if (outcome !== "ok") return undefined;
   if (op === "read") return result;
   if (op === "cas") return result === true && isPair(value) ? value[0] : undefined;
-  if (op === "add" && Number.isSafeInteger(result) && Number.isSafeInteger(value)) return Number(result) - Number(value);
-  const isAppended = op === "append" && typeof result === "string" && typeof value === "string" && result.endsWith(value);
+  if (op === "add" && Number.isSafeInteger(result) && Number.isSafeInteger(value))
+    return Number(result) - Number(value);
+  const isAppended =
+    op === "append" && typeof result === "string" && typeof value === "string" && result.endsWith(value);
   return isAppended ? result.slice(0, result.length - value.length) : undefined;
 }
 

@@ -15,9 +15,9 @@ export function answerSentence(operation: Operation): Sentence {
   return { atUs, text: `${showName(operation.process)} ${request} at ${seconds(atUs)}, and ${board} ${answer}.` };
 }
 
-/** `c1 had been told at 5.10 s that ${what}` */
+/** `c1 had already been told at 5.10 s that ${what}` */
 export function toldBefore(operation: Operation, what: string): string {
-  return `${showName(operation.process)} had been told at ${seconds(endUsOf(operation))} that ${what}`;
+  return `${showName(operation.process)} had already been told at ${seconds(endUsOf(operation))} that ${what}`;
 }
 
 /** When the client got its answer or gave up; for an open operation, when it began. */
@@ -44,7 +44,10 @@ function exchangeOf(operation: Operation): readonly [request: string, answer: st
   if (op === "append") return [`appended ${valueText(value)} to ${key}`, outcome];
   if (op === "cas" && isPair(value)) {
     const [from, to] = value.map(valueText);
-    return [`asked to change ${key} from ${from} to ${to}`, result === false ? `answered that it was not ${from}` : "confirmed it"];
+    return [
+      `asked to change ${key} from ${from} to ${to}`,
+      result === false ? `answered that it was not ${from}` : "confirmed it",
+    ];
   }
   const request = `sent “${describe({ ...operation, result: undefined })}”`;
   return [request, result === undefined ? "confirmed it" : `answered ${show(result, 60)}`];

@@ -47,13 +47,15 @@ function lostLock(late: Operation, newer: Operation): Sentence {
 /** @param all The operations on the key. @param shown Those that the checker found to contradict each other. */
 function withoutOrder(wrong: Operation, all: readonly Operation[], shown: readonly Operation[]): Sentence {
   const own = all.find(({ invokeLine }) => invokeLine === wrong.invokeLine) ?? wrong;
-  const simple = simpleReason(own, all, shown);
-  if (simple !== null) return simple;
   const others = shown.filter((each) => each !== wrong);
   const atUs = endUsOf(others.at(-1) ?? wrong);
   const until = all.filter(({ invokeLine }) => invokeLine < (wrong.completeLine ?? 0));
   const [miscount] = findMiscounts({ byKey: new Map([[wrong.key, until]]) });
-  if (miscount?.operations.includes(own)) return { atUs, text: miscount.reason };
+  const counted =
+    miscount !== undefined && lastAnswerOf(miscount.operations) === own ? { atUs, text: miscount.reason } : null;
+  const special =
+    miscount?.kind === "repeated" && counted !== null ? counted : (simpleReason(own, all, shown) ?? counted);
+  if (special !== null) return special;
   if (others.length === 0) {
     return { atUs, text: `No order of the operations on ${showName(wrong.key)} gives this answer.` };
   }

@@ -11,7 +11,6 @@ import type { RunSource } from "../../experiment/run-result.ts";
 import { failingSchedule } from "../../fuzz/hostile-seed.ts";
 import { keptScenario } from "../../fuzz/kept-run.ts";
 import { isHostileSeed } from "../../fuzz/seed.ts";
-import { withBrokenRule } from "../../runs/simulated.ts";
 import { runSeed, settingsOfSeed } from "../../fuzz/seed-run.ts";
 import { adrift } from "../../invocation.ts";
 import { readyBench } from "../../ready.ts";
@@ -19,6 +18,7 @@ import { writtenExperiment } from "../../runs/drawn-run.ts";
 import { keepRun, openRunFolder } from "../../runs/keep.ts";
 import { keepSchedule } from "../../runs/keep-schedule.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
+import { withBrokenRule } from "../../runs/simulated.ts";
 import { services } from "../../services/services.ts";
 import type { Shell } from "../../shell.ts";
 

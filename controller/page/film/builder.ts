@@ -4,11 +4,12 @@ import { boardOf } from "../../../device/transport/message-codec.ts";
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
-import { concludeRun } from "../../analysis/conclude.ts";
+import { type ConcludedRun, concludeRun } from "../../analysis/conclude.ts";
 import type { BenchAction } from "../../bench-action.ts";
 import { historyOf } from "../../check/history/operations.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { RunEvent, RunResult } from "../../experiment/run-result.ts";
+import type { FailureExplanation } from "../../failure-explanation.ts";
 import type { AnyEvent } from "../../services/findings.ts";
 import type { Service } from "../../services/service.ts";
 import { ClientEntries } from "./client-entries.ts";
@@ -22,7 +23,10 @@ import { Texts } from "./texts.ts";
 /** When a message was sent, when its flight ended, and how. */
 export type Flight = { readonly sentUs: number; readonly endUs: number; readonly fate: Fate };
 
+type Explain = (run: ConcludedRun) => FailureExplanation | null;
+
 export class FilmBuilder {
+  readonly #explain: Explain | undefined;
   readonly #experiment: Experiment;
   readonly #bench: Bench;
   readonly #chronicler: Chronicler;
@@ -40,7 +44,9 @@ export class FilmBuilder {
   #operationsBefore = 0;
   #operations = 0;
 
-  constructor(experiment: Experiment, bench: Bench, services: readonly Service[]) {
+  /** @param explain Only for a run that the worker cannot repeat. The page's first worker lacks that code. */
+  constructor(experiment: Experiment, bench: Bench, services: readonly Service[], explain?: Explain) {
+    this.#explain = explain;
     this.#experiment = experiment;
     this.#bench = bench;
     this.#chronicler = new Chronicler(bench, services);
@@ -117,7 +123,10 @@ export class FilmBuilder {
     const first = open === -1 ? operations.length : open;
     this.#operations = operations.length;
     const part = {
-      summary: summaryOf(concluded, this.#outages.all, isOver),
+      summary: {
+        ...summaryOf(concluded, this.#outages.all, isOver),
+        ...(this.#explain && { explanation: this.#explain(concluded) }),
+      },
       messages: this.#messages.take(),
       ...LogRecorder.take(this.#logs, this.#texts),
       firstOperation: this.#operationsBefore + first,

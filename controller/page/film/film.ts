@@ -8,6 +8,7 @@
 import type { Bench } from "../../../hardware/model.ts";
 import type { JudgedExpectation } from "../../analysis/judge.ts";
 import type { Recovery } from "../../analysis/recovery.ts";
+import type { FailureExplanation } from "../../failure-explanation.ts";
 import type { AnyEvent, Figure, LaneSpan, Section } from "../../services/findings.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { Columns, type Rows } from "./columns.ts";
@@ -175,6 +176,8 @@ export type FilmSummary = {
   readonly recoveries: readonly Recovery[];
   readonly contradiction: FilmContradiction | null;
   readonly failure: FilmFailure | null;
+  /** Only for a run that the worker cannot repeat. */
+  readonly explanation?: FailureExplanation | null | undefined;
   /** Why the verdict of a stored run is `unknown`, if it is. */
   readonly undecided?: string;
   /** Empty before the end of the experiment. */

@@ -9,9 +9,10 @@ import { hasReports, nodeLanesOf, termOf } from "../../analysis/node-lanes.ts";
 import { lossReasons } from "../../analysis/trial.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { Judged } from "../../check/workloads/calls.ts";
+import type { FailureExplanation } from "../../failure-explanation.ts";
 import { faultLines, reportedStoryOf } from "../../report/reported-story.ts";
 import type { trialDocument } from "../../report/trial-document.ts";
-import { bodyText } from "../../report/trial-text.ts";
+import { bodyText } from "../../report/body-text.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { listed } from "../../words.ts";
 import { Columns } from "./columns.ts";
@@ -38,6 +39,7 @@ export type TrialRecording = {
   readonly verdict: Pick<ReturnType<typeof trialDocument>, "promises" | "failure" | "story" | "faults"> & {
     /** Missing in runs of earlier versions. */
     readonly violation?: RaftViolation | null;
+    readonly explanation?: FailureExplanation | null;
   };
 };
 
@@ -104,6 +106,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
       }),
       contradiction: contradiction && { ...contradiction, messages: explaining },
       failure: failureOf(verdict, lastUs),
+      explanation: verdict.explanation,
       // After a failure, show only that, and no verdicts on the promises.
       expectations: (failure === null && violation === null ? verdict.promises : []).map(
         ({ name, verdict: each, reason }) => {

@@ -14,6 +14,7 @@ import { LiveRoles } from "../../benches/roles.ts";
 import type { Time } from "../../benches/time.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { RealRun, RunEvent } from "../../experiment/run-result.ts";
+import { explanationOf } from "../../report/explanation/explanation.ts";
 import { serviceOf } from "../../services/service.ts";
 import { services } from "../../services/services.ts";
 import type { StoryLine } from "../../story-line.ts";
@@ -72,7 +73,7 @@ export class LiveRecorder {
     this.#time = time;
     this.#limits = limits;
     this.#zeroUs = time.nowUs();
-    this.#builder = new FilmBuilder(experiment, bench.bench, services);
+    this.#builder = new FilmBuilder(experiment, bench.bench, services, explanationOf);
     const emit = (event: RunEvent): void => this.#builder.addEvent(event);
     this.#boards = new BoardFollower(emit);
     this.#logs = new SeenLogs(this.#builder);

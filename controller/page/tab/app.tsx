@@ -12,7 +12,7 @@ import { Verdict } from "./verdict.tsx";
 export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
   const branch = player.branch.value;
   const failure = player.failure.value;
-  const { Dialogs, Comparison, Gallery } = extras.value ?? {};
+  const { Dialogs, Comparison, Gallery, WrongAnswer } = extras.value ?? {};
   const beside = player.beside.value;
   // Subscribe to `revision`: the film is mutated in place as it grows.
   void player.revision.value;
@@ -43,6 +43,7 @@ export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
             <Stage player={player} branch={branch}>
               {!player.isRecorded.value && <Sandbox player={player} branch={branch} ready={ready} onOpen={onOpen} />}
             </Stage>
+            {WrongAnswer !== undefined && <WrongAnswer key={branch.run} player={player} branch={branch} />}
           </>
         ))}
       {branch !== null && Dialogs !== undefined && (

@@ -1,7 +1,7 @@
 /** The page's side of the worker that runs the simulator. */
 
 import type { FilmPart } from "../film/film.ts";
-import type { FromWorker, RunDescription, SeedRequest, ToWorker } from "../worker/protocol.ts";
+import type { ExplainRequest, FromWorker, RunDescription, SeedRequest, ToWorker } from "../worker/protocol.ts";
 
 /** Called with each part of a run's film. */
 export type OnPart = (part: FilmPart) => void;
@@ -63,8 +63,8 @@ export class Engine {
     };
   }
 
-  /** Runs many seeds. Returns a function that ends the work. */
-  trySeeds(request: SeedRequest, onResult: (message: FromWorker) => void): () => void {
+  /** Runs many seeds, or explains a failure. Returns a function that ends the work. */
+  request(request: SeedRequest | ExplainRequest, onResult: (message: FromWorker) => void): () => void {
     const id = this.#listen(onResult);
     this.#send({ ...request, id });
     return () => this.#forget(id);

@@ -21,6 +21,7 @@ import { Search } from "./search.tsx";
 import { Seeds } from "./seeds.tsx";
 import { Panel } from "./services/panel.tsx";
 import { planSide } from "./sides.ts";
+import { WrongAnswer } from "./wrong-answer.tsx";
 
 function Dialogs(props: PageProps) {
   return (
@@ -41,6 +42,7 @@ const program: Extras = {
   BoardMenu,
   Comparison,
   LogView,
+  WrongAnswer,
   Panel,
   withExposingExperiments,
   pickEvent,

@@ -15,7 +15,7 @@ import { loadScript, loadStyle } from "./load-script.ts";
 import type { LogViewProps } from "./log-view/view.tsx";
 import type { drawMessageTexts } from "./message-texts.ts";
 import type { Player } from "./player.ts";
-import type { PageProps } from "./props.ts";
+import type { PageProps, RunProps } from "./props.ts";
 import type { PanelProps } from "./services/service-panel.ts";
 import type { planSide } from "./sides.ts";
 import type { ScreenProps } from "./start/screen.tsx";
@@ -33,6 +33,7 @@ export type Extras = {
   readonly followBench: typeof followBench;
   readonly drawExplanation: typeof drawExplanation;
   readonly drawMessageTexts: typeof drawMessageTexts;
+  readonly WrongAnswer: preact.FunctionComponent<RunProps>;
   readonly Comparison: preact.FunctionComponent<ComparisonProps>;
   readonly LogView: preact.FunctionComponent<LogViewProps>;
   readonly Panel: preact.FunctionComponent<PanelProps>;

@@ -17,13 +17,13 @@ const offered = readOffered();
 export function search(start: FailingStart, seedsMax = 30): Progress {
   const waiting: (() => void)[] = [];
   const later = (callback: () => void) => waiting.push(callback);
-  const trySeeds: Engine["trySeeds"] = (request, onResult) => {
+  const request: Engine["request"] = (wanted, onResult) => {
     const work = new SeedWork(onResult, later);
-    later(() => work.receive({ ...request, id: 1 }));
+    later(() => work.receive({ ...wanted, id: 1 }));
     return () => work.receive({ type: "forget", id: 1 });
   };
   let last: Progress = { tried: 0, isOver: false, run: null };
-  findFailingRun({ trySeeds }, start, offered, (progress) => {
+  findFailingRun({ request }, start, offered, (progress) => {
     last = progress;
   });
   while (waiting.length > 0 && last.tried < seedsMax) waiting.shift()?.();

@@ -17,14 +17,14 @@ export type Progress = { readonly tried: number; readonly isOver: boolean; reado
 
 /** Simulates seeds from the start's own on, until one fails. Returns a function that ends the search. */
 export function findFailingRun(
-  engine: Pick<Engine, "trySeeds">,
+  engine: Pick<Engine, "request">,
   start: FailingStart,
   ready: Offered,
   onProgress: (progress: Progress) => void,
 ): () => void {
   const run = runOf(start, ready);
   const found = new Map<FailureKind, number>();
-  const end = engine.trySeeds({ type: "search", run, count: seeds.all, wanted: start.shows }, (message) => {
+  const end = engine.request({ type: "search", run, count: seeds.all, wanted: start.shows }, (message) => {
     if (message.type !== "searched") return;
     const { failure } = message;
     if (failure !== null && !found.has(failure)) found.set(failure, message.seed);

@@ -76,7 +76,8 @@ effect(() => {
   void player.revision.value;
   const { run, film } = player.branch.value ?? {};
   const hasPanel = film !== undefined && film.services.length > 0;
-  const isNeeded = hasPanel || run?.recordedOn === "program" || player.beside.value !== null;
+  const hasFailed = (film?.summary.contradiction ?? film?.summary.failure) != null;
+  const isNeeded = hasPanel || hasFailed || run?.recordedOn === "program" || player.beside.value !== null;
   const isAskedFor = player.ui.shownDialog.value !== null || player.ui.selected.value !== null;
   if (isNeeded || player.ui.view.value !== "messages" || isAskedFor) void withExtras(player);
 });

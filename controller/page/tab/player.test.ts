@@ -158,7 +158,7 @@ test("given an election timeout that is too short for the bench, then a hundred 
   const { player, deliver } = startPlayer();
   const seeds: number[] = [];
   const hasty = { ...run, bench: withElectionTimeout(run.bench, 1), seed: 1 };
-  player.engine.trySeeds({ type: "survey", run: hasty, count: 2 }, (message) => {
+  player.engine.request({ type: "survey", run: hasty, count: 2 }, (message) => {
     if (message.type === "surveyed") seeds.push(message.result.seed);
   });
   deliver();

@@ -26,7 +26,7 @@ export function Seeds({ player, branch, onOpen }: PageProps) {
     if (!isOpen) return setChosenMs(null);
     setResults([]);
     const run = { ...branch.run, bench: withElectionTimeout(bench, electionMs), seed: 1, acts: [] };
-    return player.engine.trySeeds({ type: "survey", run, count: runs }, (message) => {
+    return player.engine.request({ type: "survey", run, count: runs }, (message) => {
       if (message.type === "surveyed") setResults((known) => [...known, message.result]);
     });
   }, [isOpen, electionMs]);

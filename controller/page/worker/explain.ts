@@ -11,18 +11,24 @@ import { lawsOf } from "./course.ts";
 import type { FromWorker, RunDescription, ToWorker } from "./protocol.ts";
 import { wholeParts } from "./whole-parts.ts";
 
-type Work = Generator<void, FailureExplanation | null, void>;
+type Work = Generator<FailureExplanation | null | undefined, FailureExplanation | null, void>;
 
-/** Explains how a run has failed by `untilUs`. Yields after each repetition of the run. */
+/** Explains how a run has failed by `untilUs`. With a mutant, first yields that without the cause, then after each repetition. */
 export function* explainRun(run: RunDescription, untilUs: number): Work {
   const { experiment, bench, seed, conditions, acts } = run;
   const settings = { seed, ...conditions, ...lawsOf(run, wholeParts) };
   const script = { acts, isEndless: conditions?.adversarial !== true };
   const chronicler = new Chronicler(bench, wholeParts.services);
-  const session = new Session(experiment, bench, { ...settings, onEvent: (event) => chronicler.add(event) }, wholeParts);
+  const session = new Session(
+    experiment,
+    bench,
+    { ...settings, onEvent: (event) => chronicler.add(event) },
+    wholeParts,
+  );
   const concluded = concludeRun(experiment, bench, play(session, script, untilUs), chronicler);
   const mutant = wholeParts.mutants.find(({ name }) => name === run.mutant);
   if (mutant === undefined) return explanationOf(concluded);
+  yield explanationOf(concluded);
   return explanationOf(yield* traceRule(concluded, { ...script, mutant, createSettings: () => settings }));
 }
 
@@ -48,8 +54,10 @@ export class Explanations {
   #continue(id: number): void {
     try {
       const next = this.#open.get(id)?.next();
-      if (next?.done === false) this.#later(() => this.#continue(id));
-      else if (next !== undefined) this.#reply({ type: "explained", id, explanation: next.value });
+      if (next === undefined) return;
+      const isFinal = next.done === true;
+      if (next.value !== undefined) this.#reply({ type: "explained", id, explanation: next.value, isFinal });
+      if (!isFinal) this.#later(() => this.#continue(id));
     } catch (error) {
       this.#reply({ type: "failed", id, reason: messageOf(error) });
     }

@@ -5,6 +5,7 @@ import type { BenchKind } from "../../bench.ts";
 import type { Act } from "../../experiment/acts.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { Conditions } from "../../experiment/session.ts";
+import type { FailureExplanation } from "../../failure-explanation.ts";
 import type { FilmPart } from "../film/film.ts";
 
 /** All that determines a simulated run. The same description gives the same run on every machine. */
@@ -39,6 +40,9 @@ export type SeedRequest = { readonly run: RunDescription; readonly count: number
   | { readonly type: "search"; readonly wanted: FailureKind }
 );
 
+/** Explains how a run has failed by `untilUs`. */
+export type ExplainRequest = { readonly type: "explain"; readonly run: RunDescription; readonly untilUs: number };
+
 /** A request to the worker. `id` is chosen by the page and names the run from then on. */
 export type ToWorker =
   /** Runs until `untilUs`. */
@@ -52,7 +56,7 @@ export type ToWorker =
     }
   /** Continues a run. */
   | { readonly type: "extend"; readonly id: number; readonly untilUs: number }
-  | (SeedRequest & { readonly id: number })
+  | ((SeedRequest | ExplainRequest) & { readonly id: number })
   /** Frees the memory of a run, or ends a search or survey. */
   | { readonly type: "forget"; readonly id: number };
 
@@ -68,4 +72,11 @@ export type FromWorker =
   /** A run of a search. */
   | { readonly type: "searched"; readonly id: number; readonly seed: number; readonly failure: FailureKind | null }
   | { readonly type: "surveyed"; readonly id: number; readonly result: SurveyedRun }
+  /** Until `isFinal`, the cause is still being searched. */
+  | {
+      readonly type: "explained";
+      readonly id: number;
+      readonly explanation: FailureExplanation | null;
+      readonly isFinal: boolean;
+    }
   | { readonly type: "failed"; readonly id: number; readonly reason: string };

@@ -49,7 +49,8 @@ export class Runs {
         return;
       case "search":
       case "survey":
-        // See `SeedWork`.
+      case "explain":
+        // See `SeedWork` and `Explanations`.
         return;
       case "forget":
         this.#courses.delete(id);

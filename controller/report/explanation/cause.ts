@@ -2,21 +2,23 @@
 
 import type { Chronicle, FaultSpan } from "../../analysis/chronicle.ts";
 import type { ConcludedRun } from "../../analysis/conclude.ts";
-import type { WrongAnswer } from "../../check/wrong-answer/wrong-answer.ts";
 import { endUsOf } from "../../check/wrong-answer/words.ts";
+import type { WrongAnswer } from "../../check/wrong-answer/wrong-answer.ts";
 import { type Cause, unknownCause } from "../../failure-explanation.ts";
 import { listed, seconds } from "../../words.ts";
 
 /** @param answer `null` for a failure that no client has noticed. */
 export function causeOf(run: ConcludedRun, failedUs: number, answer: WrongAnswer | null): Cause {
-  const bySetting = answer && (noTokens(run, answer) ?? staleRead(run, answer) ?? lease(run, answer) ?? earlyAnswer(run));
+  const bySetting =
+    answer && (noTokens(run, answer) ?? staleRead(run, answer) ?? lease(run, answer) ?? earlyAnswer(run));
   return brokenRule(run, failedUs) ?? bySetting ?? lostDisks(run, failedUs) ?? unknown(run, failedUs, answer);
 }
 
 function brokenRule({ brokenRule: rule, chronicle }: ConcludedRun, failedUs: number): Cause | null {
   if (rule?.decision == null) return null;
   const { atUs, board, text: did } = rule.decision;
-  const around = board === null ? "" : situationOf(board, atUs, chronicle) + downAfter(board, atUs, failedUs, chronicle);
+  const around =
+    board === null ? "" : situationOf(board, atUs, chronicle) + downAfter(board, atUs, failedUs, chronicle);
   const text = `At ${seconds(atUs)} the broken rule “${rule.name}” allowed it: ${board ?? "the protected resource"} ${did}${around}.`;
   return { kind: "rule", name: rule.name, board, atUs, text };
 }
@@ -24,8 +26,14 @@ function brokenRule({ brokenRule: rule, chronicle }: ConcludedRun, failedUs: num
 function noTokens({ experiment, chronicle }: ConcludedRun, { wrong, isLateWrite }: WrongAnswer): Cause | null {
   if (!isLateWrite || experiment.workload.application?.tokens !== false) return null;
   const atUs = endUsOf(wrong);
-  const pause = lastFault(chronicle, atUs, ({ fault, toUs }) => fault.kind === "pause" && toUs <= atUs && toUs + 1_000_000 > atUs);
-  const after = pause ? `; ${listed(pause.targets)} had stood still from ${seconds(pause.fromUs)} to ${seconds(pause.toUs)}` : "";
+  const pause = lastFault(
+    chronicle,
+    atUs,
+    ({ fault, toUs }) => fault.kind === "pause" && toUs <= atUs && toUs + 1_000_000 > atUs,
+  );
+  const after = pause
+    ? `; ${listed(pause.targets)} had stood still from ${seconds(pause.fromUs)} to ${seconds(pause.toUs)}`
+    : "";
   return bySetting("tokens: false", wrong.board, atUs, `accepted the write without checking who held the lock${after}`);
 }
 
@@ -40,7 +48,8 @@ function staleRead({ experiment, chronicle }: ConcludedRun, { wrong }: WrongAnsw
 /** A lease outlasts the election of a successor only if a clock drifts. */
 function lease({ experiment, chronicle }: ConcludedRun, { wrong }: WrongAnswer): Cause | null {
   const { op, board, invokedAtUs } = wrong;
-  if (op !== "read" || board === null || !experiment.raft.leaseReads || experiment.workload.readMode !== "lease") return null;
+  if (op !== "read" || board === null || !experiment.raft.leaseReads || experiment.workload.readMode !== "lease")
+    return null;
   const atUs = endUsOf(wrong);
   const successor = successorOf(board, atUs, chronicle) ?? successorOf(board, invokedAtUs, chronicle);
   const drift = lastFault(chronicle, atUs, ({ fault, targets, toUs }) => {
@@ -68,7 +77,12 @@ function earlyAnswer({ services, check }: ConcludedRun): Cause | null {
   return null;
 }
 
-const diskLosses: ReadonlySet<string> = new Set<FaultSpan["fault"]["kind"]>(["wipe", "replace", "lost-flush", "bit-rot"]);
+const diskLosses: ReadonlySet<string> = new Set<FaultSpan["fault"]["kind"]>([
+  "wipe",
+  "replace",
+  "lost-flush",
+  "bit-rot",
+]);
 
 function lostDisks({ chronicle }: ConcludedRun, failedUs: number): Cause | null {
   const losses = chronicle.faults.filter(({ fault, fromUs }) => diskLosses.has(fault.kind) && fromUs <= failedUs);
@@ -80,21 +94,29 @@ function lostDisks({ chronicle }: ConcludedRun, failedUs: number): Cause | null 
   return { kind: "fault", name, board: last.targets[0] ?? null, atUs: last.fromUs, text };
 }
 
-function unknown({ run, chronicle, brokenRule: rule }: ConcludedRun, failedUs: number, answer: WrongAnswer | null): Cause {
+function unknown(
+  { run, chronicle, brokenRule: rule }: ConcludedRun,
+  failedUs: number,
+  answer: WrongAnswer | null,
+): Cause {
   const why =
     rule !== undefined
       ? `it could not be traced to one decision of the broken rule “${rule.name}”`
       : run.kind === "simulated"
         ? "no weak setting or lost disk explains it"
         : "a run in real time cannot be repeated to trace it";
-  const known = (atUs: number, fact: string) => unknownCause(`The cause is not known: ${why}. Before it, at ${seconds(atUs)}, ${fact}.`, atUs);
+  const known = (atUs: number, fact: string) =>
+    unknownCause(`The cause is not known: ${why}. Before it, at ${seconds(atUs)}, ${fact}.`, atUs);
   const { violation } = run;
   if (answer !== null && violation !== null && violation.atUs <= failedUs) {
     return known(violation.atUs, `${violation.board} broke the invariant “${violation.invariant}”`);
   }
   const last = lastFault(chronicle, failedUs, () => true);
   if (last === undefined) return unknownCause(`The cause is not known: ${why}. There was no fault before it.`);
-  return known(last.fromUs, `the fault “${last.fault.kind}” ${last.targets.length === 0 ? "began" : `hit ${listed(last.targets)}`}`);
+  return known(
+    last.fromUs,
+    `the fault “${last.fault.kind}” ${last.targets.length === 0 ? "began" : `hit ${listed(last.targets)}`}`,
+  );
 }
 
 function bySetting(name: string, board: string | null, atUs: number, did: string): Cause {

@@ -16,7 +16,9 @@ export function explanationOf(concluded: ConcludedRun): FailureExplanation | nul
     const cause = causeOf(concluded, observed.atUs ?? run.durationUs, answer);
     return { kind: "wrong answer", observed, impossible, cause };
   }
-  const danger = brokenRule?.decision ? ` The danger: ${brokenRule.consequence.replace(/^./, (first) => first.toLowerCase())}` : "";
+  const danger = brokenRule?.decision
+    ? ` The danger: ${brokenRule.consequence.replace(/^./, (first) => first.toLowerCase())}`
+    : "";
   if (run.violation !== null) {
     const { atUs, board, invariant, detail } = run.violation;
     const unnoticed = check.verdict === "valid" ? "No client got a wrong answer, but at" : "At";

@@ -81,7 +81,8 @@ export const cacheMutants: readonly Mutant[] = [
     name: "has-no-lag-limit",
     section: "cache",
     consequence: "In `best-effort`, the losses grow with the length of a cut.",
-    decision: "answered the cache's change {0} while the log had only those up to {1}, although at most {2} may be missing",
+    decision:
+      "answered the cache's change {0} while the log had only those up to {1}, although at most {2} may be missing",
     laws: broken({ isWithinLag: () => true }),
   },
 ];

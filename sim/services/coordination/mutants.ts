@@ -124,7 +124,8 @@ export const coordinationMutants: readonly Mutant[] = [
     name: "numbers-by-child-count",
     section: "tree",
     consequence: "A name is assigned twice, and a later contender gets an earlier position.",
-    decision: "gave a new node the number {broken} by counting its siblings, although the next unused number was {correct}",
+    decision:
+      "gave a new node the number {broken} by counting its siblings, although the next unused number was {correct}",
     laws: tree({ nextNumber: (_parent, childCount) => childCount }),
   },
   {

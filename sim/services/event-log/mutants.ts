@@ -15,7 +15,8 @@ export const eventLogMutants: readonly Mutant[] = [
     name: "acknowledges-before-the-high-watermark",
     section,
     consequence: "Records that `acks=all` has acknowledged are lost with their leader.",
-    decision: "was ready to acknowledge the records before offset {broken}, although the in-sync replicas had confirmed only those before {correct}",
+    decision:
+      "was ready to acknowledge the records before offset {broken}, although the in-sync replicas had confirmed only those before {correct}",
     laws: broken({ acknowledgedOffset: (_acks, ownOffset) => ownOffset }),
   },
   {

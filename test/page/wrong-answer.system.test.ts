@@ -1,0 +1,39 @@
+import { describe, expect, test } from "vitest";
+import { servePage } from "../../controller/page/server.ts";
+import { readSite } from "../../controller/page/site.ts";
+import { button, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import { barrierFinder } from "./barriers.ts";
+
+describe.skipIf(lacksBrowser)("the explanation of a wrong answer in a browser", () => {
+  test("given a broken rule, then three sentences below the picture each lead to their moment", async () => {
+    const [browser, server] = await Promise.all([launchBrowser(), readSite(null).then((site) => servePage(site, 0))]);
+    try {
+      const errors: string[] = [];
+      const run = "two-switches/slow-leader?seed=1&mutant=reads-at-an-old-leader-without-asking&at=3.9";
+      const page = await visit(browser, `http://127.0.0.1:${server.port}/#${run}`, errors, {
+        viewport: { width: 1440, height: 900 },
+      });
+      const panel = page.getByRole("region", { name: "What went wrong" });
+      await button(page, /answered a read without asking a majority/).click();
+      await panel.locator("[aria-current=true]", { hasText: "the broken rule" }).waitFor();
+      await page.screenshot({ path: "/tmp/wt/wrong-a.png" }); // TMP
+      await button(page, /had already been told/).press("Enter");
+      await panel.locator("[aria-current=true]", { hasText: "had already been told" }).waitFor();
+      await page.getByRole("heading", { name: "Valid so far" }).waitFor();
+      await page.keyboard.press("p");
+      await page.waitForTimeout(400);
+      await page.screenshot({ path: "/tmp/wt/wrong-b.png" });
+      await page.keyboard.press("p"); // TMP
+      await page.setViewportSize({ width: 390, height: 844 });
+      await page.waitForTimeout(400);
+      await page.screenshot({ path: "/tmp/wt/wrong-c.png" }); // TMP
+      const [strip, sentences] = [await page.locator(".strip").boundingBox(), await panel.boundingBox()];
+      expect(sentences?.y).toBeGreaterThanOrEqual((strip?.y ?? 0) + (strip?.height ?? 0));
+      await (await barrierFinder(page))("the explanation");
+      expect(errors).toEqual([]);
+    } finally {
+      await browser.close();
+      await server.close();
+    }
+  });
+});
