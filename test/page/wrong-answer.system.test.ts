@@ -16,17 +16,10 @@ describe.skipIf(lacksBrowser)("the explanation of a wrong answer in a browser", 
       const panel = page.getByRole("region", { name: "What went wrong" });
       await button(page, /answered a read without asking a majority/).click();
       await panel.locator("[aria-current=true]", { hasText: "the broken rule" }).waitFor();
-      await page.screenshot({ path: "/tmp/wt/wrong-a.png" }); // TMP
       await button(page, /had already been told/).press("Enter");
       await panel.locator("[aria-current=true]", { hasText: "had already been told" }).waitFor();
       await page.getByRole("heading", { name: "Valid so far" }).waitFor();
-      await page.keyboard.press("p");
-      await page.waitForTimeout(400);
-      await page.screenshot({ path: "/tmp/wt/wrong-b.png" });
-      await page.keyboard.press("p"); // TMP
       await page.setViewportSize({ width: 390, height: 844 });
-      await page.waitForTimeout(400);
-      await page.screenshot({ path: "/tmp/wt/wrong-c.png" }); // TMP
       const [strip, sentences] = [await page.locator(".strip").boundingBox(), await panel.boundingBox()];
       expect(sentences?.y).toBeGreaterThanOrEqual((strip?.y ?? 0) + (strip?.height ?? 0));
       await (await barrierFinder(page))("the explanation");

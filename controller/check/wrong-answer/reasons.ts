@@ -87,8 +87,8 @@ function neverWritten({ wrong, key, found, changes }: Case): Sentence | null {
 /** Two operations have each replaced a value that the key had only once. */
 function replacedTwice({ wrong, key, found, changes }: Case): Sentence | null {
   const replaces = (each: Operation): boolean =>
-    found != null && isSame(foundBy(each), found) && !mayLeave(each, found);
-  if (found == null || isEmpty(wrong, found) || !replaces(wrong)) return null;
+    found != null && isSame(foundBy(each), found) && !isEmpty(each, found) && !mayLeave(each, found);
+  if (found == null || !replaces(wrong)) return null;
   const other = changes.find((each) => replaces(each) && (each.completeLine ?? 0) < (wrong.completeLine ?? 0));
   if (other === undefined || changes.filter((each) => mayLeave(each, found)).length > 1) return null;
   const what = `it had changed ${key} from ${valueText(found)} to ${valueText(leftBy(other))}`;

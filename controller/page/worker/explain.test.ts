@@ -91,7 +91,6 @@ faults: [{ fault: pause, target: holder, at: 6s, for: 7s }]`,
     ],
   ])("given the weak setting %s, then it is the cause", (name, text) => {
     const explanation = explained(lawfulRun(text));
-    console.log(explanation);
     expect(explanation?.cause).toMatchObject({ kind: "setting", name });
   });
 
