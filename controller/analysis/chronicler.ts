@@ -28,6 +28,8 @@ import { type ManualChange, ManualCutDetector } from "./manual-cuts.ts";
 
 /** Builds one chronicle: call `add` for every event, in order. `finish` returns the chronicle so far. */
 export class Chronicler {
+  /** Called when a cable was pulled or plugged in without being part of the experiment. */
+  onManualChange: (change: ManualChange, atUs: number) => void = () => undefined;
   readonly #bench: Bench;
   readonly #boards: ReadonlyMap<string, BoardTracker>;
   readonly #faults: Draft<FaultSpan>[] = [];
@@ -185,6 +187,7 @@ export class Chronicler {
 
   #onManualChange(change: ManualChange | null, atUs: number): void {
     if (change === null) return;
+    this.onManualChange(change, atUs);
     const targets = [change.cable];
     if (change.act === "pulled") {
       this.#moments.push({ kind: "fault", atUs });

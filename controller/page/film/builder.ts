@@ -30,7 +30,7 @@ export class FilmBuilder {
   readonly #experiment: Experiment;
   readonly #bench: Bench;
   readonly #chronicler: Chronicler;
-  readonly #outages = new Outages();
+  readonly #outages: Outages;
   readonly #messages = new Columns(messageColumns);
   readonly #logs: readonly LogRecorder[];
   readonly #texts = new Texts();
@@ -49,7 +49,11 @@ export class FilmBuilder {
     this.#explain = explain;
     this.#experiment = experiment;
     this.#bench = bench;
+    this.#outages = new Outages(bench);
     this.#chronicler = new Chronicler(bench, services);
+    this.#chronicler.onManualChange = ({ act, cable }, atUs) => {
+      this.addAction(act === "pulled" ? { kind: "cut", cable, direction: "both" } : { kind: "heal", cable }, atUs);
+    };
     this.#services = services;
     this.#logs = bench.boards.map(() => new LogRecorder(this.#texts));
     this.#places = new Map(bench.boards.map(({ name }, place) => [name, place]));
@@ -72,6 +76,11 @@ export class FilmBuilder {
   /** @param leaseEndsUs When a cut expires; `null` if it does not. */
   addAction(action: BenchAction, atUs: number, leaseEndsUs: number | null = null): void {
     this.#outages.add(action, atUs, leaseEndsUs);
+  }
+
+  /** Whether a cut that is in force now keeps this message from its receiver. */
+  isStopped({ from, to }: PeerMessage): boolean {
+    return this.#outages.stops(boardOf(from), boardOf(to));
   }
 
   addMessage(message: PeerMessage, { sentUs, endUs, fate }: Flight): void {

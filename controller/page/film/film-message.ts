@@ -62,5 +62,10 @@ export function* messagesBefore(film: Film, untilUs: number, withinUs: number): 
 
 /** Whether the film contains every message, as films of simulated runs do. */
 export function hasAllMessages(film: Film): boolean {
-  return film.messages.length > 0 && messageAt(film, 0).fate !== "unobserved";
+  // Every film can have lost messages, so the first other one decides.
+  for (let row = 0; row < film.messages.length; row += 1) {
+    const { fate } = messageAt(film, row);
+    if (fate !== "lost") return fate === "arrived";
+  }
+  return false;
 }

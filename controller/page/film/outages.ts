@@ -1,5 +1,7 @@
 /** The cut cables and stopped nodes of a run, from the actions on its bench. */
 
+import { type Reachability, reachability } from "../../../hardware/graph.ts";
+import type { Bench } from "../../../hardware/model.ts";
 import type { Draft } from "../../analysis/draft.ts";
 import type { BenchAction } from "../../bench-action.ts";
 import type { FilmOutage } from "./film.ts";
@@ -7,6 +9,13 @@ import type { FilmOutage } from "./film.ts";
 /** Collects the outages of a run. */
 export class Outages {
   #all: Draft<FilmOutage>[] = [];
+  readonly #bench: Bench;
+  /** The network with the outages that are in force. `null` after each change, until it is needed. */
+  #network: { readonly open: readonly FilmOutage[]; readonly reach: Reachability } | null = null;
+
+  constructor(bench: Bench) {
+    this.#bench = bench;
+  }
 
   get all(): readonly FilmOutage[] {
     return this.#all;
@@ -44,6 +53,29 @@ export class Outages {
     }
   }
 
+  /** Whether the outages that are in force now stop a board's message to another board. */
+  stops(from: string, to: string): boolean {
+    this.#network ??= this.#presentNetwork();
+    const { open, reach } = this.#network;
+    if (open.length === 0) return false;
+    if (open.some(({ kind, name }) => kind === "messages" && name === `${from}>${to}`)) return true;
+    if (reach.receives(to, from)) return false;
+    // A cut in one direction lets the message pass if the receiver is on the side of the end whose data is lost.
+    return !open.some(({ name, loses }) => {
+      const ends = this.#bench.cables.find((cable) => cable.name === name)?.ends;
+      if (loses === "both" || ends === undefined) return false;
+      const [muted, other] = loses === "fromFirstEnd" ? ends : [ends[1], ends[0]];
+      return reach.reaches(from, other.node) && reach.reaches(muted.node, to);
+    });
+  }
+
+  #presentNetwork() {
+    const open = this.#all.filter(({ toUs }) => toUs === null);
+    const names = (kind: FilmOutage["kind"]) =>
+      new Set(open.flatMap((each) => (each.kind === kind ? [each.name] : [])));
+    return { open, reach: reachability(this.#bench, { cutCables: names("cable"), downNodes: names("node") }) };
+  }
+
   /** Forgets the outages that ended before `atUs`. */
   forgetBefore(atUs: number): void {
     this.#all = this.#all.filter(({ toUs }) => toUs === null || toUs >= atUs);
@@ -60,6 +92,7 @@ export class Outages {
   }
 
   #end(kind: FilmOutage["kind"], name: string, atUs: number): void {
+    this.#network = null;
     const open = this.#all.findLast((outage) => outage.kind === kind && outage.name === name);
     if (open?.toUs === null) open.toUs = atUs;
   }

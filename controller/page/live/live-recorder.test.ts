@@ -5,6 +5,7 @@ import type { BenchWatcher, ExperimentBench } from "../../bench.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { services } from "../../services/services.ts";
 import { Film } from "../film/film.ts";
+import { hasAllMessages, messageAt } from "../film/film-message.ts";
 import { type FilmLimits, LiveRecorder } from "./live-recorder.ts";
 import { journalOf } from "./watched-run.ts";
 
@@ -122,4 +123,49 @@ test("given a cable that an experiment cuts and heals, then the page shows it li
   expect(recorder.cables.now("pi-2")).toMatchObject({ requested: "cut", observed: "cut" });
   journal.addEvent({ atUs: clock.us, kind: "done", action: { kind: "heal", cable: "pi-2" }, refusal: null });
   expect(recorder.cables.now("pi-2")).toMatchObject({ requested: "whole", observed: "whole" });
+});
+
+const cutPi2 = { kind: "cut", cable: "pi-2", direction: "both" } as const;
+const bothWays = ["pi-1>pi-2", "pi-2>pi-1"];
+
+test.each<[string, (recorder: LiveRecorder) => void, readonly string[]]>([
+  ["a cut", (recorder) => recorder.addAction(cutPi2), bothWays],
+  [
+    "a cable that is pulled unasked",
+    (recorder) => recorder.addEvent({ kind: "link", cable: "pi-2", up: false }),
+    bothWays,
+  ],
+  [
+    "a cut of what pi-2 sends",
+    (recorder) => recorder.addAction({ ...cutPi2, direction: "fromFirstEnd" }),
+    ["pi-2>pi-1"],
+  ],
+  [
+    "a cut of what pi-2 receives",
+    (recorder) => recorder.addAction({ ...cutPi2, direction: "fromSecondEnd" }),
+    ["pi-1>pi-2"],
+  ],
+  [
+    "a split at the broker",
+    (recorder) => recorder.addAction({ kind: "withhold", from: "pi-1", to: "pi-3" }),
+    ["pi-1>pi-3"],
+  ],
+  [
+    "a cut that was healed",
+    (recorder) => {
+      recorder.addAction(cutPi2);
+      recorder.addAction({ kind: "heal", cable: "pi-2" });
+    },
+    [],
+  ],
+])("given %s, then of the messages seen at the broker, exactly those across it are lost", (_, act, expected) => {
+  const { recorder, clock, receive } = createRecorder();
+  act(recorder);
+  for (const message of heartbeats(1)) receive(message);
+  clock.us = 1_000_000;
+  recorder.update();
+  const { film } = recorder;
+  const lost = heartbeats(1).filter((_message, row) => messageAt(film, row).fate === "lost");
+  expect(lost.map(({ from, to }) => `${from}>${to}`)).toEqual(expected);
+  expect(hasAllMessages(film)).toBe(false);
 });

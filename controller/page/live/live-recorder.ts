@@ -230,7 +230,8 @@ export class LiveRecorder {
 
   #onMessage(...[message, end]: Parameters<BenchWatcher["message"]>): void {
     const { nowUs } = this;
-    const { flightUs = 0, fate = "unobserved" } = end ?? {};
+    // A real bench shows a message at its broker, which it may reach although its receiver is cut off.
+    const { flightUs = 0, fate = this.#builder.isStopped(message) ? "lost" : "unobserved" } = end ?? {};
     this.#builder.addMessage(message, { sentUs: nowUs - flightUs, endUs: nowUs, fate });
     if (fate === "lost") return;
     this.#logs.add(message, nowUs);

@@ -4,6 +4,7 @@ import { fates, type MessageKind, messageKinds } from "../film/film.ts";
 import { type FilmMessage, isFetch } from "../film/film-message.ts";
 import { type Drawing, fillDisc, fillHead, font, type PlacedView, type Point, slitY, strokeLine } from "./drawing.ts";
 import { drawFetches } from "./fetches.ts";
+import type { Slit } from "./slits.ts";
 import { colourOf } from "./theme.ts";
 
 /** More messages than this are never drawn one by one. */
@@ -165,7 +166,7 @@ function drawLine(drawing: Drawing, message: Message, alpha: number, width: numb
   canvas.globalAlpha = isVote ? 1 : alpha;
   canvas.strokeStyle = isVote ? theme.ink : colourOf(message.term, theme);
   canvas.lineWidth = isVote ? Math.max(2, width) : width;
-  strokeLine(canvas, from, to);
+  strokeMessage(drawing, message, [from, to]);
   canvas.globalAlpha = 1;
   if (isFetch(message) && heartbeatPx(drawing) >= fetchDotsFromPx)
     fillDisc(canvas, from.x, from.y, 4, colourOf(message.term, theme));
@@ -183,7 +184,7 @@ function drawArrow(drawing: Drawing, message: Message, alpha: number, width: num
   canvas.lineWidth = isVote ? Math.max(2, width) : width;
   canvas.globalAlpha = isVote ? 1 : alpha;
   canvas.setLineDash(message.isReply ? [3, 4] : []);
-  strokeLine(canvas, from, to);
+  strokeMessage(drawing, message, [from, to]);
   canvas.setLineDash([]);
   if (message.isLost && message.endUs <= nowUs) drawLoss(drawing, to, width);
   else fillHead(canvas, from, to);
@@ -194,18 +195,35 @@ function drawLoss({ canvas, theme }: Drawing, { x, y }: Point, width: number): v
   fillDisc(canvas, x, y, 1.5 + width, theme.cut);
 }
 
-/** A lost message ends at the first slit on its way or, without one, at the receiver. */
-function endY({ boards, slits }: PlacedView, { from, to, sentUs, endUs, isLost }: Message): number {
-  const target = boards[to]?.y ?? 0;
-  if (!isLost) return target;
-  const isOpen = (after: number): boolean =>
-    slits.some((slit) => slit.after === after && slit.fromUs <= endUs && (slit.toUs === null || slit.toUs > sentUs));
-  const step = to > from ? 1 : -1;
-  for (let row = from; row !== to; row += step) {
-    const after = step === 1 ? row : row - 1;
-    if (isOpen(after)) return slitY(boards, after) - step * 7;
+/** A message between two boards passes beneath the boards between them that are cut off. */
+function strokeMessage(drawing: Drawing, message: Message, [from, to]: Line): void {
+  const slits = message.isLost ? [] : slitsOnWay(drawing, message);
+  const [first, last] = [slits[0], slits.at(-1)];
+  if (first === undefined || last === undefined || first === last) {
+    strokeLine(drawing.canvas, from, to);
+    return;
   }
-  return target;
+  const at = (y: number): Point => {
+    const part = Math.min(1, (y - from.y) / (to.y - from.y || 1));
+    return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
+  };
+  strokeLine(drawing.canvas, from, at(first));
+  strokeLine(drawing.canvas, at(last), to);
+}
+
+/** A lost message ends at the first slit on its way or, without one, at the receiver. */
+function endY(view: PlacedView, message: Message): number {
+  const [slit] = message.isLost ? slitsOnWay(view, message) : [];
+  return slit === undefined ? (view.boards[message.to]?.y ?? 0) : slit - Math.sign(message.to - message.from) * 7;
+}
+
+/** The heights of the slits that are open during a message's flight, from its sender to its receiver. */
+function slitsOnWay({ boards, slits }: PlacedView, { from, to, sentUs, endUs }: Message): readonly number[] {
+  return slits
+    .filter(({ after }) => after >= Math.min(from, to) && after < Math.max(from, to))
+    .filter(({ fromUs, toUs }) => fromUs <= endUs && (toUs === null || toUs > sentUs))
+    .map(({ after }) => slitY(boards, after))
+    .sort((one, other) => (one - other) * (to - from));
 }
 
 const words: { readonly [Kind in MessageKind]?: string } = {
@@ -233,23 +251,21 @@ function drawWords({ canvas, theme, boards, x, fontSize, width }: Drawing, messa
 
 /** While thousands of messages are visible, only shows which boards a leader reached. */
 function drawTint({ canvas, film, boards, slits, theme, x, nowUs, spanUs }: Drawing): void {
-  const rowOf = (board: number): number => boards.findIndex(({ name }) => name === film.bench.boards[board]?.name);
   canvas.globalAlpha = 0.16;
-  for (const [board, spans] of film.summary.boards.entries()) {
-    for (const { state, isCutOff, term, fromUs, toUs } of spans) {
-      const endUs = Math.min(toUs ?? nowUs, nowUs);
-      if (state !== "leader" || isCutOff || endUs < nowUs - spanUs || fromUs > nowUs) continue;
-      canvas.fillStyle = colourOf(term, theme);
-      // One rectangle for each gap between rows that has no slit.
-      for (let after = 0; after + 1 < boards.length; after += 1) {
-        const isSlit = slits.some(
-          (slit) => slit.after === after && slit.fromUs < endUs && (slit.toUs ?? nowUs) > fromUs,
-        );
-        if (isSlit && after !== rowOf(board)) continue;
-        const top = boards[after]?.y ?? 0;
-        canvas.fillRect(x(fromUs), top, x(endUs) - x(fromUs), (boards[after + 1]?.y ?? 0) - top);
-      }
-    }
+  for (const { state, isCutOff, term, fromUs, toUs } of film.summary.boards.flat()) {
+    const endUs = Math.min(toUs ?? nowUs, nowUs);
+    if (state !== "leader" || isCutOff || endUs < nowUs - spanUs || fromUs > nowUs) continue;
+    canvas.fillStyle = colourOf(term, theme);
+    canvas.fillRect(x(fromUs), boards[0]?.y ?? 0, x(endUs) - x(fromUs), (boards.at(-1)?.y ?? 0) - (boards[0]?.y ?? 0));
   }
   canvas.globalAlpha = 1;
+  /** Removes the tint from the gap below a row. */
+  const clear = (after: number, { fromUs, toUs }: Pick<Slit, "fromUs" | "toUs">): void => {
+    const [above, below] = [boards[after], boards[after + 1]];
+    if (above && below) canvas.clearRect(x(fromUs), above.y, x(toUs ?? nowUs) - x(fromUs), below.y - above.y);
+  };
+  for (const slit of slits) clear(slit.after, slit);
+  for (const [row, { name }] of boards.entries()) {
+    for (const span of film.spansOf(name)) if (span.isCutOff && span.fromUs < nowUs) clear(row, span);
+  }
 }

@@ -80,7 +80,7 @@ function drawOperation(drawing: Drawing, operation: FilmOperation, { y, gap, tex
     // An open operation reaches the right edge, so its text is drawn on the bar.
     canvas.fillStyle = theme.paper;
     canvas.fillRect(from, y - fontSize * 0.5, width + 12, fontSize);
-  } else if (to + 7 + width > textEnd) {
+  } else if (to + 7 + width > Math.min(textEnd, drawing.width)) {
     return;
   }
   canvas.fillStyle = theme.ink;
