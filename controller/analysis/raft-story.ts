@@ -31,11 +31,27 @@ export function raftStory(
   }));
   const isAsked = ({ atUs, text }: StoryStep) =>
     text.startsWith("A client") && asked.some((each) => each.atUs === atUs);
-  const before = background.filter((step) => step.atUs <= endUs && !isTold(step) && !isAsked(step));
+  const before = foldRequests(background.filter((step) => step.atUs <= endUs && !isTold(step) && !isAsked(step)));
   const leftOut = before.length - kept.first - kept.last;
   const gap = { atUs: before[kept.first]?.atUs ?? 0, text: `(${count(leftOut, "more step")})` };
   const short = leftOut > 1 ? before.toSpliced(kept.first, leftOut, gap) : before;
   return [...short, ...shown, ...asked].sort((one, other) => one.atUs - other.atUs);
+}
+
+/** Replaces the repetitions of a client's request, which differ only in their values, by one step. */
+export function foldRequests(steps: readonly StoryStep[]): readonly StoryStep[] {
+  const kindOf = ({ text }: StoryStep): string => text.replace(/"[^"]*"/, (request) => request.replaceAll(/\d+/g, ""));
+  const runs: StoryStep[][] = [];
+  for (const step of steps) {
+    const run = runs.at(-1);
+    if (step.text.startsWith("A client") && run?.[0] !== undefined && kindOf(run[0]) === kindOf(step)) run.push(step);
+    else runs.push([step]);
+  }
+  return runs.flatMap((run) => {
+    const [first, second, third] = run;
+    if (first === undefined || second === undefined || third === undefined) return run;
+    return [first, { atUs: second.atUs, text: `The same happens to the next ${count(run.length - 1, "request")}.` }];
+  });
 }
 
 function backgroundOf({ faults, events }: TrialResult): readonly StoryStep[] {
