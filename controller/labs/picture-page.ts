@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { drawingSvg } from "../report/drawing-svg.ts";
 import { type Markup, markup, trusted } from "../report/markup.ts";
+import { unbrokenHtml } from "../unbroken.ts";
 import type { LabFailure } from "./grade.ts";
 import type { Lab } from "./lab.ts";
 
@@ -15,6 +16,7 @@ const style = `
 }
 body { margin: 28px; background: var(--table); color: var(--ink); font: 18px / 1.4 system-ui, sans-serif; }
 h1 { font-size: 26px; }
+no-break { white-space: nowrap; }
 svg { zoom: 1.5; }
 code { color: var(--ink-2); }
 `;
@@ -29,7 +31,7 @@ export function picturePage(
   const steps = story.map(({ text, place }): Markup => {
     return markup`<li>${text}${place === null ? null : markup` <code>${place} ${lineAt(place)}</code>`}</li>\n`;
   });
-  return markup`<!doctype html>
+  const page = markup`<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
@@ -40,5 +42,6 @@ ${drawingSvg(drawing)}
 <ol>
 ${steps}</ol>
 </html>
-`.text;
+`;
+  return unbrokenHtml(page.text);
 }

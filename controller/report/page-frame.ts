@@ -6,17 +6,20 @@
 /** The placeholder for the page in a report. */
 export const framePlace = "<!-- page -->";
 
-/** Inserts the page, a whole HTML document, into a report. */
+/** Inserts the page, a whole HTML document, into a report, which takes over its font. */
 export function frameInReport(report: string, page: string): string {
   // Escaping "<" keeps the text from closing its script element.
   const json = JSON.stringify(page).replaceAll("<", "\\u003c");
-  return report.replace(
-    framePlace,
-    () => `<iframe title="The run"></iframe>
+  const font = /@font-face\s*\{[^}]*\}/.exec(page)?.[0] ?? "";
+  return report
+    .replace("<style>", () => `<style>${font}\n`)
+    .replace(
+      framePlace,
+      () => `<iframe title="The run"></iframe>
 <script type="application/json" id="page">${json}</script>
 <script>
   document.documentElement.classList.add("interactive");
   document.querySelector("iframe").srcdoc = JSON.parse(document.getElementById("page").textContent);
 </script>`,
-  );
+    );
 }

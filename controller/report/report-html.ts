@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { type FailureExplanation, sentencesOf } from "../failure-explanation.ts";
 import type { StoryLine } from "../story-line.ts";
+import { unbrokenHtml } from "../unbroken.ts";
 import { seconds } from "../words.ts";
 import { type Markup, markup, trusted } from "./markup.ts";
 
@@ -13,7 +14,7 @@ export type Row = readonly [name: string, value: string];
 
 /** A self-contained page, light or dark by the reader's settings. */
 export function reportPage(name: string, subtitle: string, verdict: string, content: Markup): string {
-  return markup`<!doctype html>
+  const page = markup`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
@@ -29,7 +30,8 @@ export function reportPage(name: string, subtitle: string, verdict: string, cont
 ${content}
 </body>
 </html>
-`.text;
+`;
+  return unbrokenHtml(page.text);
 }
 
 /** How a run was made, and the warnings about it. */

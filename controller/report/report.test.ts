@@ -16,8 +16,11 @@ import { renderReport } from "./html.ts";
 import { drawLanes } from "./lanes.ts";
 import { markup, trusted } from "./markup.ts";
 import { painter } from "./paint.ts";
+import { withoutUnbroken } from "./report.fixture.ts";
 import { storyOf } from "./story.ts";
 import { runText, wrapped } from "./text.ts";
+
+const report: typeof renderReport = (...given) => withoutUnbroken(renderReport(...given));
 
 const plain = painter(false);
 
@@ -153,7 +156,7 @@ describe("given a run in which a client observed a wrong answer", () => {
   });
 
   it("the page shows the same, and names the mutant", () => {
-    const page = renderReport(wrong, { ...record, source: { kind: "experiment", mutant: "half" } }, "2026-tried");
+    const page = report(wrong, { ...record, source: { kind: "experiment", mutant: "half" } }, "2026-tried");
     expect(page).toContain("<dt>mutant</dt><dd>half</dd>");
     expect(page).toContain(`<p class="wrong">At ${moment} ${board} gave ${process} a wrong answer: `);
     expect(page.match(/<tr class="wrong">/g)).toHaveLength(1);
@@ -181,7 +184,7 @@ describe("text for a terminal", () => {
 
 describe("the page", () => {
   it("given a run, then the page is self-contained, without scripts", () => {
-    const page = renderReport(cut, record, "2026-tried");
+    const page = report(cut, record, "2026-tried");
     expect(page).toMatch(/^<!doctype html>/);
     expect(page).toContain('<p class="verdict valid">valid</p>');
     expect(page).not.toMatch(/<script|<link|\bsrc=|@import|https?:/);
@@ -199,7 +202,7 @@ describe("the page", () => {
       check: { ...check, verdict: "invalid", reason: nasty, diagram: nasty },
       judgement: { ...judgement, findings: [{ by: nasty, detail: nasty, atUs: 1 }] },
     };
-    const page = renderReport(run, { ...record, bench: nasty, fingerprint: nasty }, nasty);
+    const page = report(run, { ...record, bench: nasty, fingerprint: nasty }, nasty);
     expect(page).not.toContain("<script");
     expect(page).toContain("&lt;script&gt;alert(&quot;&amp;&#39;&quot;)&lt;/script&gt;");
   });
@@ -237,7 +240,7 @@ describe("a run in real time", () => {
   }
 
   it("shows the kind of bench and the five times of each cut, on the page and in the text", () => {
-    const page = renderReport(real, realRecord, "2026-tried");
+    const page = report(real, realRecord, "2026-tried");
     expect(page).toContain("<dt>kind of bench</dt><dd>local</dd>");
     expect(page).toContain("<dt>real time</dt>");
     expect(page).not.toMatch(/fingerprint|virtual time|adrift replay|messages published/);
@@ -252,7 +255,7 @@ describe("a run in real time", () => {
   it("gives a command that repeats the experiment, and on a rack the original one, beside whose bench the keys are", () => {
     const commandLine = "adrift run cut-leader --bench rack:lab/bench.yaml";
     const [local, rack] = (["local", "rack"] as const).map((kind) =>
-      renderReport(real, { ...realRecord, kind, commandLine }, "2026-tried"),
+      report(real, { ...realRecord, kind, commandLine }, "2026-tried"),
     );
     expect(local).toContain("npx adrift run runs/2026-tried/experiment.yaml --bench local:runs/2026-tried/bench.yaml<");
     expect(rack).toContain(`npx ${commandLine}<`);
@@ -277,7 +280,7 @@ describe("a run in real time", () => {
       run: { ...common, kind: "local", deaths: [], lateUsMax: 250_000 },
     };
     for (const output of [
-      renderReport(late, realRecord, "2026-tried"),
+      report(late, realRecord, "2026-tried"),
       runText(late, { columns: 800, paint: plain, linesMax: 10 }),
     ]) {
       expect(output).toContain("up to 250 ms late");

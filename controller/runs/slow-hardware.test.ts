@@ -70,7 +70,8 @@ describe("a simulated bench with realistic delays", () => {
     const made = { startedAt: "2026-01-01T00:00", commandLine: "", versions: { adrift: "0", node: "20" } };
     const source = { kind: "experiment" } as const;
     const record = { ...concluded.run, ...files, ...made, format: 1, seed: 1, source, virtualUs: 0 } as const;
-    expect(renderReport(concluded, record, "tried")).toContain('<td class="number">+ 25.00 s</td>');
+    const page = renderReport(concluded, record, "tried");
+    expect(page).toContain('<td class="number">+ <no-break>25.00 s</no-break></td>');
   });
 
   it("then a seed determines the run", () => {
