@@ -1,6 +1,7 @@
 /** What a lab checks in a learner's code. */
 
 import type { Json } from "../../device/json.ts";
+import type { Figure } from "../report/figure.ts";
 import type { Drawing } from "../report/surprise-drawing.ts";
 import { count, ordinal } from "../words.ts";
 import type { Learner } from "./learner.ts";
@@ -23,6 +24,8 @@ export type Outcome = {
   readonly summary: string;
   /** A text diagram of the passing result, if there is anything to show. */
   readonly picture?: readonly string[];
+  /** The same for the page. */
+  readonly figures?: readonly Figure[];
   readonly failure: Failure | null;
 };
 
@@ -36,6 +39,8 @@ export type Failure = {
   readonly found: string;
   /** The lines of a text diagram. */
   readonly picture: readonly string[];
+  /** The same for the page, which never shows the text diagram. */
+  readonly figures?: readonly Figure[];
   /** The same diagram with the messages added, if the page can draw it. */
   readonly drawing?: Drawing;
   readonly story: readonly Sentence[];

@@ -22,6 +22,7 @@ import { defaultWorkload } from "../../sim/cluster/workload.ts";
 import { World } from "../../sim/cluster/world.ts";
 import type { ServicePart, ServiceWorld } from "../../sim/services/service.ts";
 import { tcp } from "../../sim/services/tcp.ts";
+import type { LogRow } from "../report/figure.ts";
 import { listed } from "../words.ts";
 import { beat } from "./pulse.ts";
 
@@ -41,7 +42,7 @@ export type PlayedFault = {
   /** `step` is the index of the step that a sentence describes. */
   readonly story: readonly { readonly text: string; readonly step: number | null }[];
   /** The final logs. */
-  readonly picture: readonly string[];
+  readonly logs: readonly LogRow[];
 };
 
 /** The boards with a replica. Two more boards keep Raft's majority while two of these are cut off. */
@@ -132,12 +133,11 @@ class LogBench {
     this.#pass(1.5 * waitUs);
     const { leader } = this.#roles();
     const kept = replicas.flatMap((board) => this.#valuesOn(board));
-    const picture = replicas.map((board) => {
-      if (!this.#gateways.has(board)) return `${board}  destroyed`;
-      const log = this.#valuesOn(board).map((value) => `[${value}]`);
-      return `${board}  ${log.join("") || "no records"}${board === leader ? "  leads" : ""}`;
+    const logs = replicas.map((name): LogRow => {
+      if (!this.#gateways.has(name)) return { name, entries: null, remark: "destroyed" };
+      return { name, entries: this.#valuesOn(name), remark: name === leader ? "leads" : "" };
     });
-    return { done: this.#done, lost: this.#done.filter((value) => !kept.includes(value)), story: this.#story, picture };
+    return { done: this.#done, lost: this.#done.filter((value) => !kept.includes(value)), story: this.#story, logs };
   }
 
   #send(value: string, index: number): void {

@@ -1,6 +1,7 @@
 /** Runs the checks of a lab, up to the first that fails. */
 
 import type { Json } from "../../device/json.ts";
+import type { Figure } from "../report/figure.ts";
 import type { Check, Failure, Outcome } from "./check.ts";
 import type { CheckName } from "./checks.ts";
 import { type Bundle, type Learner, LearnerMistake, loadLearner, type Mistake } from "./learner.ts";
@@ -21,6 +22,8 @@ export type CheckResult = {
   readonly summary: string;
   /** A text diagram of the passing result; most checks have none. */
   readonly picture?: readonly string[];
+  /** The same for the page. */
+  readonly figures?: readonly Figure[];
 };
 
 /** A failure, and the check that found it. */

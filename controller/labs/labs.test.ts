@@ -39,6 +39,9 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
     expect(failure?.check).toBe(checks[0]);
     expect(failure?.story.join()).not.toContain("stopped with an error");
     expect(results).toHaveLength(1);
+    // The page shows no text diagrams.
+    const isDrawn = failure?.drawing !== undefined || (failure?.figures ?? []).length > 0;
+    if (!isExperiment(lab.file)) expect(isDrawn).toBe(failure?.picture.length !== 0);
   });
 
   test.each([`answer/${lab.file}`, ...(isThorough ? otherAnswersIn(lab) : [])])(

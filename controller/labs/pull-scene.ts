@@ -2,8 +2,9 @@
 
 import { type Rules, replicationOf, rules } from "../../device/raft/index.ts";
 import type { Fetch, Message } from "../../device/raft/types.ts";
+import type { LogRow } from "../report/figure.ts";
 import { listed } from "../words.ts";
-import { logText, Scene } from "./scene.ts";
+import { Scene, termsOf } from "./scene.ts";
 
 /** The rules that the learner writes. */
 export type CommitRules = {
@@ -83,7 +84,7 @@ export class PullScene {
   }
 
   /** A row for each board: the terms of its entries, how many are on its disk if not all, and how many are committed. */
-  get picture(): readonly string[] {
+  get logs(): readonly LogRow[] {
     return [...this.scene.cluster.boards.values()].map(({ id, raft, disk }) => {
       const flushed = disk.log.entries.length;
       const facts = [
@@ -91,7 +92,7 @@ export class PullScene {
         `${raft.commitIndex} committed`,
         ...(raft.role === "leader" ? [`leads term ${raft.term}`] : []),
       ];
-      return `${id}  ${logText(raft) || "no entries"}  ${facts.join(", ")}`;
+      return { name: id, entries: termsOf(raft), remark: facts.join(", ") };
     });
   }
 

@@ -12,6 +12,7 @@ import {
 import { diskOf } from "../../device/raft/scripted/absent-boards.ts";
 import { Cluster } from "../../device/raft/scripted/cluster.ts";
 import { createRandom, type Random } from "../../device/random.ts";
+import { type LogRow, picturedLogs } from "../report/figure.ts";
 import type { Failure, Sentence } from "./check.ts";
 import { type Learner, LearnerMistake } from "./learner.ts";
 import { beat } from "./pulse.ts";
@@ -118,10 +119,11 @@ export class Scene {
   }
 
   /** A row for each board: the terms of its entries, and how many it has executed. */
-  get picture(): readonly string[] {
-    return this.ids.map((id) => {
-      const { raft } = this.cluster.board(id);
-      return `${id}  ${logText(raft)}  ${raft.appliedIndex} executed${raft.role === "leader" ? `, leads term ${raft.term}` : ""}`;
+  get logs(): readonly LogRow[] {
+    return this.ids.map((name) => {
+      const { raft } = this.cluster.board(name);
+      const role = raft.role === "leader" ? `, leads term ${raft.term}` : "";
+      return { name, entries: termsOf(raft), remark: `${raft.appliedIndex} executed${role}` };
     });
   }
 }
@@ -145,12 +147,12 @@ export function play(learner: Learner, scene: Scene, action: () => string | null
 
 /** Describes a problem for the learner. `null` if there is none. */
 export function failureOfScene(
-  { story, picture }: Scene,
+  { story, logs }: Scene,
   problem: string | null,
   found: string,
   again: Json,
 ): Failure | null {
-  return problem === null ? null : { problem, found, picture, story, again };
+  return problem === null ? null : { problem, found, ...picturedLogs(logs), story, again };
 }
 
 const stepsOfRun = 300;
@@ -189,7 +191,7 @@ export function boardsOf(size: number): string[] {
   return Array.from({ length: size }, (_, place) => `n${place + 1}`);
 }
 
-/** The terms of a board's entries, such as `[1][1][2]`. */
-export function logText(raft: Raft): string {
-  return Array.from({ length: raft.lastIndex }, (_, place) => `[${raft.termAt(place + 1)}]`).join("");
+/** The terms of a board's entries. */
+export function termsOf(raft: Raft): readonly number[] {
+  return Array.from({ length: raft.lastIndex }, (_, place) => raft.termAt(place + 1) ?? 0);
 }

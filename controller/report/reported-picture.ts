@@ -7,6 +7,7 @@ import { hasReports, type NodeSpan, nodeLanesOf } from "../analysis/node-lanes.t
 import { ReportedLog } from "../analysis/reported-log.ts";
 import type { RaftViolation } from "../check/raft/violation.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
+import type { Figure, LogsFigure } from "./figure.ts";
 import { drawTimeline, type Timeline } from "./lanes.ts";
 import type { Paint } from "./paint.ts";
 
@@ -22,8 +23,21 @@ const entriesMax = 12;
 
 /** The lines of the picture, up to the violation. None if the nodes sent no reports. */
 export function reportedPicture(raft: ReportedRaft, columns: number, paint: Paint): readonly string[] {
+  if (!hasReports(raft.result.events)) return [];
+  const { timeline, logs } = partsOf(raft);
+  return [...drawTimeline(timeline, columns, paint), ...(logs === null ? [] : logLines(logs))];
+}
+
+/** The same picture for the page. */
+export function reportedFigures(raft: ReportedRaft): readonly Figure[] {
+  if (!hasReports(raft.result.events)) return [];
+  const { timeline, logs } = partsOf(raft);
+  const { lanes, endUs, wrong } = timeline;
+  return [{ kind: "lanes", lanes: [...lanes], endUs, wrong }, ...(logs === null ? [] : [logs])];
+}
+
+function partsOf(raft: ReportedRaft): { readonly timeline: Timeline; readonly logs: LogsFigure | null } {
   const { result, violation, bench } = raft;
-  if (!hasReports(result.events)) return [];
   const endUs = endOf(raft);
   const events = result.events.filter(({ atUs }) => atUs <= endUs);
   const lanes = nodeLanesOf(bench, events);
@@ -50,7 +64,7 @@ export function reportedPicture(raft: ReportedRaft, columns: number, paint: Pain
     lost: [],
     wrong: violation && { board: violation.nodes[0] ?? null, atUs: since(violation.atUs), mark: "broken" },
   };
-  return [...drawTimeline(timeline, columns, paint), ...(violation === null ? [] : logLines(lanes, events))];
+  return { timeline, logs: violation && logsOf(lanes, events) };
 }
 
 /** When the violation showed or, without one, the last event before the bench ended all programs. */
@@ -58,23 +72,29 @@ export function endOf({ result, violation }: ReportedRaft): number {
   return violation?.atUs ?? result.events.findLast(({ kind }) => kind !== "dies")?.atUs ?? 0;
 }
 
-/** A row for each node, such as `n1  [1][1][2]  2 committed, leads term 2`. All rows begin at the same index. */
-function logLines(lanes: ReadonlyMap<string, readonly NodeSpan[]>, events: readonly NodeEvent[]): readonly string[] {
+/** The ends of the logs; `null` if all are empty. */
+function logsOf(lanes: ReadonlyMap<string, readonly NodeSpan[]>, events: readonly NodeEvent[]): LogsFigure | null {
   const logs = new Map([...lanes.keys()].map((node) => [node, new ReportedLog()]));
   for (const event of events) if ("node" in event) logs.get(event.node)?.add(event);
-  if ([...logs.values()].every(({ terms }) => terms.length === 0)) return [];
+  if ([...logs.values()].every(({ terms }) => terms.length === 0)) return null;
   const skipped = Math.max(0, ...[...logs.values()].map(({ terms }) => terms.length - entriesMax));
-  const entriesOf = ({ terms }: ReportedLog) =>
-    terms
-      .slice(skipped)
-      .map((term) => `[${term}]`)
-      .join("") || "none";
-  const nameWidth = Math.max(...[...logs.keys()].map((node) => node.length));
-  const width = Math.max(...[...logs.values()].map((log) => entriesOf(log).length));
-  const rows = [...logs].map(([node, log]) => {
-    const { state = "down", term = 0 } = lanes.get(node)?.at(-1) ?? {};
+  const rows = [...logs].map(([name, { terms, commitIndex }]) => {
+    const { state = "down", term = 0 } = lanes.get(name)?.at(-1) ?? {};
     const role = state === "leader" ? `leads term ${term}` : `${state} in term ${term}`;
-    return `${node.padEnd(nameWidth)}  ${entriesOf(log).padEnd(width)}  ${log.commitIndex} committed, ${role}`;
+    return { name, entries: terms.slice(skipped), remark: `${commitIndex} committed, ${role}` };
   });
-  return ["", `The terms of the entries at the end${skipped === 0 ? "" : `, from entry ${skipped + 1} on`}:`, ...rows];
+  return { kind: "logs", firstIndex: skipped + 1, rows };
+}
+
+/** A row for each node, such as `n1  [1][1][2]  2 committed, leads term 2`. */
+function logLines({ firstIndex, rows }: LogsFigure): readonly string[] {
+  const logs = rows.map(({ entries }) => entries?.map((term) => `[${term}]`).join("") || "none");
+  const nameWidth = Math.max(...rows.map(({ name }) => name.length));
+  const width = Math.max(...logs.map(({ length }) => length));
+  const lines = rows.map(({ name, remark }, at) => `${name.padEnd(nameWidth)}  ${logs[at]?.padEnd(width)}  ${remark}`);
+  return [
+    "",
+    `The terms of the entries at the end${firstIndex === 1 ? "" : `, from entry ${firstIndex} on`}:`,
+    ...lines,
+  ];
 }

@@ -48,8 +48,8 @@ const lengthMin = 300;
 /** With more messages than this, the arrows overlap. */
 const messagesMax = 40;
 
-/** Returns `null` if there are too many messages to draw. `moments` must come from the same run. */
-export function surpriseDrawing(run: SmallRun, moments: readonly Moment[], narrator: Narrator): Drawing | null {
+/** Leaves out the messages if there are too many to draw. `moments` must come from the same run. */
+export function surpriseDrawing(run: SmallRun, moments: readonly Moment[], narrator: Narrator): Drawing {
   const ids = [...run.views.keys()].sort();
   const steps = stepsOf(run, moments, narrator);
   const endUs = Math.max(0, ...steps.map(({ atUs }) => atUs));
@@ -57,8 +57,8 @@ export function surpriseDrawing(run: SmallRun, moments: readonly Moment[], narra
     // Messages to a dead node are not drawn, since its row has ended.
     return atUs <= endUs && by !== dest && ids.includes(by) && ids.includes(dest) && lost !== "dead receiver";
   };
-  const flights = run.log.filter((event) => event.kind === "message").filter(isShown);
-  if (flights.length > messagesMax) return null;
+  const sent = run.log.filter((event) => event.kind === "message").filter(isShown);
+  const flights = sent.length > messagesMax ? [] : sent;
 
   const startX = 12 + Math.max(...ids.map(({ length }) => length)) * letterWidth * 1.1;
   const { xOf, endX } = layOutTime(startX + markWidth / 2, [...steps, ...flights].flatMap(timesOf), steps);

@@ -87,6 +87,17 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
     await headline(page, "All 3 promises hold.").waitFor();
   });
 
+  test("given a failure with logs, then they are a table; and typing over all lines breaks no security policy", async () => {
+    const page = await open("labs.html#5");
+    await button(page, "n1 leads, and the committed entry is lost").click();
+    await page.getByRole("row", { name: "n1 1 1 1 leads" }).waitFor();
+    await (await barrierFinder(page))("the logs");
+    await button(page, "Change the code").click();
+    await page.getByRole("textbox", { name: "votes.ts" }).press("ControlOrMeta+a");
+    await page.keyboard.type("a = ;");
+    await headline(page, "Unexpected token.").waitFor();
+  });
+
   test("given a lab with a real bench, then the list has its command instead of a link, also at its address", async () => {
     const page = await open("labs.html#3");
     await page.getByText("adrift lab 3").waitFor();

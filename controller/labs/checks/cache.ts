@@ -2,6 +2,7 @@
 
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
+import { type Pictured, pictured } from "../../report/figure.ts";
 import { count, grouped, seconds } from "../../words.ts";
 import { type Rule, roundUs, runShop, type Sent, type ShopCase, type ShopRun } from "../cache-shop.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
@@ -48,15 +49,15 @@ export function cacheCheck(promise: keyof typeof judges): Check {
     const problem = judges[promise](run);
     if (problem === null) return null;
     const story = storyOf(shopCase, run).map((text) => ({ text, place: null }));
-    return { problem, found: "the same case as before", picture: tableOf(shopCase, run), story, again };
+    return { problem, found: "the same case as before", ...tableOf(shopCase, run), story, again };
   };
   return {
     repeat,
     runAgain: (learner, again) => runShop(() => ruleOf(learner), again as ShopCase),
     search(learner) {
       const failed = firstFailure(cases, "case", (each) => repeat(learner, each));
-      const picture = failed === null && promise === "no-lost-order" ? tableOf(usual, runOf(learner, usual)) : [];
-      return failed ?? { summary: `holds in all ${count(cases.length, "case")}`, picture, failure: null };
+      const table = failed === null && promise === "no-lost-order" ? tableOf(usual, runOf(learner, usual)) : {};
+      return failed ?? { summary: `holds in all ${count(cases.length, "case")}`, ...table, failure: null };
     },
     trySeed(learner, seed) {
       const random = createRandom(seed);
@@ -98,25 +99,19 @@ function storyOf({ visits, roundsAfter }: ShopCase, { sent, successor }: ShopRun
 }
 
 /** The figures of a run, below those of the two simple rules in the same case. */
-function tableOf(shopCase: ShopCase, own: ShopRun): readonly string[] {
+function tableOf(shopCase: ShopCase, own: ShopRun): Pictured {
   const runs = [
     ["answer first", runShop(() => () => true, shopCase)],
     ["copy first", runShop(() => (write) => write.uncopied === 0, shopCase)],
     ["your rule", own],
   ] as const;
-  const rows = [
-    ["", "lost writes", "lost orders", "9 of 10 visits within"],
-    ...runs.map(([name, { sent, lost }]) => [
-      name,
-      `${lost.length}`,
-      `${ordersIn(lost)}`,
-      milliseconds(waitUsOf(sent)),
-    ]),
-  ];
-  const widths = [12, 14, 14, 24];
-  return rows.map((row) =>
-    row.map((cell, at) => (at === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[at] ?? 0))).join(""),
-  );
+  const rows = runs.map(([name, { sent, lost }]) => [
+    name,
+    `${lost.length}`,
+    `${ordersIn(lost)}`,
+    milliseconds(waitUsOf(sent)),
+  ]);
+  return pictured({ kind: "table", headings: ["rule", "lost writes", "lost orders", "9 of 10 visits within"], rows });
 }
 
 function visitsBeforeCut(sent: readonly Sent[]): readonly Sent[] {

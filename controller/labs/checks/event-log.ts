@@ -1,6 +1,6 @@
 /** Checks a table of `acks` and `min.insync.replicas`: each cell is safe, or has a fault that loses a record. */
 
-import { alignedRows } from "../../words.ts";
+import { type Pictured, pictured, picturedLogs } from "../../report/figure.ts";
 import type { Check, Failure } from "../check.ts";
 import { type Cell, type FaultStep, type PlayedFault, playFault, quoted, replicas } from "../event-log-bench.ts";
 import { type Learner, LearnerMistake } from "../learner.ts";
@@ -38,7 +38,7 @@ export function rowCheck(acks: Cell["acks"]): Check {
     ...check,
     search(learner) {
       const outcome = check.search(learner);
-      return outcome.failure === null ? { ...outcome, picture: tableOf(learner) } : outcome;
+      return outcome.failure === null ? { ...outcome, ...tableOf(learner) } : outcome;
     },
   };
 }
@@ -138,9 +138,9 @@ function whyNotLost({ done }: PlayedFault): string {
 }
 
 function failureOf(cell: Cell, fault: Fault, problem: string): Failure {
-  const { story, picture } = runOf(cell, fault);
+  const { story, logs } = runOf(cell, fault);
   const sentences = story.map(({ text, step }) => ({ text, place: fault.places[step ?? -1] ?? null }));
-  return { problem, found: nameOf(cell), picture, story: sentences, again: null };
+  return { problem, found: nameOf(cell), ...picturedLogs(logs), story: sentences, again: null };
 }
 
 /** Omits the steps of the run, which would give the answer away. */
@@ -158,7 +158,7 @@ function nameOf({ acks, minIsr }: Cell): string {
 }
 
 /** The results of the nine runs. */
-function tableOf(learner: Learner): readonly string[] {
+function tableOf(learner: Learner): Pictured {
   const resultOf = (cell: Cell): string => {
     const fault = faultOf(learner, cell);
     const { lost, done } = runOf(cell, fault);
@@ -166,5 +166,5 @@ function tableOf(learner: Learner): readonly string[] {
     return lost.length > 0 ? "lost" : `${done.length} kept, ${sent - done.length} refused`;
   };
   const rows = ([0, 1, "all"] as const).map((acks) => [`acks=${acks}`, ...cellsOf(acks).map(resultOf)]);
-  return alignedRows([["min.insync.replicas", ...minIsrs.map(String)], ...rows]);
+  return pictured({ kind: "table", headings: ["min.insync.replicas", ...minIsrs.map(String)], rows });
 }

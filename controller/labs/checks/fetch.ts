@@ -3,6 +3,7 @@
 import type { Json } from "../../../device/json.ts";
 import { rules } from "../../../device/raft/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
+import { picturedLogs } from "../../report/figure.ts";
 import { count } from "../../words.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
@@ -89,7 +90,9 @@ export function fetchCheck(isComplete: boolean): Check {
       return pulling.problem;
     });
     const found = isRandom ? `a random run, seed ${again}` : "the same scenario as before";
-    return problem === null ? null : { problem, found, picture: pulling.picture, story: pulling.scene.story, again };
+    return problem === null
+      ? null
+      : { problem, found, ...picturedLogs(pulling.logs), story: pulling.scene.story, again };
   }
   return {
     repeat,

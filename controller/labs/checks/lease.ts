@@ -2,11 +2,11 @@
 
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
+import { type Pictured, pictured } from "../../report/figure.ts";
 import { count } from "../../words.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { beat } from "../pulse.ts";
-import { Rows } from "../rows.ts";
 
 /** A worst case: the leader's clock runs as slow as `drift` allows, and the other clocks run as fast as it allows. */
 type LeaseCase = {
@@ -81,16 +81,15 @@ function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Fail
       ? "The lease ends too early: n1 asks the others before it answers a read, although no other board can lead yet."
       : 'n1 still has its lease, and answers "old", although "new" has been written.',
     found: "the same case as before",
-    picture: isLongest
+    ...(isLongest
       ? rowsOf(["n1", "asks"], ["n1", "lease ends"], ["n2", "can lead"])
-      : rowsOf(["n1", "asks"], ["n2", 'leads, writes "new"'], ["n1", 'answers "old"']),
+      : rowsOf(["n1", "asks"], ["n2", 'leads, writes "new"'], ["n1", 'answers "old"'])),
     story: sentences.map((text) => ({ text, place: null })),
     again,
   };
 }
 
-function rowsOf(...events: readonly (readonly [node: string, label: string])[]): readonly string[] {
-  const rows = new Rows(["n1", "n2"]);
-  for (const [node, label] of events) rows.add(node, `● ${label}`);
-  return rows.lines;
+function rowsOf(...steps: readonly (readonly [node: string, text: string])[]): Pictured {
+  const events = steps.map(([node, text]) => ({ node, mark: "●", text }) as const);
+  return pictured({ kind: "events", nodes: ["n1", "n2"], events });
 }

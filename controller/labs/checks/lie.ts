@@ -5,6 +5,7 @@ import type { Json } from "../../../device/json.ts";
 import type { Program } from "../../../device/node/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import { findLie, type HonestViews, type Lie, type LyingCase, viewsAfter } from "../../../sim/nodes/lies.ts";
+import { pictured } from "../../report/figure.ts";
 import { count } from "../../words.ts";
 import type { Check, Failure } from "../check.ts";
 import { Delivery } from "../delivery.ts";
@@ -136,11 +137,11 @@ function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: stri
     ...(sent.length === 0 ? [`${liar} sends nothing.`] : sent),
     ...(latencySeed === undefined ? [] : ["Some notes overtake others."]),
   ];
-  const rows = [...views].map(([node, view]) => `${node}  delivers ${deliveredIn(view) || "nothing"}`);
+  const rows = [...views].map(([node, view]) => [node, `delivers ${deliveredIn(view) || "nothing"}`]);
   return {
     problem,
     found,
-    picture: rows,
+    ...pictured({ kind: "table", headings: null, rows }),
     story: story.map((text) => ({ text, place: null })),
     again: { lying, lie: [...lie] },
   };

@@ -3,11 +3,11 @@
 import type { Json } from "../../../device/json.ts";
 import type { Machine, MachineResult } from "../../../device/machine/machine.ts";
 import { createRandom } from "../../../device/random.ts";
+import { type EventsFigure, type FigureEvent, pictured } from "../../report/figure.ts";
 import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { beat } from "../pulse.ts";
-import { Rows } from "../rows.ts";
 
 /** A command: money that a person deposits or, if it is negative, withdraws. */
 type Payment = { readonly account: string; readonly amount: number };
@@ -36,8 +36,8 @@ type Again = { readonly places: readonly number[]; readonly before: number };
 /** Creates the check of a bank whose second board gets its state as `start` specifies. */
 export function machineCheck(start: Start): Check {
   function failureOf(learner: Learner, again: Again, found: string): Failure | null {
-    const { problem, story, picture } = runBank(learner, start, again);
-    return problem === null ? null : { problem, found, picture, story, again };
+    const { problem, story, figure } = runBank(learner, start, again);
+    return problem === null ? null : { problem, found, ...pictured(figure), story, again };
   }
   return {
     search(learner) {
@@ -63,14 +63,14 @@ export function machineCheck(start: Start): Check {
 type Run = {
   readonly problem: string | null;
   readonly story: readonly Sentence[];
-  readonly picture: readonly string[];
+  readonly figure: EventsFigure;
 };
 
 /** Two boards apply the same payments. */
 function runBank(learner: Learner, start: Start, { places, before }: Again): Run {
   beat();
   const ids = ["n1", "n2"];
-  const rows = new Rows(ids);
+  const events: FigureEvent[] = [];
   const story: Sentence[] = [];
   const bank = new Bank();
   const first = new Board("n1", learner);
@@ -81,7 +81,7 @@ function runBank(learner: Learner, start: Start, { places, before }: Again): Run
     const payment = payments[places[place] ?? 0];
     if (payment === undefined) throw new RangeError(`There is no payment ${place}.`);
     const answer = textOf(board.apply(payment, place + 1));
-    rows.add(board.id, `● ${answer}`);
+    events.push({ node: board.id, mark: "●", text: answer });
     const { account, amount } = payment;
     const deed = amount > 0 ? `${account} deposits ${amount}` : `${account} withdraws ${-amount}`;
     story.push({ text: `${deed}. ${board.id} answers: ${answer}.`, place: null });
@@ -94,7 +94,7 @@ function runBank(learner: Learner, start: Start, { places, before }: Again): Run
     for (let place = 0; place <= places.length; place += 1) {
       if (place === before && start !== "empty") {
         snapshot = start === "snapshot" ? [...first.snapshot()] : first.snapshot();
-        rows.add("n1", "● snapshot");
+        events.push({ node: "n1", mark: "●", text: "snapshot" });
         story.push({ text: "n1 takes a snapshot.", place: null });
       }
       if (place === places.length) break;
@@ -106,7 +106,7 @@ function runBank(learner: Learner, start: Start, { places, before }: Again): Run
     if (start !== "empty") {
       second = new Board("n2", learner);
       second.restore(snapshot);
-      rows.add("n2", "▶ snapshot");
+      events.push({ node: "n2", mark: "▶", text: "snapshot" });
       story.push({ text: "n2 starts with this snapshot.", place: null });
       for (let place = before; place < places.length; place += 1) {
         if (apply(second, place) !== answers[place]) return differs;
@@ -119,7 +119,7 @@ function runBank(learner: Learner, start: Start, { places, before }: Again): Run
   }
 
   const problem = execute();
-  return { problem, story, picture: rows.lines };
+  return { problem, story, figure: { kind: "events", nodes: ids, events } };
 }
 
 const differs = "The boards answer the same payment differently.";

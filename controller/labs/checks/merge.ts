@@ -4,11 +4,11 @@ import { growOnlyCounter, observedRemoveSet } from "../../../device/algorithms/c
 import type { Json } from "../../../device/json.ts";
 import { type Node, startProgram } from "../../../device/node/index.ts";
 import { createRandom } from "../../../device/random.ts";
+import { type EventsFigure, type FigureEvent, pictured } from "../../report/figure.ts";
 import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { beat } from "../pulse.ts";
-import { Rows } from "../rows.ts";
 import type { Counter, List, Mergeable } from "../types.ts";
 
 /** A person calls a method at a node, or `merge` with the name of the node whose copy arrives. */
@@ -106,8 +106,8 @@ export function mergeCheck(name: TypeName): Check {
   const type = types[name];
 
   function failureOf(run: Run, again: Again, found: string): Failure | null {
-    const { problem, story, picture } = run;
-    return problem === null ? null : { problem, found, picture, story, again: again as Json };
+    const { problem, story, figure } = run;
+    return problem === null ? null : { problem, found, ...pictured(figure), story, again: again as Json };
   }
 
   return {
@@ -156,7 +156,7 @@ export function mergeCheck(name: TypeName): Check {
 type Run = {
   readonly problem: string | null;
   readonly story: readonly Sentence[];
-  readonly picture: readonly string[];
+  readonly figure: EventsFigure;
   /** The steps that were possible after the last one. */
   readonly next: readonly Step[];
 };
@@ -178,7 +178,7 @@ function runSteps(
   beat();
   const ids = ["n1", "n2", "n3"].slice(0, nodes);
   const pairs = new Map(ids.map((id) => [id, createPair(learner, name, type, id, ids)]));
-  const rows = new Rows(ids);
+  const events: FigureEvent[] = [];
   const story: Sentence[] = [];
 
   const next = () => {
@@ -207,7 +207,7 @@ function runSteps(
     pair.value = shownBy(pair.copy);
     if (sender === undefined) earlier.push(sentBy(pair));
     const shown = textOf(pair.value);
-    rows.add(id, `${sender === undefined ? "●" : "▶"} ${shown}`);
+    events.push({ node: id, mark: sender === undefined ? "●" : "▶", text: shown });
     const event =
       sender === undefined
         ? type.describe(step)
@@ -217,7 +217,7 @@ function runSteps(
   }
 
   const end = (problem: string | null, possible: readonly Step[]): Run => {
-    return { problem, story, picture: rows.lines, next: possible };
+    return { problem, story, figure: { kind: "events", nodes: ids, events }, next: possible };
   };
   for (let step = choose(next, 0); step !== undefined; step = choose(next, story.length)) {
     const problem = take(step);

@@ -13,13 +13,13 @@ import {
   type StampedEvent,
 } from "../../check/workloads/clock-runs.ts";
 import { broadcastNarrator } from "../../report/broadcast-narrator.ts";
+import { type EventsFigure, type FigureEvent, pictured } from "../../report/figure.ts";
 import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { Delivery, placeOfDelivery } from "../delivery.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
 import { beat } from "../pulse.ts";
-import { Rows } from "../rows.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 import type { Clock, Letter } from "../types.ts";
 
@@ -37,9 +37,9 @@ const startMs = 10_000;
 /** Checks the clock that the learner exports as `name`, in all runs with up to four messages. */
 export function clockCheck(name: string, promise: ClockPromise, isSmaller: (one: Json, other: Json) => boolean): Check {
   function repeat(learner: Learner, again: Json): Failure | null {
-    const run = runEvents(learner, name, again as Sending[]);
+    const { figure, ...run } = runEvents(learner, name, again as Sending[]);
     const problem = checkClocks(promise, run.stamped, isSmaller);
-    return problem === null ? null : { problem, found: "the same case as before", ...run, again };
+    return problem === null ? null : { problem, found: "the same case as before", ...run, ...pictured(figure), again };
   }
   return {
     repeat,
@@ -93,16 +93,21 @@ function runEvents(learner: Learner, name: string, list: readonly Sending[]) {
   const latest = new Map<string, CausalEvent>();
   const stamped: StampedEvent[] = [];
   const story: Sentence[] = [];
-  const rows = new Rows(ids);
+  const drawn: FigureEvent[] = [];
 
-  function add(node: string, mark: string, cause: CausalEvent | null, stamp: Json | undefined): CausalEvent {
+  function add(
+    node: string,
+    mark: FigureEvent["mark"],
+    cause: CausalEvent | null,
+    stamp: Json | undefined,
+  ): CausalEvent {
     const causes = [latest.get(node) ?? null, cause].filter((event) => event !== null);
     const event = { node, message: null, past: new Set(causes.flatMap((each) => [each, ...each.past])) };
     latest.set(node, event);
     if (stamp === undefined || stamp === null) throw new LearnerMistake(`The clock "${name}" returns no timestamp.`);
     // Copy the stamp: the learner's code may return the same object each time and mutate it.
     stamped.push({ event, stamp: copyFromLearner(stamp, "timestamp") });
-    rows.add(node, `${mark} ${textOf(stamp)}`);
+    drawn.push({ node, mark, text: textOf(stamp) });
     return event;
   }
 
@@ -116,7 +121,8 @@ function runEvents(learner: Learner, name: string, list: readonly Sending[]) {
     const text = `${node} sends a message: ${textOf(message)}. ${to} receives it: ${textOf(received)}.`;
     story.push({ text, place: null });
   }
-  return { stamped, story, picture: rows.lines };
+  const figure: EventsFigure = { kind: "events", nodes: ids, events: drawn };
+  return { stamped, story, figure };
 }
 
 function textOf(stamp: Json | undefined): string {

@@ -5,7 +5,7 @@ import type { Program } from "../../../device/node/index.ts";
 import { MalformedReport } from "../../../device/node/raft-reports.ts";
 import { meshBench } from "../../benches/programs/node-bench.ts";
 import { drawnCase, type StageFailure, searchStage, tryCase } from "../../benches/programs/stages/in-process.ts";
-import { reportedPicture } from "../../report/reported-picture.ts";
+import { reportedFigures, reportedPicture } from "../../report/reported-picture.ts";
 import { count, seconds } from "../../words.ts";
 import { type StageName, stageNames } from "../../workload/stages/names.ts";
 import type { StageCase } from "../../workload/stages/schedule.ts";
@@ -13,7 +13,7 @@ import type { Check, Failure, Outcome } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { handlersFrom, learnersProgram } from "../learners-program.ts";
 
-/** A picture must fit beside the editor of the page. */
+/** With its margin, the picture fits into a narrow terminal. */
 const pictureColumns = 64;
 
 /** Creates the check of a stage. */
@@ -49,11 +49,13 @@ export function stageOutcome(runs: number, failure: StageFailure | null): Outcom
 
 function shownFailure({ stageCase, property, problem, rule, story, result, violation }: StageFailure): Failure {
   const { nodeCount, schedule, seed } = stageCase;
+  const raft = { result, violation, bench: meshBench(result.nodes) };
   return {
     problem: `Broken: "${property}". ${problem}`,
     ...(rule !== null && { rule }),
     found: `${nodeCount} nodes, ${schedule === "none" ? "no fault" : `the schedule ${schedule}`}, seed ${seed}`,
-    picture: reportedPicture({ result, violation, bench: meshBench(result.nodes) }, pictureColumns, (_, text) => text),
+    picture: reportedPicture(raft, pictureColumns, (_, text) => text),
+    figures: reportedFigures(raft),
     story: story.map(({ atUs, text }) => ({ text: `${seconds(atUs)}: ${text}`, place: null })),
     again: stageCase satisfies Json,
   };

@@ -2,11 +2,11 @@
 
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
+import { pictured } from "../../report/figure.ts";
 import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { beat } from "../pulse.ts";
-import { Rows } from "../rows.ts";
 import type { Memory, Step, Thread } from "../types.ts";
 
 /** More steps than an addition needs. A thread that busy-waits for the other one uses them all up. */
@@ -271,8 +271,7 @@ function problemOf({ times, counter, stuck }: Run): string | null {
 }
 
 function failureOf({ steps }: Run, problem: string, found: string, again: Json): Failure {
-  const rows = new Rows(["thread 1", "thread 2"]);
-  for (const { thread, text } of steps) rows.add(`thread ${thread + 1}`, `● ${text}`);
+  const events = steps.map(({ thread, text }) => ({ node: `thread ${thread + 1}`, mark: "●", text }) as const);
   const story = steps.map(({ thread, text, place }): Sentence => ({ text: `Thread ${thread + 1} ${text}.`, place }));
-  return { problem, found, picture: rows.lines, story, again };
+  return { problem, found, ...pictured({ kind: "events", nodes: ["thread 1", "thread 2"], events }), story, again };
 }

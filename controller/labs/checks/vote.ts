@@ -4,11 +4,12 @@ import type { Json } from "../../../device/json.ts";
 import { type Rules, rules, simpleConfiguration } from "../../../device/raft/index.ts";
 import { diskOf } from "../../../device/raft/scripted/absent-boards.ts";
 import { Cluster } from "../../../device/raft/scripted/cluster.ts";
+import { picturedLogs } from "../../report/figure.ts";
 import { count, listed } from "../../words.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { beat } from "../pulse.ts";
-import { boardsOf, failureOfSeed, logText } from "../scene.ts";
+import { boardsOf, failureOfSeed } from "../scene.ts";
 
 /** An election in which some boards become candidates in the same term. */
 export type Election = {
@@ -122,7 +123,6 @@ function failureOf(testedRules: () => Rules, election: Election, again: Json): F
     rules: testedRules,
     recorded: false,
   });
-  const logsBefore = pictureOf(cluster, ids);
   for (const id of candidates) {
     // A `timeoutNow` from the former leader starts an election at once, without a pre-vote.
     const from = ids.findLast((other) => other !== id) ?? id;
@@ -144,25 +144,19 @@ function failureOf(testedRules: () => Rules, election: Election, again: Json): F
     ...votes.map(({ from, to }) => `${from} votes for ${to}.`),
     ...leaders.map((id) => `${id} becomes leader.`),
   ].map((text) => ({ text, place: null }));
-  const picture = logsBefore.map((row, place) => (leaders.includes(ids[place] ?? "") ? `${row}  leads` : row));
-  return { problem, found: "the same election as before", picture, story, again };
+  const rows = ids.map((name, place) => {
+    const remark = leaders.includes(name) ? "leads" : alive.includes(name) ? "" : "dead";
+    return { name, entries: logs[place] ?? null, remark };
+  });
+  return { problem, found: "the same election as before", ...picturedLogs(rows), story, again };
 }
 
 function problemOf(leaders: readonly string[], winner: string | null | undefined, term: number): string | null {
   if (leaders.length > 1) return `${listed(leaders)} both lead term ${term}.`;
   const [leader] = leaders;
   if (winner === null && leader !== undefined) {
-    return `${leader} leads, but it lacks an entry that a majority has stored. The entry will be overwritten.`;
+    return `${leader} leads, but it lacks an entry that may be committed. The entry will be overwritten.`;
   }
   if (typeof winner !== "string" || leader === winner) return null;
   return `${winner} does not become leader, although a majority is alive, and no log is more up to date than its own.`;
-}
-
-/** A row for each board: the terms of its entries. */
-function pictureOf(cluster: Cluster, ids: readonly string[]): readonly string[] {
-  return ids.map((id) => {
-    const raft = cluster.boards.get(id)?.raft;
-    if (raft === undefined) return `${id}  ✝`;
-    return `${id}  ${logText(raft) || "no entries"}`;
-  });
 }

@@ -10,6 +10,7 @@ import { parseExperiment } from "../../experiment/experiment.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import { complete } from "./completions.ts";
 import type { EditorProgram } from "./program.ts";
+import { typingOverLines } from "./typing.ts";
 
 const fileName = "experiment.yaml";
 /** Problems are marked when the user has not typed for this many milliseconds. */
@@ -33,7 +34,7 @@ const program: EditorProgram = {
     const root = parent.shadowRoot ?? parent.attachShadow({ mode: "open" });
     const name = EditorView.contentAttributes.of({ "aria-label": "The experiment" });
     const completion = autocompletion({ override: [complete] });
-    const extensions = [basicSetup, yaml(), check, changes, completion, EditorView.lineWrapping, name];
+    const extensions = [basicSetup, yaml(), check, changes, completion, EditorView.lineWrapping, typingOverLines, name];
     const view = new EditorView({ doc: text, parent: root, root, extensions });
     return () => view.destroy();
   },

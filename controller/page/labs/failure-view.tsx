@@ -2,6 +2,7 @@
 
 import type { LabFailure } from "../../labs/grade.ts";
 import { drawingSvg } from "../../report/drawing-svg.ts";
+import { Figures, Picture } from "./figure-view.tsx";
 
 type FailureViewProps = {
   readonly failure: LabFailure;
@@ -12,19 +13,16 @@ type FailureViewProps = {
 /** Longer stories are truncated. */
 const sentencesMax = 24;
 
-export function FailureView({ failure: { picture, drawing, story, rule, prints }, onPlace }: FailureViewProps) {
+export function FailureView({ failure: { figures, drawing, story, rule, prints }, onPlace }: FailureViewProps) {
   return (
     <>
-      {/* A picture can overflow its container, and only a focusable element can be scrolled by keyboard. */}
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: see above. */}
-      <div class="picture" role="group" aria-label="Picture" tabIndex={0}>
-        {drawing === undefined ? (
-          <pre>{picture.join("\n")}</pre>
-        ) : (
-          // `drawingSvg` escapes what comes from the learner's code.
+      <Figures figures={figures} />
+      {drawing !== undefined && (
+        <Picture>
+          {/* `drawingSvg` escapes what comes from the learner's code. */}
           <div dangerouslySetInnerHTML={{ __html: drawingSvg(drawing).text }} />
-        )}
-      </div>
+        </Picture>
+      )}
       <ol class="steps">
         {story.slice(0, sentencesMax).map(({ text, place }, at) => (
           <li key={at}>

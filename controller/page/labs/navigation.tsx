@@ -14,7 +14,8 @@ export function Navigation({ lab }: { readonly lab: TabLab | null }) {
         <>
           <a href="#all">labs</a>
           <span aria-current="page">
-            {lab.number} {lab.title}, about {lab.minutes} minutes
+            {lab.number} {lab.title} (about {lab.minutes < 120 ? `${lab.minutes} minutes` : `${lab.minutes / 60} hours`}
+            )
           </span>
         </>
       )}

@@ -33,7 +33,7 @@ export function Question({ attempt }: { readonly attempt: Attempt }) {
       </section>
       {isPredicted && (
         <section class="assignment" aria-label="The task">
-          <h2>Your task</h2>
+          <h2>The lab</h2>
           <Markdown text={lab.task} withoutTitle />
         </section>
       )}

@@ -4,6 +4,7 @@ import type { Grade } from "../../labs/grade.ts";
 import { count } from "../../words.ts";
 import type { Attempt } from "./attempt.ts";
 import { FailureView, Place } from "./failure-view.tsx";
+import { Figures } from "./figure-view.tsx";
 import { Markdown } from "./markdown.tsx";
 import type { TabLab } from "./tab-lab.ts";
 
@@ -110,6 +111,7 @@ function Passed({ lab, results, seeds, next }: PassedProps) {
         ))}
         {seeds > 0 && <li>It also holds in {count(seeds, "larger random case")}.</li>}
       </ul>
+      <Figures figures={results.flatMap(({ figures = [] }) => figures)} />
       <Markdown text={lab.end} />
       {next !== null && (
         <p>

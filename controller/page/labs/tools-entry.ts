@@ -6,6 +6,7 @@ import { EditorState, RangeSet, StateEffect, StateField } from "@codemirror/stat
 import { EditorView, GutterMarker, gutter } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 import { basicSetup } from "codemirror";
+import { typingOverLines } from "../editor/typing.ts";
 import type { LabTools, MarkedLine } from "./tools.ts";
 import { translate } from "./translate.ts";
 
@@ -20,6 +21,7 @@ const tools: LabTools = {
       javascript({ typescript: true }),
       syntaxHighlighting(highlighting),
       theme,
+      typingOverLines,
       EditorView.lineWrapping,
       EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" }),
       onChange === null

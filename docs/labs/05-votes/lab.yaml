@@ -6,17 +6,18 @@ file: votes.ts
 question:
   text: |
     Each entry in a board's log has the term in which it was written. n1 has three entries, of the terms 1, 1 and 1. n2 and n3 have only
-    two, of the terms 1 and 2. In term 3, n1 asks n2 for its vote. n2 has not voted in this term yet.
+    two, of the terms 1 and 2. Their entry of term 2 is committed, and a client was told so.
 
-    May n2 vote for n1?
+    Suppose that boards vote by a simple rule: the longest log wins. In term 3, n1 asks for votes. What happens?
   choices:
-    a: yes, n1 has the longest log
-    b: no, n1 lacks an entry that a majority has
-    c: yes, n1 gets the missing entry later
+    a: n1 leads, and all is well, because it has the most entries
+    b: n1 leads, and the committed entry is lost
+    c: n1 leads, and gets the committed entry from n2 later
   run: { program: wrong/prefers-the-longer-log.ts, check: complete-log }
   answer: |
-    No. The entry of term 2 is on two of three boards, so a leader may have confirmed it to a client. A leader never takes entries
-    from others: n1 would overwrite it. The two extra entries of n1 reached no other board, so no client relies on them.
+    n1 leads, and the committed entry is lost: a leader never takes entries from others, so n1 overwrites entry 2 on n2 and n3. So the
+    simple rule is wrong, and n2 and n3 must refuse their votes. That costs entries 2 and 3 of n1, but they reached no other board, so no
+    client relies on them.
 
 checks:
   - check: single-leader
@@ -39,7 +40,7 @@ checks:
           cluster. How many are necessary, so that any two groups of voters share a board?
   - check: complete-log
     name: nothing is lost
-    promise: in addition, a leader has every entry that a majority has stored
+    promise: in addition, a new leader has every committed entry
     hints:
       - Compare the logs of the new leader and of its voters. Which entry is missing, and who could have noticed?
       - "A voter refuses if its own log is more up to date. Compare the terms of the last entries first: what does a later term say?"
@@ -48,7 +49,7 @@ checks:
       too-strict:
         when: does not become leader
         hint: |
-          A voter refuses a candidate that has everything. Then this majority can never elect a leader. Compare both logs in the picture: are
+          A voter refuses a candidate that has every committed entry. Then this majority can never elect a leader. Compare both logs in the picture: are
           they equal, or is the candidate's shorter, but of a later term?
       longer-log:
         when: '\[1\]\[1\]\[1\]  leads'
@@ -57,5 +58,5 @@ checks:
           entries tell you?
 
 end: |
-  These three rules are all that Raft needs for safe elections, and the same functions are in `device/raft/rules.ts`. `npx adrift fuzz
+  Raft decides its elections by these three rules, and the same functions are in `device/raft/rules.ts`. `npx adrift fuzz
   --mutant votes-twice-in-a-term` breaks one of them in a whole cluster, and shows what clients then see.
