@@ -90,7 +90,9 @@ effect(() => {
   if (!location.protocol.startsWith("http") || player.ui.screen.value !== null) return;
   if (player.isPlaying.value || player.live !== null || player.branch.value === null) return;
   const address = formatAddress(currentAddress());
-  renewal = setTimeout(() => history.replaceState(null, "", address), renewAfterMs);
+  // The back button changes the address before its event arrives. That address must not be overwritten.
+  const { hash } = location;
+  renewal = setTimeout(() => location.hash === hash && history.replaceState(null, "", address), renewAfterMs);
 });
 
 const opened = readOpened();

@@ -1,12 +1,6 @@
 /** Chooses the runs of the gallery and the first screen, and sketches them. */
 
 import { createHash } from "node:crypto";
-import { Chronicler } from "../../../analysis/chronicler.ts";
-import { concludeRun } from "../../../analysis/conclude.ts";
-import { simulate } from "../../../experiment/simulate.ts";
-import { storyOf } from "../../../report/story.ts";
-import { services } from "../../../services/services.ts";
-import type { StoryLine } from "../../../story-line.ts";
 import { defaultBench } from "../../../ready.ts";
 import type { Film, FilmSpan } from "../../film/film.ts";
 import { readOffered } from "../../site.ts";
@@ -27,7 +21,7 @@ const points: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
     "broker-loss": /steps down/,
   },
   "Power and disks fail": {
-    "power-cut-all": /Clients get answers again/,
+    "power-cut-all": /get answers again/,
     "rolling-restart": /becomes the leader, in term 2/,
     "slow-cards": /half-written record/,
     "disk-stall-leader": /completes no more writes/,
@@ -54,13 +48,13 @@ const points: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   },
   "A cache, as with Redis": {
     "cache-best-effort": /are gone/,
-    "cache-majority": /Clients get answers again/,
+    "cache-majority": /get answers again/,
   },
   "An event log, as with Kafka": {
     "log-acks-one": /are gone/,
-    "log-acks-all": /Clients get answers again/,
+    "log-acks-all": /get answers again/,
     "log-consumer-cut": /consumes partitions 0, 1 and 2/,
-    "log-last-replica": /pi-1 and pi-3 are in sync/,
+    "log-last-replica": /are gone/,
   },
 };
 
@@ -99,32 +93,24 @@ export function exhibitOf(name: string): Exhibit {
   if (point === undefined) throw new Error(`${name}: no line of the story matches ${lines[name]}.`);
   const nextUs = story.find(({ atUs }) => atUs > point.atUs)?.atUs ?? Number.POSITIVE_INFINITY;
   const link = linkTo(run, Math.min(point.atUs + afterUs, nextUs - 1));
-  // Some lost records are found only by the final read, which the page's endless runs never make.
-  const whole = run.experiment.workload.kind === "event-log" ? finishedStoryOf(run) : story;
-  return { experiment: name, theme, link, source: sourceOf(name), sketch: sketchOf(film, whole, shown) };
+  return { experiment: name, theme, link, source: sourceOf(name), sketch: sketchOf(film, shown) };
 }
 
 /** The run of the first screen's picture. */
 export function firstPicture(): Pick<Exhibit, "link" | "sketch"> {
   const { run, film } = filmed(runOf("cut-leader"), firstCut.toMs * 1_000);
-  return { link: linkTo(run, 6_000_000), sketch: sketchOf(film, film.summary.story, firstCut) };
+  return { link: linkTo(run, 6_000_000), sketch: sketchOf(film, firstCut) };
 }
 
 function linkTo({ bench, experiment, seed }: RunDescription, atUs: number): string {
   return `#${bench.name}/${experiment.name}?seed=${seed}&at=${atUs / 1_000_000}&for=3.2`;
 }
 
-function finishedStoryOf({ experiment, bench, seed }: RunDescription): readonly StoryLine[] {
-  const chronicler = new Chronicler(bench, services);
-  const result = simulate(experiment, bench, { seed, onEvent: (event) => chronicler.add(event) });
-  return storyOf(concludeRun(experiment, bench, result, chronicler));
-}
-
-function sketchOf(film: Film, story: readonly StoryLine[], period: SketchPeriod): Sketch {
+function sketchOf(film: Film, period: SketchPeriod): Sketch {
   const { bench, summary } = film;
   const names = layOut(bench, 0, 1).rows.flatMap(({ kind, name }) => (kind === "board" ? [name] : []));
   const momentsOf = (wanted: string): number[] => {
-    const all = story.filter(({ kind }) => kind === wanted).map(({ atUs }) => Math.round(atUs / 1_000));
+    const all = summary.story.filter(({ kind }) => kind === wanted).map(({ atUs }) => Math.round(atUs / 1_000));
     return [...new Set(all)].filter((atMs) => atMs >= period.fromMs && atMs < period.toMs);
   };
   return {

@@ -13,19 +13,19 @@ type FrameProps = ScreenProps & { readonly name: ScreenName; readonly children: 
 /** A page in a single file contains neither the editor nor the labs. */
 export const isServed = document.getElementById("worker") === null;
 
-/** The link by which the user last left each screen. */
+/** The text of the link by which the user last left each screen. */
 const chosen = new Map<ScreenName, string>();
 
 export function Screen({ player, name, children }: FrameProps) {
   const main = useRef<HTMLElement>(null);
   useLayoutEffect(() => {
-    const link = [...(main.current?.querySelectorAll("a") ?? [])].find(({ hash }) => hash === chosen.get(name));
+    const link = [...(main.current?.querySelectorAll("a") ?? [])].find(({ text }) => text === chosen.get(name));
     scrollTo(0, 0);
     link?.focus();
     return () => scrollTo(0, 0);
   }, [name]);
   const remember = ({ target }: Event): void => {
-    if (target instanceof HTMLAnchorElement) chosen.set(name, target.hash);
+    if (target instanceof HTMLAnchorElement) chosen.set(name, target.text);
   };
   const { runHash } = player.ui;
   return (
