@@ -43,7 +43,7 @@ class NodeLog {
     this.recorder.read({ lastIndex: terms.length, commitIndex, snapshotIndex: 0, termAt, wordsAt }, atUs);
     for (; this.#applied < Math.min(commitIndex, terms.length); this.#applied += 1) {
       const { type, key, value, from, to, create_if_not_exists: creates } = commands[this.#applied]?.body ?? {};
-      const name = shortText(key);
+      const name = shortText(nameOf(key));
       const held = this.#values.get(name);
       const swaps = type === "cas" && (held === undefined ? creates === true : isEqual(held, from ?? null));
       if (type !== "write" && !swaps) continue;
@@ -54,10 +54,15 @@ class NodeLog {
   }
 }
 
+/** The workload's keys are numbers, and `0 = 1` would read as an equation. */
+function nameOf(key: Json | undefined): Json | undefined {
+  return typeof key === "number" ? `key ${key}` : key;
+}
+
 function wordsOf(command: ReportedEntry["command"]): string {
   if (command === null) return emptyWords;
   const { type, key, value, from = null, to = null } = command.body;
-  return keyValueWords(type, key, type === "cas" ? [from, to] : value);
+  return keyValueWords(type, nameOf(key), type === "cas" ? [from, to] : value);
 }
 
 /** A message that asks for a vote, or grants one. */

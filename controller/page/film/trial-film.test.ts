@@ -5,6 +5,7 @@ import { meshBench } from "../../benches/programs/node-bench.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import { boardAt } from "../tab/board-state.ts";
 import { openingUs } from "../tab/branch.ts";
+import { boardLogAt } from "../tab/log-view/state.ts";
 import { logAt } from "../tab/logs.ts";
 import { Film } from "./film.ts";
 import { messageAt } from "./film-message.ts";
@@ -46,10 +47,10 @@ const events: readonly NodeEvent[] = [
   ...reports(900, "n0", role("follower", 2), log(1, 1, 2)),
 ];
 
-function filmed(violation: RaftViolation | null): Film {
+function filmed(violation: RaftViolation | null, more: readonly NodeEvent[] = []): Film {
   const film = new Film(meshBench(3));
   const verdict = { promises: [], failure: null, story: [], faults: [], violation };
-  film.append(filmOfTrial({ bench: film.bench, events, operations: [], verdict }));
+  film.append(filmOfTrial({ bench: film.bench, events: [...events, ...more], operations: [], verdict }));
   return film;
 }
 
@@ -70,6 +71,21 @@ describe("the film of a learner's Raft", () => {
       "n0 learns of term 2, and steps down.",
       "n0 removes entry 2 from its log.",
     ]);
+  });
+
+  test("given reports of commands, then entries have their words, and the committed ones give the values", () => {
+    const bodies = [
+      { type: "write", key: 0, value: 1 },
+      { type: "cas", key: 0, from: 1, to: 2 },
+      { type: "cas", key: 0, from: 1, to: 3 },
+      { type: "write", key: 0, value: 4 },
+    ];
+    const entries = bodies.map((body) => ({ term: 2, command: { body } }));
+    const more = reports(950, "n1", { type: "raft_log", from: 1, entries }, { type: "raft_commit", index: 3 });
+    const shown = boardLogAt(filmed(null, more), "n1", 950_000);
+    expect(shown.entries.map(({ command }) => command)).toEqual(["key 0 = 1", "key 0 = 2 if 1", "key 0 = 3 if 1", "key 0 = 4"]);
+    expect([...shown.values]).toEqual([["key 0", "2"]]);
+    expect(boardLogAt(film, "n0", 750_000).overwritten).toMatchObject([{ index: 2, term: 1 }]);
   });
 
   test("given reports of a log, then each moment has its entries and commit index, also after a restart", () => {

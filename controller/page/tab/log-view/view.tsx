@@ -24,11 +24,13 @@ export type LogViewProps = {
 
 /** Below this width, a board's name and values are a line above its entries. */
 const narrowBelow = 480;
-const widths = { short: 72, long: 84, largest: 156, values: 150, shortValues: 92, name: 128, margins: 64, narrowMargins: 20 };
+const widths = { short: 72, long: 84, oneLine: 116, largest: 156, values: 150, shortValues: 92, name: 128, margins: 64, narrowMargins: 20 };
 /** The commands and values that fit the short widths. */
 const shortLengthMax = 8;
 /** Columns from this width on have larger text. */
 const largeFrom = 120;
+/** In lower rows, a command has one line. */
+const oneLineBelow = 54;
 const ownRowHeight = 76;
 const valueHeight = 15;
 
@@ -49,7 +51,7 @@ export function LogView({ film, nowUs, focus, rows, isLive = false, count }: Log
   const isNarrow = rows === undefined && width < narrowBelow;
   const rowHeight = rows === undefined ? ownRowHeight : (placed[0]?.height ?? 0);
   const allKeys = without.includes("values") ? [] : keysOf(logs);
-  const keys = allKeys.slice(0, isNarrow ? 2 : Math.max(1, Math.floor((rowHeight - 6) / valueHeight)));
+  const keys = allKeys.slice(0, isNarrow ? 2 : Math.max(1, Math.floor((rowHeight - 12) / valueHeight)));
   const hasValues = !without.includes("values") && film.values.some(({ length }) => length > 0);
   const areValuesShort = logs.every(({ values }) => keys.every((key) => `${key}${values.get(key) ?? ""}`.length <= 5));
   const valuesWidth = !hasValues ? 0 : areValuesShort ? widths.shortValues : Math.min(widths.values, width / 4);
@@ -58,7 +60,8 @@ export function LogView({ film, nowUs, focus, rows, isLive = false, count }: Log
     : widths.margins + valuesWidth + (rows === undefined ? widths.name : 0);
   const isLong = ({ command }: { readonly command: string | null }) =>
     command?.split(" ").some((word) => word.length > shortLengthMax) === true;
-  const usualCell = logs.some(({ entries }) => entries.some(isLong)) && width > 560 ? widths.long : widths.short;
+  const longWidth = rowHeight < oneLineBelow ? widths.oneLine : widths.long;
+  const usualCell = logs.some(({ entries }) => entries.some(isLong)) && width > 560 ? longWidth : widths.short;
   const cell = count === undefined ? usualCell : Math.min(widths.largest, Math.max(0, width - beside) / count);
   const room = count ?? Math.max(2, (width - beside) / cell);
   const last = Math.max(...logs.map((log) => log.last));
@@ -72,7 +75,7 @@ export function LogView({ film, nowUs, focus, rows, isLive = false, count }: Log
   const sizes = { "--row": rowHeight, "--cell": cell, "--values": valuesWidth };
   const looks = [
     rows === undefined ? "apart" : "aligned",
-    ...(isNarrow ? ["narrow"] : rowHeight < 54 ? ["low", "one-line"] : rowHeight < 72 ? ["low"] : []),
+    ...(isNarrow ? ["narrow"] : rowHeight < oneLineBelow ? ["low", "one-line"] : rowHeight < 72 ? ["low"] : []),
     ...(cell >= largeFrom && rowHeight >= ownRowHeight ? ["roomy"] : []),
     ...without.map((part) => `without-${part}`),
   ];
@@ -162,7 +165,7 @@ export function LogView({ film, nowUs, focus, rows, isLive = false, count }: Log
           })}
         </tbody>
       </table>
-      <Key logs={logs} note={noteOn(film, logs, isLive)} />
+      <Key logs={logs} firstIndex={runs[0]?.from ?? 1} note={noteOn(film, logs, isLive)} />
     </section>
   );
 }
@@ -215,8 +218,10 @@ function noteOn({ summary, logs: rows }: Film, logs: readonly BoardLog[], isLive
   return isUnknown ? "This run recorded only how far each log was committed." : null;
 }
 
+type KeyProps = { readonly logs: readonly BoardLog[]; readonly firstIndex: number; readonly note: string | null };
+
 /** The key to the shapes. It names rare ones only while they occur. */
-function Key({ logs, note }: { readonly logs: readonly BoardLog[]; readonly note: string | null }) {
+function Key({ logs, firstIndex, note }: KeyProps) {
   const sample = (state: keyof typeof stateWords) => (
     <li>
       <span class={`log-entry ${state} term-1`} /> {stateWords[state]}
@@ -227,7 +232,7 @@ function Key({ logs, note }: { readonly logs: readonly BoardLog[]; readonly note
       {sample("committed")}
       {sample("uncommitted")}
       {sample("overwritten")}
-      {logs.some(({ entries }) => entries[0]?.state === "compacted") && sample("compacted")}
+      {logs.some(({ snapshot }) => snapshot >= firstIndex) && sample("compacted")}
       <li>tab and colour: the term</li>
       <li class="of-commit">
         <span class="commit-index" /> committed up to here
