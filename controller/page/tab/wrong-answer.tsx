@@ -3,7 +3,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { type FailureExplanation, type Sentence, sentencesOf } from "../../failure-explanation.ts";
 import type { RunProps } from "./props.ts";
-import { withUnits } from "./time.ts";
 
 /** What is known so far. The cause takes longer, since the worker repeats the run to find it. */
 type Known = { readonly explanation: FailureExplanation | null; readonly isFinal: boolean };
@@ -32,10 +31,10 @@ export function Sentences({ player, branch }: RunProps) {
   };
   const body = ({ atUs, text }: Sentence) =>
     atUs === null ? (
-      <p>{withUnits(text)}</p>
+      <p>{text}</p>
     ) : (
       <button type="button" aria-current={atUs === nowUs} onClick={() => show(atUs)}>
-        {withUnits(text)}
+        {text}
       </button>
     );
   return (

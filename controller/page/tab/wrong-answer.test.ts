@@ -4,11 +4,11 @@ import { mutants } from "../../../sim/mutants.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { Session } from "../../experiment/session.ts";
 import { readOffered } from "../site.ts";
-import { failingStarts } from "../tab/failing-runs.ts";
-import { runOf } from "../tab/failing-start.ts";
-import { explainRun } from "./explain.ts";
-import type { RunDescription } from "./protocol.ts";
-import { wholeParts } from "./whole-parts.ts";
+import { explainRun } from "../worker/explain.ts";
+import type { RunDescription } from "../worker/protocol.ts";
+import { wholeParts } from "../worker/whole-parts.ts";
+import { failingStarts } from "./failing-runs.ts";
+import { runOf } from "./failing-start.ts";
 
 const offered = readOffered();
 
@@ -66,23 +66,14 @@ describe("the explanation of a run", () => {
   });
 
   const busy = "clients: 10, operationsPerSecond: 200, keys: 1, mix: { read: 3, write: 1 }, retryAfter: 50ms";
-  test.each([
-    [
-      "readMode: stale",
-      `duration: 3s
-workload: { readMode: stale, ${busy} }
-faults: [{ fault: cut, target: trunk, at: 1s, for: 2s }]`,
-    ],
-    [
-      "readMode: lease",
-      `duration: 9s
-workload: { readMode: lease, ${busy} }
-raft: { leaseReads: true, clockDriftPercentMax: 5 }
+  const slowLeader = `duration: 4s
 faults:
   - { fault: transfer-leadership, target: pi-1, at: 1s }
-  - { fault: clock-drift, target: pi-1, driftPercent: -80, at: 2s, for: 6s }
-  - { fault: cut, target: trunk, at: 3s, for: 3s }`,
-    ],
+  - { fault: clock-drift, target: pi-1, driftPercent: -50, at: 1500ms, for: 2s }
+  - { fault: cut, target: trunk, at: 2s, for: 1500ms }`;
+  test.each([
+    ["readMode: stale", `workload: { readMode: stale, ${busy} }\n${slowLeader}`],
+    ["readMode: lease", `workload: { readMode: lease, ${busy} }\nraft: { leaseReads: true }\n${slowLeader}`],
     [
       "tokens: false",
       `duration: 15s
