@@ -113,13 +113,12 @@ export const election: Story = {
     },
     {
       title: "A trial question",
-      at: (run) => run.nextMessage({ kind: "vote", from: first(run) }).sentUs,
+      at: (run) => run.when((now) => now.board(first(now)).term === 2) - 1,
       from: timeoutUs,
       text: (run) =>
-        `In slow motion: ${first(run)} first checks its chances, a step called pre-vote. The others miss the leader too, so they answer yes: the dotted arrows.`,
+        `In slow motion: ${first(run)} first checks its chances, a step called pre-vote. Boards that also miss the leader answer yes: the dotted arrows.`,
       claims: (run) => ({ "two say yes": supporters(run, "preVote").length >= 2 }),
       show: ["strip", "boards"],
-      spanUs: spansUs.votes / 2,
       messages: ["preVote"],
     },
     {
@@ -192,9 +191,9 @@ export const election: Story = {
         ],
       },
       act: { prompt: `Find out: plug the cable of ${old} in.`, button: "Plug it in" },
-      at: (run) => run.when((now) => now.board(old).term === 2) + 200_000,
+      at: (run) => run.when((now) => now.board(old).term === 2) + 500_000,
       text: (run) =>
-        `${old} hears of term 2, which is newer than its term 1. The higher term always wins, so it follows ${run.leader}.`,
+        `When its connection works again, ${old} hears of term 2, which is newer than its term 1. The higher term always wins, so it follows ${run.leader}.`,
       claims: (run) => ({ "it follows": follow(run, run.leader, [old]) && run.board(old).term === 2 }),
       spanUs: ({ nowUs }) => nowUs - cutUs + 400_000,
       focus: (run) => [old, run.leader],

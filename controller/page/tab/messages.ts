@@ -244,8 +244,14 @@ function drawWords({ canvas, theme, boards, x, fontSize, width }: Drawing, messa
     written.add(key);
     const sentence = `“${text}${kind === "vote" ? ` ${term}.` : ""}”`;
     const left = Math.max(free, Math.min(x(sentUs), width - 32 - canvas.measureText(sentence).width));
-    canvas.fillText(sentence, left, (boards[from]?.y ?? 0) - 22);
+    const y = (boards[from]?.y ?? 0) - 22;
     free = left + canvas.measureText(sentence).width + 12;
+    if (free > width) continue;
+    // A rim of paper keeps the words legible among arrows.
+    canvas.strokeStyle = theme.paper;
+    canvas.lineWidth = 4;
+    canvas.strokeText(sentence, left, y);
+    canvas.fillText(sentence, left, y);
   }
 }
 

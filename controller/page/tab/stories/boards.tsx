@@ -26,7 +26,7 @@ export function Boards(props: BoardsProps) {
   const nowUs = reading.player.nowUs.value;
   const switchWidth = isNarrow ? 16 : 28;
   const place = {
-    plug: isNarrow ? 128 : Math.round((reading.step.show.includes("values") ? 0.66 : 0.56) * width),
+    plug: isNarrow ? 136 : Math.round((reading.step.show.includes("values") ? 0.66 : 0.56) * width),
     switchLeft: width - switchWidth - (isNarrow ? 4 : 24),
   };
   return (

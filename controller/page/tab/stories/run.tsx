@@ -22,7 +22,7 @@ import type { Reading } from "./reading.ts";
 type RunProps = { readonly reading: Reading; readonly page: Player; readonly branch: Branch };
 
 /** The widths of the boards with their cables. */
-const boardsWidths = { wide: 440, besideLogs: 340, narrow: 190 } as const;
+const boardsWidths = { wide: 440, besideLogs: 340, narrow: 196 } as const;
 /** In less than this, the boards beside a strip are narrow, and logs name the boards themselves. */
 const narrowBelow = 800;
 /** Room above and below the rows: for the time axis, and for the indexes and the key of the logs. */
@@ -45,7 +45,7 @@ export function Run(props: RunProps) {
   const fitting = Math.min(scaleMax, size.height / rowsHeight, size.width / (boardsWidths.wide + 80));
   const scale = left === "boards" ? Math.max(1, fitting) : 1;
   const height = size.height / scale;
-  const usualWidth = left === "logs" ? boardsWidths.besideLogs : Math.min(boardsWidths.wide, size.width - 40);
+  const usualWidth = left === "logs" ? boardsWidths.besideLogs : Math.min(boardsWidths.wide, size.width - 64);
   const width = isNarrow ? boardsWidths.narrow : usualWidth;
   const bench = useMemo(() => withoutBrokers(film.bench), [film]);
   const hasClients = has("clients");
