@@ -70,7 +70,7 @@ export class Scene {
         fromUs,
         toUs ?? fromUs,
       ]),
-      ...logs.flatMap((log) => [...log.column("atUs").slice(0, log.length)]),
+      ...logs.flatMap((log) => Array.from(log.column("atUs")).slice(0, log.length)),
       ...Object.values(serviceEvents).flatMap((events) => events.map(({ atUs }) => atUs)),
     ];
     const later = [...new Set(changes)].filter((atUs) => atUs >= this.nowUs).sort((a, b) => a - b);
