@@ -6,7 +6,7 @@ import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import { spanAt } from "../board-state.ts";
 import type { Branch } from "../branch.ts";
-import { logAt } from "../logs.ts";
+import { entriesIn, logAt } from "../logs.ts";
 import { leaderAt } from "./split.ts";
 
 export type OwnOperation = { readonly request: string; readonly answer: string; readonly isOpen: boolean };
@@ -18,8 +18,6 @@ type Asked = FilmOperation & { readonly asked: string | null; readonly isWrite: 
 const recentUs = 120_000_000;
 /** A write is in the leader's log within this time, if its client has a session. */
 const arrivalUs = 1_000;
-/** A client that was idle for longer opens a new session, so its next entry is not the write. */
-const sessionIdleUs = 20_000_000;
 
 /** The operations that have begun by `nowUs`, the latest last. */
 export function ownOperations(branch: Branch, nowUs: number): readonly OwnOperation[] {
@@ -28,16 +26,12 @@ export function ownOperations(branch: Branch, nowUs: number): readonly OwnOperat
   const own = film.operations.between(isQuiet ? 0 : nowUs - recentUs, nowUs).filter(({ client }) => client === "you");
   return own.map((operation, at) => {
     const { text, fromUs, toUs } = operation;
-    const earlier = own.slice(0, at);
-    const asked = askedBoard(branch, fromUs, earlier.filter((each) => each.fromUs === fromUs).length);
+    const before = own.slice(0, at).filter((each) => each.fromUs === fromUs).length;
+    const asked = askedBoard(branch, fromUs, before);
     const isWrite = text.startsWith("write");
-    const hasSession =
-      isQuiet ||
-      earlier.some((each) => each.text.startsWith("write") && isAnswered(each, fromUs - sessionIdleUs, fromUs));
     const isOpen = toUs === null || toUs > nowUs;
     const whole = { ...operation, asked, isWrite };
-    const copies =
-      isWrite && hasSession && (isOpen || operation.outcome !== "ok") ? copiesOf(film, whole, nowUs) : null;
+    const copies = isWrite && (isOpen || operation.outcome !== "ok") ? copiesOf(film, whole, nowUs) : null;
     const request = text.replace(/ → .*$/, "").replace(/^(write (?:"(?:[^"\\]|\\.)*"|\S+)) /, "$1 = ");
     return {
       request: `${request}${asked === null ? "" : ` at ${asked}`}:`,
@@ -45,10 +39,6 @@ export function ownOperations(branch: Branch, nowUs: number): readonly OwnOperat
       isOpen,
     };
   });
-}
-
-function isAnswered({ outcome, fromUs, toUs }: FilmOperation, sinceUs: number, untilUs: number): boolean {
-  return outcome === "ok" && fromUs >= sinceUs && toUs !== null && toUs <= untilUs;
 }
 
 /** @param before How many operations began at the same moment before it. */
@@ -99,8 +89,13 @@ function copiesOf(film: Film, { asked, fromUs }: Asked, nowUs: number): string |
   const name = asked ?? leaderAt(film, fromUs)?.name ?? null;
   const place = film.placeOf(name);
   const { state, term } = spanAt(film.spansOf(name), fromUs);
-  const { last: index } = logAt(film, place, Math.min(nowUs, fromUs + arrivalUs), 0);
-  if (state !== "leader" || index <= logAt(film, place, fromUs, 0).last) return null;
+  const first = logAt(film, place, fromUs, 0).last + 1;
+  const arrivedUs = Math.min(nowUs, fromUs + arrivalUs);
+  const rows = film.logs[place]?.countBefore(arrivedUs + 1) ?? 0;
+  const added = entriesIn(film, place, rows, first, logAt(film, place, arrivedUs, 0).last);
+  // A client without a session opens one first, with an entry that is not the write.
+  const index = added.findLast(({ command }) => command?.includes(" = "))?.index;
+  if (state !== "leader" || index === undefined) return null;
   const hasIt = (board: number): boolean => {
     const { last } = logAt(film, board, nowUs, 0);
     return last >= index && logAt(film, board, nowUs, last - index + 1).terms[0] === term;
