@@ -163,6 +163,10 @@ function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
             {now.words}
           </tspan>
         </text>
+        <rect class="plug" x={place.plug - 8} y={row.y - 9} width={16} height={18} rx={3} />
+      </g>
+      {/* Outside the button, whose name must contain all of its text. */}
+      <g pointer-events="none">
         {hasLog && (
           <SmallLog
             log={logs[board]}
@@ -173,7 +177,6 @@ function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
             width={place.plug - place.text - 20}
           />
         )}
-        <rect class="plug" x={place.plug - 8} y={row.y - 9} width={16} height={18} rx={3} />
       </g>
       <TermCircle now={now} row={row} timer={hasTimer ? timerAt(film, board, nowUs) : null} />
     </g>
