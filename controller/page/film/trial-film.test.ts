@@ -83,7 +83,12 @@ describe("the film of a learner's Raft", () => {
     const entries = bodies.map((body) => ({ term: 2, command: { body } }));
     const more = reports(950, "n1", { type: "raft_log", from: 1, entries }, { type: "raft_commit", index: 3 });
     const shown = boardLogAt(filmed(null, more), "n1", 950_000);
-    expect(shown.entries.map(({ command }) => command)).toEqual(["key 0 = 1", "key 0 = 2 if 1", "key 0 = 3 if 1", "key 0 = 4"]);
+    expect(shown.entries.map(({ command }) => command)).toEqual([
+      "key 0 = 1",
+      "key 0 = 2 if 1",
+      "key 0 = 3 if 1",
+      "key 0 = 4",
+    ]);
     expect([...shown.values]).toEqual([["key 0", "2"]]);
     expect(boardLogAt(film, "n0", 750_000).overwritten).toMatchObject([{ index: 2, term: 1 }]);
   });

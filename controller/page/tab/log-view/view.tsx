@@ -24,7 +24,17 @@ export type LogViewProps = {
 
 /** Below this width, a board's name and values are a line above its entries. */
 const narrowBelow = 480;
-const widths = { short: 72, long: 84, oneLine: 116, largest: 156, values: 150, shortValues: 92, name: 128, margins: 64, narrowMargins: 20 };
+const widths = {
+  short: 72,
+  long: 84,
+  oneLine: 116,
+  largest: 156,
+  values: 150,
+  shortValues: 92,
+  name: 128,
+  margins: 64,
+  narrowMargins: 20,
+};
 /** The commands and values that fit the short widths. */
 const shortLengthMax = 8;
 /** Columns from this width on have larger text. */
