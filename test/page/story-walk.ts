@@ -20,10 +20,20 @@ export async function walk(page: Page, id: StoryId, onStop: (stop: Stop) => Prom
       if (phase === "done") break;
       const marked = main.locator("svg [role=button]");
       if (phase === "predict") await main.locator(".guesses button").first().click();
-      else await ((await marked.count()) > 0 ? marked : next).click();
+      else if ((await marked.count()) === 0) await next.click();
+      else await page.mouse.click(...(await marked.evaluate(pointOn)));
       await main.and(page.locator(`:not([data-phase="${phase}"])`)).waitFor();
     }
     if ((await main.locator(".lab").count()) > 0) return;
     await next.click();
   }
+}
+
+/** A point on a board or a cable. The centre of a curved cable's box may lie beside it. */
+function pointOn(part: Element): [x: number, y: number] {
+  const cable = part.querySelector("path.target");
+  const { x, y, width, height } = part.getBoundingClientRect();
+  if (!(cable instanceof SVGPathElement)) return [x + width / 2, y + height / 2];
+  const middle = cable.getPointAtLength(cable.getTotalLength() / 2).matrixTransform(cable.getScreenCTM() ?? undefined);
+  return [middle.x, middle.y];
 }
