@@ -49,7 +49,6 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
   test.each(storyList)(
     "a phone shows each step of $id as Node.js tells it, with its picture and Next",
     async ({ id, lab }) => {
-      const story = stories[id] ?? expect.unreachable();
       const page = await open(storyLink(id), phone);
       const expectNoBarriers = await barrierFinder(page);
       const [texts, checked] = [[] as string[], new Set<string>()];
@@ -64,7 +63,7 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
         if (!checked.has(look) && checked.size < 3) await expectNoBarriers(`step ${step}`);
         checked.add(look);
       });
-      expect(texts).toEqual((await told(story)).map(({ text }) => text));
+      expect(texts).toEqual((await told(stories[id])).map(({ text }) => text));
       expect(await page.locator("a.lab").getAttribute("href")).toBe(`labs.html#${lab}`);
     },
   );

@@ -13,7 +13,7 @@ import { split } from "./split.ts";
 import type { Story } from "./story.ts";
 import { write } from "./write.ts";
 
-export const stories: { readonly [Id in StoryId]?: Story } = {
+export const stories: Readonly<Record<StoryId, Story>> = {
   copies,
   election,
   write,

@@ -38,8 +38,7 @@ async function open({ id }: ListedStory, { player: { engine }, ready }: StoriesP
   };
   note(null);
   try {
-    const story = stories[id];
-    note(story ? new Reading(await tell(story, ready, simulateIn(engine)), engine) : "It is not written.");
+    note(new Reading(await tell(stories[id], ready, simulateIn(engine)), engine));
   } catch (error) {
     note(messageOf(error));
   }
