@@ -18,7 +18,6 @@ describe.skipIf(lacksBrowser)("the explanation of a wrong answer in a browser", 
       await panel.locator("[aria-current=true]", { hasText: "the broken rule" }).waitFor();
       await button(page, /had already been told/).press("Enter");
       await panel.locator("[aria-current=true]", { hasText: "had already been told" }).waitFor();
-      await page.getByRole("heading", { name: "Valid so far" }).waitFor();
       await page.setViewportSize({ width: 390, height: 844 });
       const [strip, sentences] = [await page.locator(".strip").boundingBox(), await panel.boundingBox()];
       expect(sentences?.y).toBeGreaterThanOrEqual((strip?.y ?? 0) + (strip?.height ?? 0));

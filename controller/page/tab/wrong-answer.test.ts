@@ -73,7 +73,6 @@ faults:
   - { fault: cut, target: trunk, at: 2s, for: 1500ms }`;
   test.each([
     ["readMode: stale", `workload: { readMode: stale, ${busy} }\n${slowLeader}`],
-    ["readMode: lease", `workload: { readMode: lease, ${busy} }\nraft: { leaseReads: true }\n${slowLeader}`],
     [
       "tokens: false",
       `duration: 15s
@@ -83,6 +82,14 @@ faults: [{ fault: pause, target: holder, at: 6s, for: 7s }]`,
   ])("given the weak setting %s, then it is the cause", (name, text) => {
     const explanation = explained(lawfulRun(text));
     expect(explanation?.cause).toMatchObject({ kind: "setting", name });
+  });
+
+  test("given a lease that allows for no drift, then the setting and the slow clock are the cause", () => {
+    const { experiment, ...run } = failingRun("leases-that-ignore-clock-drift");
+    const raft = { ...experiment.raft, clockDriftPpmMax: 0 };
+    const weak = { ...experiment, raft, durationUs: 4_000_000, expect: lawfulRun("duration: 1s").experiment.expect };
+    const explanation = explained({ ...run, experiment: weak, mutant: null });
+    expect(explanation?.cause.text).toMatch(/readMode: lease.* the clock of pi-1 ran \d+ % too slow/);
   });
 
   test("given a valid run, then there is nothing to explain", () => {

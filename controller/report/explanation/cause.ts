@@ -137,7 +137,7 @@ function situationOf(board: string, atUs: number, chronicle: Chronicle): string 
 
 /** A clause about a board that went down between two moments; otherwise empty. */
 function downAfter(board: string, atUs: number, untilUs: number, { lanes }: Chronicle): string {
-  const down = lanes.get(board)?.find(({ state, fromUs }) => state === "down" && fromUs >= atUs && fromUs <= untilUs);
+  const down = lanes.get(board)?.find(({ state, fromUs }) => state === "down" && fromUs > atUs && fromUs <= untilUs);
   return down === undefined ? "" : `; it went down at ${seconds(down.fromUs)}`;
 }
 
