@@ -54,7 +54,7 @@ const points: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
     "log-acks-one": /are gone/,
     "log-acks-all": /get answers again/,
     "log-consumer-cut": /consumes partitions 0, 1 and 2/,
-    "log-last-replica": /are gone/,
+    "log-last-replica": /pi-1 and pi-3 are in sync/,
   },
 };
 
@@ -109,19 +109,18 @@ function linkTo({ bench, experiment, seed }: RunDescription, atUs: number): stri
 function sketchOf(film: Film, period: SketchPeriod): Sketch {
   const { bench, summary } = film;
   const names = layOut(bench, 0, 1).rows.flatMap(({ kind, name }) => (kind === "board" ? [name] : []));
-  const momentsOf = (wanted: string): number[] => {
-    const all = summary.story.filter(({ kind }) => kind === wanted).map(({ atUs }) => Math.round(atUs / 1_000));
-    return [...new Set(all)].filter((atMs) => atMs >= period.fromMs && atMs < period.toMs);
-  };
+  const inMs = (atUs: number): number => Math.round(atUs / 1_000);
+  const faults = new Set(summary.story.filter(({ kind }) => kind === "fault").map(({ atUs }) => inMs(atUs)));
+  const lost = Object.values(summary.lost ?? {}).map(inMs);
   return {
     ...period,
     boards: names.map((name) => ({ name, spans: joined(film.spansOf(name), period) })),
     slits: slitsOf(bench, names, summary.outages).flatMap((slit) => {
       return within(period, slit).map((part) => ({ ...part, after: slit.after }));
     }),
-    faultsMs: momentsOf("fault"),
+    faultsMs: [...faults].filter((atMs) => atMs >= period.fromMs && atMs < period.toMs),
     answers: answersOf(film, period),
-    lossesMs: momentsOf("wrong"),
+    lossesMs: lost.length === 0 ? [] : [Math.max(...lost)],
   };
 }
 

@@ -15,7 +15,7 @@ export type Sketch = SketchPeriod & {
   readonly faultsMs: readonly number[];
   /** A digit for each of equal parts of the period: 0 for no answers to clients, 9 for the most. */
   readonly answers: string;
-  /** When acknowledged changes were lost. */
+  /** When the last answer arrived whose change was lost; empty if none was. */
   readonly lossesMs: readonly number[];
 };
 
