@@ -40,7 +40,9 @@ try {
       const images = pictures.map((picture) => `<img src="data:image/png;base64,${picture.toString("base64")}">`);
       await page.goto("about:blank");
       await page.setViewportSize({ width: 2000, height: 100 });
-      await page.setContent(`<style>img { width: ${viewport.width > 1000 ? 490 : 276}px; outline: 1px solid }</style>${images.join(" ")}`);
+      await page.setContent(
+        `<style>img { width: ${viewport.width > 1000 ? 490 : 276}px; outline: 1px solid }</style>${images.join(" ")}`,
+      );
       await page.screenshot({ path: join(folder, `${id}-${viewport.width}-all.png`), fullPage: true });
       await page.close();
     }

@@ -1,11 +1,10 @@
 /** The stories, by the ids of `list.ts`. */
 
-
 import { cache } from "./cache/cache.ts";
 import { lock } from "./coordination/lock.ts";
-import { acks } from "./event-log/acks.ts";
 import { copies } from "./copies.ts";
 import { election } from "./election.ts";
+import { acks } from "./event-log/acks.ts";
 import { figure8 } from "./figure-8.ts";
 import type { StoryId } from "./list.ts";
 import { pull } from "./pull.ts";

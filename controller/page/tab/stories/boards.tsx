@@ -30,7 +30,14 @@ export function Boards(props: BoardsProps) {
     switchLeft: width - switchWidth - (isNarrow ? 4 : 24),
   };
   return (
-    <svg class="table" width={width * scale} height={height * scale} viewBox={`0 0 ${width} ${height}`} role="group" aria-label="The boards">
+    <svg
+      class="table"
+      width={width * scale}
+      height={height * scale}
+      viewBox={`0 0 ${width} ${height}`}
+      role="group"
+      aria-label="The boards"
+    >
       {layout.rows.map((row) =>
         row.kind === "board" ? (
           <Board key={row.name} row={row} plug={place.plug} {...props} />

@@ -49,7 +49,10 @@ export function Run(props: RunProps) {
   const width = isNarrow ? boardsWidths.narrow : usualWidth;
   const bench = useMemo(() => withoutBrokers(film.bench), [film]);
   const hasClients = has("clients");
-  const layout = useMemo(() => centred(bench, above, height - below, hasClients), [bench, above, below, height, hasClients]);
+  const layout = useMemo(
+    () => centred(bench, above, height - below, hasClients),
+    [bench, above, below, height, hasClients],
+  );
   const focus = isOutcomeHidden ? [] : step.focus;
   return (
     <div
@@ -70,7 +73,9 @@ export function Run(props: RunProps) {
           count={longestLog(reading)}
         />
       )}
-      {hasBoards && height > 0 && <Boards {...{ reading, film, bench, layout, focus, isNarrow, width, height, scale }} />}
+      {hasBoards && height > 0 && (
+        <Boards {...{ reading, film, bench, layout, focus, isNarrow, width, height, scale }} />
+      )}
     </div>
   );
 }
@@ -80,7 +85,9 @@ const entriesMax = 6;
 
 /** The most entries that a log has in the story, so that its columns never move; `undefined` if they are too many. */
 function longestLog({ steps }: Reading): number | undefined {
-  const lengths = steps.flatMap(({ branch: { film }, atUs }) => film.logs.map((_, at) => logAt(film, at, atUs, 0).last));
+  const lengths = steps.flatMap(({ branch: { film }, atUs }) =>
+    film.logs.map((_, at) => logAt(film, at, atUs, 0).last),
+  );
   const longest = Math.max(1, ...lengths);
   return longest > entriesMax ? undefined : longest;
 }
