@@ -89,7 +89,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     const page = await open(`${address}#five-boards/lock-holder-cut?seed=1&at=4&do=2:cut:pi-2`);
     const service = page.getByRole("region", { name: "Coordination service" });
     const row = (name: RegExp) => service.getByRole("row", { name });
-    await service.getByText("c2 on pi-2 holds the lock").waitFor();
+    await service.getByText("c2 on pi-2 holds the lock, but does not know it yet").waitFor();
     await service.getByText("c3 on pi-3 waits behind c2").waitFor();
     await service.getByText("Sessions, tree and watches").press("Enter");
     await row(/^c1 2\.\d s safe$/).waitFor();

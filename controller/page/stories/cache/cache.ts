@@ -30,7 +30,7 @@ const closeUp = {
   from: (now) => lastOf(now, "add", c1).fromUs - 500,
   show: ["strip", "boards", "clients"],
   messages: ["append"],
-  spanUs: 8_000,
+  spanUs: 3_500,
 } satisfies Partial<Step>;
 
 export const cache: Story = {
@@ -73,10 +73,10 @@ export const cache: Story = {
     {
       title: "A new leader",
       predict: {
-        question: "The other boards get no sign of pi-1, and choose a new leader. Where does it count on?",
+        question: "The other boards get no sign of pi-1, and choose a new leader. From where does it count on?",
         choices: [
-          { text: "After the last answer", happens: (now) => !isRepeated(now) },
-          { text: "After the last copy", happens: isRepeated },
+          { text: "From pi-1's last answer", happens: (now) => !isRepeated(now) },
+          { text: "From the last copy that it got", happens: isRepeated },
         ],
       },
       at: (run) => run.when((now) => answersOf(now, "add").some(({ board }) => board !== "pi-1")),
@@ -91,7 +91,7 @@ export const cache: Story = {
       act: { prompt: "pi-1 goes on answering c1. Heal its cable.", button: "Heal pi-1's cable" },
       at: returnUs,
       text: (now) =>
-        `pi-1 learns of the new leader, and throws its own count away. In all, ${count(lostOf(now), "increment")} that c1 was told had counted are gone.`,
+        `pi-1 learns of the new leader, and throws its own count away. In all, ${count(lostOf(now), "increment")} are gone, although c1 got an answer to each.`,
       claims: (now) => ({
         "several are lost, all of c1": lostOf(now) > 1 && lostIncrements(now).every(({ client }) => client === "c1"),
       }),

@@ -19,6 +19,9 @@ const cut: Omit<StoryRun, "experiment"> = {
   untilUs: 9_000_000,
 };
 
+/** A wait that the panel shows. */
+const noticeableUs = 120_000;
+
 const c1 = { client: "c1" };
 
 export const acks: Story = {
@@ -92,14 +95,18 @@ export const acks: Story = {
     {
       title: "pi-1 returns",
       predict: {
-        question: "The cable is healed. What becomes of the records that only pi-1 has?",
+        question: "What becomes of these records when the cable is healed?",
         choices: [
           { text: "The new leader adds them", happens: (now) => lostOf(now) === 0 },
           { text: "pi-1 deletes them", happens: (now) => partitionOf(now).removals[0]?.board === "pi-1" },
         ],
       },
-      at: (run) => run.when((now) => partitionOf(now).roles.isr.length === 3 && isEven(now)),
-      text: "A replica must match its leader, so pi-1 deletes them, and copies the leader's records instead. They were acknowledged, and they are lost.",
+      at: (run) => run.when(hasReturned),
+      text(now) {
+        const { fromOffset, toOffset } = required(partitionOf(now).removals[0], "removal");
+        const late = toOffset - fromOffset - lostOf(now);
+        return `A replica must match its leader, so pi-1 deletes them${late > 0 ? ` (and ${late} that reached it only now)` : ""} and copies the leader's. The ${count(lostOf(now), "acknowledged record")} are lost.`;
+      },
       claims: (now) => ({ "records are lost": lostOf(now) > 0 }),
     },
     {
@@ -112,7 +119,7 @@ export const acks: Story = {
     {
       title: "The next record, again",
       predict: nextRecord("c1 sends its next record. What does pi-1 do now?"),
-      at: (run) => run.when((now) => leaderOf(now) !== "pi-1") - 1,
+      at: (run) => afterCut(run).fromUs + noticeableUs,
       text: "pi-1 stores the record, but cannot move the high watermark past it. So it acknowledges nothing, and c1 waits.",
       claims: (now) => ({ "pi-1 has stored it": endOf(now, "pi-1") > (partitionOf(now).highWatermark ?? 0) }),
     },
@@ -122,7 +129,7 @@ export const acks: Story = {
         prompt: "A new leader serves the other clients, and c1 still waits. Heal the cable.",
         button: "Heal pi-1's cable",
       },
-      at: (run) => run.when((now) => partitionOf(now).removals.length > 0 && !isWaiting(now, "c1") && isEven(now)),
+      at: (run) => run.when((now) => hasReturned(now) && !isWaiting(now, "c1")),
       text: (now) =>
         `pi-1 deletes its extra records again, but none of them was acknowledged. c1 sends them to ${leaderOf(now)} instead: nothing is lost, but c1 waited up to ${formatWait(afterCut(now))}.`,
       claims: (now) => ({
@@ -176,6 +183,12 @@ function endOf(scene: Scene, board: string): number {
 function isEven(scene: Scene): boolean {
   const partition = findPartition(scene);
   return scene.boards.every((board) => partition?.logs.get(board)?.endOffset === (partition?.highWatermark ?? -1));
+}
+
+/** Whether pi-1 has deleted records, and is in sync again. */
+function hasReturned(scene: Scene): boolean {
+  const { removals, roles } = partitionOf(scene);
+  return removals[0]?.board === "pi-1" && roles.isr.includes("pi-1") && isEven(scene);
 }
 
 /** How many of pi-1's records the leader lacks. */

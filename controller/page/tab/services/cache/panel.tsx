@@ -19,7 +19,7 @@ const valuesMax = 7;
 
 const modes: Readonly<Record<string, string>> = {
   "best-effort": "It answers first, and copies later.",
-  majority: "It copies first, and answers then.",
+  majority: "It copies first, and answers afterwards.",
 };
 
 function Content({ player, film, events }: ContentProps<CacheEvent>) {

@@ -1,4 +1,4 @@
-/** The locks at one moment: who holds each, who waits, who only believes that it holds it, and the protected writes. */
+/** The locks at one moment: their holders, their queues, the clients that only believe to hold one, and the protected writes. */
 
 import { groupBy } from "../../../../../device/lists.ts";
 import {
@@ -22,6 +22,8 @@ export type Contender = {
   /** `null` if it does not believe that it has the lock, and for clients that report nothing, such as stock ones. */
   readonly claim: Claim | null;
   readonly session: SessionNow | null;
+  /** Whether it still waits for the news that its turn has come. */
+  readonly isWatching: boolean;
 };
 
 export type LockNow = { readonly folder: string; readonly contenders: readonly Contender[] };
@@ -45,6 +47,7 @@ export function locksOf(state: CoordinationState): readonly LockNow[] {
         behind: role === "waits" ? (nodes[place - 1]?.[1] ?? null) : null,
         claim: claim?.path === path ? claim : null,
         session: latest.get(client) ?? null,
+        isWatching: state.watches.has(client),
       };
     });
     return { folder, contenders };
@@ -61,9 +64,10 @@ function queuedNodes({ nodes, claims, lost }: CoordinationState): ReadonlyMap<st
   return new Map(paths.map((path) => [path, nodes.get(path)?.owner ?? "a client"]));
 }
 
-export function roleWords({ role, behind }: Contender): string {
+export function roleWords({ role, behind, isWatching }: Contender): string {
   if (role === "waits") return `waits behind ${behind}`;
-  return role === "holds" ? "holds the lock" : "only believes that it holds the lock";
+  if (role === "believes") return "only believes that it holds the lock";
+  return isWatching ? "holds the lock, but does not know it yet" : "holds the lock";
 }
 
 /** What keeps a contender from working, and the state of its session. */

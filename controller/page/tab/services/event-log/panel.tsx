@@ -60,7 +60,9 @@ function Producers({ film, nowUs }: { readonly film: Film; readonly nowUs: numbe
   const last = answersUntil(film, nowUs, "send").at(-1);
   return (
     <>
-      {last !== undefined && <p>{`Last acknowledged: offset ${last.result}, by ${last.board} to ${last.client}.`}</p>}
+      {last !== undefined && (
+        <p>{`Last answer: ${last.board} told ${last.client} that offset ${last.result} is stored.`}</p>
+      )}
       {waitSentences(film, nowUs, "send").map((text) => (
         <p>{text}</p>
       ))}
