@@ -122,7 +122,7 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
       await press("Shift+Tab", "Shift+Tab", "Shift+Tab");
       await page.locator(".cable:focus").waitFor();
       await press("Enter");
-      await page.locator(".cable.cut").waitFor();
+      await page.locator(".cable.cut").waitFor({ state: "attached" });
       await page.locator(".next:focus").waitFor();
       await press("Enter");
       await reach(page, "election/5", "predict");

@@ -113,7 +113,7 @@ export const election: Story = {
     },
     {
       title: "A trial question",
-      at: (run) => run.when((now) => now.board(first(now)).term === 2) - 1,
+      at: (run) => run.when((now) => now.board(first(now)).term === 2),
       from: timeoutUs,
       text: (run) =>
         `In slow motion: ${first(run)} first checks its chances, a step called pre-vote. Boards that also miss the leader answer yes: the dotted arrows.`,
