@@ -80,12 +80,16 @@ for (const { name, isLacking, launch } of browsers) {
       const { x = 0, y = 0, height = 0 } = (await button(page, /^pi-1 leads/).boundingBox()) ?? {};
       await button(page, "Drop it").click({ force: true });
       await said(page, "Pick a message first");
-      // Heartbeats are 47 px apart, and a click reaches 10 px.
-      for (const left of [100, 116, 132]) {
-        await page.mouse.click(x - left, y + height + 10);
-        await page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
-        if (await button(page, "Next message").isVisible()) break;
-      }
+      // Moves along the gap between the two rows until the pointer shows that a message is within reach.
+      let left = 100;
+      const cursorFurtherLeft = async () => {
+        left = 100 + ((left + 7) % 200);
+        await page.mouse.move(x - left, y + height + 10);
+        return page.evaluate("document.querySelector('.strip').style.cursor");
+      };
+      await expect.poll(cursorFurtherLeft).toBe("pointer");
+      await page.mouse.click(x - left, y + height + 10);
+      await button(page, "Next message").waitFor();
       await button(page, "Drop it").click();
       await headline(page, "A message from pi-1 to pi-2 is dropped.").waitFor();
       await button(page, "next of 2 branches").waitFor();
