@@ -1,0 +1,114 @@
+import type { Browser, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { servePage } from "../../controller/page/server.ts";
+import { readSite } from "../../controller/page/site.ts";
+import type { LoopbackServer } from "../../device/broker/loopback-server.ts";
+import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+
+const phone = { width: 390, height: 844 };
+const screens = [{ width: 1440, height: 900 }, { width: 1280, height: 720 }, { width: 1024, height: 768 }, phone];
+
+/** The parts that must not cover each other. */
+const parts = [
+  ".head nav :is(a, button, select)",
+  ".head h1 button",
+  ".aids button",
+  ".verdict > :is(h2, p)",
+  ".story",
+  ".strip",
+  ".side",
+  ".board-menu",
+  ".controls",
+  ".overview",
+  "dialog[open]",
+];
+
+/** Lists the parts that cover each other or leave the screen, and the names and numbers that are broken. */
+const findFlaws = `(() => {
+  const nameOf = (element) => element.className || element.textContent.slice(0, 30);
+  const boxes = [...document.querySelectorAll(${JSON.stringify(parts.join())})]
+    .map((element) => [nameOf(element), element.getBoundingClientRect()]);
+  const overlaps = (one, other) =>
+    Math.min(one.right, other.right) - Math.max(one.left, other.left) > 1 &&
+    Math.min(one.bottom, other.bottom) - Math.max(one.top, other.top) > 1;
+  const flaws = boxes.flatMap(([name, box], at) => [
+    ...(box.right > innerWidth + 1 ? [name + " leaves the screen"] : []),
+    ...boxes.slice(0, at).filter(([, other]) => overlaps(box, other)).map(([other]) => name + " covers " + other),
+  ]);
+  const texts = document.createTreeWalker(document.querySelector("main"), NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) {
+    for (const { 0: part, index } of texts.currentNode.data.matchAll(/pi-\\d|\\d m?s\\b/g)) {
+      const range = new Range();
+      range.setStart(texts.currentNode, index);
+      range.setEnd(texts.currentNode, index + part.length);
+      if (new Set([...range.getClientRects()].map(({ top }) => top)).size > 1) flaws.push(part + " is broken");
+    }
+  }
+  return flaws;
+})()`;
+
+describe.skipIf(lacksBrowser)("the layout of the page", () => {
+  const errors: string[] = [];
+  let browser: Browser;
+  let server: LoopbackServer;
+
+  beforeAll(async () => {
+    browser = await launchBrowser();
+    server = await servePage(await readSite(null), 0);
+  });
+  afterEach(async () => {
+    for (const context of browser.contexts()) await context.close();
+    expect(errors.splice(0)).toEqual([]);
+  });
+  afterAll(async () => {
+    await browser.close();
+    await server.close();
+  });
+
+  const open = (place: string, options = {}) => visit(browser, `http://127.0.0.1:${server.port}/${place}`, errors, options);
+
+  /** The page draws itself again in the frame after its size has changed. */
+  async function expectNoFlaws(page: Page, where: string): Promise<void> {
+    await page.evaluate("new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))");
+    expect.soft(await page.evaluate(findFlaws), where).toEqual([]);
+  }
+
+  test("given all menus open, then nothing covers the picture or a control, at any width and on a projector", async () => {
+    const page = await open("#five-boards/cut-leader?seed=6&at=5.6");
+    await button(page, /^pi-4 leads/).click();
+    await button(page, "Kill").waitFor();
+    await button(page, "more").click();
+    await page.getByRole("heading", { level: 1 }).getByRole("button").click();
+    for (const screen of screens) {
+      await page.setViewportSize(screen);
+      await expectNoFlaws(page, `${screen.width} px`);
+    }
+    await page.setViewportSize({ width: 1440, height: 900 });
+    await button(page, "compare").click();
+    await page.getByRole("dialog").waitFor();
+    await expectNoFlaws(page, "a dialog");
+    await page.keyboard.press("Escape");
+    await button(page, "Large type for a projector").click();
+    await expectNoFlaws(page, "a projector");
+  });
+
+  test("given a phone, then the picture and all cables are on the first screen, and a tap cuts one", async () => {
+    const page = await open("#five-boards/free?seed=6&at=2", { viewport: phone, hasTouch: true });
+    await button(page, "Cut cable pi-5").waitFor();
+    for (const part of await page.locator(".strip, .cable").all()) {
+      const { y = -1, height = 0 } = (await part.boundingBox()) ?? {};
+      expect([y >= 0, y + height <= phone.height]).toEqual([true, true]);
+    }
+    await expectNoFlaws(page, "a phone");
+    await button(page, "Cut cable pi-5").tap();
+    await button(page, "Plug in cable pi-5").waitFor();
+  });
+
+  test("given a sentence with a name, then the name cannot break, and its text is plain", async () => {
+    const page = await open("#five-boards/free?seed=6&at=2");
+    await headline(page, "pi-3").waitFor();
+    const name = `[...document.querySelectorAll("h1 *")].findLast(({ textContent }) => textContent === "pi-3")`;
+    expect(await page.evaluate(`getComputedStyle(${name}).whiteSpace`)).toBe("nowrap");
+    expect(await page.getByRole("heading", { level: 1 }).textContent()).toMatch(/^[ -~]+$/);
+  });
+});
