@@ -65,7 +65,8 @@ describe.skipIf(lacksBrowser)("the layout of the page", () => {
     await server.close();
   });
 
-  const open = (place: string, options = {}) => visit(browser, `http://127.0.0.1:${server.port}/${place}`, errors, options);
+  const open = (place: string, options = {}) =>
+    visit(browser, `http://127.0.0.1:${server.port}/${place}`, errors, options);
 
   /** The page draws itself again in the frame after its size has changed. */
   async function expectNoFlaws(page: Page, where: string): Promise<void> {
