@@ -94,7 +94,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
     summary: {
       endUs,
       boards: [...nodeLanesOf(bench, events).values()],
-      outages: outagesOf(events),
+      outages: outagesOf(bench, events),
       cables: [],
       roles: [],
       sections: {},
@@ -155,8 +155,8 @@ function flightsBetween({ boards }: Bench, events: readonly NodeEvent[], endUs: 
     .sort((one, other) => one.endUs - other.endUs);
 }
 
-function outagesOf(events: readonly NodeEvent[]): readonly FilmOutage[] {
-  const outages = new Outages();
+function outagesOf(bench: Bench, events: readonly NodeEvent[]): readonly FilmOutage[] {
+  const outages = new Outages(bench);
   for (const event of events) {
     if (event.kind === "cut")
       outages.add({ kind: "cut", cable: event.cable, direction: event.direction ?? "both" }, event.atUs, null);
