@@ -1,5 +1,6 @@
 /** What the user can do to the selected board. */
 
+import { useEffect, useRef } from "preact/hooks";
 import type { Bench, NodeName } from "../../../hardware/model.ts";
 import type { ActName } from "../../experiment/acts.ts";
 import { listed } from "../../words.ts";
@@ -25,12 +26,17 @@ const choices: { readonly [State in "running" | "down" | "paused"]: readonly Cho
 
 export function BoardMenu({ player }: BoardMenuProps) {
   const name = player.ui.selected.value;
+  const menu = useRef<HTMLUListElement>(null);
+  // On a phone, the menu is below the first screen.
+  useEffect(() => {
+    menu.current?.scrollIntoView({ block: "nearest" });
+  }, [name]);
   const film = player.branch.value?.film;
   if (name === null || !film?.bench.boards.some((board) => board.name === name)) return null;
   const { state } = spanAt(film.spansOf(name), player.nowUs.value);
   const kind = state === "down" || state === "paused" ? state : "running";
   return (
-    <ul class="board-menu" aria-label={`What to do to ${name}`}>
+    <ul class="board-menu" ref={menu} aria-label={`What to do to ${name}`}>
       <li class="subject">{name}</li>
       {choices[kind].map(({ act, label, key }) => {
         const refusal = player.acts.refusalOf(act, name);
