@@ -4,7 +4,7 @@
  */
 
 import { are, areLogsSettled, boardsWithX, committers, entriesOf, holders, indexOf } from "./log-facts.ts";
-import type { Scene } from "./scene.ts";
+import { required, type Scene } from "./scene.ts";
 import type { Cue, Story, StoryRun } from "./story.ts";
 
 const old = "x = 2";
@@ -14,7 +14,7 @@ const four = ["pi-1", "pi-2", "pi-3", "pi-4"];
 const storedUs = 30_000;
 
 const untilTerm3: StoryRun = {
-  bench: "two-switches",
+  bench: "two-and-three",
   experiment: "one-entry-at-a-time",
   seed: 1,
   acts: [
@@ -88,7 +88,7 @@ export const figure8: Story = {
       title: "A rule that sounds right",
       run: "broken",
       at: (run) => run.nextAct("cut").atUs - 1,
-      text: "“An entry on a majority is committed.” That sounds right, and these five boards believe it. Figure 8 of the Raft paper shows how it goes wrong.",
+      text: "These five boards follow a rule that sounds right: “Every entry on a majority is committed.” Figure 8 of the Raft paper shows how it goes wrong.",
       claims: (now) => ({ "x is 1": boardsWithX(now, 1).length === 5, "pi-1 leads": now.leader === "pi-1" }),
       show: ["logs", "boards", "terms"],
     },
@@ -102,9 +102,9 @@ export const figure8: Story = {
     },
     {
       title: "Term 2: a rival entry",
-      at: (run) => run.nextAct("off").atUs,
+      at: (run) => run.nextAct("off").atUs + 1,
       text: (now) =>
-        `pi-5 wins term 2, and adds its own entry ${indexOf(now, old)}. Before a copy reaches another board, pi-5 loses power. Remember that entry: it is still on pi-5's disk.`,
+        `pi-5 wins term 2, and adds its own entry ${indexOf(now, old)}. It loses power before a copy reaches another board, but the entry stays on its disk.`,
       claims: (now) => ({
         "only pi-5 has an entry of term 2": are(holdersOfTerm(now, 2), "pi-5"),
         "it has the same index": now.log("pi-5").last === indexOf(now, old),
@@ -137,8 +137,13 @@ export const figure8: Story = {
       title: "A second split",
       act: { prompt: "pi-3 and pi-4 have no entry of term 3 yet. Cut the cable now.", button: "Cut the cable" },
       at: (run) => run.when((now) => now.board("pi-5").state !== "down"),
-      text: "pi-5 comes back, and the three need a leader. A board votes only for a log that is at least as new as its own: the term of the last entry decides, and then the length.",
+      text: "The network splits again, and pi-5 comes back with its log. Its entries are dashed, because after a restart only a leader can tell it what is committed.",
       claims: (now) => ({ "only the two have an entry of term 3": are(holdersOfTerm(now, 3), "pi-1", "pi-2") }),
+      focus: ["pi-3", "pi-4", "pi-5"],
+    },
+    {
+      title: "The rule for votes",
+      text: "The three need a leader, and a board votes only for a log that is at least as new as its own. The term of the last entry decides, and only then the length.",
       focus: ["pi-3", "pi-4", "pi-5"],
       indexes: (now) => [indexOf(now, old)],
     },
@@ -176,14 +181,23 @@ export const figure8: Story = {
       claims: ({ film: { summary }, nowUs }) => ({
         "the checker finds this answer wrong": summary.contradiction?.atUs === nowUs,
       }),
-      show: ["logs", "boards", "terms", "client", "verdict"],
+      show: ["logs", "boards", "terms", "client"],
       focus: ["pi-1", "pi-5"],
+    },
+    {
+      title: "What allowed it",
+      at: (run) => required(run.film.summary.failure, "broken invariant").atUs,
+      text: "Back to the mistake: pi-1 commits an entry of term 1 only because it has counted the copies. But pi-5, with an entry of term 2, can still be elected and overwrite it.",
+      claims: (now) => ({ "pi-1 has just committed it": are(committers(now, old), "pi-1") }),
+      show: ["logs", "boards", "terms"],
+      focus: ["pi-1", "pi-5"],
+      indexes: (now) => [indexOf(now, old)],
     },
     {
       title: "The right rule",
       run: "waits",
       at: beforeSecondCut,
-      text: "Back to term 3, now with Raft's real rule: a leader counts copies only of entries from its own term. x = 2 is from term 1, so it stays uncommitted, even on four boards.",
+      text: "The same run, now with Raft's real rule: a leader counts copies only of entries from its own term. x = 2 is from term 1, so it stays uncommitted, even on four boards.",
       claims: (now) => ({
         "pi-1 leads in term 3": now.leader === "pi-1" && now.board("pi-1").term === 3,
         "four boards have it": are(holders(now, old), ...four),
@@ -216,7 +230,7 @@ export const figure8: Story = {
       run: "commits",
       at: beforeSecondCut,
       text: (now) =>
-        `Back once more, and the cable lasts a moment longer. Entry ${now.log("pi-1").last}, from pi-1's own term, reaches a majority too. That commits it, and with it all entries before it.`,
+        `Once more, but the cable lasts a moment longer: entry ${now.log("pi-1").last}, from pi-1's own term, reaches a majority too. That commits it, and with it all entries before it.`,
       claims: (now) => ({
         "four boards have the entry of term 3": are(holdersOfTerm(now, 3), ...four),
         "x = 2 is committed": committers(now, old).includes("pi-1"),

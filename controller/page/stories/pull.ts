@@ -22,6 +22,8 @@ const either: StoryRun = {
 
 /** Three heartbeat intervals. */
 const quietUs = 160_000;
+/** Leaves room for the words at the last arrow. */
+const marginUs = 500;
 
 function writtenUs(now: Scene): number {
   return now.at(0).nextAct("writeAt").atUs;
@@ -67,13 +69,13 @@ export const pull: Story = {
       title: "Pull",
       run: "pull",
       from: (now) => lastFetch(now).sentUs,
-      at: (run) => run.at(run.nextAct("writeAt").atUs - quietUs).nextMessage({ ...fetches, from: "pi-2" }).endUs + 300,
+      at: (run) => run.at(run.nextAct("writeAt").atUs - quietUs).nextMessage({ ...fetches, from: "pi-2" }).endUs,
       text: "Raft also works the other way round. Here each follower asks the leader: “What comes after my last entry?” This request is called a fetch.",
       claims: (now) => ({
         "pi-1 leads": now.leader === "pi-1",
         "it pushes nothing": now.messages({ kind: "append" }).length + now.messages({ kind: "heartbeat" }).length === 0,
       }),
-      spanUs: 1_500,
+      spanUs: (now) => 2 * (now.nowUs - lastFetch(now).sentUs),
       messages: ["fetch"],
       hidesReplies: true,
     },
@@ -100,7 +102,7 @@ export const pull: Story = {
       from: (now) => now.at(0).nextAct("writeAt").atUs - 1,
       act: { prompt: "Now both at once: push above, pull below. Write to both leaders.", button: "Write x = 1" },
       at: (run) => inBoth(run, (each) => each.when((now) => holders(now, written).length === 3)),
-      text: "Above, the leader pushes the new entry. Below, it answers the parked fetches with it. Both need just one message for each follower.",
+      text: "Above, the leader pushes the new entry; below, it answers the parked fetches with it. Both need just one message for each follower.",
       claims: (now) => ({
         "it is pushed": now.messages({ kind: "append", isReply: false, entries: 1 }, writtenUs(now)).length === 2,
         "it is fetched": now.beside.messages({ kind: "fetch", isReply: true, entries: 1 }, writtenUs(now)).length === 2,
@@ -122,7 +124,7 @@ export const pull: Story = {
           { text: "It never does", happens: ({ beside }) => reports(beside).length === 0 },
         ],
       },
-      at: (run) => inBoth(run, (each) => each.when((now) => committers(now, written).length > 0)),
+      at: (run) => inBoth(run, (each) => each.when((now) => committers(now, written).length > 0)) + marginUs,
       text: (now) =>
         `A follower stores entry ${indexOf(now, written)}, and only then asks what comes after it. So its next fetch is the confirmation, and the leader counts fetches to find a majority.`,
       messages: ["append", "fetch"],
@@ -140,6 +142,7 @@ export const pull: Story = {
         "both writes succeeded": [now, now.beside].every((each) => each.lastAnswer().outcome === "ok"),
       }),
       show: ["logs", "boards"],
+      without: ["progress", "key"],
     },
   ],
 };

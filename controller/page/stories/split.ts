@@ -16,7 +16,7 @@ function sharedMin({ boards: { length } }: Scene): number {
 export const split: Story = {
   runs: {
     only: {
-      bench: "two-switches",
+      bench: "two-and-three",
       experiment: "quiet",
       seed: 1,
       untilUs: 9_000_000,
@@ -37,7 +37,7 @@ export const split: Story = {
       at: (run) => run.nextAct("cut").atUs - 1,
       text: "pi-1 leads, and x is 1 on all five boards. Two are plugged into one switch and three into another, with a single cable between the switches.",
       claims: (now) => ({ "pi-1 leads": now.leader === "pi-1", "x is 1": boardsWithX(now, 1).length === 5 }),
-      show: ["logs", "boards", "terms", "client"],
+      show: ["boards", "terms", "values"],
     },
     {
       title: "The split",
@@ -53,6 +53,7 @@ export const split: Story = {
       text: (now) =>
         `pi-1 adds x = 2 as entry ${indexOf(now, lost)}, and pi-2 gets a copy. The copies for the other three cannot pass the cut.`,
       claims: (now) => ({ "the two have the entry": are(holders(now, lost), ...two) }),
+      show: ["logs", "boards", "terms", "client"],
       focus: two,
     },
     {
@@ -118,7 +119,12 @@ export const split: Story = {
           { text: "No, never", happens: (now) => sharedMin(now) >= 1 },
         ],
       },
-      text: "Three and three make six, and there are only five boards: any two majorities share a board. pi-1 and pi-2 would need a third, such as pi-3, but it is on the other side. So at most one side can commit.",
+      text: "Two separate majorities would need 3 + 3 boards, and there are only five. Any two majorities share a board, so at most one side can commit.",
+    },
+    {
+      title: "The shared board",
+      text: "For a majority, pi-1 and pi-2 would need a third board, such as pi-3. But pi-3 is already part of the other majority, and follows pi-4.",
+      claims: (now) => ({ "pi-3 follows pi-4": now.board("pi-3").words === "follows pi-4" }),
       focus: [...two, "pi-3"],
     },
     {
@@ -164,12 +170,16 @@ export const split: Story = {
     },
     {
       title: "No promise was broken",
-      text: "No promise was broken: x = 2 was never committed, and you were never told “Done”. A minority can store entries, but not commit them, so they may be overwritten. Committed entries stay.",
+      text: "Losing x = 2 breaks no promise: it was never committed, and you were never told “Done”. Both committed writes, x = 1 and x = 3, are still there.",
       claims: (now) => ({
         "x is 3": boardsWithX(now, 3).length === 5,
         "both committed writes stay": ["x = 1", kept].every((command) => committers(now, command).length === 5),
         "the run is valid": now.film.summary.contradiction === null && now.film.summary.failure === null,
       }),
+    },
+    {
+      title: "The whole split",
+      text: "A minority can store entries, but cannot commit them, because only one side can have a majority. When the split ends, the new leader's entries overwrite them.",
     },
   ],
 };
