@@ -115,7 +115,7 @@ export const write: Story = {
     {
       title: "A follower fails",
       act: { prompt: "Slow boards did no harm. Now try a dead one.", button: "Switch pi-5 off" },
-      at: (run) => run.nextAct("off").atUs,
+      at: (run) => run.nextAct("off").atUs + 1,
       text: "pi-5 is off, and receives nothing. Its log is safe on its disk.",
       claims: (now) => ({ "pi-5 is off": are(now.boardsThatAre("down"), "pi-5") }),
     },
