@@ -45,6 +45,7 @@ export const split: Story = {
       at: (run) => run.nextAct("cut").atUs + 1,
       text: "Now it is two against three: no message gets from one side to the other. pi-1 has not noticed, and still believes that it leads.",
       claims: (now) => ({ "pi-1 leads, cut off": now.leader === "pi-1" && now.board("pi-1").isCutOff }),
+      show: ["boards", "terms"],
     },
     {
       title: "A write on the small side",
