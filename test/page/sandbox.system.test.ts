@@ -1,18 +1,27 @@
-import { type Browser, firefox, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
-import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import {
+  button,
+  firefoxPath,
+  headline,
+  lacksBrowser,
+  launchBrowser,
+  launchFirefox,
+  visit,
+} from "../browser.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
 
-const firefoxPath = "/usr/bin/firefox-esr";
+/** Firefox cannot emulate these. */
+const media = { colorScheme: null, reducedMotion: null, forcedColors: null, contrast: null };
 const browsers = [
   { name: "Chromium", isLacking: lacksBrowser, launch: launchBrowser },
   {
     name: "Firefox",
     isLacking: lacks(firefoxPath),
-    launch: () => firefox.launch({ channel: "moz-firefox", executablePath: firefoxPath }),
+    launch: launchFirefox,
   },
 ];
 
@@ -35,7 +44,7 @@ for (const { name, isLacking, launch } of browsers) {
     let browser: Browser;
     let server: Awaited<ReturnType<typeof servePage>>;
     const open = (hash: string, width: number, height: number) =>
-      visit(browser, `http://127.0.0.1:${server.port}/${hash}`, errors, { viewport: { width, height } });
+      visit(browser, `http://127.0.0.1:${server.port}/${hash}`, errors, { ...media, viewport: { width, height } });
 
     beforeAll(async () => {
       server = await servePage(await readSite(null), 0);
