@@ -101,7 +101,10 @@ function catchUpLines({ catchUps }: Chronicle): readonly StoryLine[] {
   return lines;
 }
 
-function stallLines({ services, stalls, bench, run }: ConcludedRun, firstLeaderUs: number): readonly StoryLine[] {
+function stallLines(concluded: ConcludedRun, firstLeaderUs: number): readonly StoryLine[] {
+  const { services, stalls, bench, run, experiment } = concluded;
+  // Without a workload, the time between two answers is mostly the person's own pause.
+  if (experiment.workload.clients === 0) return [];
   const [waiters] = services.flatMap((service) => service.waiters ?? []);
   const own = waiters && new Availability(waiters.operations, run.durationUs).stalls(stallUsOf(bench));
   return withoutAftermath(own ?? stalls).map((stall) => stallLine(stall, waiters?.name ?? "clients", firstLeaderUs));
