@@ -14,7 +14,7 @@ export type Cause = Sentence & {
 /** Plain JSON. */
 export type FailureExplanation = {
   readonly kind: "wrong answer" | "broken invariant" | "no recovery";
-  /** What a client was told or, without a wrong answer, what a check has found. */
+  /** What a client received or, without a wrong answer, what a check has found. */
   readonly observed: Sentence;
   readonly impossible: Sentence;
   readonly cause: Cause;

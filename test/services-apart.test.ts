@@ -13,7 +13,13 @@ const services = [
     own: /(?:^|[/-])(?:kafka|event-log)[/.-]|^device\/(?:partitions|machine\/topics|machine\/groups)\//,
     folders: /\/(?:kafka|event-log)\/|^device\/(?:partitions|machine\/topics|machine\/groups)\//,
     // Maelstrom has a workload of this name. Pull replication and its mutants credit Kafka's Raft.
-    namesakes: ["controller/workload/", "controller/cli/trial/", "device/raft/", "sim/mutants.ts"],
+    namesakes: [
+      "controller/workload/",
+      "controller/cli/trial/",
+      "device/raft/",
+      "sim/pull-mutants.ts",
+      "controller/page/stories/pull.ts",
+    ],
   },
 ];
 

@@ -160,7 +160,7 @@ function mayLeave(change: Operation, wanted: Json): boolean {
   return isSame(op === "cas" && isPair(value) ? value[1] : (value ?? null), wanted);
 }
 
-/** An add or append cannot tell an absent key from 0 or an empty text. */
+/** An add or append cannot distinguish an absent key from 0 or an empty text. */
 function isEmpty({ op }: Operation, found: Json): boolean {
   return (op === "add" && found === 0) || (op === "append" && found === "");
 }

@@ -1,4 +1,4 @@
-/** Explains the wrong answer of an invalid history: what the client was told, and why that is impossible. */
+/** Explains the wrong answer of an invalid history: what the client received, and why that is impossible. */
 
 import type { FailureExplanation, Sentence } from "../../failure-explanation.ts";
 import { count, listed, seconds } from "../../words.ts";

@@ -1,4 +1,4 @@
-/** Tells a story in this thread. */
+/** Runs a story in this thread. */
 
 import { mutants } from "../../../sim/mutants.ts";
 import { readOffered } from "../site.ts";

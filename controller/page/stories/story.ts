@@ -76,7 +76,7 @@ export type Step = {
   /** The messages in the strip; by default none. Replies are visible only close up, unless `hidesReplies` is set. */
   readonly messages?: readonly MessageKind[];
   readonly hidesReplies?: boolean;
-  /** For a reader who has not heard of leaders yet. */
+  /** For a reader who does not know leaders yet. */
   readonly hidesRoles?: boolean;
   /** The boards that matter. The others are faded. */
   readonly focus?: Found<readonly string[]>;

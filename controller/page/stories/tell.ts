@@ -46,7 +46,7 @@ const spanFactor = 1.25;
 /** How far after the last act a cue may search. */
 const cueRangeUs = 2_000_000;
 
-/** Runs a story. Rejects if a moment is missing or a claim is false, so that a story never tells what did not happen. */
+/** Runs a story. Rejects if a moment is missing or a claim is false, so that a story never states what did not happen. */
 export async function tell(story: Story, ready: Ready, simulate: Simulate): Promise<readonly ToldStep[]> {
   const filmed = Object.entries(story.runs).map(async ([name, each]) => {
     const run = await withCues(describe(each, ready), each.cues ?? [], simulate);

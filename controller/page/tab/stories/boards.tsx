@@ -102,7 +102,7 @@ function Board(props: BoardsProps & { readonly row: Row; readonly plug: number }
   const x = isNarrow ? 28 : 42;
   const hasTimer = show.includes("timers") && now.state === "follower";
   const hasRoles = !reading.step.hidesRoles;
-  // Asking for votes means nothing to a reader who has not heard of elections.
+  // Asking for votes means nothing to a reader who does not know elections yet.
   const isJustCutOff = now.isCutOff && (!hasRoles || (show.includes("values") && now.state === "candidate"));
   const words = now.state === "down" ? now.words : isJustCutOff ? "is cut off" : hasRoles ? now.words : "";
   const isFaded = focus.length > 0 && !focus.includes(row.name);

@@ -12,7 +12,7 @@ import type { StoriesProps } from "./loader.tsx";
 import { Reading } from "./reading.ts";
 import { StoryView } from "./view.tsx";
 
-/** Each story that was opened: its reading, why it cannot be told, or `null` while it is simulated. */
+/** Each story that was opened: its reading, why it cannot be shown, or `null` while it is simulated. */
 const readings = signal<{ readonly [Id in StoryId]?: Reading | string | null }>({});
 
 function Stories(props: StoriesProps) {
