@@ -1,4 +1,4 @@
-/** Opens the page in Chromium. */
+/** Opens the page in Chromium or Firefox. */
 
 import { existsSync } from "node:fs";
 import {
@@ -25,7 +25,10 @@ export function launchBrowser(): Promise<Browser> {
 
 export const firefoxPath = "/usr/bin/firefox-esr";
 
-/** Debian's Firefox is driven by WebDriver BiDi, since it lacks Playwright's own protocol. */
+/**
+ * Debian's Firefox is driven by WebDriver BiDi, since it lacks Playwright's own protocol.
+ * Playwright stays at 1.64: later versions send `emulation.setMediaFeaturesOverride`, which Firefox ESR 153 does not know.
+ */
 export function launchFirefox(): Promise<Browser> {
   return firefox.launch({ channel: "moz-firefox", executablePath: firefoxPath });
 }

@@ -14,8 +14,6 @@ import {
 import { lacks } from "../parts.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
 
-/** Firefox cannot emulate these. */
-const media = { colorScheme: null, reducedMotion: null, forcedColors: null, contrast: null };
 const browsers = [
   { name: "Chromium", isLacking: lacksBrowser, launch: launchBrowser },
   {
@@ -44,7 +42,7 @@ for (const { name, isLacking, launch } of browsers) {
     let browser: Browser;
     let server: Awaited<ReturnType<typeof servePage>>;
     const open = (hash: string, width: number, height: number) =>
-      visit(browser, `http://127.0.0.1:${server.port}/${hash}`, errors, { ...media, viewport: { width, height } });
+      visit(browser, `http://127.0.0.1:${server.port}/${hash}`, errors, { viewport: { width, height } });
 
     beforeAll(async () => {
       server = await servePage(await readSite(null), 0);

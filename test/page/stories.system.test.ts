@@ -112,9 +112,7 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
   test.skipIf(lacks(firefoxPath))("in Firefox, the keyboard is enough to read, predict and act", async () => {
     const firefox = await launchFirefox();
     try {
-      // Firefox cannot emulate these.
-      const media = { colorScheme: null, reducedMotion: null, forcedColors: null, contrast: null };
-      const page = await visit(firefox, address + storyLink("election", 3), errors, media);
+      const page = await visit(firefox, address + storyLink("election", 3), errors);
       const press = async (...keys: readonly string[]) => {
         for (const key of keys) await page.keyboard.press(key);
       };
