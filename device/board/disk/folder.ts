@@ -16,15 +16,23 @@ export const unfinishedSuffix = "~";
  * never returns if creating a parent fails with ENOENT, as below /proc.
  */
 export async function makeFolder(path: string): Promise<void> {
+  const parent = dirname(resolve(path));
+  try {
+    await makeInParent(path);
+  } catch (error) {
+    if (errorCode(error) !== "ENOENT" || parent === resolve(path)) throw error;
+    await makeFolder(parent);
+    await makeInParent(path);
+  }
+}
+
+/** Accepts a folder that exists: another process may create it at the same time. */
+async function makeInParent(path: string): Promise<void> {
   try {
     await fs.promises.mkdir(path, { mode: 0o700 });
   } catch (error) {
     if (errorCode(error) === "EEXIST" && (await fs.promises.stat(path)).isDirectory()) return;
-    const parent = dirname(resolve(path));
-    if (errorCode(error) !== "ENOENT" || parent === resolve(path) || (await isFolder(parent))) throw error;
-    await makeFolder(parent);
-    await makeFolder(path);
-    return;
+    throw error;
   }
   const parent = await Folder.open(dirname(resolve(path)));
   await parent.flush().finally(() => parent.close());
@@ -142,13 +150,6 @@ async function renameOnto(from: string, to: string): Promise<void> {
     }
     await sleep(renameAgainAfterMs);
   }
-}
-
-async function isFolder(path: string): Promise<boolean> {
-  return await fs.promises.stat(path).then(
-    (stats) => stats.isDirectory(),
-    () => false,
-  );
 }
 
 async function writeDurably(path: string, bytes: Uint8Array): Promise<void> {
