@@ -83,7 +83,8 @@ function askedOf({ reading, film }: BoardsProps, kind: "cable" | "board", name: 
   return {
     role: "button",
     tabindex: 0,
-    "aria-label": `${kind} ${name}`,
+    // A board is named by the words on it.
+    "aria-label": kind === "cable" ? `cable ${name}` : undefined,
     onClick: () => reading.play(),
     onKeyDown,
   } as const;
