@@ -23,15 +23,20 @@ export function launchBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath, args: ["--no-sandbox"] });
 }
 
-export const firefoxPath = "/usr/bin/firefox-esr";
+const firefoxPath = "/usr/bin/firefox-esr";
 
 /**
  * Debian's Firefox is driven by WebDriver BiDi, since it lacks Playwright's own protocol.
  * Playwright stays at 1.64: later versions send `emulation.setMediaFeaturesOverride`, which Firefox ESR 153 does not know.
  */
-export function launchFirefox(): Promise<Browser> {
+function launchFirefox(): Promise<Browser> {
   return firefox.launch({ channel: "moz-firefox", executablePath: firefoxPath });
 }
+
+export const browsers = [
+  { name: "Chromium", isLacking: lacksBrowser, launch: launchBrowser },
+  { name: "Firefox", isLacking: lacks(firefoxPath), launch: launchFirefox },
+] as const;
 
 /** Opens an address as a new visitor. Adds to `errors` what the browser reports. */
 export async function visit(

@@ -2,26 +2,8 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
-import {
-  button,
-  firefoxPath,
-  headline,
-  lacksBrowser,
-  launchBrowser,
-  launchFirefox,
-  visit,
-} from "../browser.fixture.ts";
-import { lacks } from "../parts.fixture.ts";
+import { browsers, button, headline, visit } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
-
-const browsers = [
-  { name: "Chromium", isLacking: lacksBrowser, launch: launchBrowser },
-  {
-    name: "Firefox",
-    isLacking: lacks(firefoxPath),
-    launch: launchFirefox,
-  },
-];
 
 const said = (page: Page, text: string) =>
   page.getByRole("region", { name: "Sandbox" }).getByRole("status").getByText(text).waitFor();

@@ -7,10 +7,9 @@ import { readSite } from "../../controller/page/site.ts";
 import { stories } from "../../controller/page/stories/all.ts";
 import { storyLink, storyList } from "../../controller/page/stories/list.ts";
 import { told } from "../../controller/page/stories/stories.fixture.ts";
-import { button, firefoxPath, lacksBrowser, launchBrowser, launchFirefox, visit } from "../browser.fixture.ts";
-import { lacks } from "../parts.fixture.ts";
+import { browsers, button, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
-import { walk } from "./story-walk.ts";
+import { clickMarked, walk } from "./story-walk.ts";
 
 const phone = { viewport: { width: 390, height: 844 }, reducedMotion: "reduce" } as const;
 const folder = "/a/class/";
@@ -109,33 +108,51 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
     await page.getByText("There is no story “nothing”.").waitFor();
   });
 
-  test.skipIf(lacks(firefoxPath))("in Firefox, the keyboard is enough to read, predict and act", async () => {
-    const firefox = await launchFirefox();
-    try {
-      const page = await visit(firefox, address + storyLink("election", 3), errors);
-      const press = async (...keys: readonly string[]) => {
-        for (const key of keys) await page.keyboard.press(key);
-      };
-      await page.locator(".next:focus").waitFor();
-      await press("ArrowRight");
-      await reach(page, "election/4", "act");
-      await press("Shift+Tab", "Shift+Tab", "Shift+Tab");
-      await page.locator(".cable:focus").waitFor();
-      await press("Enter");
-      await page.locator(".cable.cut").waitFor({ state: "attached" });
-      await page.locator(".next:focus").waitFor();
-      await press("Enter");
-      await reach(page, "election/5", "predict");
-      await press("Shift+Tab", "Shift+Tab", "Shift+Tab", "Enter");
-      await page.getByText("You expected: All four at once").waitFor();
-      await page.getByText("What happened: The one whose timer ends first").waitFor();
-      await (await barrierFinder(page))("after a prediction");
-      await press("ArrowLeft");
-      await reach(page, "election/4");
-    } finally {
-      await firefox.close();
-    }
-  });
+  for (const { name, isLacking, launch } of browsers) {
+    describe.skipIf(isLacking)(`in ${name}`, () => {
+      let own: Browser;
+      beforeAll(async () => {
+        own = await launch();
+      });
+      afterAll(() => own.close());
+
+      test("the pointer is enough to cut a cable in the picture and to predict", async () => {
+        const page = await visit(own, address + storyLink("election", 4), errors);
+        await reach(page, "election/4", "act");
+        await (await barrierFinder(page))("before an act");
+        await clickMarked(page);
+        await reach(page, "election/4");
+        await button(page, "Next").click();
+        await button(page, "All four at once").click();
+        await page.getByText("What happened: The one whose timer ends first").waitFor();
+        await page.close();
+      });
+
+      test("the keyboard is enough to read, predict and act", async () => {
+        const page = await visit(own, address + storyLink("election", 3), errors);
+        const press = async (...keys: readonly string[]) => {
+          for (const key of keys) await page.keyboard.press(key);
+        };
+        await page.locator(".next:focus").waitFor();
+        await press("ArrowRight");
+        await reach(page, "election/4", "act");
+        await press("Shift+Tab", "Shift+Tab", "Shift+Tab");
+        await page.locator(".cable:focus").waitFor();
+        await press("Enter");
+        await page.locator(".cable.cut").waitFor({ state: "attached" });
+        await page.locator(".next:focus").waitFor();
+        await press("Enter");
+        await reach(page, "election/5", "predict");
+        await press("Shift+Tab", "Shift+Tab", "Shift+Tab", "Enter");
+        await page.getByText("You expected: All four at once").waitFor();
+        await page.getByText("What happened: The one whose timer ends first").waitFor();
+        await (await barrierFinder(page))("after a prediction");
+        await press("ArrowLeft");
+        await reach(page, "election/4");
+        await page.close();
+      });
+    });
+  }
 });
 
 /** `look` is the same for steps with the same parts in the same phase. */

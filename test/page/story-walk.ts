@@ -6,6 +6,8 @@ import type { StoryId } from "../../controller/page/stories/list.ts";
 /** A moment at which the story waits for the reader: for a prediction, for an act, or at the end of a step. */
 export type Stop = { readonly step: number; readonly phase: string };
 
+const marked = "svg [role=button]";
+
 /**
  * Goes through all steps of the story that the page opens, with reduced motion. Takes the first choice of each prediction,
  * and acts in the picture where that is possible.
@@ -18,15 +20,19 @@ export async function walk(page: Page, id: StoryId, onStop: (stop: Stop) => Prom
       const phase = (await main.getAttribute("data-phase")) ?? "";
       await onStop({ step, phase });
       if (phase === "done") break;
-      const marked = main.locator("svg [role=button]");
       if (phase === "predict") await main.locator(".guesses button").first().click();
-      else if ((await marked.count()) === 0) await next.click();
-      else await page.mouse.click(...(await marked.evaluate(pointOn)));
+      else if ((await main.locator(marked).count()) === 0) await next.click();
+      else await clickMarked(page);
       await main.and(page.locator(`:not([data-phase="${phase}"])`)).waitFor();
     }
     if ((await main.locator(".lab").count()) > 0) return;
     await next.click();
   }
+}
+
+/** Clicks the board or the cable that the step asks for. */
+export async function clickMarked(page: Page): Promise<void> {
+  await page.mouse.click(...(await page.locator(marked).evaluate(pointOn)));
 }
 
 /** A point on a board or a cable. The centre of a curved cable's box may lie beside it. */
