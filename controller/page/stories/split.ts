@@ -35,7 +35,7 @@ export const split: Story = {
     {
       title: "Two switches",
       at: (run) => run.nextAct("cut").atUs - 1,
-      text: "pi-1 leads, and x is 1 on all five boards. Two are plugged into one switch and three into another, with a single cable between the switches.",
+      text: "pi-1 leads, and x is 1 on all five boards. Two are plugged into one switch (a dark box that joins cables) and three into another, with a single cable between the switches.",
       claims: (now) => ({ "pi-1 leads": now.leader === "pi-1", "x is 1": boardsWithX(now, 1).length === 5 }),
       show: ["boards", "terms", "values"],
     },
@@ -43,7 +43,7 @@ export const split: Story = {
       title: "The split",
       act: { prompt: "Cut the cable between the two switches.", button: "Cut the cable" },
       at: (run) => run.nextAct("cut").atUs + 1,
-      text: "Now it is two against three: no message gets from one side to the other. pi-1 has not noticed, and still believes that it leads.",
+      text: "Now it is two against three: no message gets from one side to the other. The small side is marked as cut off, but no board has noticed yet, and pi-1 still believes that it leads.",
       claims: (now) => ({ "pi-1 leads, cut off": now.leader === "pi-1" && now.board("pi-1").isCutOff }),
       show: ["boards", "terms"],
     },
@@ -109,7 +109,6 @@ export const split: Story = {
       title: "Why not two?",
       text: "Why is the small side not allowed to commit? If two copies were enough, x would now be 2 on this side and 3 on the other, and both would be final.",
       claims: (now) => ({ "the two still have x = 2": are(holders(now, lost), ...two) }),
-      focus: two,
     },
     {
       title: "Two majorities",
@@ -120,18 +119,18 @@ export const split: Story = {
           { text: "No, never", happens: (now) => sharedMin(now) >= 1 },
         ],
       },
-      text: "Two separate majorities would need 3 + 3 boards, and there are only five. Any two majorities share a board, so at most one side can commit.",
+      text: "Two sides of three would need six boards, and there are only five. So at most one side can commit.",
     },
     {
       title: "The shared board",
-      text: "For a majority, pi-1 and pi-2 would need a third board, such as pi-3. But pi-3 is already part of the other majority, and follows pi-4.",
+      text: "For a majority, pi-1 and pi-2 would need a third board, such as pi-3. But pi-3 is already part of the other majority: any two majorities share a board.",
       claims: (now) => ({ "pi-3 follows pi-4": now.board("pi-3").words === "follows pi-4" }),
       focus: [...two, "pi-3"],
     },
     {
       title: "No answer",
       at: (run) => run.nextAnswer('write x "2"').toUs,
-      text: "Your write of x = 2 times out, without an answer. pi-1 has stopped leading, and two votes cannot elect a leader: the small side can only wait.",
+      text: "Your write of x = 2 times out, without an answer. pi-1 has stopped leading because too few boards answered it, and asks in vain for votes: two cannot elect a leader.",
       claims: (now) => ({
         "the outcome is unknown": now.lastAnswer().outcome === "unknown",
         "only pi-4 leads": are(now.boardsThatAre("leader"), "pi-4"),
@@ -140,7 +139,7 @@ export const split: Story = {
     },
     {
       title: "The cable is back",
-      act: { prompt: "Repair the cable between the switches.", button: "Heal the cable" },
+      act: { prompt: "Repair the cut between the two sides.", button: "Repair the cable" },
       at: (run) => run.nextAct("heal").atUs + 1,
       text: (now) =>
         `The sides can talk again, but their logs disagree. Entry ${indexOf(now, lost)} is x = 2 from term 1 on two boards, and an entry of term 2 on the other three.`,
@@ -177,6 +176,11 @@ export const split: Story = {
         "both committed writes stay": ["x = 1", kept].every((command) => committers(now, command).length === 5),
         "the run is valid": now.film.summary.contradiction === null && now.film.summary.failure === null,
       }),
+    },
+    {
+      title: "Why a committed entry stays",
+      text: "Could a later leader throw x = 3 away too? No: a board refuses its vote to one whose log is behind its own, and every majority includes a board that has x = 3.",
+      claims: (now) => ({ "a majority has x = 3": holders(now, kept).length >= 3 }),
     },
     {
       title: "The whole split",

@@ -74,7 +74,7 @@ export const write: Story = {
         ],
       },
       at: (run) => run.when((now) => committers(now, first).length > 0),
-      text: "Three of five boards, a majority, have stored the entry. So pi-1 commits it: the entry is now solid and final, and no later leader will remove it.",
+      text: "Three of five boards, a majority, have stored the entry. So pi-1 commits it: the entry is final, and turns solid on pi-1 while the others do not know yet.",
       focus: (now) => holders(now, first),
     },
     {
