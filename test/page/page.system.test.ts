@@ -298,6 +298,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
       await page.getByRole("region", { name: /^B: / }).waitFor();
       await findBarriers("two runs");
       await page.goto(`${address}#five-boards/lock-holder-cut?seed=1&at=4&do=2:cut:pi-2`);
+      await page.getByText("Sessions, tree and watches").click();
       await page.getByRole("row", { name: /^c2 .* in jeopardy$/ }).waitFor();
       await findBarriers("clients with a lock");
     },
@@ -306,7 +307,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   test("given a board that is dragged to a free place, then its cable is shown and cut, unless Escape ends it", async () => {
     const page = await open(`${address}#two-switches/free?seed=6&at=2`);
     const drag = async (board: string): Promise<void> => {
-      const { x = 0, y = 0 } = (await button(page, new RegExp(`^${board} `)).boundingBox()) ?? {};
+      const { x = 0, y = 0 } = (await button(page, new RegExp(`^${board} follows `)).boundingBox()) ?? {};
       await page.mouse.move(x + 60, y + 20);
       await page.mouse.down();
       await page.mouse.move(x + 280, y + 60, { steps: 4 });

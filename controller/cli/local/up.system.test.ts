@@ -132,11 +132,11 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
 
   test("given --data, then written values are there the next time", async () => {
     const first = await up("--bench", "three-boards", "--data", "kept");
-    adrift("put", "x", "1");
+    adrift("put", "x", "1", "--timeout", "60s");
     first.child.kill("SIGINT");
     expect(await first.ended).toBe(0);
     const second = await up("--bench", "three-boards", "--data", "kept");
-    expect(adrift("get", "x").trim()).toBe("1");
+    expect(adrift("get", "x", "--timeout", "60s").trim()).toBe("1");
     second.child.kill("SIGINT");
     await second.ended;
     const kept = readdirSync(join(folder, "kept")).filter((name) => !name.startsWith("."));
@@ -147,7 +147,7 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
     const describe = (boards: number) => writeFileSync(join(folder, "bench.yaml"), `name: table\nboards: ${boards}\n`);
     describe(3);
     const first = await up("--data", "kept");
-    adrift("put", "x", "1");
+    adrift("put", "x", "1", "--timeout", "60s");
     first.child.kill("SIGINT");
     expect(await first.ended).toBe(0);
     rmSync(join(folder, "kept", "pi-2"), { recursive: true });
@@ -156,7 +156,7 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
     await vi.waitUntil(() => second.out().includes(" leads, in term "), patience);
     expect(second.out()).toContain("pi-2 has an empty card");
     expect(second.out()).toContain("pi-4 was not an initial member of the cluster");
-    expect(adrift("get", "x").trim()).toBe("1");
+    expect(adrift("get", "x", "--timeout", "60s").trim()).toBe("1");
     // Both are voters, with new identities.
     await vi.waitUntil(
       () => /"voters": \[[^\]]*"pi-2\.\w+"[^\]]*"pi-4\.\w+"/.test(adrift("status", "--json")),

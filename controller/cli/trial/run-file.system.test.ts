@@ -98,6 +98,6 @@ test("given a bench with switches, then adrift test cuts its cables, and repeats
 
 test("given an unknown node or options for Raft's boards, then the message says what is wrong", async () => {
   expect((await adrift(["run", "nowhere.yaml"])).err).toContain('there is no board "n7" (known: n0, n1, n2, n3, n4)');
-  expect((await adrift(["run", "many.yaml", "--bench", "local"])).err).toContain('not on "local"');
+  expect((await adrift(["run", "many.yaml", "--bench", "local"])).err).toContain("needs a simulated bench");
   expect((await adrift(["run", "many.yaml", "--mutant", "x"])).err).toContain("--mutant breaks a rule of Raft");
 });
