@@ -42,8 +42,8 @@ test("each mutant has a start, with a wrong answer if a ready experiment shows o
   expect(damaging.filter(({ shows }) => shows !== "wrong answer")).toEqual([]);
 });
 
-const isRaftElection = ({ kind, text }: { kind: string; text: string }) =>
-  kind === "elected" && !text.includes("the cache");
+/** The services elect leaders too, but without votes. */
+const isRaftElection = ({ kind, text }: { kind: string; text: string }) => kind === "elected" && text.includes(" vote");
 
 const few = ["takes-half-for-a-majority", "refuses-overtaken-requests"];
 

@@ -126,7 +126,7 @@ const isIsrChange = objectOf({
 });
 
 const fieldsByOp: ReadonlyMap<Json | undefined, Readonly<Record<string, Test>>> = new Map(
-  Object.entries({
+  Object.entries<Readonly<Record<string, Test>>>({
     create: {
       name: isShortText,
       partitions: Number.isSafeInteger,

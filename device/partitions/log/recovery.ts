@@ -91,7 +91,7 @@ function* readPrefix(disk: SegmentDisk, log: string, found: readonly FoundSegmen
   const byOffset = new Map(found.map((segment) => [segment.baseOffset, segment]));
   const closed: Segment[] = [];
   let producers: readonly ProducerBatch[] = [];
-  let files = found[0];
+  let files: FoundSegment | undefined = found[0];
   if (files === undefined) return { ...emptyLog(log, 0), kind: null };
   for (;;) {
     const { baseOffset, generations, hasIndex }: FoundSegment = files;

@@ -15,7 +15,9 @@ export type Membership = { readonly group: string; readonly generation: number }
  * only if it reaches a record that was sent after the acknowledgement. So when all sends have ended, a client sends one
  * more record to each partition, with `acks=all`, and reads up to it.
  */
-export type Poll = { readonly from: number; readonly reset?: true } & (Membership | { readonly group?: never });
+export type Poll = Position | (Position & Membership);
+
+type Position = { readonly from: number; readonly reset?: true };
 
 /** An offset, and the value of the record there. */
 export type Polled = readonly [offset: number, record: Json];
