@@ -30,7 +30,7 @@ const rooms: Readonly<Record<string, readonly string[]>> = {
   [leaves]: [],
   "device/raft": [leaves],
   "device/machine": [leaves],
-  "device/transport": [leaves, "device/raft/types.ts"],
+  "device/transport": [leaves, "device/raft/types.ts", "device/raft/messages.ts", "device/raft/options.ts"],
   "device/storage": [leaves, "device/raft/types.ts"],
   "device/client": [leaves, "device/transport"],
   "device/replica": [leaves, "device/raft", "device/storage", "device/machine", "device/transport"],
