@@ -46,7 +46,7 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
     page.locator(`main[data-step="${step}"][data-phase="${phase}"]`).waitFor();
 
   test.each(storyList)(
-    "a phone shows each step of $id as Node.js tells it, with its picture and Next",
+    "a phone shows each step of $id as Node.js computes it, with its picture and Next",
     async ({ id, lab }) => {
       const page = await open(storyLink(id), phone);
       const expectNoBarriers = await barrierFinder(page);

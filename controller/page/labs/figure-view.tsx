@@ -8,7 +8,7 @@ import { ticksOf } from "../tab/time.ts";
 /** A picture can overflow its container, and only a focusable element can be scrolled by keyboard. */
 export function Picture({ children }: { readonly children: ComponentChildren }) {
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: see above.
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
     <div class="picture" role="group" aria-label="Picture" tabIndex={0}>
       {children}
     </div>

@@ -59,7 +59,7 @@ export const copies: Story = {
       title: "One value",
       act: { prompt: "Give it something to remember.", button: "Write x = 1" },
       at: (run) => run.nextAnswer("write").toUs + 10_000,
-      text: "pi-1 has stored x = 1, and has told you so. Whoever asks for x now gets 1.",
+      text: "pi-1 has stored x = 1, and has confirmed it. Every read of x now returns 1.",
       claims: (run) => ({ "it is stored": xOn(run, "pi-1") === "1", "it is answered": isAnswered(run, 'write x "1"') }),
       hidesRoles: true,
     },

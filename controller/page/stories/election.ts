@@ -164,7 +164,7 @@ export const election: Story = {
         question: `${old} is still cut off, and has heard nothing of this. What does it do?`,
         choices: [
           {
-            text: "It leads for ever",
+            text: "It goes on leading",
             happens: (run) => run.board(old).state === "leader" && run.board(old).term === 1,
           },
           { text: "It elects itself again", happens: (run) => run.board(old).term > 1 },
@@ -193,7 +193,7 @@ export const election: Story = {
       act: { prompt: `Find out: plug the cable of ${old} in.`, button: "Plug it in" },
       at: (run) => run.when((now) => now.board(old).term === 2) + 500_000,
       text: (run) =>
-        `When its connection works again, ${old} hears of term 2, which is newer than its term 1. The higher term always wins, so it follows ${run.leader}.`,
+        `When its connection works again, ${old} learns of term 2, which is newer than its term 1. The higher term always wins, so it follows ${run.leader}.`,
       claims: (run) => ({ "it follows": follow(run, run.leader, [old]) && run.board(old).term === 2 }),
       spanUs: ({ nowUs }) => nowUs - cutUs + 400_000,
       focus: (run) => [old, run.leader],

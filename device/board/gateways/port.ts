@@ -97,7 +97,7 @@ export class GatewayPort {
     }
     for (const id of close) {
       const socket = this.#sockets.get(id);
-      // A client that does not read its last bytes would keep the socket and its buffer for ever.
+      // A client that does not read its last bytes would never free the socket and its buffer.
       socket?.setTimeout(halfOpenMs, () => socket.destroy()).destroySoon();
     }
     if (this.#waiting.size === 0) return;

@@ -44,7 +44,7 @@ export const lock: Story = {
     },
     {
       title: "Sessions",
-      text: "A holder that dies must not keep the lock for ever. So each client keeps a session alive with signs of life, and the boards end it after 3 s of silence.",
+      text: "A holder that dies must not keep the lock. So each client keeps a session alive with signs of life, and the boards end it after 3 s of silence.",
       claims: (now) => ({ "a session lasts 3 s": sessionOf(now, "c1").timeoutUs === 3_000_000 }),
       show: ["service", "detail", "boards"],
     },

@@ -13,7 +13,8 @@ const parkedFromUs = 50;
 
 export function fetchSentence(film: Film, fetch: FilmMessage): string {
   const [from, to] = [nameOf(film, fetch.from), nameOf(film, fetch.to)];
-  if (!fetch.isGranted) return `${from} tells ${to} that it is still saving entries. This fetch acknowledges nothing.`;
+  if (!fetch.isGranted)
+    return `${from} reports to ${to} that it is still saving entries. This fetch acknowledges nothing.`;
   const asks = `${from} asks ${to} for what follows entry ${fetch.number}.`;
   const { atUs, answer } = endOfFetch(film, fetch);
   if (answer?.kind === "diverged") return `${asks} But ${to} does not have that entry.`;

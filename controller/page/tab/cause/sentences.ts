@@ -242,7 +242,7 @@ function replySentence(film: Film, message: FilmMessage): string {
     case "fetch":
       return fetchReplySentence(film, message);
     case "diverged":
-      return `${from} does not have entry ${number} of ${to}. It tells ${to} to fetch from an earlier one.`;
+      return `${from} does not have entry ${number} of ${to}. It directs ${to} to an earlier one.`;
     case "redirect":
       return `${from} answers ${to} with its own term, ${term}, and with its leader if it has one.`;
     case "announce":
