@@ -29,10 +29,15 @@ export const initiator = "c0";
 /** The time limit of a turn, in real time. */
 const turnMsMax = 10_000;
 
+/** A later time means "never", and has no exact number of microseconds. */
+const wakeMsMax = Number.MAX_SAFE_INTEGER / 1_000;
+
 type OpenTurn = {
   readonly messages: Message[];
   /** The state of its last `save` line. */
   save?: string;
+  /** The earliest time at which the node can be woken next. */
+  readonly wakeMsMin: number;
   readonly deadline: NodeJS.Timeout | undefined;
   done(outcome: Turn | Death): void;
 };
@@ -83,7 +88,8 @@ export class ProcessHost implements Host {
     const { id } = this.#start;
     const sent = line ?? { src: "bench", dest: id, body: { type: "wake" } };
     const deadline = this.#tools.isPatient ? undefined : setTimeout(() => this.#fail(endlessTurn(id, sent)), turnMsMax);
-    this.#open = { messages: [], deadline, done };
+    // Time would stand still if a node could answer each wake with another one for the same instant.
+    this.#open = { messages: [], wakeMsMin: line === null ? atMs + 1 : 0, deadline, done };
     this.#process.send(stringifyExact({ ...sent, at: atMs }));
   }
 
@@ -127,13 +133,15 @@ export class ProcessHost implements Host {
     if (body.type === "save") this.#save(body);
     if (body.type !== "turn") return;
     const wake: unknown = body["wake"] ?? null;
-    const wakeMs = wake instanceof ExactNumber ? Number(wake.text) : wake;
-    if (wakeMs !== null && typeof wakeMs !== "number") {
-      const text = `${this.#start.id} ended a turn with the "wake" ${stringifyExact(wakeMs)}. It must be a time in ms, or null.`;
+    const askedMs = wake instanceof ExactNumber ? Number(wake.text) : wake;
+    if (askedMs !== null && typeof askedMs !== "number") {
+      const text = `${this.#start.id} ended a turn with the "wake" ${stringifyExact(askedMs)}. It must be a time in ms, or null.`;
       this.#fail(new NodeFailure(text));
       return;
     }
-    const messages = this.#open?.messages ?? [];
+    const { messages = [], wakeMsMin = 0 } = this.#open ?? {};
+    // `at` is a whole number, so a timer is due only at the next one.
+    const wakeMs = askedMs === null || askedMs > wakeMsMax ? null : Math.max(wakeMsMin, Math.ceil(askedMs));
     // The state is saved as a text, so that its numbers keep their digits.
     const save = "save" in body ? stringifyExact(body["save"]) : this.#open?.save;
     this.#end({ messages, wakeMs, ...(save !== undefined && { save }) });

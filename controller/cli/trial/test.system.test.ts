@@ -57,6 +57,20 @@ require("node:readline").createInterface({ input: process.stdin }).on("line", (l
   "saves.py":
     'from adrift import Node\nnode = Node()\n\n\n@node.on("generate")\ndef generate(body, src):\n' +
     '    count = (node.saved or 2**62) + 1\n    node.save(count)\n    return {"id": [node.id, count]}\n\n\nnode.run()\n',
+  "fraction.py":
+    'from adrift import Node\nnode = Node()\n\n\n@node.on("echo")\ndef echo(body, src):\n' +
+    '    node.after(20.5, lambda: node.reply(src, body, {"echo": body["echo"]}))\n\n\nnode.run()\n',
+  // Keeps turns by itself, and always asks to be woken at the time in its argument.
+  "wakes.py": `
+import json, sys
+for line in sys.stdin:
+    message = json.loads(line)
+    body, at = message["body"], message["at"]
+    send = lambda dest, **body: print(json.dumps({"src": message["dest"], "dest": dest, "body": body}))
+    if "msg_id" in body:
+        send(message["src"], type=body["type"] + "_ok", in_reply_to=body["msg_id"], echo=body.get("echo"), turns=True)
+    send("bench", type="turn", wake=eval(sys.argv[1]))
+`,
   "strict.js": skeleton(
     "({ echo }) => ({ echo })",
     `process.stdin.on("data", (text) => String(text).includes('"turns"') && process.exit(1));`,
@@ -129,6 +143,16 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
   test("a Python program with the library keeps virtual time", async () => {
     const { out } = await run("-w echo --json -- python3 echo.py");
     expect(JSON.parse(out)).toMatchObject({ verdict: "valid", time: "virtual", difference: null });
+  });
+
+  test("a timer fires although its time is not a whole number", async () => {
+    const { out } = await run("-w echo --json -- python3 fraction.py");
+    expect(JSON.parse(out)).toMatchObject({ verdict: "valid", time: "virtual" });
+  });
+
+  test.each(["at", "-1", "at+1e-9", "1e300"])("time passes for a node that always asks to wake at %s", async (wake) => {
+    const { out } = await run(`-w echo --node-count 1 --time-limit 1 --json -- python3 wakes.py ${wake}`);
+    expect(JSON.parse(out)).toMatchObject({ verdict: "valid", time: "virtual" });
   });
 
   test.skipIf(lacks("go"))("so does a Go program, with the guide's example", async () => {
