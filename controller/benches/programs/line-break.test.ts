@@ -1,7 +1,14 @@
 import { expect, test } from "vitest";
-import { missingLineBreak } from "./line-break.ts";
+import { messagesIn, missingLineBreak } from "./line-break.ts";
 
 const message = JSON.stringify({ src: "n0", dest: "c1", body: { echo: 'a "}" and a \\' } });
+
+test("messages that share a line are taken apart, but not within a text", () => {
+  const braces = JSON.stringify({ src: "n0", dest: "c1", body: { echo: "}{" } });
+  expect(messagesIn(`${message}${braces}${message}\r`)).toEqual([message, braces, `${message}\r`]);
+  expect(messagesIn(`debug ${braces}`)).toEqual([`debug ${braces}`]);
+  expect(messagesIn("\r")).toEqual([]);
+});
 
 test.each([
   ["nothing", message],

@@ -1,6 +1,22 @@
-/** Recognizes messages that a program printed without the line break that ends them. */
+/** Recognizes messages that are not followed by a line break. */
 
 const shownLengthMax = 200;
+
+/**
+ * Takes apart the messages of one line. Many languages write a text and its line break separately, so that the message of
+ * another thread can get in between.
+ */
+export function messagesIn(line: string): readonly string[] {
+  const messages: string[] = [];
+  let rest = line;
+  while (rest.includes("}{")) {
+    const length = objectLength(rest);
+    if (length === 0 || rest[length] !== "{") break;
+    messages.push(rest.slice(0, length));
+    rest = rest.slice(length);
+  }
+  return rest.trim() === "" ? messages : [...messages, rest];
+}
 
 /** The explanation if unparsed output begins with a complete JSON object; `null` if it does not. */
 export function missingLineBreak(node: string, output: string): string | null {

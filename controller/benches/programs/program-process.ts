@@ -7,7 +7,7 @@ import { platform } from "../../../device/board/platform.ts";
 import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
 import { residentBytes } from "../speed/memory.ts";
-import { missingLineBreak } from "./line-break.ts";
+import { messagesIn, missingLineBreak } from "./line-break.ts";
 import { NodeFailure } from "./trial-types.ts";
 
 /** How to start a program. */
@@ -93,7 +93,7 @@ export class ProgramProcess {
     const lines = (this.#rest + text).split("\n");
     this.#rest = lines.pop() ?? "";
     this.#awaitLineBreak(lines.length > 0);
-    for (const line of lines) if (!this.#isOver && line.trim() !== "") this.#listener.onLine(line);
+    for (const line of lines.flatMap(messagesIn)) if (!this.#isOver) this.#listener.onLine(line);
     if (this.#rest.length > lineLengthMax) {
       this.#fail(`${this.#name} printed ${lineLengthMax >> 20} MiB without a line end. Each message must be one line.`);
     }

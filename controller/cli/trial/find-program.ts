@@ -5,6 +5,7 @@ import { extname, resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
 import { readTextFile } from "../../../device/board/text-file.ts";
 import type { ProgramCommand } from "../../benches/programs/program-process.ts";
+import { sitecustomize, withPythonSettings } from "../../benches/programs/python.ts";
 import { commandText } from "../../command-text.ts";
 import { adrift } from "../../invocation.ts";
 import { codeBytesMax } from "../../labs/bundle.ts";
@@ -35,7 +36,7 @@ export function findCommand(bin: string | undefined, words: readonly string[], f
       `Which program runs on the nodes? Write its command after --, as in: ${adrift} test -w echo -- python3 echo.py`,
     );
   }
-  const environment = { ...process.env, PYTHONHASHSEED: "0", PYTHONUNBUFFERED: "1" };
+  const environment = withPythonSettings(process.env, sitecustomize);
   const isPath = bin !== undefined || namesFile(name, folder);
   const file = isPath ? checkedFile(resolve(folder, name), name, args) : onPath(name);
   return { file, args, folder, environment };

@@ -71,6 +71,23 @@ for line in sys.stdin:
         send(message["src"], type=body["type"] + "_ok", in_reply_to=body["msg_id"], echo=body.get("echo"), turns=True)
     send("bench", type="turn", wake=eval(sys.argv[1]))
 `,
+  // Never flushes. Another thread prints a message between the pieces of each answer, or only before its line break.
+  "threads.py": `
+import json, sys, threading
+for line in sys.stdin:
+    message = json.loads(line)
+    body, src = message["body"], message["dest"]
+    answer = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "echo": body.get("echo")}
+    text = json.dumps({"src": src, "dest": message["src"], "body": answer})
+    middle = int(sys.argv[1])
+    turn = threading.Event()
+    other = threading.Thread(target=lambda: turn.wait() and print(json.dumps({"src": src, "dest": "bench", "body": {"type": "save", "state": 1}})))
+    other.start()
+    sys.stdout.write(text[:middle])
+    turn.set()
+    other.join()
+    print(text[middle:])
+`,
   "strict.js": skeleton(
     "({ echo }) => ({ echo })",
     `process.stdin.on("data", (text) => String(text).includes('"turns"') && process.exit(1));`,
@@ -153,6 +170,14 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
   test.each(["at", "-1", "at+1e-9", "1e300"])("time passes for a node that always asks to wake at %s", async (wake) => {
     const { out } = await run(`-w echo --node-count 1 --time-limit 1 --json -- python3 wakes.py ${wake}`);
     expect(JSON.parse(out)).toMatchObject({ verdict: "valid", time: "virtual" });
+  });
+
+  test.each([
+    ["Python's threads write lines in pieces", "python3 -u threads.py 10"],
+    ["threads of any language write a line and its break separately", "python3 -I -u threads.py 1000"],
+  ])("messages stay whole if %s", async (_how, command) => {
+    const { out } = await run(`-w echo --node-count 1 --time-limit 1 --real --json -- ${command}`);
+    expect(JSON.parse(out)).toMatchObject({ verdict: "valid" });
   });
 
   test.skipIf(lacks("go"))("so does a Go program, with the guide's example", async () => {

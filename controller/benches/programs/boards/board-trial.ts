@@ -1,7 +1,7 @@
 /** A trial of a learner's nodes on the boards of a bench: in real time, with real cuts. */
 
 import { randomBytes, randomInt } from "node:crypto";
-import { appendFileSync } from "node:fs";
+import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isReport } from "../../../../device/node/raft-reports.ts";
 import { BenchFailure, type ExperimentBench } from "../../../bench.ts";
@@ -11,6 +11,7 @@ import { listed } from "../../../words.ts";
 import type { TrialResult } from "../../../workload/trial-result.ts";
 import { returnWithinUs } from "../../hardware-watch.ts";
 import { realTime, waitUntil } from "../../time.ts";
+import { sitecustomize } from "../python.ts";
 import type { TrialTools } from "../run-trial.ts";
 import { NodeFailure, type TrialSettings } from "../trial-types.ts";
 import { BoardClients } from "./board-clients.ts";
@@ -89,7 +90,15 @@ class BoardTrial {
       const userId = userIds.first + ((firstUser + index) % userIds.count);
       return new RemoteNode(
         name,
-        { run, program, userId, isRemote, mustConfine: bench.kind !== "local", setup },
+        {
+          run,
+          program,
+          sitecustomize: readFileSync(sitecustomize, "utf8"),
+          userId,
+          isRemote,
+          mustConfine: bench.kind !== "local",
+          setup,
+        },
         {
           sites,
           nowUs,

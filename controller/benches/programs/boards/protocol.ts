@@ -22,6 +22,8 @@ export type AgentSetup = {
   /** Marks the payloads of this trial. */
   readonly run: string;
   readonly program: Shipment;
+  /** The text of the module that Python loads before the program. */
+  readonly sitecustomize: string;
   /** The user of the program, if the agent can confine it. */
   readonly userId: number;
   /** Whether orders and records travel over MQTT, and so over the board's cable, instead of standard input and output. */

@@ -5,6 +5,7 @@ import { chmodSync, chownSync, lstatSync, mkdirSync, readdirSync, readFileSync, 
 import { delimiter, dirname, join } from "node:path";
 import { platform } from "../../../../../device/board/platform.ts";
 import type { ProgramCommand } from "../../program-process.ts";
+import { withPythonSettings } from "../../python.ts";
 import type { AgentSetup } from "../protocol.ts";
 
 /** What a confined program may use, with all processes that it starts. */
@@ -31,17 +32,18 @@ prlimit --nproc=${limits.threads} --fsize=${limits.filesMib << 20} --core=0 -- \
 exit $?`;
 
 const namespaces = ["--pid", "--fork", "--kill-child", "--mount-proc", "--net", "--ipc"];
-const python = { PYTHONHASHSEED: "0", PYTHONUNBUFFERED: "1" };
+/** Within the program's home. */
+const sitecustomizePath = "python/sitecustomize.py";
 
 /** The program's folder, and the way to start it. */
 export class Workspace {
   /** Why the program runs without confinement; `null` if it is confined. */
   readonly unconfined: string | null;
   readonly #home: string;
-  readonly #setup: Pick<AgentSetup, "program" | "userId">;
+  readonly #setup: Pick<AgentSetup, "program" | "sitecustomize" | "userId">;
 
   /** @param folder The agent's own folder, which other users cannot open. */
-  constructor(folder: string, setup: Pick<AgentSetup, "program" | "userId" | "handover">) {
+  constructor(folder: string, setup: Pick<AgentSetup, "program" | "sitecustomize" | "userId" | "handover">) {
     this.#home = join(folder, "home");
     this.#setup = setup;
     if (!setup.handover.hasFiles) this.unpack();
@@ -52,13 +54,17 @@ export class Workspace {
     const { command, folder } = this.#setup.program;
     if (this.unconfined === null) return this.#confined(command);
     const [file = "", ...args] = command;
-    const environment = { ...process.env, ...python, PATH: searchPath.join(delimiter) };
+    const environment = withPythonSettings(
+      { ...process.env, PATH: searchPath.join(delimiter) },
+      join(this.#home, sitecustomizePath),
+    );
     return { file, args, folder: join(this.#home, "files", folder), environment };
   }
 
   /** Writes the program's files, and removes all others. */
   unpack(): void {
-    const { program, userId } = this.#setup;
+    const { program, sitecustomize, userId } = this.#setup;
+    const python = join(this.#home, sitecustomizePath);
     const files = join(this.#home, "files");
     rmSync(this.#home, { recursive: true, force: true, maxRetries: 5 });
     mkdirSync(join(files, program.folder), { recursive: true });
@@ -66,10 +72,12 @@ export class Workspace {
       mkdirSync(dirname(join(files, path)), { recursive: true });
       writeFileSync(join(files, path), base64, { encoding: "base64", mode: isExecutable ? 0o755 : 0o644 });
     }
+    mkdirSync(dirname(python));
+    writeFileSync(python, sitecustomize);
     if (!canChangeUser) return;
     mkdirSync(join(this.#home, "bin"));
     writeFileSync(join(this.#home, "bin", "node"), "");
-    for (const folder of [this.#home, join(this.#home, "bin")]) chmodSync(folder, 0o755);
+    for (const path of [this.#home, join(this.#home, "bin"), dirname(python), python]) chmodSync(path, 0o755);
     for (const { path } of entriesIn(files)) chownSync(path, userId, userId);
     // An SD card must have the files before its power is cut.
     spawnSync("sync", ["--file-system", files]);
@@ -129,7 +137,10 @@ export class Workspace {
       file: "setpriv",
       args: ["--pdeathsig", "KILL", "unshare", ...namespaces, ...script, ...command],
       folder: "/",
-      environment: { ...python, PATH: path, HOME: `${inside}/files`, LANG: "C.UTF-8" },
+      environment: withPythonSettings(
+        { PATH: path, HOME: `${inside}/files`, LANG: "C.UTF-8" },
+        join(inside, sitecustomizePath),
+      ),
     };
   }
 }
