@@ -16,6 +16,7 @@ import { commonNameOf, keyFiles } from "../../device/mqtt/read-keys.ts";
 import { shellWord } from "../../device/printable.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import { UserError } from "../shell.ts";
+import { createFile, replaceFile } from "../whole-file.ts";
 import {
   type Authority,
   belongTogether,
@@ -26,7 +27,6 @@ import {
   type Subject,
   validityFrom,
 } from "./certificates.ts";
-import { createFile, replaceFile } from "./new-file.ts";
 import { authorityFile, rosterOf } from "./roster.ts";
 
 /** The keys that the folder must contain. */

@@ -7,6 +7,7 @@ import { z } from "zod";
 import { readTextFile } from "../../device/board/text-file.ts";
 import { errorCode } from "../../device/errors.ts";
 import { plainText } from "../../device/spelling/words.ts";
+import { replaceFile } from "../whole-file.ts";
 import { bundle, bundleOfLab, codeBytesMax } from "./bundle.ts";
 import { secondRunFile } from "./experiment-bundle.ts";
 import type { Lab } from "./lab.ts";
@@ -78,7 +79,7 @@ export class Workspace implements Desk {
 
   set command(words: readonly string[] | null) {
     if (words === null) rmSync(this.#command, { force: true });
-    else writeFileSync(this.#command, `${JSON.stringify(words)}\n`);
+    else replaceFile(this.#command, `${JSON.stringify(words)}\n`);
   }
 
   /** The learner's code, or `null` if the file is missing. */
@@ -126,18 +127,18 @@ export class Workspace implements Desk {
   }
 
   set progress(progress: Progress) {
-    if (this.exists) writeFileSync(this.#progress, `${JSON.stringify(progress)}\n`);
+    if (this.exists) replaceFile(this.#progress, `${JSON.stringify(progress)}\n`);
   }
 
   /** Stores a run of the learner's experiment on a real bench, which the judge compares with simulated ones. */
   keepSecondRun(run: SecondRun): void {
-    writeFileSync(join(this.path, secondRunFile), `${JSON.stringify(run)}\n`);
+    replaceFile(join(this.path, secondRunFile), `${JSON.stringify(run)}\n`);
   }
 
   /** Stores a page with the picture of the latest failure. Returns its path. */
   storePicture(page: string): string {
     const path = join(this.path, "picture.html");
-    writeFileSync(path, page);
+    replaceFile(path, page);
     return path;
   }
 

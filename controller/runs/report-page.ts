@@ -1,11 +1,12 @@
 /** Adds the page to the report of a stored run, so that the report shows every message and can go back in time. */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../device/errors.ts";
 import { readSingleFile } from "../page/single-file.ts";
 import { frameInReport } from "../report/page-frame.ts";
 import type { Shell } from "../shell.ts";
+import { replaceFile } from "../whole-file.ts";
 import { readTrial } from "./keep-trial.ts";
 import { openedRunOf } from "./opened-run.ts";
 import { openedTrialOf } from "./opened-trial.ts";
@@ -18,7 +19,7 @@ export async function addPageToReport(folder: string, { err }: Pick<Shell, "err"
     const trial = readTrial(folder);
     const run = trial === null ? openedRunOf(readRunFolder(folder, folder)) : openedTrialOf(trial);
     const page = await readSingleFile(run);
-    writeFileSync(file, frameInReport(readFileSync(file, "utf8"), page));
+    replaceFile(file, frameInReport(readFileSync(file, "utf8"), page));
   } catch (error) {
     err.write(`${file} cannot show the run interactively: ${messageOf(error)}\n`);
   }

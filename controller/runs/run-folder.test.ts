@@ -12,6 +12,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { RunRecord } from "../experiment/run-result.ts";
+import { unfinishedPath } from "../whole-file.ts";
 import { noOutcome, RunFolder, readRunFolder } from "./run-folder.ts";
 
 let base = "";
@@ -90,7 +91,10 @@ describe("the folder of a run", () => {
 
   it.skipIf(!existsSync("/dev/full"))("given a full disk, then the run continues, and only finish reports it", () => {
     const folder = begin();
-    for (const file of ["history.jsonl", "events.jsonl"]) symlinkSync("/dev/full", join(folder.path, file));
+    for (const file of ["history.jsonl", "events.jsonl"]) {
+      const path = join(folder.path, file);
+      for (const name of [path, unfinishedPath(path)]) symlinkSync("/dev/full", name);
+    }
     const event = { atUs: 1, kind: "asked", cable: "pi-1", to: "pull" } as const;
     const journal = folder.openJournal({ record, verdict: { verdict: "unknown" } });
     journal.addEvent(event);

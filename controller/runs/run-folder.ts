@@ -26,6 +26,7 @@ import type { RealRecord, RunEvent, RunRecord, SimulatedRecord } from "../experi
 import { adrift } from "../invocation.ts";
 import type { TextFile } from "../ready.ts";
 import { UserError } from "../shell.ts";
+import { replaceFile, unfinishedPath } from "../whole-file.ts";
 
 /** The files of a run's folder. */
 export const runFiles = {
@@ -60,7 +61,7 @@ export class RunFolder {
     this.path = createRunFolder(runs, name, startedAt);
     this.#write(runFiles.bench, bench.text);
     this.#write(runFiles.experiment, experiment.text);
-    this.#events = new LineFile(join(this.path, runFiles.events));
+    this.#events = new WholeLineFile(join(this.path, runFiles.events));
   }
 
   /** Adds an event. Events must be in order of time. */
@@ -95,7 +96,7 @@ export class RunFolder {
   }
 
   #write(file: string, text: string): void {
-    writeFileSync(join(this.path, file), text);
+    replaceFile(join(this.path, file), text);
   }
 }
 
@@ -369,11 +370,30 @@ class LineFile {
   }
 }
 
+/** Appears when it is closed. Until then, readers find the journal that it replaces. */
+class WholeLineFile extends LineFile {
+  readonly #path: string;
+
+  constructor(path: string) {
+    super(unfinishedPath(path));
+    this.#path = path;
+  }
+
+  override close(): void {
+    try {
+      super.close();
+      renameSync(unfinishedPath(this.#path), this.#path);
+    } finally {
+      rmSync(unfinishedPath(this.#path), { force: true });
+    }
+  }
+}
+
 const pieceLength = 1 << 20;
 
 /** Writes a file with one line for each item. @throws the error of `node:fs` */
 export function writeLines(path: string, items: readonly object[], lineOf: (item: object) => string): void {
-  const file = new LineFile(path);
+  const file = new WholeLineFile(path);
   for (const item of items) file.add(lineOf(item));
   file.close();
 }

@@ -1,6 +1,6 @@
 /** `.adrift/up.json`: how commands in the same folder find the bench that `adrift up` runs there. */
 
-import { mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { errorCode, messageOf } from "../../../device/errors.ts";
 import { Fields, parseObject } from "../../../device/transport/fields.ts";
@@ -8,6 +8,7 @@ import { askBench, NoBenchError } from "../../benches/local/control-client.ts";
 import type { ControlReply, ControlRequest } from "../../benches/local/control-protocol.ts";
 import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
+import { createFile } from "../../whole-file.ts";
 
 /** The running process, its brokers and its control socket. */
 export type UpFile = {
@@ -68,6 +69,7 @@ function parseUpFile(json: string): UpFile | null {
 
 /**
  * Writes the file, readable only by its owner. Of two benches that start together in a folder, only one can create it.
+ * It appears whole, so the other cannot mistake it for the remains of a dead bench.
  *
  * @throws {UserError} if another bench runs in the folder, or the file cannot be written.
  */
@@ -75,7 +77,7 @@ export async function writeUpFile(folder: string, content: WrittenUpFile): Promi
   const path = upFilePath(folder);
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    while (!createFile(path, `${JSON.stringify(content, null, 2)}\n`)) {
+    while (!tryToCreate(path, `${JSON.stringify(content, null, 2)}\n`)) {
       const left = readUpFile(folder);
       await requireNoneRunning(folder);
       // The file is that of a dead bench, unless another one has replaced it meanwhile.
@@ -92,9 +94,9 @@ export async function writeUpFile(folder: string, content: WrittenUpFile): Promi
 }
 
 /** Returns false if the file exists. */
-function createFile(path: string, text: string): boolean {
+function tryToCreate(path: string, text: string): boolean {
   try {
-    writeFileSync(path, text, { mode: 0o600, flag: "wx" });
+    createFile(path, text, 0o600);
     return true;
   } catch (error) {
     if (errorCode(error) === "EEXIST") return false;

@@ -9,8 +9,8 @@ import * as z from "zod/mini";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
-import { replaceFile } from "../../keys/new-file.ts";
 import { UserError } from "../../shell.ts";
+import { replaceFile } from "../../whole-file.ts";
 
 const record = z.object({
   format: z.literal(1),
