@@ -15,7 +15,7 @@ export type Configuration = {
   /** The groups of the indefinite steps that took effect: sorted, one entry for each step. */
   readonly spent: readonly number[];
   /**
-   * The line at which the latest setter took effect, 0 if none did. A step invoked before that line may still have
+   * The line at which the latest setter took effect, -1 if none did. A step invoked before that line may still have
    * taken effect just before the setter, without a trace.
    */
   readonly setAt: number;

@@ -106,7 +106,8 @@ class Search {
     this.#enough = enough;
     this.#open = new OpenSteps(plan);
     this.#successors = new Successors(plan, this.#open, spends);
-    this.#frontier = beginnings.map((state) => ({ state, done: [0], spent: [], setAt: 0 }));
+    // No step can be hidden before the first setter, not even the write of an initial value, which is invoked in line -1.
+    this.#frontier = beginnings.map((state) => ({ state, done: [0], spent: [], setAt: -1 }));
     this.#frontierMax = beginnings.length;
   }
 
