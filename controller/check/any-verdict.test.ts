@@ -1,23 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type AnyVerdict, judgeAny, type Question } from "./any-verdict.ts";
-import { readAnyHistory } from "./history/formats.ts";
-
-async function verdictOn(text: string, question: Question = {}): Promise<AnyVerdict> {
-  return judgeAny(await readAnyHistory([Buffer.from(text)], "history"), "history", question, () => 0);
-}
-
-/** Operations one after another, each as `f value`, `f value → result` or `f value → :outcome`. */
-function inTurn(steps: string): string {
-  const rows = steps.split("; ").flatMap((step, process) => {
-    const [call = "", end] = step.split(" → ");
-    const [f] = call.split(" ");
-    const completion =
-      end === undefined ? `:ok :${call}` : end.startsWith(":") ? `${end} :${call}` : `:ok :${f} ${end}`;
-    return [`${process} :invoke :${call}`, `${process} ${completion}`];
-  });
-  return rows.join("\n");
-}
+import type { Question } from "./any-verdict.ts";
+import { inTurn, verdictOn } from "./jepsen/histories.fixture.ts";
 
 describe("models of linearizability", () => {
   it.each([
@@ -34,6 +18,9 @@ describe("models of linearizability", () => {
     ["cas-register", "valid", "write [:a 1]; write [:b 2]; cas [:a [1 3]]; read [:b nil] → [:b 2]"],
     ["cas-register", "invalid", "write [:a 1]; read [:b nil] → [:b 1]"],
     ["cas-register", "invalid", "write [:a 1]; write [:b 2]; read nil → [:a 1]"],
+    ["cas-register", "valid", "write [:a 1]; cas [:a 1 2]; cas [:b nil 3]; read [:a nil] → [:a 2]"],
+    ["cas-register", "invalid", "write [:a 1]; cas [:a 1 2]; read [:a nil] → [:a 1]"],
+    ["cas-register", "invalid", "cas [:a nil 1]; cas [:b 1 2]"],
     ["mutex", "valid", "acquire nil; acquire nil → :fail; release nil; acquire nil"],
     ["mutex", "valid", "acquire nil; release nil → :info; acquire nil"],
     ["mutex", "invalid", "acquire nil; release nil → :info; acquire nil; acquire nil"],
@@ -65,10 +52,12 @@ describe("models of linearizability", () => {
 describe("what cannot be checked is never valid", () => {
   it.each<[string, Question, RegExp]>([
     ["enqueue 1", {}, /no model was recognised from its operations \("enqueue"\)/],
+    ["write 1; write 2; read nil → #{1 2}", {}, /no model was recognised/],
     ["add 1", {}, /counter and set fit; choose one with --model/],
     ["write 1; add 1", { model: "cas-register" }, /line 3: "f" is "add"; the model cas-register has only read/],
     ["acquire nil; acquire nil; lock nil", { model: "mutex" }, /line 5: "f" is "lock"/],
     ["cas 1", {}, /line 1: the value of a cas must be \[expected new\]/],
+    ["write 1; cas [:a 1 2]", {}, /line 3: .* With a key, it is \[key expected new\], and reads and writes/],
     ['append "a"; get nil → ["a"]', {}, /line 3: a key with appends must hold a text/],
     ["write 1; read [1 nil] → [1 1]", {}, /line 1: the value is 1; in a history of independent keys/],
     ["write [1 1]; read [1 nil] → [2 1]", {}, /line 3: the result for key 1 is \[2,1\]/],

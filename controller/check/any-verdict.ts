@@ -1,5 +1,6 @@
 /** The verdict of `adrift check` on a history of any format. */
 
+import type { Json } from "../../device/json.ts";
 import { type FailureExplanation, unknownCause } from "../failure-explanation.ts";
 import { judge, type Verdict, type VerdictName } from "./check.ts";
 import { judgeEpochs } from "./epochs.ts";
@@ -8,7 +9,9 @@ import type { AnyHistory } from "./history/formats.ts";
 import { HistoryError } from "./history/history.ts";
 import { isOnLog } from "./history/log-operations.ts";
 import { type History, historyOf, type Operation } from "./history/operations.ts";
-import { ChoiceError, inferModel, modelNamed, requireConsistencyModels } from "./jepsen/choice.ts";
+import { withInitialValue } from "./initial-value.ts";
+import { notesOnInitialValue, suspectedValues } from "./initial-value-note.ts";
+import { ChoiceError, inferModel, modelNamed, requireConsistencyModels, requireRegisters } from "./jepsen/choice.ts";
 import { type JepsenOperation, OperationError } from "./jepsen/event.ts";
 import { withKeys } from "./jepsen/keys.ts";
 import type { Finding, ModelOptions } from "./jepsen/model.ts";
@@ -69,16 +72,18 @@ function judgeOwn(history: History, file: string, question: Question, nowMs: () 
     );
   }
   requireConsistencyModels([], question.consistencyModels);
+  const { initialValue = null } = question;
+  const options = { initialValue, nowMs };
   const { result, notes } = withEqualTimes<Operation, Verdict>(history.operations, question, {
     momentsOf: ({ process, invokeLine, completeLine, invokedAtUs, completedAtUs }) =>
       momentsOfEnds(process, [invokeLine, invokedAtUs, invokeLine], [completeLine, completedAtUs, completeLine]),
     check(moved) {
-      if (moved.size === 0) return judgeWithLogs(history, { nowMs });
+      if (moved.size === 0) return judgeWithLogs(history, options);
       const operations = history.operations.map((each) => movedLines(each, moved));
       operations.sort((a, b) => a.invokeLine - b.invokeLine);
       const byKey = new Map([...history.byKey.keys()].map((key): [string, Operation[]] => [key, []]));
       for (const operation of operations) byKey.get(operation.key)?.push(operation);
-      const verdict = judgeWithLogs({ ...history, operations, byKey }, { nowMs });
+      const verdict = judgeWithLogs({ ...history, operations, byKey }, options);
       const back = new Map([...moved].map(([from, to]) => [to, from]));
       const restored = <Part extends Pick<Verdict, "operations">>(part: Part): Part => ({
         ...part,
@@ -87,9 +92,15 @@ function judgeOwn(history: History, file: string, question: Question, nowMs: () 
       return { ...restored(verdict), checks: verdict.checks.map(restored) };
     },
   });
-  const ofEpochs = result.verdict === "invalid" ? notesOnEpochs(history, nowMs) : [];
-  const verdict = { ...result, model: null, notes: [...notes, ...ofEpochs, ...notesOnOutcomes(result.statistics)] };
-  const answer = wrongAnswerOf(history, result);
+  const ofKey = history.byKey.get(result.operations[0]?.key ?? "") ?? [];
+  const suspects = question.initialValue === undefined ? suspectedValues(ofKey, result.operations) : [];
+  const ofStart = notesOnInitialValue(result, suspects, (value) =>
+    judgeOwn(history, file, { ...question, initialValue: value }, nowMs),
+  );
+  const ofEpochs = result.verdict === "invalid" && initialValue === null ? notesOnEpochs(history, nowMs) : [];
+  const allNotes = [...notes, ...ofStart, ...ofEpochs, ...notesOnOutcomes(result.statistics)];
+  const verdict = { ...result, model: null, notes: allNotes };
+  const answer = wrongAnswerOf(withInitialValue(history, initialValue), result);
   if (answer === null) return verdict;
   const cause = unknownCause(
     "The cause is not known: a history shows what clients saw, but not what the servers decided.",
@@ -125,6 +136,7 @@ function judgeJepsen(history: JepsenHistory, file: string, question: Question, n
   const operations = withKeys(history.operations);
   const model = question.model === undefined ? inferModel(operations, file) : modelNamed(question.model);
   requireConsistencyModels([model], question.consistencyModels);
+  requireRegisters(model, question.initialValue);
   const { result, notes } = withEqualTimes<JepsenOperation, Finding>(operations, question, {
     momentsOf: (each) =>
       momentsOfEnds(
@@ -137,6 +149,11 @@ function judgeJepsen(history: JepsenHistory, file: string, question: Question, n
       return checkKeys(ordered, model, { ...question, budget: new Budget(checkLimits, nowMs) });
     },
   });
+  const ofStart = notesOnInitialValue(
+    result,
+    question.initialValue === undefined ? suspectsOf(model, operations, result) : [],
+    (initialValue) => judgeJepsen(history, file, { ...question, initialValue }, nowMs),
+  );
   const count = (outcome: JepsenOperation["outcome"]): number =>
     operations.reduce((sum, each) => (each.outcome === outcome ? sum + 1 : sum), 0);
   const statistics = {
@@ -157,8 +174,15 @@ function judgeJepsen(history: JepsenHistory, file: string, question: Question, n
     checks: [check],
     statistics,
     model: model.name,
-    notes: [...history.notes, ...notes, ...notesOnOutcomes(statistics)],
+    notes: [...history.notes, ...notes, ...ofStart, ...notesOnOutcomes(statistics)],
   };
+}
+
+/** The initial values that may explain a finding. */
+function suspectsOf({ asOwn }: Model, all: readonly JepsenOperation[], { operations }: Finding): readonly Json[] {
+  const [first] = operations;
+  if (asOwn === undefined || first === undefined) return [];
+  return suspectedValues(asOwn(all.filter(({ key }) => key === first.key)), asOwn(operations));
 }
 
 function movedPositions(operations: readonly JepsenOperation[], moved: Moves): readonly JepsenOperation[] {

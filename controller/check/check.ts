@@ -1,10 +1,12 @@
 /** The verdict on a history, with the operations that prove it. */
 
+import type { Json } from "../../device/json.ts";
 import { findMiscounts, type Miscount } from "./exactly-once.ts";
 import { countOf, describe, diagramOf } from "./explain.ts";
 import { showName } from "./history/history.ts";
 import { isOnLog } from "./history/log-operations.ts";
 import type { History, Operation } from "./history/operations.ts";
+import { withInitialValue } from "./initial-value.ts";
 import { contradictionBy, findLateWrites, hasTokens, type LateWrite } from "./late-writes.ts";
 import { Budget, type CheckLimits, checkLimits } from "./linearizability/budget.ts";
 import { linearize } from "./linearizability/linearize.ts";
@@ -51,8 +53,10 @@ export type Verdict = {
   };
 };
 
-/** Limits and clock of a check. */
+/** The assumptions, limits and clock of a check. */
 export type CheckOptions = {
+  /** What each key holds before the first event. By default it is absent. */
+  readonly initialValue?: Json;
   /** Limits of the search; the others are those of `checkLimits`. */
   readonly limits?: Partial<CheckLimits>;
   /**
@@ -63,7 +67,8 @@ export type CheckOptions = {
 };
 
 /** Checks the keys of a history for linearizability. */
-export function judge(history: History, options: CheckOptions = {}): Verdict {
+export function judge(recorded: History, options: CheckOptions = {}): Verdict {
+  const history = withInitialValue(recorded, options.initialValue);
   const budget = new Budget({ ...checkLimits, ...options.limits }, options.nowMs ?? null);
   const miscounts = findMiscounts(history);
   const lateWrites = findLateWrites(history);

@@ -37,6 +37,23 @@ describe("adrift check", () => {
     expect(out).toMatch(/^VALID {2}3 operations of 2 processes on 1 key: 3 ok\n/);
   });
 
+  it.each([
+    ["0", 0],
+    ["-1", -1],
+    [":empty", "empty"],
+    ['"0"', "0"],
+    ['{"a":null}', { a: null }],
+    ["[1 nil]", [1, null]],
+  ])("given --initial-value %s, then a first read of %j is valid", async (typed, result) => {
+    const name = file("started.jsonl", history(...read(0, 10).map((event) => ({ ...event, result }))));
+    expect(await adrift(["check", name, "--initial-value", typed])).toMatchObject({ status: 0, err: "" });
+  });
+
+  it.each(["", "1 2", "1,000", "1.000", "[1"])("given --initial-value %j, then it is refused", async (typed) => {
+    const { status, err } = await adrift(["check", file("valid.jsonl", valid), "--initial-value", typed]);
+    expect({ status, err }).toEqual({ status: 64, err: expect.stringContaining("--initial-value") });
+  });
+
   it("given a contradiction, then it draws the operations that show it, and the status is 1", async () => {
     const { status, out } = await adrift(["check", file("stale.jsonl", stale)]);
     expect(status).toBe(1);

@@ -2,9 +2,13 @@
 
 import { createReadStream, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
+import type { Json } from "../../device/json.ts";
+import { thousandsDoubt } from "../../device/spelling/thousands.ts";
 import type { AnyVerdict, Question } from "../check/any-verdict.ts";
 import { ChoiceError, modelNamed, requireConsistencyModels } from "../check/jepsen/choice.ts";
 import { models } from "../check/jepsen/models.ts";
+import { NotationError, parseValue } from "../check/jepsen/notation.ts";
+import { commandText } from "../command-text.ts";
 import { createProgressBar } from "../progress.ts";
 import { painter } from "../report/paint.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../report/text.ts";
@@ -15,26 +19,42 @@ import { unreadable } from "./files.ts";
 import { statusOf } from "./status.ts";
 
 /** The options of `adrift check`. */
-export type CheckCommandOptions = Question & { readonly json?: true };
+export type CheckCommandOptions = Omit<Question, "initialValue"> & {
+  readonly initialValue?: string;
+  readonly json?: true;
+};
 
 /** The operations of a larger history would not fit Node's heap. */
 const historyBytesMax = 4 * 2 ** 30;
 
 /** Prints the verdict on the history in each file; `-` is standard input. */
 export async function check(shell: Shell, files: readonly string[], options: CheckCommandOptions): Promise<ExitStatus> {
-  const { json, ...question } = options;
+  const { json, initialValue, ...rest } = options;
+  const question = initialValue === undefined ? rest : { ...rest, initialValue: initialValueOf(initialValue) };
   requireAnswerable(question);
   if (files.indexOf("-") !== files.lastIndexOf("-"))
     throw new UserError("Standard input can be read once: give one -.");
   const checker = new Checker();
   try {
     const [only = ""] = files;
-    if (files.length > 1) return await checkSeveral(shell, checker, files, options);
+    if (files.length > 1) return await checkSeveral(shell, checker, files, question, json === true);
     const verdict = await verdictOn(shell, checker, only, question);
     shell.out.write(json === true ? `${JSON.stringify(verdict, null, 2)}\n` : textOf(verdict, question, shell));
     return statusOf(verdict.verdict);
   } finally {
     checker.end();
+  }
+}
+
+function initialValueOf(text: string): Json {
+  const refuse = (problem: string): UserError => new UserError(`${commandText(["--initial-value", text])}: ${problem}`);
+  const doubt = thousandsDoubt(text);
+  if (doubt !== null) throw refuse(doubt);
+  try {
+    return parseValue(text);
+  } catch (error) {
+    if (!(error instanceof NotationError)) throw error;
+    throw refuse(`It must be one value in JSON or EDN, such as 0, nil, [1 2] or a text in quotation marks.`);
   }
 }
 
@@ -52,7 +72,8 @@ async function checkSeveral(
   shell: Shell,
   checker: Checker,
   files: readonly string[],
-  { json, ...question }: CheckCommandOptions,
+  question: Question,
+  isJson: boolean,
 ): Promise<ExitStatus> {
   const paint = painter(shell.out.isColoured);
   const width = files.reduce((widest, { length }) => Math.max(widest, length), 0);
@@ -64,15 +85,16 @@ async function checkSeveral(
       throw error;
     });
     statuses.add(result.verdict === null ? exitStatus.usage : statusOf(result.verdict));
-    if (json === true) documents.push({ file, ...result });
+    if (isJson) documents.push({ file, ...result });
     else if (result.verdict === null)
       shell.out.write(`${paint("red", "ERROR")}    ${file.padEnd(width)}  ${result.error}\n`);
     else {
       const word = verdictWord(result.verdict, paint) + (result.verdict === "valid" ? "  " : "");
-      shell.out.write(`${word}  ${file.padEnd(width)}  ${[summaryOf(result, question), ...result.notes].join(". ")}\n`);
+      const notes = result.notes.length === 0 ? "" : `. ${result.notes.join(" ")}`;
+      shell.out.write(`${word}  ${file.padEnd(width)}  ${summaryOf(result, question)}${notes}\n`);
     }
   }
-  if (json === true) shell.out.write(`${JSON.stringify(documents, null, 2)}\n`);
+  if (isJson) shell.out.write(`${JSON.stringify(documents, null, 2)}\n`);
   return (
     [exitStatus.usage, exitStatus.failed, exitStatus.unknown].find((each) => statuses.has(each)) ?? exitStatus.done
   );

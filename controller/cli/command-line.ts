@@ -138,6 +138,7 @@ export function createCommandLine(shell: Shell): CommandLine {
     .option("--consistency-models <names>", "what transactions must obey, with commas between", (names: string) =>
       names.split(",").map(keywordOption),
     )
+    .option("--initial-value <value>", "what each register or key holds at first, in JSON or EDN (default: nil)")
     .option(
       "--total-amount <number>",
       "for a bank: the sum of all balances (default: that of the first read)",

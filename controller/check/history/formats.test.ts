@@ -120,7 +120,7 @@ describe("a damaged history is refused with its line", () => {
     [`${invoke}\n${invoke}`, /line 2: process 7 invokes while its operation of line 1 is open/],
     [ok, /line 1: process 7 has no open operation/],
     [`${invoke}\n${ok.replace(":cas", ":read")}`, /line 2: "f" is "read", but "cas" in the invocation/],
-    ["{:type :invoke :f :read}", /line 1: "process" is missing/],
+    ["{:process 0 :type :invoke :f :read}\n{:type :ok :f :read}", /line 2: "process" is missing, but earlier/],
     ['{"process":0,"type":"ok","f":"read","result":1}', /line 1: .* belongs in "value"/],
     ["0 :invoke :read nil\n0 ok read 1", /line 2: "0 ok read 1" is not an event/],
     ["0 :invoke :read nil\n:nemesis :info :start nil\n0 ok read 1", /line 3: "0 ok read 1" is not an event/],

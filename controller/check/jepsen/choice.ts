@@ -1,5 +1,6 @@
 /** Chooses the model and the consistency models of a check. What we cannot check is refused by its name. */
 
+import type { Json } from "../../../device/json.ts";
 import { listed } from "../../words.ts";
 import { show } from "../history/history.ts";
 import type { JepsenOperation } from "./event.ts";
@@ -41,6 +42,13 @@ export function requireConsistencyModels(candidates: readonly Model[], asked: re
     `The consistency model ${show(refused)} cannot be checked` +
       (known.length > 0 ? `. These can: ${listed(known)}.` : ` here: --consistency-models is for ${namesOf(having)}.`),
   );
+}
+
+/** @throws ChoiceError if there is an initial value, but the model has no registers. */
+export function requireRegisters(model: Model, initialValue: Json | undefined): void {
+  if (initialValue === undefined || model.asOwn !== undefined) return;
+  const having = models.filter(({ asOwn }) => asOwn !== undefined);
+  throw new ChoiceError(`The model ${model.name} has a fixed start: --initial-value is for ${namesOf(having)}.`);
 }
 
 function namesOf(some: readonly Model[]): string {

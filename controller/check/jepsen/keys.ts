@@ -1,13 +1,14 @@
 /** Finds the keys of a history. Operations on different keys are independent, so each key is checked by itself. */
 
-import type { Json } from "../../../device/json.ts";
+import { isList, type Json } from "../../../device/json.ts";
 import { show } from "../history/history.ts";
 import { isPair } from "../history/operations.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
 import { nameOf } from "./notation.ts";
 
 /**
- * Takes the keys off the values, if these are the pairs `[key value]` of `jepsen.independent`.
+ * Takes the keys off the values, if these are the pairs `[key value]` of `jepsen.independent`. A cas may also be
+ * `[key expected new]`.
  *
  * @throws OperationError if only some operations have a key.
  */
@@ -18,7 +19,16 @@ export function withKeys(operations: readonly JepsenOperation[]): readonly Jepse
   if (keyless.length < operations.length) {
     throw new OperationError(first, '"key" is missing, although other operations have one.');
   }
-  return operations.some(isReadOfKey) || operations.every(mayHaveKey) ? operations.map(withKey) : operations;
+  const paired = operations.map(withPairedCas);
+  return paired.some(isReadOfKey) || paired.every(mayHaveKey) ? paired.map(withKey) : operations;
+}
+
+/** Turns a cas of `[key expected new]` into one of `[key [expected new]]`. */
+function withPairedCas(operation: JepsenOperation): JepsenOperation {
+  if (operation.f !== "cas") return operation;
+  const paired = (value: Json): Json =>
+    isList(value) && value.length === 3 ? [value[0] ?? null, value.slice(1)] : value;
+  return { ...operation, value: paired(operation.value), result: paired(operation.result) };
 }
 
 /** A read has no argument, so `[key nil]` can only name a key. */

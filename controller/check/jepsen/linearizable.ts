@@ -1,10 +1,11 @@
 /** The models that promise linearizability. Each translates its operations into those of our own histories. */
 
-import type { Json } from "../../../device/json.ts";
+import { isList, type Json } from "../../../device/json.ts";
 import { findMiscounts } from "../exactly-once.ts";
 import { countOf } from "../explain.ts";
 import { show } from "../history/history.ts";
 import { isPair, type Operation } from "../history/operations.ts";
+import { afterInitialWrite } from "../initial-value.ts";
 import { linearize } from "../linearizability/linearize.ts";
 import { shrink } from "../linearizability/shrink.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
@@ -14,8 +15,8 @@ import type { Finding, Model, ModelOptions } from "./model.ts";
 type Meaning = Pick<Operation, "op" | "value" | "result"> | null;
 type Meanings = Readonly<Record<string, (operation: JepsenOperation, hasAppends: boolean) => Meaning>>;
 
-/** A register that is `nil` at first. A failed cas had no effect, and shows nothing about the value. */
-export const casRegister = linearizableModel("cas-register", ["write", "cas"], {
+/** A failed cas had no effect, and shows nothing about the value. */
+const register = linearizableModel("cas-register", ["write", "cas"], {
   read: ({ result }) => ({ op: "read", value: undefined, result }),
   // As in Knossos, the value of the completion counts: a client may choose it after the invocation.
   write: ({ value, result }) => ({ op: "write", value: result ?? value, result: undefined }),
@@ -23,12 +24,21 @@ export const casRegister = linearizableModel("cas-register", ["write", "cas"], {
     const { value, result } = operation;
     const pair = isPair(result) ? result : value;
     if (isPair(pair)) return { op: "cas", value: pair, result: result !== false };
-    throw new OperationError(operation, `the value of a cas must be [expected new], not ${show(value)}.`);
+    const withKey = "With a key, it is [key expected new], and reads and writes have the value [key value].";
+    throw new OperationError(operation, `the value of a cas must be [expected new], not ${show(value)}. ${withKey}`);
   },
 });
 
-/** Porcupine's key-value store, in which an absent key and the empty text are the same. */
-export const keyValue = linearizableModel("kv", ["get", "put", "append"], {
+/** A register. A read of a list where no client writes one belongs to another model, such as Jepsen's `comments`. */
+export const casRegister: Model = {
+  ...register,
+  fits: (operations) =>
+    register.fits(operations) &&
+    (operations.some(({ f, value }) => f === "cas" || isList(value)) ||
+      !operations.some(({ result }) => isList(result))),
+};
+
+const texts = linearizableModel("kv", ["get", "put", "append"], {
   get: (get, hasAppends) => ({ op: "read", value: undefined, result: stored(get, get.result, hasAppends) }),
   put: (put, hasAppends) => ({ op: "write", value: stored(put, put.value, hasAppends), result: undefined }),
   append: (operation) => {
@@ -37,6 +47,16 @@ export const keyValue = linearizableModel("kv", ["get", "put", "append"], {
     throw new OperationError(operation, `the value of an append must be a text, not ${show(value)}.`);
   },
 });
+
+/** Porcupine's key-value store, in which an absent key and the empty text are the same. */
+export const keyValue: Model = {
+  ...texts,
+  check(operations, { initialValue = null, ...options }) {
+    const append = operations.find(({ f }) => f === "append");
+    const first = append === undefined ? initialValue : stored(append, initialValue, true);
+    return texts.check(operations, { ...options, initialValue: first === "" ? null : first });
+  },
+};
 
 /** What an append does to other values than texts is not defined, so no verdict on them would be sound. */
 function stored(operation: JepsenOperation, value: Json, hasAppends: boolean): Json {
@@ -58,14 +78,16 @@ export function linearizableModel(name: string, typical: readonly string[], tabl
     const known = [...meanings.keys()].join(", ");
     throw new OperationError(operation, `"f" is ${show(operation.f)}; the model ${name} has only ${known}.`);
   }
+  function asOwn(operations: readonly JepsenOperation[]): readonly Operation[] {
+    const hasAppends = operations.some(({ f }) => f === "append");
+    return operations.flatMap((operation) => translate(operation, meaningOf(operation, hasAppends)));
+  }
   return {
     name,
     fits: (operations) =>
       operations.every(({ f }) => meanings.has(f ?? "")) && operations.some(({ f }) => typical.includes(f ?? "")),
-    check(operations, options) {
-      const hasAppends = operations.some(({ f }) => f === "append");
-      return check(operations, (operation) => meaningOf(operation, hasAppends), options);
-    },
+    check: (operations, options) => check(operations, asOwn(operations), options),
+    asOwn,
   };
 }
 
@@ -73,11 +95,11 @@ const aboutNil = "A read of nil means that the register is empty; Knossos would 
 
 function check(
   operations: readonly JepsenOperation[],
-  meaningOf: (operation: JepsenOperation) => Meaning,
-  { budget }: ModelOptions,
+  own: readonly Operation[],
+  { budget, initialValue = null }: ModelOptions,
 ): Finding {
   const name = "linearizable";
-  const translated = operations.flatMap((operation) => translate(operation, meaningOf(operation)));
+  const translated = afterInitialWrite(own, initialValue);
   const invalid = (contradiction: readonly Operation[]): Finding => {
     const positions = new Set(contradiction.map(({ invokeLine }) => invokeLine));
     const shown = operations.filter(({ invokePosition }) => positions.has(invokePosition));
@@ -87,7 +109,13 @@ function check(
         : `These ${shown.length} operations contradict each other: in whatever order they took effect, each at one ` +
           "moment between its invocation and its completion, clients cannot have seen what they saw.";
     const readsNil = shown.some(({ f, outcome, result }) => f === "read" && outcome === "ok" && result === null);
-    return { name, verdict: "invalid", reason: readsNil ? `${reason} ${aboutNil}` : reason, operations: shown };
+    const start = shown.length < contradiction.length ? ` The value at first is ${show(initialValue)}.` : "";
+    return {
+      name,
+      verdict: "invalid",
+      reason: `${reason}${start}${readsNil ? ` ${aboutNil}` : ""}`,
+      operations: shown,
+    };
   };
   const [miscount] = findMiscounts({ byKey: new Map([["", translated]]) });
   if (miscount !== undefined) return invalid(miscount.operations);

@@ -1,6 +1,8 @@
 /** What a model of Jepsen's histories is. `models.ts` lists them. */
 
+import type { Json } from "../../../device/json.ts";
 import type { VerdictName } from "../check.ts";
+import type { Operation } from "../history/operations.ts";
 import type { Budget } from "../linearizability/budget.ts";
 import type { JepsenOperation } from "./event.ts";
 
@@ -18,12 +20,16 @@ export type Model = {
    * @throws OperationError at an operation that the model does not know, as `--model` does not ask `fits`.
    */
   readonly check: (operations: readonly JepsenOperation[], options: ModelOptions) => Finding;
+  /** The same operations as those of our own histories. Only for a model of registers, which takes `initialValue`. */
+  readonly asOwn?: (operations: readonly JepsenOperation[]) => readonly Operation[];
 };
 
 /** What the command passes to a model. */
 export type ModelOptions = {
   /** Some of the model's `consistencyModels`; missing for its default. */
   readonly consistencyModels?: readonly string[];
+  /** For registers: the value of each at first; missing for `nil`. */
+  readonly initialValue?: Json;
   /** For a bank: the sum of all balances; missing for that of the first read. */
   readonly totalAmount?: number;
   /** For a bank: whether an account may be overdrawn. */

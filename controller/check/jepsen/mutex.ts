@@ -16,7 +16,8 @@ const searched = linearizableModel("mutex", ["acquire", "release"], {
  * which two numbers explain better.
  */
 export const mutex: Model = {
-  ...searched,
+  name: searched.name,
+  fits: searched.fits,
   check: (operations, options) =>
     (searched.fits(operations) ? secondHolder(operations) : null) ?? searched.check(operations, options),
 };

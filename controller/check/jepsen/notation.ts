@@ -32,6 +32,22 @@ const patterns = {
 };
 const escapes: ReadonlyMap<string, string> = new Map(Object.entries({ b: "\b", f: "\f", n: "\n", r: "\r", t: "\t" }));
 
+/** The one value that a text has, in JSON or else in EDN. @throws NotationError */
+export function parseValue(text: string): Json {
+  const only = (notation: Notation): Json => {
+    const parser = new Parser(`${text}\n`, notation);
+    const value = parser.value();
+    if (parser.peek() === "") return value;
+    throw new NotationError("there are several values.");
+  };
+  try {
+    // JSON's parser would skip the colon of a keyword, such as `:null`.
+    return only(text.trimStart().startsWith(":") ? "EDN" : "JSON");
+  } catch {
+    return only("EDN");
+  }
+}
+
 /** Reads one value after another from a text. */
 export class Parser {
   /** The index of the next character. */

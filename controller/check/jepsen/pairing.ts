@@ -4,6 +4,7 @@ import type { Json } from "../../../device/json.ts";
 import { eventTypes, type Fields, HistoryError, misfit, show, showName } from "../history/history.ts";
 import type { JepsenEvent, JepsenOperation } from "./event.ts";
 import { nameOf } from "./notation.ts";
+import { completedBy } from "./unnamed.ts";
 
 /** The operations of a file. */
 export type JepsenHistory = {
@@ -27,6 +28,8 @@ export class Pairing {
   readonly #open = new Map<string, Draft>();
   /** Transactions that were recorded without an invocation, as in Elle's examples. Empty if there is any invocation. */
   readonly #uninvoked: JepsenEvent[] = [];
+  /** Whether the first event of a client has the field `process`. All others must agree. */
+  #namesProcesses: boolean | undefined;
   #events = 0;
   #originNs: bigint | null = null;
   #latestNs = 0;
@@ -59,6 +62,9 @@ export class Pairing {
       const begun = uninvoked.map((event) => ({ event, operation: this.#begin({ ...event, timeNs: null }) }));
       for (const { event, operation } of begun) this.#complete(operation, event);
     }
+    if (this.#namesProcesses === false) {
+      notes.push("The events name no process, so each operation counts as that of another client.");
+    }
     if (this.#disorderLine !== null) {
       notes.push(
         `The time in line ${this.#disorderLine} is more than 1 s before that of an earlier event. Only the order of ` +
@@ -74,7 +80,11 @@ export class Pairing {
     if (keywordOf(process) === "nemesis") return null;
     const type = eventTypes.get(keywordOf(fields["type"]));
     if (type === undefined) throw this.#refuse(line, misfit(fields, "type", "invoke, ok, fail or info"));
-    if (process === null) throw this.#refuse(line, misfit(fields, "process", "the number of a client"));
+    this.#namesProcesses ??= process !== null;
+    if (this.#namesProcesses !== (process !== null)) {
+      const problem = process === null ? "is missing, but earlier events have it" : "is missing in earlier events";
+      throw this.#refuse(line, `"process" ${problem}; give each event the number of its client.`);
+    }
     if (
       type === "ok" &&
       (value ?? null) === null &&
@@ -86,15 +96,20 @@ export class Pairing {
     const timeNs = this.#sinceOriginNs(time);
     if (timeNs !== null && timeNs < this.#latestNs - disorderNsMax) this.#disorderLine ??= line;
     this.#latestNs = Math.max(this.#latestNs, timeNs ?? 0);
-    return {
-      process: nameOf(process),
-      type,
-      f: keywordOf(f),
-      value: value ?? null,
-      key: key === null ? null : nameOf(key),
-      timeNs,
-      line,
-    };
+    const event = { type, f: keywordOf(f), value: value ?? null, key: key === null ? null : nameOf(key), timeNs, line };
+    return { process: process === null ? this.#processOf(event) : nameOf(process), ...event };
+  }
+
+  /** The process of an event that names none. Each operation has its own, so that no order within a client is assumed. */
+  #processOf(event: Omit<JepsenEvent, "process">): string {
+    const [open, other] = event.type === "invoke" ? [] : completedBy(event, this.#open.values());
+    if (open === undefined) return String(this.#operations.length + this.#uninvoked.length);
+    if (other === undefined) return open.process;
+    throw this.#refuse(
+      event.line,
+      `"process" is missing, and this event may complete the operation of line ${open.invokeLine} or that of line ` +
+        `${other.invokeLine}; give each event the number of its client.`,
+    );
   }
 
   /** Nanoseconds since 1970 are too large for a number, but their differences are not. */
@@ -157,10 +172,8 @@ export class Pairing {
   }
 
   #withoutInvocation({ process, type, line }: JepsenEvent): HistoryError {
-    return this.#refuse(
-      line,
-      `process ${showName(process)} has no open operation that "${type}" could complete; an "invoke" must come first.`,
-    );
+    const owner = this.#namesProcesses === true ? `process ${showName(process)} has` : "there is";
+    return this.#refuse(line, `${owner} no open operation that "${type}" could complete; an "invoke" must come first.`);
   }
 
   #refuse(line: number, problem: string): HistoryError {

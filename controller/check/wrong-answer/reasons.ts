@@ -130,7 +130,7 @@ function stateAfter(operation: Operation, key: string): string {
 }
 
 /** The value just before an operation, if its answer shows it. */
-function foundBy({ op, value, result, outcome }: Operation): Json | undefined {
+export function foundBy({ op, value, result, outcome }: Operation): Json | undefined {
   if (outcome !== "ok") return undefined;
   if (op === "read") return result;
   if (op === "cas") return result === true && isPair(value) ? value[0] : undefined;
