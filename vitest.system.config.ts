@@ -18,7 +18,7 @@ declare module "vitest" {
  * - "unhurried": files whose processes need much processor time, but keep no promises of time.
  * - "computing": campaigns, and the quick tests that use `inject("isThorough")`, repeated with more cases.
  *
- * The last two groups have a low priority, so that `.ci/run` can start them beside "light" and "alone".
+ * No test is retried: a lost write must not pass because the next attempt is lucky. The last two groups have a low priority, so that `.ci/run` can start them beside "light" and "alone".
  */
 const all = "{device,hardware,sim,controller,test}/**/*.system.test.ts";
 const thorough = ["device", "hardware", "sim", "controller", "test"]
@@ -61,8 +61,6 @@ const usual = {
   expect: { poll: { timeout: 120_000, interval: 10 } },
   testTimeout: 300_000,
   hookTimeout: 300_000,
-  // Real processes keep promises of time, which a busy machine can break. No promise of safety depends on it.
-  retry: 1,
 } as const;
 
 /** These tests get only the time that others leave, so their deadlines are far away. */
@@ -105,8 +103,6 @@ export default defineConfig({
           name: "computing",
           provide: { isThorough: true },
           ...lowPriority,
-          // No process, so no promise of time: a failure is a mistake, even if other random cases pass.
-          retry: 0,
           // As in the quick tests: the simulator is loaded and optimized once for each worker.
           isolate: false,
           include: [...campaigns, ...thorough],

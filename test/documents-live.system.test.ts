@@ -29,6 +29,9 @@ const documents = readDocuments()
   }))
   .filter(({ examples }) => examples.some(({ block, lines }) => lines.length > 0 || fileNameOf(block) !== null));
 
+const attemptsMax = 5;
+const missedDeadline = /within \d+ ms|Never sent|No board leads|No board serves|in time|has no leader|knows no leader/;
+
 /** A command that runs until Ctrl-C. */
 type Running = {
   readonly line: string;
@@ -70,7 +73,7 @@ exec "${process.execPath}" "$command" "$@"`;
     }
     if (line.startsWith("npx adrift up")) await this.#endCluster();
     const runsUntilStopped = /^npx adrift (?:up|broker|watch|open)\b/.test(line) && !line.includes("--mosquitto");
-    if (!runsUntilStopped) return this.#execute(this.#asHere(line));
+    if (!runsUntilStopped) return this.#executeUntilAnswered(this.#asHere(line));
     await this.#start(line);
     return "";
   }
@@ -131,12 +134,21 @@ exec "${process.execPath}" "$command" "$@"`;
     return output;
   }
 
-  #execute(line: string): Promise<string> {
-    const script = `set -eo pipefail\n${line}`;
-    return new Promise((resolve, reject) => {
-      execFile("bash", ["-c", script], this.#options(), (error, out, err) => {
-        if (error === null) resolve(out);
-        else reject(new Error(`${line} ended with ${error.code} and printed:\n${out}${err}`));
+  /** Repeats a command that reports a missed deadline, as on a busy machine. Any other result is final, also a wrong one. */
+  async #executeUntilAnswered(line: string): Promise<string> {
+    for (let attempt = 1; ; attempt += 1) {
+      const { status, out, err } = await this.#execute(line);
+      const isUnanswered = status === 0 ? out.includes("TRYAGAIN") : missedDeadline.test(`${out}${err}`);
+      if (isUnanswered && attempt < attemptsMax) continue;
+      expect(status, `${line} printed:\n${out}${err}`).toBe(0);
+      return out;
+    }
+  }
+
+  #execute(line: string): Promise<{ readonly status: unknown; readonly out: string; readonly err: string }> {
+    return new Promise((resolve) => {
+      execFile("bash", ["-c", `set -eo pipefail\n${line}`], this.#options(), (error, out, err) => {
+        resolve({ status: error === null ? 0 : error.code, out, err });
       });
     });
   }
@@ -152,8 +164,7 @@ describe.skipIf(lacks("mosquitto_pub", "mosquitto_sub", "redis-cli", "kcat", "py
   "the live examples of each document",
   () => {
     for (const { path, examples } of documents) {
-      // On a busy machine, a command may not be answered before its own deadline.
-      describe(path, { retry: 2 }, () => {
+      describe(path, () => {
         const shell = new DocumentShell();
         afterAll(() => shell.close());
         for (const { block, lines } of examples) testBlock(block, lines, shell);

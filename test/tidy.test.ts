@@ -58,6 +58,11 @@ describe("house rules", () => {
     expect(long.filter(({ lines }) => lines > linesMax)).toEqual([]);
   });
 
+  test("no test is retried", () => {
+    const tests = code.filter(({ path }) => /\.(?:test|suite)\.tsx?$|^vitest\./.test(path));
+    expect(linesMatching(tests, /(?<!const )\bretr[y]: /)).toEqual([]);
+  });
+
   test("no file contains a to-do", () => {
     expect(linesMatching(files, /\b(?:TO[D]O|FI[X]ME)\b/)).toEqual([]);
   });

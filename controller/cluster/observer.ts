@@ -133,7 +133,8 @@ export class ClusterObserver {
 
   /** Requests the records of one board's flight recorder, as far as it answers. */
   flightOf(board: string): Promise<readonly FlightRecord[]> {
-    return fetchFlight(this.#client, board);
+    const isConnected = () => this.#settings.brokers.some(({ name }) => this.boards.isConnected(board, name) === true);
+    return fetchFlight(this.#client, board, 0, isConnected);
   }
 
   /** All records from flight recorders and events. May contain duplicates. */
@@ -142,7 +143,7 @@ export class ClusterObserver {
     await this.#compareClocks();
     const fetched = await Promise.all(
       this.#names().map(async (board) =>
-        (await fetchFlight(this.#client, board)).map((record): BoardRecord => ({ board, record })),
+        (await this.flightOf(board)).map((record): BoardRecord => ({ board, record })),
       ),
     );
     return [...this.#received, ...fetched.flat()];

@@ -14,6 +14,8 @@ type Question = Extract<Inquiry, { readonly board: string }>["ask"];
 const answerMsMax = 1_500;
 /** A board whose cable was just plugged in again must first connect. */
 const flightMsMax = 5_000;
+/** How often a connected board is asked in vain. On a busy machine it is only slow, and the verdict needs its records. */
+const silencesMax = 6;
 /** More records than fit in one reply. */
 const recordsMax = 100_000;
 
@@ -31,15 +33,21 @@ export function askTime(client: Client, board: string): Promise<BoardTime | null
   }));
 }
 
-/** Requests the records of a board's flight recorder after number `after`, as far as the board answers. */
-export async function fetchFlight(client: Client, board: string, after = 0): Promise<readonly FlightRecord[]> {
+/** Requests the records of a board's flight recorder after number `after`, as far as the board answers. Asks again while `isConnected`. */
+export async function fetchFlight(
+  client: Client,
+  board: string,
+  after = 0,
+  isConnected: () => boolean = () => false,
+): Promise<readonly FlightRecord[]> {
   const records: FlightRecord[] = [];
-  for (let last = after; ; ) {
+  for (let last = after, silences = 0; ; ) {
     const read = (fields: Fields) => ({
       records: fields.objects("records", recordsMax, 0).map(readRecord),
       last: fields.whole("last"),
     });
     const part = await ask(client, board, { type: "flight", after: last }, read, flightMsMax);
+    if (part === null && isConnected() && ++silences < silencesMax) continue;
     const newest = part?.records.at(-1);
     if (part === null || newest === undefined) return records;
     records.push(...part.records);

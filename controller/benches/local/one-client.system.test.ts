@@ -16,6 +16,7 @@ import { type LocalBench, startLocalBench } from "./local-bench.ts";
 
 /** The length of each attack: several election timeouts. */
 const attackMs = 2_000;
+const attacksMax = 20;
 const boardMegabytesMax = 150;
 
 const attackerProgram = await builtProgram(new URL("./attacker.fixture.ts", import.meta.url));
@@ -63,7 +64,10 @@ test.each(attacks)(
   "given one client that attacks with %s, then another client is served, and the leader stays",
   async (attack) => {
     // Other work on this machine may cause an election too, but not during each of many attacks.
-    await expect.poll(() => electionsDuring(attack)).toBe(0);
+    let elections = await electionsDuring(attack);
+    for (let attacks = 1; elections > 0 && attacks < attacksMax; attacks += 1)
+      elections = await electionsDuring(attack);
+    expect(elections).toBe(0);
   },
 );
 

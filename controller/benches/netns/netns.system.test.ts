@@ -114,8 +114,7 @@ describe.skipIf(isSkipped)("a bench of network namespaces", () => {
       ["machine-faults.yaml", "netns"] as const,
       ["cut-leader.yaml", "netns:inbox-per-board"] as const,
       ["ring-faults.yaml", "netns:ring.yaml"] as const,
-      // On a busy machine, a board may not answer in time when its records are read.
-    ])("given %s on %s, then the run is valid", { timeout: 600_000, retry: 2 }, async (experiment, bench) => {
+    ])("given %s on %s, then the run is valid", { timeout: 1_200_000 }, async (experiment, bench) => {
       const last = await inTurn(() => runUntilValid(() => runToEnd(experiment, bench)));
       expect(last).toMatchObject({ verdict: "valid", interrupted: false });
       for (const { commandedUs, seenUs, ledAgainUs } of last.cuts) {

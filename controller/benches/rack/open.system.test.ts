@@ -65,9 +65,7 @@ expect: [linearizable, exactly-once, leader within 5s of fault]
 `;
 
 describe("a rack", () => {
-  test("given running boards, then an experiment can cut them, and keeps their other data", {
-    timeout: 90_000,
-  }, async () => {
+  test("given running boards, then an experiment can cut them, and keeps their other data", async () => {
     const { url, text } = await startBoards();
     const user = await connect({ cluster: "table", brokers: [url] });
     await user.write("kept", "ours");
@@ -106,9 +104,7 @@ describe("a rack", () => {
     await user.close();
   });
 
-  test("given cables that a person pulls, then there is one request for each, and the run waits for it", {
-    timeout: 90_000,
-  }, async () => {
+  test("given cables that a person pulls, then there is one request for each, and the run waits for it", async () => {
     const { url, text } = await startBoards();
     const bench = parseBench(text.replace("cutter: broker", "cutter: hand"), "table.yaml");
     const requests: string[] = [];

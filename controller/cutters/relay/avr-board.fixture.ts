@@ -1,12 +1,13 @@
 /** Emulated ATmega328P boards in real time, each with a serial port. */
 
-import { type ChildProcessWithoutNullStreams, execFileSync, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { cyclesPerMs, type PinLevel, type PinName } from "./avr-chip.fixture.ts";
 
 const slowMs = 250;
@@ -35,7 +36,8 @@ export class SimavrBoard {
     const source = fileURLToPath(new URL("../../../hardware/firmware/test/simavr-board.c", import.meta.url));
     const program = join(folder, "simavr-board");
     const options = ["-O2", "-Wall", "-Wextra", "-Werror", "-I/usr/include/simavr"];
-    execFileSync("gcc", [...options, source, "-o", program, "-lsimavr", "-lutil"]);
+    // Not synchronous: tests beside this one must keep sending requests, or their firmware heals its cuts.
+    await promisify(execFile)("gcc", [...options, source, "-o", program, "-lsimavr", "-lutil"]);
     const board = new SimavrBoard(folder, hex);
     await board.#start();
     return board;

@@ -7,7 +7,7 @@ import { builtCommand } from "../../../command.fixture.ts";
 import { createTestShell } from "../../../shell.fixture.ts";
 import { readPortAddresses, readUpFile } from "../../local/up-file.ts";
 
-describe.skipIf(lacks("kcat"))("adrift topics on three boards with keys", { retry: 0 }, () => {
+describe.skipIf(lacks("kcat"))("adrift topics on three boards with keys", () => {
   const shell = createTestShell();
   const cwd = shell.folder;
   const children: ChildProcess[] = [];
