@@ -160,6 +160,8 @@ export type ClusterView = {
   readonly boards: readonly string[];
   /** The current leader or, during an election, the previous one; `null` before the first election. */
   readonly leader: string | null;
+  /** Whether `leader` is known to lead no more. */
+  readonly isLeaderless?: boolean;
   /** The voting members. */
   readonly voters: readonly string[];
   /** The board that has a role in a service, such as `holder`; `null` if none has it. */

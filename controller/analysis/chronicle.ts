@@ -7,7 +7,7 @@ import type { Bench } from "../../hardware/bench.ts";
 import type { Pair } from "../experiment/fault-injector.ts";
 import type { Moment } from "../experiment/file/expectations.ts";
 import type { Fault } from "../experiment/model.ts";
-import type { FailedEvent, OutageEvent, WaitedEvent } from "../experiment/run-result.ts";
+import type { FailedEvent, OutageEvent, TargetEvent, WaitedEvent } from "../experiment/run-result.ts";
 import type { AnyEvent } from "../services/findings.ts";
 import type { Service } from "../services/service.ts";
 
@@ -32,10 +32,17 @@ export type Chronicle = {
   readonly carriers: readonly CarrierChange[];
   /** The waits of the schedule for the hardware. */
   readonly waits: readonly WaitedEvent[];
+  /** The faults that lacked their target when they were due. */
+  readonly targetWaits: readonly TargetEvent[];
+  /** The requests of faults that the leader refused, or did not answer. */
+  readonly refusals: readonly Refusal[];
   readonly outages: readonly OutageEvent[];
   /** The device that ended the run, if any. */
   readonly failure: FailedEvent | null;
 };
+
+/** `reason` is a whole sentence. */
+export type Refusal = { readonly atUs: number; readonly reason: string };
 
 /** An interface gained or lost its link. The time comes from the board's own clock, accurate to `uncertaintyUs`. */
 export type CarrierChange = {

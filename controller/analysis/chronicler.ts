@@ -7,7 +7,7 @@ import { boardOf } from "../../device/transport/message-codec.ts";
 import { type Bench, reachability } from "../../hardware/bench.ts";
 import { isQuorum } from "../../sim/checks/quorum.ts";
 import type { FaultKind } from "../experiment/model.ts";
-import type { OutageEvent, RunEvent, StepEvent, WaitedEvent } from "../experiment/run-result.ts";
+import type { OutageEvent, RunEvent, StepEvent, TargetEvent, WaitedEvent } from "../experiment/run-result.ts";
 import type { AnyEvent } from "../services/findings.ts";
 import type { Service } from "../services/service.ts";
 import type { ServiceEvent } from "../services/services.ts";
@@ -20,6 +20,7 @@ import type {
   FaultSpan,
   LeaderSpan,
   NotedMoment,
+  Refusal,
   SeenCut,
 } from "./chronicle.ts";
 import { cutsCables, openedCables, pairName } from "./chronicle.ts";
@@ -42,6 +43,8 @@ export class Chronicler {
   readonly #seenCuts: SeenCut[] = [];
   readonly #carriers: CarrierChange[] = [];
   readonly #waits: WaitedEvent[] = [];
+  readonly #targetWaits: TargetEvent[] = [];
+  readonly #refusals: Refusal[] = [];
   readonly #outages: OutageEvent[] = [];
   #failure: Chronicle["failure"] = null;
   readonly #manualCuts: ManualCutDetector;
@@ -71,7 +74,11 @@ export class Chronicler {
       case "step":
         this.#onStep(event);
         return;
+      case "target":
+        this.#targetWaits.push(event);
+        return;
       case "done":
+        if (event.refusal !== null) this.#refusals.push({ atUs: event.atUs, reason: event.refusal });
         if (event.action.kind === "cut") this.#seenCuts.push({ cable: event.action.cable, atUs: event.atUs });
         if (event.action.kind === "withhold") this.#seenCuts.push({ cable: pairName(event.action), atUs: event.atUs });
         return;
@@ -138,6 +145,8 @@ export class Chronicler {
       seenCuts: this.#seenCuts,
       carriers: this.#carriers,
       waits: this.#waits,
+      targetWaits: this.#targetWaits,
+      refusals: this.#refusals,
       outages: this.#outages,
       failure: this.#failure,
     };
@@ -231,11 +240,10 @@ export class Chronicler {
       case "end": {
         // A second fault of the same kind on the same targets has its own end.
         const ended = [...this.#inForce].find(({ span }) => isSame(span, { fault, targets }));
-        if (ended !== undefined) {
-          this.#inForce.delete(ended);
-          ended.span.toUs = atUs;
-          this.#releaseBoards(ended.span);
-        }
+        if (ended === undefined) return;
+        this.#inForce.delete(ended);
+        ended.span.toUs = atUs;
+        this.#releaseBoards(ended.span);
         if (isWhole) this.#moments.push({ kind: "heal", atUs, ...observed });
         break;
       }

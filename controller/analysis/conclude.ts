@@ -16,6 +16,7 @@ import type { Chronicler } from "./chronicler.ts";
 import { type CutTimes, cutTimes } from "./cut-times.ts";
 import { type HardwareTimes, hardwareTimes } from "./hardware-times.ts";
 import { type Judgement, judgeRun } from "./judge.ts";
+import { missedFaults, type UnnoticedCut, unnoticedCuts } from "./missed-faults.ts";
 import { type Recovery, recoveriesOf } from "./recovery.ts";
 
 /** A finished run and its judgement. */
@@ -34,6 +35,7 @@ export type ConcludedRun<Run extends RunResult = RunResult> = {
   readonly stalls: readonly Stall[];
   readonly longestStall: Stall | null;
   readonly cuts: readonly CutTimes[];
+  readonly unnoticed: readonly UnnoticedCut[];
   readonly waits: readonly HardwareTimes[];
   readonly recoveries: readonly Recovery[];
   /** Only after `traceRule`, for a failed run with a mutant. */
@@ -80,6 +82,8 @@ export function concludeRun<Run extends RunResult>(
   });
   const availability = new Availability(history.operations, run.durationUs);
   const { violation, liveness, interrupted } = run;
+  const cuts = cutTimes(chronicle, run.kind === "simulated");
+  const unnoticed = run.kind === "simulated" ? [] : unnoticedCuts(cuts, chronicle);
   const evidence = {
     expect: experiment.expect,
     chronicle,
@@ -90,6 +94,7 @@ export function concludeRun<Run extends RunResult>(
     liveness,
     deaths: run.kind === "simulated" ? [] : run.deaths,
     interrupted,
+    missed: missedFaults(chronicle, unnoticed),
   };
   return {
     experiment,
@@ -103,7 +108,8 @@ export function concludeRun<Run extends RunResult>(
     judgement: judgeRun(evidence),
     stalls: availability.stalls(stallUsOf(bench)),
     longestStall: availability.longestStall(),
-    cuts: cutTimes(chronicle, run.kind === "simulated"),
+    cuts,
+    unnoticed,
     waits: hardwareTimes(chronicle, availability),
     recoveries: recoveriesOf(chronicle, availability),
   };
@@ -128,9 +134,13 @@ function withTerms<Run extends RunResult>(run: Run, experiment: Experiment, chro
 type Checked = Pick<ConcludedRun, "experiment" | "bench" | "history" | "check"> & { readonly isSimulated: boolean };
 
 function analyseServices(chronicle: Chronicle, checked: Checked): readonly ServiceFindings[] {
-  const { fromUs, endUs, waits, serviceEvents, faults, leaderSpans: leaders } = chronicle;
+  const { fromUs, endUs, waits, targetWaits, serviceEvents, faults, leaderSpans: leaders } = chronicle;
   const { experiment } = checked;
-  const scheduleEndUs = waits.reduce((us, { atUs, commandedUs }) => us + atUs - commandedUs, experiment.durationUs);
+  const delaysUs = [
+    ...waits.map(({ atUs, commandedUs }) => atUs - commandedUs),
+    ...targetWaits.map(({ waitedUs }) => waitedUs),
+  ];
+  const scheduleEndUs = delaysUs.reduce((sumUs, us) => sumUs + us, experiment.durationUs);
   return [...serviceEvents].map(([service, events]) => {
     const workload = serviceOf([service], experiment.workload) === undefined ? null : experiment.workload;
     const run = { ...checked, workload, faults, leaders, fromUs, scheduleEndUs, endUs };

@@ -56,6 +56,7 @@ function judged({
     bench,
     endUs,
     waits: [],
+    refusals: [],
     outages: [],
     failure,
     lanes: new Map([
@@ -79,7 +80,7 @@ function judged({
     carriers: [],
   };
   const availability = new Availability(historyOf(history).operations, endUs);
-  const usual = { violation: null, liveness: null, deaths: [], interrupted: false };
+  const usual = { violation: null, liveness: null, deaths: [], missed: [], interrupted: false };
   return judgeRun({
     ...usual,
     ...rest,

@@ -10,6 +10,7 @@
  * a failure: then the broken invariant explains the wrong answer, and the missing recovery breaks the promises of service.
  *
  * Deadlines count from the moment at which a step took effect. If a device failed, only what happened before can break them.
+ * If a fault did not happen, the run can break a deadline, but cannot show that one is kept or that an expected failure is absent.
  */
 
 import type { LivenessFailure, Violation } from "../../sim/checks/violation.ts";
@@ -23,6 +24,7 @@ import { seconds } from "../words.ts";
 import type { Availability } from "./availability.ts";
 import type { Chronicle, NotedMoment } from "./chronicle.ts";
 import { excusedUs } from "./hardware-times.ts";
+import type { MissedFault } from "./missed-faults.ts";
 
 /** The input of the judgement. */
 export type Evidence = {
@@ -39,6 +41,7 @@ export type Evidence = {
   readonly deaths: readonly Death[];
   /** Whether the run was stopped before its end. */
   readonly interrupted: boolean;
+  readonly missed: readonly MissedFault[];
 };
 
 /** An expectation and its result. */
@@ -64,9 +67,16 @@ export type Judgement = {
   readonly hardwareFailure?: HardwareFailure;
 };
 
+/** What every experiment expects. Listed only if a fault did not happen. */
+export const allFaults = "all faults happen";
+
 /** Judges a run. */
 export function judgeRun(evidence: Evidence): Judgement {
   const expectations = evidence.expect.map((expectation) => judgeExpectation(expectation, evidence));
+  if (evidence.missed.length > 0) {
+    const detail = evidence.missed.map(({ sentence }) => sentence).join(" ");
+    expectations.push({ expects: allFaults, outcome: "undecided", met: null, detail });
+  }
   const findings = failuresOf(evidence);
   const isWrong = expectations.some(({ met }) => met === false) || findings.length > 0;
   const { failure } = evidence.chronicle;
@@ -79,8 +89,9 @@ export function judgeRun(evidence: Evidence): Judgement {
 
 function judgeExpectation({ promise, outcome: expected }: Expectation, evidence: Evidence): JudgedExpectation {
   const { outcome, detail } = judgePromise(promise, evidence);
-  // The rest of a stopped run might have shown the expected failure.
-  const isOpen = outcome === "undecided" || (evidence.interrupted && expected === "broken" && outcome === "kept");
+  // The rest of a stopped run, or a fault that did not happen, might have shown the expected failure.
+  const isPartial = evidence.interrupted || evidence.missed.length > 0;
+  const isOpen = outcome === "undecided" || (isPartial && expected === "broken" && outcome === "kept");
   return {
     expects: expected === "broken" ? `fails: ${formatPromise(promise)}` : formatPromise(promise),
     outcome,
@@ -152,16 +163,20 @@ function judgeMoments(
     const followed = follow(moment, promise.withinUs, evidence);
     if (followed === "late") {
       const after = `after the ${what} at ${seconds(moment.atUs)}`;
-      const excuse = excuseFor(moment, promise, evidence.chronicle);
+      const excuse = excuseFor(moment, promise, evidence);
       if (excuse !== null) return { outcome: "undecided", detail: `Not decided ${after}: ${excuse}.` };
       return { outcome: "broken", detail: `Not kept ${after} within ${formatDurationUs(promise.withinUs)}.` };
     }
     if (followed === "undecided") undecided += 1;
     else longestUs = Math.max(longestUs, followed.afterUs);
   }
-  const { failure } = evidence.chronicle;
+  const { failure, refusals } = evidence.chronicle;
   if (failure !== null)
     return { outcome: "undecided", detail: `Not decided: the run ended because of ${failure.device}.` };
+  if (evidence.missed.length > 0) return { outcome: "undecided", detail: "Not decided: a fault did not happen." };
+  if (what === "fault" && moments.length > 0 && refusals.length >= moments.length) {
+    return { outcome: "undecided", detail: "Not decided: the leader carried out none of the requests." };
+  }
   if (moments.length === 0) return { outcome: "kept", detail: `There was no ${what}.` };
   if (undecided > 0) {
     return {
@@ -175,7 +190,8 @@ function judgeMoments(
 }
 
 /** Why the cluster is not to blame for a missed deadline; `null` if it is. */
-function excuseFor(moment: NotedMoment, promise: Timed, chronicle: Chronicle): string | null {
+function excuseFor(moment: NotedMoment, promise: Timed, { chronicle, missed }: Evidence): string | null {
+  if (promise.kind === "leader" && missed.some(({ isInChronicle }) => isInChronicle)) return "a cut had no effect";
   if (isMajorityLostByHand(moment, promise.withinUs, chronicle)) {
     return "a person had pulled a cable without being asked, and no majority was connected";
   }

@@ -1,7 +1,7 @@
 /** What a run in real time takes from its caller, and reports to it. */
 
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
-import type { LinkEvent, RunEvent, StepEvent } from "../experiment/run-result.ts";
+import type { LinkEvent, RunEvent, StepEvent, TargetEvent } from "../experiment/run-result.ts";
 import type { Time } from "./time.ts";
 
 /** The settings of a run in real time. */
@@ -12,7 +12,7 @@ export type RealTimeSettings = {
   /** Whether the user wants the run to end now. */
   readonly isInterrupted: () => boolean;
   /** Called with each step as it happens. */
-  readonly onEvent?: (event: StepEvent | LinkEvent) => void;
+  readonly onEvent?: (event: AnnouncedEvent) => void;
   /** Called when the run begins. The journal stores the records in case this process is killed. */
   readonly openJournal?: () => Journal | null;
   /** Ends the faults that the experiment has not caused, before the cluster must recover. */
@@ -20,6 +20,9 @@ export type RealTimeSettings = {
   /** Called repeatedly. */
   readonly progress?: (progress: Progress) => void;
 };
+
+/** The events that a person sees during the run. */
+export type AnnouncedEvent = StepEvent | TargetEvent | LinkEvent;
 
 /** Stores the records of a run as they are made. The outcome contains them too, merged with the boards' records. */
 export type Journal = {
@@ -31,7 +34,8 @@ export type Journal = {
 /** The progress of a run. */
 export type Progress =
   | { readonly kind: "starting" }
-  | { readonly kind: "running"; readonly scheduleUs: number }
+  /** `waitedUs`: for how long a fault has been waiting for its target. */
+  | { readonly kind: "running"; readonly scheduleUs: number; readonly waitedUs: number | null }
   | Waiting;
 
 /** The schedule is paused, for `forUs` so far: for the hardware's work on a step or, if that is `null`, for a person. */

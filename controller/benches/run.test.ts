@@ -79,6 +79,26 @@ faults: [{ fault: pause, target: holder, at: 3s, for: 4s }]
     expect(cut?.ledAgainUs).toBeGreaterThan(cut?.seenUs ?? Number.POSITIVE_INFINITY);
   });
 
+  it("given a cut that is due before a client has the lock, then it waits, and lasts as long as planned", async () => {
+    const { concluded } = await run(`
+duration: 2s
+workload: { kind: lock }
+faults: [{ fault: cut, target: holder, at: 0s, for: 1s }]
+`);
+    const { targetWaits, faults } = concluded.chronicle;
+    expect(targetWaits).toMatchObject([{ lacked: "role", happens: true }]);
+    expect(faults.map(({ fromUs, toUs }) => Math.round((toUs - fromUs) / 100_000))).toEqual([10]);
+    expect(concluded.judgement.verdict).toBe("valid");
+  });
+
+  it("given a cable that bypasses its cutter, then the verdict is unknown", async () => {
+    const { concluded } = await run(cutLeader.replace("for: 2s", "for: 2900ms"), {
+      before: ({ bench }) => Object.assign(bench, { carryOut: async () => null }),
+    });
+    expect(concluded.judgement.verdict).toBe("unknown");
+    expect(concluded.judgement.expectations.at(-1)?.detail).toMatch(/^No board noticed the cut of the cable pi-\d\.$/);
+  });
+
   it("given a new bench, then the run begins once there is a leader", async () => {
     const { concluded, events } = await run("duration: 1s\n");
     expect(concluded.chronicle.leaderSpans[0]?.fromUs).toBe(0);

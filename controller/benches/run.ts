@@ -11,14 +11,18 @@ import type { LivenessFailure } from "../../sim/checks/violation.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import { type ObservedWait, type Return, recordedBackUs } from "../analysis/date-waits.ts";
 import { flightEvents, mergeEvents } from "../analysis/flight-events.ts";
-import { BenchFailure, type ExperimentBench } from "../bench.ts";
+import { BenchFailure, type ClusterView, type ExperimentBench } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { BoardStatuses } from "../cluster/agreement.ts";
+import { Agenda } from "../experiment/agenda.ts";
 import { createFaultInjector, type FaultInjector } from "../experiment/fault-injector.ts";
+import { isBesideBoards } from "../experiment/feasibility/problems.ts";
 import type { Experiment, FaultKind } from "../experiment/model.ts";
 import { replicationOf } from "../experiment/replication.ts";
+import { Roles } from "../experiment/roles.ts";
 import type { HardwareFailure, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
-import { planExperiment, type Step } from "../experiment/schedule.ts";
+import type { Step } from "../experiment/schedule.ts";
+import { Targets } from "../experiment/targets.ts";
 import { faultActions } from "../planner/fault-actions.ts";
 import { serviceOf } from "../services/service.ts";
 import { type AnyService, services } from "../services/services.ts";
@@ -28,9 +32,8 @@ import { awaitFirstLeader } from "./first-leader.ts";
 import { HardwareWatch, returnWithinUs } from "./hardware-watch.ts";
 import { mergeRecords } from "./merge-records.ts";
 import { checkRecovery } from "./recovery.ts";
-import { Roles } from "./roles.ts";
 import { connectClients, noClients, type RunClients } from "./run-clients.ts";
-import type { Journal, RealTimeSettings, Waiting } from "./run-settings.ts";
+import type { AnnouncedEvent, Journal, RealTimeSettings, Waiting } from "./run-settings.ts";
 import { waitUntil } from "./time.ts";
 
 /** The run, with its events in order of time. */
@@ -68,7 +71,9 @@ class RealTimeRun {
   readonly #bench: ExperimentBench;
   readonly #settings: RealTimeSettings;
   readonly #service: AnyService | undefined;
+  readonly #agenda: Agenda;
   readonly #roles: Roles;
+  readonly #targets: Targets;
   readonly #faultInjector: FaultInjector;
   readonly #history: HistoryEvent[] = [];
   readonly #events: RunEvent[] = [];
@@ -93,13 +98,15 @@ class RealTimeRun {
     this.#bench = bench;
     this.#settings = settings;
     this.#service = serviceOf(services, experiment.workload);
-    this.#roles = new Roles(this.#service?.targets);
+    this.#roles = new Roles(this.#service, isBesideBoards(experiment.workload, bench.kind));
+    this.#agenda = new Agenda(experiment);
     this.#actions = new ActionQueue((action) => this.#carryOut(action));
     this.#faultInjector = createFaultInjector(
       bench.bench,
       createRandom(settings.seed).fork("faults").fork("targets"),
       faultActions,
     );
+    this.#targets = new Targets(bench.bench, faultActions, this.#faultInjector, this.#roles);
     this.#hardware = new HardwareWatch(bench, this.#faultInjector, () => this.#nowUs);
   }
 
@@ -117,23 +124,18 @@ class RealTimeRun {
       progress?.({ kind: "starting" });
       return isInterrupted();
     });
-    let isRunning = !isInterrupted();
     await this.#connectClients();
     this.#zeroUs = time.nowUs();
     this.#zeroWallUs = time.wallUs();
     this.#journal = this.#settings.openJournal?.() ?? null;
     this.#bench.watchLinks?.((cable, up, byPanel) => this.#recordLink(cable, up, byPanel));
     for (const client of this.#clients.all) client.startWork();
-    for (const step of planExperiment(this.#experiment)) {
-      isRunning = isRunning && (await this.#waitUntil(step.atUs));
-      if (isRunning) await this.#perform(step);
-    }
-    isRunning = isRunning && (await this.#waitUntil(this.#experiment.durationUs));
+    const isComplete = await this.#followAgenda();
     await this.#endFaults();
     await this.#settings.endOtherFaults?.().catch((error: unknown) => {
       this.#failure ??= new BenchFailure(messageOf(error));
     });
-    isRunning = isRunning && this.#failure === null;
+    const isRunning = isComplete && this.#failure === null;
     const liveness = isRunning ? await this.#checkRecovery() : null;
     for (const client of this.#clients.all) client.stopWork();
     return this.#conclude(liveness, !isRunning || isInterrupted());
@@ -171,6 +173,19 @@ class RealTimeRun {
     });
   }
 
+  /** Performs all steps, and waits for the end of the experiment. Returns false if the run must end before. */
+  async #followAgenda(): Promise<boolean> {
+    const agenda = this.#agenda;
+    while (agenda.nextUs !== null) {
+      if (!(await this.#waitUntil(agenda.nextUs))) return false;
+      const cluster = this.#bench.view();
+      const { step, wait } = agenda.take((occurrence) => this.#targets.lackOf(occurrence, cluster));
+      if (wait !== undefined) this.#announce({ atUs: this.#nowUs, ...wait });
+      if (step !== undefined) await this.#perform(step, cluster);
+    }
+    return this.#waitUntil(agenda.endUs);
+  }
+
   /** Waits until the schedule reaches `untilUs`. Returns false if the run must end. */
   async #waitUntil(untilUs: number): Promise<boolean> {
     const { time, progress } = this.#settings;
@@ -178,7 +193,7 @@ class RealTimeRun {
       if (this.#mustEnd()) return false;
       const leftUs = untilUs - this.#scheduleUs;
       if (leftUs <= 0) return true;
-      progress?.({ kind: "running", scheduleUs: this.#scheduleUs });
+      progress?.({ kind: "running", ...this.#agenda.progressAt(this.#scheduleUs) });
       const wakeUs = this.#nowUs + Math.min(leftUs, pollEveryUs);
       await time.sleep(wakeUs - this.#nowUs);
       this.#lateUsMax = Math.max(this.#lateUsMax, this.#nowUs - wakeUs);
@@ -189,10 +204,9 @@ class RealTimeRun {
    * Begins or ends a fault. If a person pulls its cables, the step takes effect when all of them are observed to be out, or in.
    * On slow hardware, it takes effect when the devices have confirmed it, and links and boards are back.
    */
-  async #perform(step: Step): Promise<void> {
+  async #perform(step: Step, cluster: ClusterView): Promise<void> {
     const { fault } = step.occurrence;
-    const view = { ...this.#bench.view(), boardOf: this.#roles.boardOf };
-    const { actions, ...hit } = this.#faultInjector.perform(step, view);
+    const { actions, ...hit } = this.#faultInjector.perform(step, this.#targets.viewFor(fault, cluster));
     const askedUs = this.#nowUs;
     const byHand = actions.filter((action) => this.#isByHand(action));
     for (const { kind, cable } of byHand) {
@@ -204,8 +218,7 @@ class RealTimeRun {
         this.#faults[fault.kind] = (this.#faults[fault.kind] ?? 0) + 1;
       const isWhole = this.#faultInjector.isWhole();
       const event = { ...times, kind: "step", step: step.kind, fault, ...hit, isWhole } as const;
-      this.#record(event);
-      this.#settings.onEvent?.(event);
+      this.#announce(event);
       return event;
     };
     const others = actions.filter((action) => !this.#isByHand(action));
@@ -295,7 +308,7 @@ class RealTimeRun {
   async #pauseFor<Value>(promise: Promise<Value>, hardware: Waiting["hardware"]): Promise<Value> {
     const { time, progress } = this.#settings;
     const fromUs = this.#nowUs;
-    const scheduleUs = this.#scheduleUs;
+    const { scheduleUs } = this.#agenda.progressAt(this.#scheduleUs);
     const settled = Promise.allSettled([promise]).then(() => true);
     do progress?.({ kind: "waiting", scheduleUs, forUs: this.#nowUs - fromUs, hardware });
     while (!(await Promise.race([settled, time.sleep(pollEveryUs)])));
@@ -304,7 +317,10 @@ class RealTimeRun {
   }
 
   #recordLink(cable: string, up: boolean, byPanel?: true): void {
-    const event = { atUs: this.#nowUs, kind: "link", cable, up, ...(byPanel && { byPanel }) } as const;
+    this.#announce({ atUs: this.#nowUs, kind: "link", cable, up, ...(byPanel && { byPanel }) });
+  }
+
+  #announce(event: AnnouncedEvent): void {
     this.#record(event);
     this.#settings.onEvent?.(event);
   }
@@ -322,6 +338,7 @@ class RealTimeRun {
   /** Queues an action. Resolves when the bench has carried it out, or failed. */
   #queue(action: BenchAction): Promise<void> {
     this.#clients.machineChanged?.(action);
+    this.#roles.note(action);
     return this.#actions.add(action);
   }
 

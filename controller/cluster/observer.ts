@@ -94,9 +94,12 @@ export class ClusterObserver {
       (one, other) => other.term - one.term || other.commitIndex - one.commitIndex,
     );
     const voters = latest?.voters.map(boardOf) ?? [];
+    const leader = this.boards.leader?.board ?? null;
+    const role = leader === null ? undefined : this.boards.statuses.get(leader)?.role;
     return {
       boards: running,
-      leader: this.boards.leader?.board ?? null,
+      leader,
+      ...(role !== undefined && role !== "leader" && { isLeaderless: true }),
       voters: voters.length === 0 ? this.#names() : voters,
     };
   }

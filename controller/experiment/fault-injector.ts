@@ -1,6 +1,7 @@
 /** Turns the steps of a plan into actions for a bench, and tracks which faults are active. */
 
 import { appendTo } from "../../device/lists.ts";
+import { isEqual } from "../../device/machine/json-equal.ts";
 import type { Random } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type { ClusterView } from "../bench.ts";
@@ -27,6 +28,10 @@ export type FaultInjector = {
   perform(step: Step, view: ClusterView): StepResult;
   /** The active faults that affect a part, such as `cable pi-3`; `null` for all active faults. */
   active(part: string | null): readonly Occurrence[];
+  /** Whether an active fault has this effect already. */
+  holds(effect: Effect): boolean;
+  /** Whether an active fault keeps this board's process from running. */
+  stops(board: string): boolean;
   /** Ends all active faults, at the end of a run or when a person stops it. */
   endAll(): readonly BenchAction[];
   /** Whether no fault is active. */
@@ -102,6 +107,8 @@ export function createFaultInjector(bench: Bench, random: Random, planner: Plann
       [...inForce.values()]
         .filter(({ effects }) => part === null || effects.some((effect) => effect.part === part))
         .map(({ occurrence }) => occurrence),
+    holds: ({ part, action }) => part !== null && (holds.get(part) ?? []).some((held) => isEqual(held.action, action)),
+    stops: (board) => holds.has(`running ${board}`),
     endAll: () => [...inForce].flatMap(([id, fault]) => end(id, fault)),
     isWhole: () => inForce.size === 0,
   };

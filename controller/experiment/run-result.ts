@@ -13,15 +13,17 @@ import type { ServiceEvent } from "../services/services.ts";
 import type { Pair } from "./fault-injector.ts";
 import type { Fault, FaultKind } from "./model.ts";
 import type { Step } from "./schedule.ts";
+import type { Lack } from "./targets.ts";
 
 /** An event of a run, as in `events.jsonl`, in the order of time. */
 export type RunEvent =
   | Exclude<WorldEvent, BoardEvent>
   | (BoardEvent & Uncertain)
   | StepEvent
+  | TargetEvent
   /**
    * A real bench has completed an action. `refusal` is the cluster's reason if it refused one. In simulated runs,
-   * actions complete immediately.
+   * actions complete immediately, and only refusals have this event.
    */
   | { readonly atUs: number; readonly kind: "done"; readonly action: BenchAction; readonly refusal: string | null }
   /** A cutter detected that a cable lost or regained its link. */
@@ -120,6 +122,18 @@ export type StepEvent = {
   readonly commandedUs?: number;
 };
 
+/** A fault lacked something when it was due. After `waitedUs` it begins now or, unless it `happens`, is left out. */
+export type TargetEvent = {
+  readonly atUs: number;
+  readonly kind: "target";
+  readonly fault: Fault;
+  /** The fault's line in the experiment's file. */
+  readonly line: number;
+  readonly lacked: Lack;
+  readonly waitedUs: number;
+  readonly happens: boolean;
+};
+
 /** A finished run. */
 export type RunResult = SimulatedRun | RealRun;
 
@@ -163,7 +177,8 @@ export type RealRun = AnyRun & {
 export type RunRecord = SimulatedRecord | RealRecord;
 
 type AnyRecord = {
-  readonly format: 1;
+  /** The [label](../../docs/reference/formats.md): 4 if the events have a `TargetEvent`. */
+  readonly format: 1 | 4;
   readonly experiment: string;
   readonly bench: string;
   /** The original names of the two copied files. */

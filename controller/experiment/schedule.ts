@@ -1,6 +1,6 @@
 /**
  * Plans when each fault of an experiment begins and ends, independent of the bench and its leader. The same
- * experiment always gives the same plan. `resolve.ts` resolves targets when a fault begins.
+ * experiment always gives the same plan. `agenda.ts` follows it during a run.
  */
 
 import type { Experiment, Fault, ScheduledFault } from "./model.ts";
@@ -28,19 +28,22 @@ export type Step = {
   readonly occurrence: Occurrence;
 };
 
-/**
- * All steps in the order of time. At equal times, ends come first, then turns, then begins, each in the order of the
- * file. All faults end with the experiment.
- */
+/** All steps in their order, if no fault waits for its target. All faults end with the experiment. */
 export function planExperiment(experiment: Planned): readonly Step[] {
-  const occurrences = experiment.faults
+  return inOrder(planOccurrences(experiment).flatMap(stepsOf));
+}
+
+/** All occurrences in the order of their begins and, at equal times, of the file. */
+export function planOccurrences(experiment: Planned): readonly Occurrence[] {
+  return experiment.faults
     .flatMap((scheduled) => occurrencesOf(scheduled, experiment.durationUs))
     .toSorted((one, other) => one.beginUs - other.beginUs)
     .map((occurrence, id): Occurrence => ({ ...occurrence, id }));
-  // Sorting is stable and keeps the order of occurrences.
-  return occurrences
-    .flatMap(stepsOf)
-    .toSorted((one, other) => one.atUs - other.atUs || rank[one.kind] - rank[other.kind]);
+}
+
+/** Sorts by time. At equal times, ends come first, then turns, then begins, each in the given order. */
+export function inOrder(steps: readonly Step[]): Step[] {
+  return steps.toSorted((one, other) => one.atUs - other.atUs || rank[one.kind] - rank[other.kind]);
 }
 
 /** The steps of one occurrence of a triggered fault. These are not in the plan, since only the run shows their times. */
@@ -86,9 +89,10 @@ function countTimes(schedule: ScheduledFault["schedule"], durationUs: number): n
   return Math.min(fitting, schedule.timesMax ?? fitting);
 }
 
-function stepsOf(occurrence: Occurrence): readonly Step[] {
+/** The begin of an occurrence, its turns and its end. */
+export function stepsOf(occurrence: Occurrence): readonly [Step, ...Step[]] {
   const { fault, beginUs, endUs } = occurrence;
-  const steps: Step[] = [{ atUs: beginUs, kind: "begin", occurrence }];
+  const steps: [Step, ...Step[]] = [{ atUs: beginUs, kind: "begin", occurrence }];
   if (endUs === null) return steps;
   if (fault.kind === "flap") {
     const halfUs = halfOf(fault.periodUs);

@@ -17,15 +17,19 @@ import type { WorldSettings } from "../../sim/cluster/world-settings.ts";
 import { type Laws, lawful, unprotected } from "../../sim/laws.ts";
 import type { BenchAction } from "../bench-action.ts";
 import { hasWrongAnswer } from "../services/check-history.ts";
+import { serviceOf } from "../services/service.ts";
 import { type Act, effectOf } from "./acts.ts";
+import { Agenda } from "./agenda.ts";
 import { createFaultInjector, type FaultInjector } from "./fault-injector.ts";
 import { expectsWrongAnswer } from "./file/expectations.ts";
 import type { Experiment, FaultKind } from "./model.ts";
 import type { Parts } from "./parts.ts";
+import { Roles } from "./roles.ts";
 import type { RunEvent, SimulatedRun, StepEvent } from "./run-result.ts";
-import { planExperiment, type Step } from "./schedule.ts";
+import { countSteps, type Step } from "./schedule.ts";
 import { carryOut, holdMessage, type SimulatedBenchOptions, viewOf } from "./simulated-bench.ts";
 import type { SlowHardware } from "./slow-hardware.ts";
+import { Targets } from "./targets.ts";
 import { Triggers } from "./triggers.ts";
 
 type WorldConditions = Pick<
@@ -35,7 +39,7 @@ type WorldConditions = Pick<
 
 /** The conditions of a simulation that experiments cannot express. Plain data. */
 export type Conditions = WorldConditions & {
-  /** Finally heals only a random sufficient part, and never erases the data of a majority. */
+  /** As in campaigns: no fault waits for its target or erases the data of a majority, and only a sufficient part is healed. */
   readonly adversarial?: boolean;
   readonly replica?: Partial<ReplicaOptions>;
   readonly raft?: Partial<RaftOptions>;
@@ -73,13 +77,14 @@ export class Session {
   readonly world: World;
   readonly history: HistoryEvent[] = [];
   readonly #settings: SimulationSettings;
-  readonly #durationUs: number;
   readonly #random: Random;
   readonly #injector: FaultInjector;
   readonly #options: SimulatedBenchOptions;
   readonly #faults: Partial<Record<FaultKind, number>> = {};
-  /** The steps of the experiment that are still to come. */
-  readonly #steps: Step[];
+  readonly #agenda: Agenda;
+  readonly #roles: Roles;
+  /** `null` in a campaign. */
+  readonly #targets: Targets | null;
   /** `null` if the bench has no delays. */
   readonly #hardware: SlowHardware | null = null;
   /** Whether a client has observed a wrong answer so far. */
@@ -99,11 +104,12 @@ export class Session {
     const sessions = { ...replica.sessions, ...(isQuiet && { timeToLiveMs: quietSessionMs }) };
     this.#settings = settings;
     this.hasWrongAnswer = () => hasWrongAnswer(parts.services, { experiment, bench }, this.history);
-    this.#durationUs = experiment.durationUs;
     this.#random = createRandom(seed).fork("faults");
     this.#injector = createFaultInjector(bench, this.#random.fork("targets"), parts.planner);
     this.#options = { sparesQuorum: adversarial };
-    this.#steps = [...planExperiment(experiment)];
+    this.#agenda = new Agenda(experiment);
+    this.#roles = new Roles(serviceOf(parts.services, experiment.workload), Boolean(experiment.workload.besideBoards));
+    this.#targets = adversarial ? null : new Targets(bench, parts.planner, this.#injector, this.#roles);
     this.world = new World({
       ...settings,
       bench,
@@ -134,8 +140,13 @@ export class Session {
     return this.world.nowUs;
   }
 
-  /** The position in the experiment's schedule: the time, without the waits for the hardware. */
-  get scheduleUs(): number {
+  /** The position in the experiment's plan: the time, without any waits. */
+  get progressUs(): number {
+    return this.#agenda.progressAt(this.#scheduleUs).scheduleUs;
+  }
+
+  /** The time, without the waits for the hardware. */
+  get #scheduleUs(): number {
     return this.#hardware?.scheduleUs ?? this.nowUs;
   }
 
@@ -146,7 +157,7 @@ export class Session {
 
   /** Whether the experiment has not ended, and neither a broken invariant nor a wrong answer has ended the run. */
   get isRunning(): boolean {
-    return !this.isOver && this.nowUs < this.#dueUs(this.#durationUs);
+    return !this.isOver && this.nowUs < this.#dueUs(this.#agenda.endUs);
   }
 
   /**
@@ -223,17 +234,19 @@ export class Session {
     return scheduleUs + (this.#hardware?.waitsUs ?? 0);
   }
 
-  /** If the experiment has triggered faults, observers of the world that begin them and call those of the settings. */
+  /** Observers of the world that follow roles and begin triggered faults, if the experiment needs that, and call those of the settings. */
   #observers(experiment: Experiment): Pick<WorldSettings, "onEvent" | "watch"> {
     const { onEvent, watch } = this.#settings;
-    const triggers = new Triggers(experiment, this.#steps.length, {
-      nowUs: () => this.scheduleUs,
+    const triggers = new Triggers(experiment, countSteps(experiment), {
+      nowUs: () => this.#scheduleUs,
       schedule: (step) => this.#performWhenDue(step),
     });
-    if (!triggers.areNeeded) return {};
+    const hasRole = experiment.faults.some(({ fault }) => "target" in fault && this.#roles.has(fault.target.kind));
+    if (!triggers.areNeeded && !(hasRole && this.#targets !== null)) return {};
     return {
       onEvent: (event) => {
         onEvent?.(event);
+        this.#roles.add(event);
         triggers.event(event);
       },
       watch: {
@@ -255,14 +268,16 @@ export class Session {
 
   #reachCheckpoint(): void {
     const { nowUs } = this;
-    for (let next = this.#steps[0]; next && this.#dueUs(next.atUs) === nowUs && !this.isOver; next = this.#steps[0]) {
-      this.#steps.shift();
-      this.#perform(next);
+    const agenda = this.#agenda;
+    while (agenda.nextUs !== null && this.#dueUs(agenda.nextUs) === nowUs && !this.isOver) {
+      const { step, wait } = agenda.take((occurrence) => this.#targets?.lackOf(occurrence, viewOf(this.world)) ?? null);
+      if (wait !== undefined) this.#settings.onEvent?.({ atUs: nowUs, ...wait });
+      if (step !== undefined) this.#perform(step);
     }
-    const durationUs = this.#dueUs(this.#durationUs);
+    const durationUs = this.#dueUs(agenda.endUs);
     if (nowUs !== durationUs) this.#isDamageShown = this.#findDamage();
     const endUs = nowUs < durationUs ? durationUs : Number.POSITIVE_INFINITY;
-    const stepUs = this.#dueUs(this.#steps[0]?.atUs ?? endUs);
+    const stepUs = this.#dueUs(agenda.nextUs ?? endUs);
     this.#checkpointUs = Math.min(stepUs, endUs, this.#failsUs, nowUs + checkpointEveryUs);
   }
 
@@ -275,7 +290,8 @@ export class Session {
   #perform(step: Step): void {
     const { world } = this;
     const { fault } = step.occurrence;
-    const view = { ...viewOf(world), boardOf: (role: string) => world.services.boardOf(role) };
+    const cluster = { ...viewOf(world), boardOf: (role: string) => world.services.boardOf(role) };
+    const view = this.#targets?.viewFor(fault, cluster) ?? cluster;
     const { actions, ...hit } = this.#injector.perform(step, view);
     const hits = hit.targets.length > 0 || fault.kind === "noise";
     const onEffect = (commanded: Pick<StepEvent, "commandedUs">): void => {
@@ -293,7 +309,10 @@ export class Session {
 
   #apply(action: BenchAction): void {
     this.#settings.onAction?.(action);
-    carryOut(this.world, action, this.#options);
+    this.#roles.note(action);
+    carryOut(this.world, action, this.#options, (refusal) => {
+      if (this.#targets !== null) this.#settings.onEvent?.({ atUs: this.nowUs, kind: "done", action, refusal });
+    });
   }
 
   #demandLiveness(): LivenessFailure | null {

@@ -34,7 +34,7 @@ export function* simulateBySeconds(
   const session = new Session(experiment, bench, settings, allParts);
   while (session.isRunning) {
     yield;
-    if (!shouldContinue(session.nowUs, session.scheduleUs)) return session.interrupt();
+    if (!shouldContinue(session.nowUs, session.progressUs)) return session.interrupt();
     session.advance();
   }
   return session.finish();

@@ -1,6 +1,7 @@
 /** Carries out bench actions on a simulated world. */
 
 import { boardOf } from "../../device/transport/message-codec.ts";
+import type { OnRefusal } from "../../sim/cluster/operator.ts";
 import type { World } from "../../sim/cluster/world.ts";
 import type { SimDisk } from "../../sim/kernel/disk.ts";
 import type { ClusterView } from "../bench.ts";
@@ -24,8 +25,13 @@ export function viewOf(world: World): ClusterView {
   };
 }
 
-/** Carries out one action. */
-export function carryOut(world: World, action: BenchAction, options: SimulatedBenchOptions): void {
+/** Carries out one action. @param onRefusal Called if the leader refuses it. */
+export function carryOut(
+  world: World,
+  action: BenchAction,
+  options: SimulatedBenchOptions,
+  onRefusal?: OnRefusal,
+): void {
   const { network } = world;
   switch (action.kind) {
     case "cut":
@@ -108,16 +114,16 @@ export function carryOut(world: World, action: BenchAction, options: SimulatedBe
       // Experiments with Raft's boards cannot ask for it.
       return;
     case "transferLeadership":
-      world.operator.transferLeadership(action.board);
+      world.operator.transferLeadership(action.board, onRefusal);
       return;
     case "addMembers":
-      world.operator.addMembers(action.boards);
+      world.operator.addMembers(action.boards, onRefusal);
       return;
     case "removeMembers":
-      world.operator.removeMembers(action.boards);
+      world.operator.removeMembers(action.boards, onRefusal);
       return;
     case "demoteMembers":
-      world.operator.demoteMembers(action.boards);
+      world.operator.demoteMembers(action.boards, onRefusal);
       return;
     default:
       action satisfies never;

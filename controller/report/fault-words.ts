@@ -2,8 +2,10 @@
 
 import { formatDurationUs } from "../../sim/kernel/duration.ts";
 import type { FaultSpan } from "../analysis/chronicle.ts";
+import { awaited, whyMissed } from "../analysis/missed-faults.ts";
 import type { Manner } from "../bench-action.ts";
-import { listed } from "../words.ts";
+import type { TargetEvent } from "../experiment/run-result.ts";
+import { listed, seconds } from "../words.ts";
 
 /** A fault of the experiment, or a cable that a person unplugged. */
 type AnyFault = FaultSpan["fault"];
@@ -114,6 +116,13 @@ export function faultSentence(fault: AnyFault, targets: readonly string[]): stri
     default:
       return fault satisfies never;
   }
+}
+
+/** The sentence for the end of a fault's wait for its target. */
+export function targetSentence(wait: TargetEvent): string {
+  const fault = `the fault "${wait.fault.kind}"`;
+  if (!wait.happens) return `${fault} does not happen: ${whyMissed(wait)}.`;
+  return `${fault} has waited ${seconds(wait.waitedUs)} for a ${awaited(wait)}.`;
 }
 
 /** The sentence for the end of a fault. */

@@ -4,16 +4,17 @@
  */
 
 import { Availability, type Stall } from "../analysis/availability.ts";
-import { type Chronicle, type FaultSpan, openedCables } from "../analysis/chronicle.ts";
+import { type Chronicle, type FaultSpan, openedCables, type Refusal } from "../analysis/chronicle.ts";
 import { type ConcludedRun, stallUsOf } from "../analysis/conclude.ts";
 import type { Verdict } from "../check/check.ts";
 import type { Contradiction } from "../check/linearizability/contradiction.ts";
 import { replicationOf } from "../experiment/replication.ts";
+import type { TargetEvent } from "../experiment/run-result.ts";
 import type { LaneSpan } from "../services/findings.ts";
 import type { StoryLine } from "../story-line.ts";
 import { capitalized, count, listed, seconds } from "../words.ts";
 import { boardStoryOf } from "./board-story.ts";
-import { faultSentence, healSentence } from "./fault-words.ts";
+import { faultSentence, healSentence, targetSentence } from "./fault-words.ts";
 import { hardwareStoryOf } from "./hardware-story.ts";
 
 /** The whole story, in the order of time. */
@@ -23,7 +24,9 @@ export function storyOf(concluded: ConcludedRun): readonly StoryLine[] {
   const elections = [...chronicle.lanes.values()].flatMap((lane) => lane.find(({ state }) => state === "leader") ?? []);
   const firstLeaderUs = Math.min(chronicle.endUs, ...elections.map(({ fromUs }) => fromUs));
   const lines = [
+    ...chronicle.targetWaits.map(targetLine),
     ...chronicle.faults.flatMap((fault) => faultLines(fault, chronicle, roles)),
+    ...chronicle.refusals.map(refusalLine),
     ...hardwareStoryOf(chronicle),
     ...boardStoryOf(chronicle, replicationOf(concluded.experiment, chronicle.bench)),
     ...services.flatMap(({ story }) => story),
@@ -35,6 +38,14 @@ export function storyOf(concluded: ConcludedRun): readonly StoryLine[] {
   return lines
     .toSorted((one, other) => one.atUs - other.atUs)
     .map((line): StoryLine => ({ ...line, text: capitalized(line.text) }));
+}
+
+function targetLine(wait: TargetEvent): StoryLine {
+  return { atUs: wait.atUs, kind: "board", text: targetSentence(wait) };
+}
+
+function refusalLine({ atUs, reason }: Refusal): StoryLine {
+  return { atUs, kind: "board", text: `the request fails. ${reason}` };
 }
 
 function faultLines(span: FaultSpan, chronicle: Chronicle, roles: readonly LaneSpan[]): readonly StoryLine[] {

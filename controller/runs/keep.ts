@@ -111,9 +111,9 @@ type RunEnding = {
 };
 
 function recordOf({ concluded, files, source, seed, startedAt, shell }: RunEnding): RunRecord {
-  const { experiment, bench, run } = concluded;
+  const { experiment, bench, run, chronicle } = concluded;
   const record = {
-    format: 1,
+    format: chronicle.targetWaits.length > 0 ? 4 : 1,
     experiment: experiment.name,
     bench: bench.name,
     experimentFile: basename(files.experimentFile.name),

@@ -11,7 +11,7 @@ import { type Offer, offerBench } from "../benches/panel/offer.ts";
 import { createPanelBench } from "../benches/panel/panel-bench.ts";
 import type { BenchSettings } from "../benches/real-bench.ts";
 import { runInRealTime } from "../benches/run.ts";
-import type { Journal, Progress } from "../benches/run-settings.ts";
+import type { AnnouncedEvent, Journal, Progress } from "../benches/run-settings.ts";
 import { realTime } from "../benches/time.ts";
 import type { Person } from "../cutters/cutter-context.ts";
 import { personMsMax } from "../cutters/hand.ts";
@@ -24,7 +24,7 @@ import { adrift } from "../invocation.ts";
 import { PagePerson } from "../page/live/page-person.ts";
 import type { WatchedRun } from "../page/live/watched-run.ts";
 import { createProgressBar, type ProgressBar } from "../progress.ts";
-import { faultSentence, healSentence } from "../report/fault-words.ts";
+import { faultSentence, healSentence, targetSentence } from "../report/fault-words.ts";
 import { awaitedWords } from "../report/hardware-story.ts";
 import { services } from "../services/services.ts";
 import { type Shell, UserError } from "../shell.ts";
@@ -117,7 +117,7 @@ async function runWithProgress(
       time: realTime,
       isInterrupted: () => interruption.isRequested,
       onEvent: (event) => {
-        const line = event.kind === "link" ? linkLine(event) : stepLine(event);
+        const line = lineOf(event);
         if (shell.err.isTerminal && line !== null) screen.write(`${line}\n`);
       },
       progress: (progress) => showProgress(bar, progress, experiment),
@@ -161,13 +161,23 @@ function showProgress(bar: ProgressBar, progress: Progress, { durationUs }: Expe
     return;
   }
   const { scheduleUs } = progress;
-  const waits = progress.kind === "waiting" ? `, waiting for ${waitingWords(progress)}` : "";
+  const awaited = progress.kind === "waiting" ? waitingWords(progress) : targetWords(progress.waitedUs);
+  const waits = awaited === null ? "" : `, waiting for ${awaited}`;
   bar.show(scheduleUs / durationUs, `${seconds(scheduleUs)} of ${seconds(durationUs)}${waits}`);
 }
 
 function waitingWords({ hardware, forUs }: Extract<Progress, { readonly kind: "waiting" }>): string {
   if (hardware !== null) return `${awaitedWords(hardware)} (${Math.floor(forUs / 1_000_000)} s)`;
   return `you (${count(Math.ceil((personMsMax - forUs / 1_000) / 60_000), "minute")} left)`;
+}
+
+function targetWords(waitedUs: number | null): string | null {
+  return waitedUs === null ? null : `the target of a fault (${Math.floor(waitedUs / 1_000_000)} s)`;
+}
+
+function lineOf(event: AnnouncedEvent): string | null {
+  if (event.kind === "target") return `${seconds(event.atUs).padStart(8)}  ${capitalized(targetSentence(event))}`;
+  return event.kind === "link" ? linkLine(event) : stepLine(event);
 }
 
 /** A step as one line of text; `null` for the single cuts of a flapping cable. */

@@ -298,8 +298,9 @@ function parseRecord(text: string, path: string): RunRecord {
       `${path} is a run of your own nodes. Its report.html shows it, and "${adrift} replay" repeats it.`,
     );
   }
-  // Formats 1 and 2 both have the label 1. The next format has the label 3.
-  if (record["format"] !== 1) throw reject(`has the format ${JSON.stringify(record["format"])}, not 1`);
+  // Formats 1 to 3 all have the label 1.
+  const { format } = record;
+  if (format !== 1 && format !== 4) throw reject(`has the format ${JSON.stringify(format)}, not 1 or 4`);
   if (!Number.isSafeInteger(record["seed"])) throw reject("has no valid seed");
   const { replication = "push" } = record;
   if (replication !== "push" && replication !== "pull") throw reject("has no valid replication");

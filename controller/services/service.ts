@@ -78,12 +78,16 @@ export type WorkloadKind<Written = object, Settings = unknown> = {
 };
 
 /**
- * A role that one board has in a service. On real benches, it is the board of the sighting with the highest rank. In the
- * simulator, `ServicePart.boardOf` finds it.
+ * A role that one board has in a service. It is the board of the sighting with the highest rank. Campaigns record no
+ * events, and ask `ServicePart.boardOf` instead.
  */
 export type Role<Event = AnyEvent> = {
   /** Completes "The target needs ...". */
   readonly needs: string;
+  /** Whether the role is that of a client, and the board the one beside which it runs. */
+  readonly isOfClient?: true;
+  /** Whether a board loses the role with its process. The next board with the role then has a higher rank. */
+  readonly endsWithProcess?: true;
   /** The condition under which a fault hits this board, for dry runs: "if ...". */
   condition(board: NodeName): string;
   /** What an event shows of the role; `null` for most events. With `subject`, such as a topic, each has its own board. */

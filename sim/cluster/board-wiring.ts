@@ -12,6 +12,7 @@ import type { EventQueue } from "../kernel/queue.ts";
 import { lawful } from "../laws.ts";
 import type { Network } from "../network/network.ts";
 import type { BesideBoards } from "./beside-boards.ts";
+import type { Operator } from "./operator.ts";
 import type { RunningServices } from "./running-services.ts";
 import { SimBoard } from "./sim-board.ts";
 import type { WorldSettings } from "./world-settings.ts";
@@ -29,6 +30,7 @@ type Host = {
   readonly queue: EventQueue;
   readonly nowUs: number;
   readonly invariants: Invariants;
+  readonly operator: Operator;
   readonly network: Network<WorldPayloads>;
   readonly services: RunningServices;
   readonly besideBoards: BesideBoards;
@@ -126,6 +128,7 @@ export class BoardWiring {
       },
       reply: (via, reply) => {
         world.invariants.replied(this.board, reply);
+        world.operator.replied(reply);
         if (via === besideVia) world.besideBoards.reply(this.board, reply);
         else world.network.reply(index, Math.floor(via / viaBase), via % viaBase, reply);
       },

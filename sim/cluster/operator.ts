@@ -2,7 +2,7 @@
 
 import type { Configuration, MemberId, Target } from "../../device/raft/index.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
-import type { Administration } from "../../device/transport/protocol.ts";
+import type { Administration, Reply } from "../../device/transport/protocol.ts";
 import type { Invariants } from "../checks/invariants.ts";
 import type { SimBoard } from "./sim-board.ts";
 
@@ -14,9 +14,14 @@ export type Cluster = {
   board(name: string): SimBoard;
 };
 
-/** Sends requests to the leader and ignores the replies. Without a leader, requests have no effect. */
+/** Receives the reason if the leader refuses a request. */
+export type OnRefusal = (reason: string) => void;
+
+/** Sends requests to the leader. Without a leader, requests have no effect. */
 export class Operator {
   readonly #cluster: Cluster;
+  /** By the number of a request that has no reply yet. */
+  readonly #onRefusals = new Map<number, OnRefusal>();
   #requests = 0;
 
   constructor(cluster: Cluster) {
@@ -24,30 +29,41 @@ export class Operator {
   }
 
   /** Asks the leader to transfer leadership to this board. */
-  transferLeadership(board: string): void {
+  transferLeadership(board: string, onRefusal?: OnRefusal): void {
     const [to] = this.#membersOf([board]);
-    if (to !== undefined) this.#send((request) => ({ type: "transfer", client: name, request, to }));
+    if (to !== undefined) this.#send((request) => ({ type: "transfer", client: name, request, to }), onRefusal);
   }
 
   /** Removes boards from the cluster in one change. */
-  removeMembers(boards: readonly string[]): void {
-    this.#changeMembers(boards, () => ({ voters: [], learners: [] }));
+  removeMembers(boards: readonly string[], onRefusal?: OnRefusal): void {
+    this.#changeMembers(boards, () => ({ voters: [], learners: [] }), onRefusal);
   }
 
   /** Adds boards in one change. They become voters when they have caught up. */
-  addMembers(boards: readonly string[]): void {
-    this.#changeMembers(boards, (members) => ({ voters: members, learners: [] }));
+  addMembers(boards: readonly string[], onRefusal?: OnRefusal): void {
+    this.#changeMembers(boards, (members) => ({ voters: members, learners: [] }), onRefusal);
   }
 
   /** Demotes those boards that are voters to learners, in one change. */
-  demoteMembers(boards: readonly string[]): void {
+  demoteMembers(boards: readonly string[], onRefusal?: OnRefusal): void {
     const voters = this.#cluster.leader?.replica?.raft?.configuration.voters.map(boardOf) ?? [];
     const demoted = boards.filter((board) => voters.includes(board));
-    this.#changeMembers(demoted, (members) => ({ voters: [], learners: members }));
+    this.#changeMembers(demoted, (members) => ({ voters: [], learners: members }), onRefusal);
+  }
+
+  /** Call with each reply that a board sends. */
+  replied({ client, request, outcome }: Reply): void {
+    if (client !== name) return;
+    if ("error" in outcome) this.#onRefusals.get(request)?.(outcome.error);
+    this.#onRefusals.delete(request);
   }
 
   /** Changes the roles of these boards. Others keep theirs; learners that are catching up become voters. */
-  #changeMembers(boards: readonly string[], roles: (members: readonly MemberId[]) => Target): void {
+  #changeMembers(
+    boards: readonly string[],
+    roles: (members: readonly MemberId[]) => Target,
+    onRefusal?: OnRefusal,
+  ): void {
     const changed = roles(this.#membersOf(boards));
     this.#send((request, { voters, learners, pinned }) => {
       const others = [...voters, ...learners].filter((member) => !boards.includes(boardOf(member)));
@@ -59,15 +75,16 @@ export class Operator {
         voters: [...others.filter((member) => !staysLearner(member)), ...changed.voters],
         learners: [...others.filter(staysLearner), ...changed.learners],
       };
-    });
+    }, onRefusal);
   }
 
-  #send(build: (request: number, configuration: Configuration) => Administration): void {
+  #send(build: (request: number, configuration: Configuration) => Administration, onRefusal?: OnRefusal): void {
     const { leader, boards } = this.#cluster;
     const raft = leader?.replica?.raft;
     if (leader === null || raft === undefined || raft === null) return;
     this.#requests += 1;
     const request = build(this.#requests, raft.configuration);
+    if (onRefusal !== undefined) this.#onRefusals.set(this.#requests, onRefusal);
     // The reply goes to the first client, which ignores it.
     leader.whenAwake(() => leader.request(request, boards.length));
   }

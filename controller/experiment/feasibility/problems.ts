@@ -5,6 +5,8 @@ import { unknownName } from "../../../hardware/suggestion.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { BenchKind } from "../../bench.ts";
 import { isReplaced, meansOf, missingCutterMessage } from "../../planner/means.ts";
+import { type Role, serviceOf } from "../../services/service.ts";
+import { services } from "../../services/services.ts";
 import { listed } from "../../words.ts";
 import type { Experiment, Fault, FaultKind, Target } from "../model.ts";
 import { casesOf } from "./rehearse.ts";
@@ -70,6 +72,13 @@ export function limitations(experiment: Experiment, kind: BenchKind): readonly s
   const { workload } = experiment;
   if (workload.besideBoards && !isBesideBoards(workload, kind)) {
     inPart.push(`On a ${kind} bench the clients run on this machine, so none reaches a board whose cable is cut.`);
+  }
+  const { targets = {} } = serviceOf(services, workload) ?? {};
+  for (const [word, { isOfClient }] of Object.entries<Role>(targets)) {
+    const isUsed = experiment.faults.some(({ fault }) => "target" in fault && fault.target.kind === word);
+    if (isUsed && isOfClient && !isBesideBoards(workload, kind)) {
+      inPart.push(`No client runs beside a board, so a fault with the target "${word}" cannot happen.`);
+    }
   }
   // A run refuses boards with another replication.
   const { replication: _, ...others } = experiment.raft;

@@ -178,7 +178,7 @@ export type FilmSummary = {
   readonly failure: FilmFailure | null;
   /** Only for a run that the worker cannot repeat. */
   readonly explanation?: FailureExplanation | null | undefined;
-  /** Why the verdict of a stored run is `unknown`, if it is. */
+  /** Why the verdict is `unknown`, if a fault did not happen or a stored run has that verdict. */
   readonly undecided?: string;
   /** Empty before the end of the experiment. */
   readonly expectations: readonly Omit<JudgedExpectation, "outcome">[];

@@ -2,7 +2,7 @@
 
 import type { BoardSpan, Chronicle } from "../../analysis/chronicle.ts";
 import type { ConcludedRun } from "../../analysis/conclude.ts";
-import type { RunFailure } from "../../analysis/judge.ts";
+import { allFaults, type RunFailure } from "../../analysis/judge.ts";
 import type { Verdict } from "../../check/check.ts";
 import { describeTogether } from "../../check/explain.ts";
 import type { Operation } from "../../check/history/operations.ts";
@@ -16,7 +16,9 @@ import { type FilmOperation, keyOf } from "./operation-list.ts";
 export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[], isOver: boolean): FilmSummary {
   const { bench, run, chronicle, recoveries, judgement } = concluded;
   const services = concluded.services.map((service) => (run.interrupted ? { ...service, ...service.soFar } : service));
+  const missed = judgement.expectations.find(({ expects }) => expects === allFaults);
   return {
+    ...(missed && { undecided: missed.detail }),
     endUs: run.durationUs,
     boards: bench.boards.map(({ name }) => spansOf(chronicle.lanes.get(name) ?? [], run.durationUs)),
     outages: [...outages, ...pulledCables(chronicle)],

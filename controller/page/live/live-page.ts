@@ -3,13 +3,13 @@
 import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
 import type { ShownBench } from "../../bench.ts";
 import { createPanelBench, type PanelBench } from "../../benches/panel/panel-bench.ts";
-import type { LiveRoles } from "../../benches/roles.ts";
 import { realTime } from "../../benches/time.ts";
 import type { OpenedBench } from "../film/opened.ts";
 import { servePage } from "../server.ts";
 import { readFreeExperiment, readSite } from "../site.ts";
 import { LiveFeed, type LiveSource } from "./live-feed.ts";
 import { panelRunOf } from "./live-panel.ts";
+import type { LiveRoles } from "./live-roles.ts";
 import { LiveRun } from "./live-run.ts";
 import type { PagePerson } from "./page-person.ts";
 import { refusalsOf } from "./refusals.ts";

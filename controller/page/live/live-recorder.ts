@@ -10,7 +10,6 @@ import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { readHappening } from "../../analysis/flight-events.ts";
 import type { BenchWatcher, ShownBench } from "../../bench.ts";
 import type { BenchAction } from "../../bench-action.ts";
-import { LiveRoles } from "../../benches/roles.ts";
 import type { Time } from "../../benches/time.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { RealRun, RunEvent } from "../../experiment/run-result.ts";
@@ -22,6 +21,7 @@ import { FilmBuilder } from "../film/builder.ts";
 import { Film, type FilmContradiction, type FilmSummary } from "../film/film.ts";
 import { BoardFollower } from "./board-follower.ts";
 import { LiveCables } from "./live-cables.ts";
+import { LiveRoles } from "./live-roles.ts";
 import { SeenLogs } from "./seen-logs.ts";
 import { Unseen } from "./unseen.ts";
 

@@ -1,28 +1,7 @@
-/** Follows which boards have the roles of a service, such as `holder`, in the events of a bench in real time. */
+/** Follows which boards have the roles of services, such as `holder`, on a live bench. */
 
-import type { RunEvent } from "../experiment/run-result.ts";
-import type { Role } from "../services/service.ts";
-
-/** The roles of one run. */
-export class Roles {
-  readonly #roles: readonly (readonly [name: string, role: Role])[];
-  /** By role: the sighting with the highest rank so far. */
-  readonly #latest = new Map<string, NonNullable<ReturnType<Role["sighting"]>>>();
-
-  constructor(roles: Readonly<Record<string, Role>> = {}) {
-    this.#roles = Object.entries(roles);
-  }
-
-  /** Takes an event of the service. */
-  add(event: RunEvent): void {
-    for (const [name, role] of this.#roles) {
-      const seen = role.sighting(event);
-      if (seen !== null && seen.rank >= (this.#latest.get(name)?.rank ?? 0)) this.#latest.set(name, seen);
-    }
-  }
-
-  readonly boardOf = (role: string): string | null => this.#latest.get(role)?.board ?? null;
-}
+import type { RunEvent } from "../../experiment/run-result.ts";
+import type { Role } from "../../services/service.ts";
 
 /** The roles of all services on a bench that users' own clients use. Its events come from the log, in order. */
 export class LiveRoles {

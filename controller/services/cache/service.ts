@@ -17,6 +17,7 @@ export const cache = {
     /** The board that leads the cache or, between two leaders, the latest one. */
     "cache-leader": {
       needs: "clients of the cache",
+      endsWithProcess: true,
       condition: (board) => `if ${board} leads the cache`,
       sighting: (event) => (event.leader === null ? null : { board: event.leader.board, rank: event.leader.token }),
     },

@@ -20,6 +20,7 @@ export const coordination = {
     /** The board beside which the client with the lock runs or, while the lock is free, the latest one. */
     holder: {
       needs: "clients with a lock",
+      isOfClient: true,
       condition: (board) => `if the client beside ${board} has the lock`,
       sighting: (event) =>
         event.kind === "lock" && event.change.type === "holds"

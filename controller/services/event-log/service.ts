@@ -22,6 +22,7 @@ export const eventLog = {
     /** The board that leads partition 0 or, between two leaders, the latest one. */
     "partition-leader": {
       needs: "clients of the event log",
+      endsWithProcess: true,
       condition: (board) => `if ${board} leads partition 0`,
       sighting: (event) =>
         (event.kind === "partition" || event.kind === "partitionReached") &&
@@ -46,6 +47,7 @@ export const eventLog = {
     /** The board beside which the consumer of partition 0 runs, or ran last. */
     consumer: {
       needs: "clients of the event log",
+      isOfClient: true,
       condition: (board) => `if the client beside ${board} consumes partition 0`,
       sighting: (event) =>
         event.kind === "assigned" && event.partitions.includes(0)
