@@ -1,9 +1,10 @@
 /** The experiments and benches included in the package. */
 
 import { readdirSync, readFileSync } from "node:fs";
+import type { Origin } from "../hardware/yaml-file.ts";
 
 /** The text of a file, and its name for messages. */
-export type TextFile = { readonly name: string; readonly text: string };
+export type TextFile = Origin & { readonly name: string; readonly text: string };
 
 /** The ready bench for users who name none. */
 export const defaultBench = "five-boards";

@@ -7,7 +7,7 @@
 import type { Bench } from "./model.ts";
 import { resolveBench } from "./resolve.ts";
 import { benchFile } from "./schema.ts";
-import { readYamlFile } from "./yaml-file.ts";
+import { type Origin, readYamlFile } from "./yaml-file.ts";
 
 export { cablesPulledByHand, isOpenedByRelays, isPulledByHand, relaySpeedMbpsMax } from "./cutters.ts";
 export type { Damage, Reachability } from "./graph.ts";
@@ -24,7 +24,7 @@ export { YamlFileError } from "./yaml-file-error.ts";
  * @param fileName used in messages, and as the bench's name if the file has none
  * @throws YamlFileError if the text is not YAML, does not match the schema, or describes an impossible bench
  */
-export function parseBench(text: string, fileName: string): Bench {
-  const { value, problems } = readYamlFile(text, fileName, benchFile);
+export function parseBench(text: string, fileName: string, origin: Origin = {}): Bench {
+  const { value, problems } = readYamlFile(text, fileName, benchFile, origin);
   return resolveBench(value, fileName, problems);
 }

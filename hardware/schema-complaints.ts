@@ -1,6 +1,8 @@
 /** Converts zod's issues to messages with the value found, the values allowed, and a suggestion. */
 
 import * as z from "zod";
+import { counterpartAdvice, valuesMeantBy } from "../device/spelling/foreign-words.ts";
+import { misplacedKeyAdvice } from "../device/spelling/misplaced-key.ts";
 import { colonAdvice } from "../device/spelling/words.ts";
 import { mistakesMax } from "../device/spelling/yaml-document.ts";
 import { closest, suggestion } from "./suggestion.ts";
@@ -28,19 +30,21 @@ function complaints(issue: Issue, schema: z.ZodType, unknownKeys: readonly strin
   const path = issue.path.map((step) => (typeof step === "symbol" ? String(step) : step));
   if (issue.code === "unrecognized_keys") {
     const known = knownKeys(schema, path, issue.input);
+    const adviceFor = (key: string): string =>
+      colonAdvice(key) ||
+      counterpartAdvice(key, known) ||
+      misplacedKeyAdvice(path, key, schema) ||
+      suggestion(key, known);
     return issue.keys.map((key) => ({
       path,
       key,
-      message: (place) =>
-        `${place} is not a setting; use one of ${known.join(", ")}.${colonAdvice(key) || suggestion(key, known)}`,
+      message: (place) => `${place} is not a setting; use one of ${known.join(", ")}.${adviceFor(key)}`,
     }));
   }
   const missing = issue.input === undefined && path.length > 0;
   // Otherwise a misspelt setting would be reported twice: as unknown and as missing.
   if (missing && unknownKeys.some((key) => closest(key, [String(path.at(-1))]) !== null)) return [];
-  const word = writtenWord(issue);
-  const isForMapping = issue.code === "invalid_type" && issue.expected === "object";
-  const hint = word === null ? "" : (isForMapping && colonAdvice(word)) || suggestion(word, allowedWords(issue));
+  const hint = valueAdvice(issue, schema, path);
   return [
     {
       path,
@@ -51,6 +55,31 @@ function complaints(issue: Issue, schema: z.ZodType, unknownKeys: readonly strin
           : `${place} is ${found}, but must be ${issue.message}.${hint}`,
     },
   ];
+}
+
+/** A sentence, after a space, about what a wrong value may have meant; or "". */
+function valueAdvice(issue: Issue, schema: z.ZodType, path: Complaint["path"]): string {
+  const word = writtenWord(issue);
+  const allowed = allowedWords(issue);
+  if (word === null) return typeof issue.input === "number" ? counterpartAdvice(String(issue.input), allowed) : "";
+  const isForMapping = issue.code === "invalid_type" && issue.expected === "object";
+  const advice = isForMapping
+    ? colonAdvice(word) || selectorAdvice(schema, path, word)
+    : counterpartAdvice(word, allowed);
+  return advice || suggestion(word, allowed);
+}
+
+/** Advice for a word in place of a mapping that one of its keys could have, as in `workload: cache`; or "". */
+function selectorAdvice(schema: z.ZodType, path: Complaint["path"], word: string): string {
+  for (const own of valuesMeantBy(word)) {
+    const key = knownKeys(schema, path, null).find((each) =>
+      schemasAt(schema, [...path, each]).some(
+        (field) => !(field instanceof z.ZodString) && field.safeParse(own).success,
+      ),
+    );
+    if (key !== undefined) return ` Did you mean "{ ${key}: ${own} }"?`;
+  }
+  return "";
 }
 
 /** The unknown keys in the same mapping as the issue's key. */
@@ -143,11 +172,15 @@ function allowedWords(issue: Issue): readonly string[] {
 
 /** The allowed keys of the mapping at this path. */
 function knownKeys(schema: z.ZodType, path: readonly (string | number)[], input: unknown): readonly string[] {
-  let candidates = alternatives(schema);
-  for (const step of path) candidates = candidates.flatMap((each) => inside(each, step)).flatMap(alternatives);
-  const objects = candidates.filter((each) => each instanceof z.ZodObject);
+  const objects = schemasAt(schema, path).filter((each) => each instanceof z.ZodObject);
   const fitting = objects.filter((each) => literalsFit(each, input));
   return [...new Set((fitting.length === 0 ? objects : fitting).flatMap((each) => Object.keys(each.shape)))];
+}
+
+function schemasAt(schema: z.ZodType, path: readonly (string | number)[]): readonly z.ZodType[] {
+  let candidates = alternatives(schema);
+  for (const step of path) candidates = candidates.flatMap((each) => inside(each, step)).flatMap(alternatives);
+  return candidates;
 }
 
 function alternatives(schema: unknown): readonly z.ZodType[] {

@@ -26,6 +26,12 @@ export type Problems = {
 /** A file that matches its schema. The caller adds problems of its own checks to `problems`. */
 export type YamlFile<Value> = { readonly value: Value; readonly problems: Problems };
 
+/** Where a text comes from. */
+export type Origin = {
+  /** From a stored run. It is read as that run has read it, even where a new file would be refused as misleading. */
+  readonly isStored?: true;
+};
+
 /**
  * Reads a file and checks it against a schema. Accepts other spellings of its keys and values.
  *
@@ -35,6 +41,7 @@ export function readYamlFile<Schema extends z.ZodType>(
   text: string,
   fileName: string,
   schema: Schema,
+  { isStored }: Origin = {},
 ): YamlFile<z.output<Schema>> {
   const document = new YamlDocument(text);
   const found: Mistake[] = [...document.mistakes];
@@ -47,6 +54,7 @@ export function readYamlFile<Schema extends z.ZodType>(
       throw new YamlFileError(sorted.map((mistake) => ({ file: fileName, ...mistake })));
     },
   };
+  if (found.length === 0 && !isStored) found.push(...document.doubtfulNumbers());
   problems.throwIfAny();
 
   const value = respell(document.value, schema);

@@ -34,6 +34,7 @@ const listsAndSchemas = [
   "device/board/configuration/configuration-schema.ts",
   "device/gateway/protocols.ts",
   "device/machine/machines.ts",
+  "device/spelling/foreign-words.ts",
   "hardware/protocols.ts",
   "sim/services/services.ts",
 ];

@@ -89,6 +89,7 @@ export function concludeRun<Run extends RunResult>(
     chronicle,
     availability,
     history: check,
+    hasOnlyWrites: history.operations.every(({ op }) => op === "write"),
     services,
     violation,
     liveness,

@@ -33,6 +33,8 @@ export type Evidence = {
   readonly availability: Availability;
   /** The checker's verdict on the history. */
   readonly history: Verdict;
+  /** Whether all operations were writes, whose answers show nothing about the state. */
+  readonly hasOnlyWrites?: boolean;
   readonly services: readonly Pick<Findings, "promises">[];
   /** For simulated runs: the first broken invariant, and the liveness demand that was not met at the end. */
   readonly violation: Violation | null;
@@ -117,13 +119,16 @@ function judgePromise(promise: Promised, evidence: Evidence): Judged {
   }
 }
 
-function judgeSafety(kind: CheckResult["name"], { history, violation, expect }: Evidence): Judged {
+function judgeSafety(kind: CheckResult["name"], { history, violation, expect, hasOnlyWrites }: Evidence): Judged {
   const check = history.checks.find(({ name }) => name === kind);
   if (check?.verdict === "invalid") {
     const before = violation === null || kind !== "linearizable" ? "" : ` ${rule(violation)}`;
     return { outcome: "broken", detail: `${check.reason}${before}` };
   }
   if (history.statistics.ok === 0) return { outcome: "undecided", detail: "Not decided: no client was answered." };
+  if (hasOnlyWrites === true) {
+    return { outcome: "undecided", detail: 'Not decided: clients only wrote. Add "read" to the mix.' };
+  }
   const outcome = check?.verdict === "valid" ? "kept" : "undecided";
   const detail = check?.reason ?? "It was not checked.";
   if (!expectsWrongAnswer(expect)) return { outcome, detail };

@@ -14,7 +14,7 @@ import { notesOnInitialValue, suspectedValues } from "./initial-value-note.ts";
 import { ChoiceError, inferModel, modelNamed, requireConsistencyModels, requireRegisters } from "./jepsen/choice.ts";
 import { type JepsenOperation, OperationError } from "./jepsen/event.ts";
 import { withKeys } from "./jepsen/keys.ts";
-import type { Finding, ModelOptions } from "./jepsen/model.ts";
+import type { Finding, Model, ModelOptions } from "./jepsen/model.ts";
 import type { JepsenHistory } from "./jepsen/pairing.ts";
 import { checkKeys, diagramOfFinding } from "./jepsen/verdict.ts";
 import { Budget, checkLimits } from "./linearizability/budget.ts";

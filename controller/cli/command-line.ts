@@ -187,11 +187,14 @@ export function createCommandLine(shell: Shell): CommandLine {
 
   for (const add of commandGroups) add(program, shell, exitWith);
   return {
-    execute: (args) =>
-      program.parseAsync(respellArguments(program, args), { from: "user" }).then(
-        () => status,
-        (error: unknown) => explain(error, shell),
-      ),
+    async execute(args) {
+      try {
+        await program.parseAsync(respellArguments(program, args), { from: "user" });
+        return status;
+      } catch (error) {
+        return explain(error, shell);
+      }
+    },
   };
 }
 

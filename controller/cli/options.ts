@@ -1,6 +1,7 @@
 /** Parsers for the values of options. Their errors state the allowed values. */
 
 import { InvalidArgumentError, Option } from "commander";
+import { thousandsDoubt } from "../../device/spelling/thousands.ts";
 import { characterAdvice, plainWord } from "../../device/spelling/words.ts";
 import type { Replication } from "../../hardware/model.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
@@ -45,7 +46,7 @@ export function minutesOption(text: string): number {
 
 /** The duration of a cut, such as `30s`, in milliseconds. */
 export function leaseOption(text: string): number {
-  const leaseMs = Math.round(parseDurationUs(text) / 1_000);
+  const leaseMs = Math.round(parseDurationUs(unambiguous(text)) / 1_000);
   if (leaseMs >= 1 && leaseMs <= leaseMsMax) return leaseMs;
   throw invalidValue("It must be a duration from 1ms to 24h, such as 500ms, 30s or 2m.", text);
 }
@@ -82,7 +83,7 @@ export function repeatedOption(text: string, earlier: readonly string[] = []): r
 /** Returns a parser for a whole number from `min` to `max`. */
 export function wholeNumber(min: number, max: number): (text: string) => number {
   return (text) => {
-    const digits = plainWord(text);
+    const digits = plainWord(unambiguous(text));
     const number = /^\d{1,15}$/.test(digits) ? Number(digits) : Number.NaN;
     if (number >= min && number <= max) return number;
     throw invalidValue(`It must be a whole number from ${min} to ${max}.`, text);
@@ -92,7 +93,16 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
 /** A time in the option's unit, from a number alone or from a duration such as `90s`; `NaN` if it is neither. */
 export function amountOf(text: string, unit: "ms" | "s" | "m"): number {
   const number = decimalOf(text);
-  return Number.isNaN(number) ? parseDurationUs(text) / parseDurationUs(`1${unit}`) : number;
+  if (Number.isNaN(number)) return parseDurationUs(unambiguous(text)) / parseDurationUs(`1${unit}`);
+  unambiguous(`${text}${unit}`);
+  return number;
+}
+
+/** The text of a number or duration. @throws InvalidArgumentError if its dot may separate thousands */
+export function unambiguous(text: string): string {
+  const doubt = thousandsDoubt(text);
+  if (doubt === null) return text;
+  throw new InvalidArgumentError(doubt);
 }
 
 /** A number without a sign, with or without decimals; `NaN` for other text. */

@@ -8,6 +8,8 @@ program
   .argument("[words...]")
   .option("--seed <number>")
   .option("--dry-run")
+  .option("--replicas <count>")
+  .addOption(new Option("--replication <kind>").choices(["push", "pull"]))
   .addOption(new Option("--vs <peer>").choices(["etcd"]));
 program.command("test").argument("[program...]").option("--seed <number>");
 
@@ -26,3 +28,10 @@ test.each(["run Run –5 a\u00a0b -seed --sead", "run --seed —dry-run", "run -
     expect(respellArguments(program, typed.split(" "))).toEqual(typed.split(" "));
   },
 );
+
+test.each([
+  ["run --replication KRaft", 'Did you mean "pull"?'],
+  ["run --replication-factor=3", "Did you mean --replicas?"],
+])("%s gets our word", (typed, advice) => {
+  expect(() => respellArguments(program, typed.split(" "))).toThrow(advice);
+});

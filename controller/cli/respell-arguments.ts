@@ -1,9 +1,16 @@
 /** Accepts commands and options in other letter case, and with the dashes and spaces that web pages put into them. */
 
 import type { Command, Option } from "commander";
+import { printable } from "../../device/printable.ts";
+import { counterpartAdvice, keysMeantBy } from "../../device/spelling/foreign-words.ts";
 import { findWord, plainText } from "../../device/spelling/words.ts";
+import { UserError } from "../shell.ts";
 
-/** The arguments with the names of commands and options, and an option's choice, as commander expects them. */
+/**
+ * The arguments with the names of commands and options, and an option's choice, as commander expects them.
+ *
+ * @throws UserError at another system's word for an option or a choice.
+ */
 export function respellArguments(program: Command, args: readonly string[]): readonly string[] {
   const rest = [...args];
   const spelt: string[] = [];
@@ -20,6 +27,7 @@ export function respellArguments(program: Command, args: readonly string[]): rea
       spelt.push(command.name());
       rest.unshift(...glued);
     } else if (option?.long === undefined) {
+      refuseForeignOption(command, flag);
       spelt.push(typed);
     } else if (value !== undefined) {
       spelt.push(`${option.long}=${choiceOf(option, typed.slice(flag.length + 1))}`);
@@ -36,15 +44,29 @@ function findCommand({ commands }: Command, typed: string): Command | undefined 
 }
 
 function findOption(command: Command, typed: string): Option | undefined {
-  // An argument of such a command may belong to the program that it runs.
-  const runsProgram = command.registeredArguments.some((each) => each.variadic && /program|command/.test(each.name()));
-  const dashes = runsProgram ? /^--/ : /^(?:-[\p{Pd}−]|(?!-)[\p{Pd}−]{1,2})/u;
+  const dashes = runsProgram(command) ? /^--/ : /^(?:-[\p{Pd}−]|(?!-)[\p{Pd}−]{1,2})/u;
   if (!dashes.test(typed)) return undefined;
   const name = plainText(typed.replace(dashes, ""));
   const options = command.createHelp().visibleOptions(command);
   return options.find(({ long }) => long !== undefined && findWord(name, [long.slice(2)]) !== undefined);
 }
 
-function choiceOf({ argChoices = [] }: Option, typed: string): string {
-  return findWord(typed, argChoices) ?? typed;
+function refuseForeignOption(command: Command, flag: string): void {
+  if (!flag.startsWith("--") || runsProgram(command)) return;
+  const names = keysMeantBy(flag.slice(2)).map((word) => `--${word}`);
+  const own = command.options.find(({ long = "" }) => names.includes(long));
+  if (own === undefined) return;
+  throw new UserError(`${command.name()} has no option ${printable(flag)}. Did you mean ${own.long}?`);
+}
+
+function choiceOf({ long, argChoices = [] }: Option, typed: string): string {
+  const choice = findWord(typed, argChoices);
+  const advice = choice === undefined ? counterpartAdvice(typed, argChoices) : "";
+  if (advice === "") return choice ?? typed;
+  throw new UserError(`${long} is "${printable(typed)}", but must be one of ${argChoices.join(", ")}.${advice}`);
+}
+
+/** An argument of such a command may belong to the program that it runs. */
+function runsProgram({ registeredArguments }: Command): boolean {
+  return registeredArguments.some((each) => each.variadic && /program|command/.test(each.name()));
 }

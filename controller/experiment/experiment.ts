@@ -1,11 +1,12 @@
 /** Parses `experiment.yaml`. */
 
 import { nameOfFile } from "../../device/spelling/words.ts";
-import { type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
+import { type Origin, type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
 import { adrift } from "../invocation.ts";
 import type { Expectation } from "./file/expectations.ts";
 import { percentToPpm, resolveFaults } from "./file/faults.ts";
+import { refuseShadowedSettings, refuseUnfitPromises } from "./file/fitting.ts";
 import { parsePromise } from "./file/promises.ts";
 import { type ExperimentFile, experimentFile } from "./file/schema.ts";
 import { kindOf, resolveWorkload } from "./file/workload.ts";
@@ -24,8 +25,8 @@ const durationUsMax = 24 * 3_600_000_000;
  * @throws {YamlFileError} if the text is not valid YAML, does not match the schema, or describes something
  * impossible.
  */
-export function parseExperiment(text: string, fileName: string): Experiment {
-  const { value: file, problems } = readYamlFile(text, fileName, experimentFile);
+export function parseExperiment(text: string, fileName: string, origin: Origin = {}): Experiment {
+  const { value: file, problems } = readYamlFile(text, fileName, experimentFile, origin);
   for (const field of ["program", "nodes", "latency"] as const) {
     if (file[field] === undefined) continue;
     const message =
@@ -42,6 +43,10 @@ export function parseExperiment(text: string, fileName: string): Experiment {
     faults: resolveFaults(file, head.durationUs, problems),
     expect: (file.expect ?? kindOf(file.workload).expect).map(resolveExpectation),
   };
+  if (!origin.isStored) {
+    refuseUnfitPromises(file, experiment.expect, problems);
+    refuseShadowedSettings(file, problems);
+  }
   checkSize(experiment, problems);
   problems.throwIfAny();
   return experiment;

@@ -55,7 +55,7 @@ faults:
 test("given settings of own nodes without a program, then the message names the missing line", () => {
   expect(complaintsAbout("duration: 5s\nnodes: 3\nworkload: { kind: g-set }", parseExperiment)).toEqual([
     '2: "nodes" applies only to your own nodes: add "program:" with the command that starts one.',
-    '3: The workload "g-set" is for your own nodes: add "program:" with the command that starts one.',
+    '3: The workload "g-set" is for your own nodes: add "program:" with the command that starts one. For Adrift\'s own boards, remove "kind".',
   ]);
 });
 

@@ -1,7 +1,7 @@
 /** Parses an experiment that runs a learner's own nodes instead of Raft: an `experiment.yaml` with `program`. */
 
 import { YamlDocument } from "../../device/spelling/yaml-document.ts";
-import { type Path, type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
+import { type Origin, type Path, type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
 import { defaultWorkload } from "../../sim/cluster/workload.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
 import { isRoleName } from "../services/services.ts";
@@ -40,8 +40,8 @@ export function hasProgram(text: string): boolean {
  * @param fileName For messages, and for the experiment's name if the file has none.
  * @throws {YamlFileError} if the text is invalid, or has settings that do not apply to learners' nodes.
  */
-export function parseProgramExperiment(text: string, fileName: string): ProgramExperiment {
-  const { value: file, problems } = readYamlFile(text, fileName, experimentFile);
+export function parseProgramExperiment(text: string, fileName: string, origin: Origin = {}): ProgramExperiment {
+  const { value: file, problems } = readYamlFile(text, fileName, experimentFile, origin);
   const { program = [], workload = {} } = file;
   const head = resolveHead(file, fileName, problems);
   const experiment = {

@@ -91,7 +91,9 @@ export function readTrial(path: string): StoredTrial | null {
   if (!text.includes('"kind": "program"')) return null;
   const record: TrialRecord = JSON.parse(text);
   const readIfAny = (name: "experiment" | "bench"): TextFile | null =>
-    existsSync(join(path, runFiles[name])) ? { name: join(path, runFiles[name]), text: read(name) } : null;
+    existsSync(join(path, runFiles[name]))
+      ? { name: join(path, runFiles[name]), text: read(name), isStored: true }
+      : null;
   return {
     path,
     record,

@@ -121,8 +121,8 @@ function nameOf({ path }: KeptRun): string {
 }
 
 function inputsOf(kept: KeptRun) {
-  const bench = parseBench(kept.bench.text, kept.bench.name);
-  const written = preferNames(parseExperiment(kept.experiment.text, kept.experiment.name), bench);
+  const bench = parseBench(kept.bench.text, kept.bench.name, kept.bench);
+  const written = preferNames(parseExperiment(kept.experiment.text, kept.experiment.name, kept.experiment), bench);
   const inputs = { experiment: withReplication(written, kept.record.replication), bench };
   return kept.record.kind === "qemu" ? forEmulatedBoards(inputs) : inputs;
 }

@@ -29,7 +29,8 @@ export function openedTrialOf(trial: StoredTrial): Extract<OpenedRun, { readonly
   if (nodes.length === 0) {
     throw new UserError(`In ${path}, the program did not start as a node, so there is nothing to show.`);
   }
-  const bench = trial.bench === null ? meshBench(nodes) : nodeBench(parseBench(trial.bench.text, trial.bench.name));
+  const bench =
+    trial.bench === null ? meshBench(nodes) : nodeBench(parseBench(trial.bench.text, trial.bench.name, trial.bench));
   const heartbeatMs = Math.max(heartbeatMsMin, messageLengths * meanTravelMs(events));
   const timed = { ...bench, timing: { ...bench.timing, heartbeatMs } };
   const film = filmOfTrial({

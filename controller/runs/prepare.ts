@@ -34,9 +34,9 @@ export function prepare(
   benchFileOf: (experiment: Experiment) => TextFile,
   { dryRun = false, replication }: Choices = {},
 ): Prepared {
-  const written = parseExperiment(experimentFile.text, experimentFile.name);
+  const written = parseExperiment(experimentFile.text, experimentFile.name, experimentFile);
   const benchFile = benchFileOf(written);
-  const bench = parseBench(benchFile.text, benchFile.name);
+  const bench = parseBench(benchFile.text, benchFile.name, benchFile);
   const experiment = withReplication(preferNames(written, bench), replication);
   const workload = workloadProblem(experiment, kind);
   const found = [

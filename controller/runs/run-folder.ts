@@ -202,8 +202,8 @@ export function readRunFolder(given: string, base: string): KeptRun {
   return {
     path,
     record,
-    bench: { name: record.benchFile, text: readFrom(path, runFiles.bench) },
-    experiment: { name: record.experimentFile, text: readFrom(path, runFiles.experiment) },
+    bench: { name: record.benchFile, text: readFrom(path, runFiles.bench), isStored: true },
+    experiment: { name: record.experimentFile, text: readFrom(path, runFiles.experiment), isStored: true },
     history: readFrom(path, runFiles.history),
     events: readFrom(path, runFiles.events),
     verdict: readFrom(path, runFiles.verdict),

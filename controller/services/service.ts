@@ -64,6 +64,8 @@ export type WorkloadKind<Written = object, Settings = unknown> = {
   readonly keys: readonly string[];
   /** The default of `operationsPerSecond`. */
   readonly operationsPerSecond: number;
+  /** The promises of safety that its runs can keep or break. */
+  readonly promises: readonly string[];
   /** The promises that a run must keep unless the experiment has `expect`. */
   readonly expect: readonly string[];
   /** The service's targets that exist with this workload. */

@@ -1,9 +1,9 @@
 /** Rewrites the keys and values of a file into the spelling of its schema. */
 
-import { type $ZodType, type JSONSchema, safeParse, toJSONSchema } from "zod/v4/core";
+import { type $ZodType, safeParse } from "zod/v4/core";
+import { alternatives, type Shape, shapeOf } from "./shapes.ts";
 import { findWord, plainText, plainWord } from "./words.ts";
 
-type Shape = JSONSchema.JSONSchema;
 type Entry = readonly [key: string, value: unknown];
 
 /**
@@ -12,13 +12,8 @@ type Entry = readonly [key: string, value: unknown];
  */
 export function respell(value: unknown, schema: $ZodType): unknown {
   if (safeParse(schema, value).success) return value;
-  const shape = shapesBySchema.get(schema) ?? toJSONSchema(schema, { io: "input", unrepresentable: "any" });
-  shapesBySchema.set(schema, shape);
-  return conform(value, [shape], "");
+  return conform(value, [shapeOf(schema)], "");
 }
-
-/** The page's editor parses its text after every key. */
-const shapesBySchema = new WeakMap<$ZodType, Shape>();
 
 /** @param key the setting that has this value */
 function conform(value: unknown, allowed: readonly unknown[], key: string): unknown {
@@ -34,15 +29,6 @@ function conform(value: unknown, allowed: readonly unknown[], key: string): unkn
   if (typeof value !== "string") return value;
   const readings = shapes.map((shape) => readAs(value, shape, key)).filter((reading) => reading !== undefined);
   return readings.includes(value) ? value : (readings[0] ?? value);
-}
-
-function alternatives(shape: unknown): readonly Shape[] {
-  if (!isShape(shape)) return [];
-  return (shape.anyOf ?? shape.oneOf)?.flatMap(alternatives) ?? [shape];
-}
-
-function isShape(shape: unknown): shape is Shape {
-  return typeof shape === "object" && shape !== null;
 }
 
 function conformMapping(entries: readonly Entry[], shapes: readonly Shape[]): unknown {

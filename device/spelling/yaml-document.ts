@@ -1,9 +1,10 @@
 /** Parses the YAML that people write, within limits, and locates its values for messages. */
 
 import type { Document, Node, Pair, YAMLError } from "yaml";
-import { isAlias, isCollection, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit } from "yaml";
+import { isAlias, isCollection, isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } from "yaml";
 import { messageOf } from "../errors.ts";
 import { plainPunctuation } from "./punctuation.ts";
+import { thousandsDoubt } from "./thousands.ts";
 import { characterAdvice, colonAdvice, findWord } from "./words.ts";
 
 /** The path of a value in a file, as keys and positions: `["boards", 2, "inbox"]`. */
@@ -23,6 +24,9 @@ const aliasesMax = 1_000;
 const valuesMax = 50_000;
 /** How many mistakes are reported. A file with more is of another kind, and the rest would not help. */
 export const mistakesMax = 50;
+
+/** The keys of percentages, which end at 100, and of a command's words. */
+const withoutThousands = /percent|program/i;
 
 /** A YAML file. Its keys are found in any spelling that `respell` accepts. */
 export class YamlDocument {
@@ -72,6 +76,19 @@ export class YamlDocument {
     if (source === "") return "empty";
     if (source.includes("\n")) return "text of several lines";
     return source.length > 40 ? `\`${source.slice(0, 40)}…\`` : `\`${source}\``;
+  }
+
+  /** The numbers whose dot may separate thousands. Their values no longer show that: YAML reads `1.000` as 1. */
+  doubtfulNumbers(): readonly Mistake[] {
+    const doubts: Mistake[] = [];
+    visit(this.#document, {
+      Scalar: (place, { source = "", range }, ancestors) => {
+        const key = String(ancestors.findLast(isPair)?.key);
+        const doubt = place === "key" || withoutThousands.test(key) ? null : thousandsDoubt(source);
+        if (doubt !== null) doubts.push({ ...this.#positionAt(range?.[0] ?? 0), message: `\`${key}\`: ${doubt}` });
+      },
+    });
+    return doubts.slice(0, mistakesMax);
   }
 
   #add(offset: number, message: string): void {

@@ -49,6 +49,15 @@ describe.each(releases)("given the files of %s", (release) => {
     expect((await open("emulated")).run).toMatchObject({ recordedOn: "qemu", bench: { timing: { heartbeatMs: 200 } } });
   });
 
+  test("then a run whose files would now be refused as misleading opens, and is repeated", async () => {
+    cpSync(join(folder, "simulated"), join(folder, "misleading"), { recursive: true });
+    const experiment = "duration: 2.000s\nworkload: { clients: 2.000 }\nexpect: [no-late-writes]\n";
+    writeFileSync(join(folder, "misleading", "experiment.yaml"), experiment);
+    expect((await open("misleading")).run.experiment.workload.clients).toBe(2);
+    expect(await adrift(["replay", "misleading"])).toMatchObject({ status: 1, err: "" });
+    expect(await adrift(["run", join("misleading", "experiment.yaml")])).toMatchObject({ status: 64 });
+  });
+
   test("then the story of a run shows that the leader stepped down, and that another handed over", async () => {
     const story = JSON.stringify((await open("local")).film.summary.story);
     expect(story).toMatch(/steps down/);

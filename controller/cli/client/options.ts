@@ -4,7 +4,7 @@ import { InvalidArgumentError } from "commander";
 import type { Fence } from "../../../device/mqtt/client.ts";
 import { parseDurationUs } from "../../../sim/kernel/duration.ts";
 import { adrift } from "../../invocation.ts";
-import { invalidValue } from "../options.ts";
+import { invalidValue, unambiguous } from "../options.ts";
 
 /** The values of these options. */
 export type ClientOptions = {
@@ -26,7 +26,7 @@ const durationMsMax = 600_000;
 
 /** Parses a duration into milliseconds. */
 export function durationOption(text: string): number {
-  const durationMs = parseDurationUs(text) / 1_000;
+  const durationMs = parseDurationUs(unambiguous(text)) / 1_000;
   if (durationMs >= 1 && durationMs <= durationMsMax) return durationMs;
   throw invalidValue("It must be a time from 1ms to 10m, such as 500ms or 5s.", text);
 }

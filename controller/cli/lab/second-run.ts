@@ -41,10 +41,10 @@ function keepGap(workspace: Workspace, folder: string): void {
   const { record, experiment: file } = kept;
   // A run in real time counts as interrupted until it has ended.
   if (record.kind === "simulated" || record.interrupted || file.text !== workspace.source) return;
-  const bench = parseBench(kept.bench.text, kept.bench.name);
+  const bench = parseBench(kept.bench.text, kept.bench.name, kept.bench);
   const chronicler = new Chronicler(bench, services);
   for (const event of parseLines<RunEvent>(kept, "events")) chronicler.add(event);
   const run = { ...record, history: parseLines<HistoryEvent>(kept, "history") };
-  const gap = gapOf(concludeRun(parseExperiment(file.text, file.name), bench, run, chronicler));
+  const gap = gapOf(concludeRun(parseExperiment(file.text, file.name, file), bench, run, chronicler));
   if (gap !== null) workspace.keepSecondRun({ text: file.text, kind: record.kind, gap });
 }

@@ -14,7 +14,7 @@ import {
 import type { ExitWith } from "../program.ts";
 import type { BrokerOptions } from "./broker.ts";
 import type { CutOptions, PartitionOptions } from "./faults.ts";
-import { protocolOptions } from "./protocol-options.ts";
+import { protocolOptions, protocolsAdvice } from "./protocol-options.ts";
 import type { UpOptions } from "./up.ts";
 
 const defaultLeaseMs = 60_000;
@@ -35,12 +35,11 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
     .option("--data <dir>", "store the boards' data and logs in this folder, and keep it", folderOption)
     .option("--port <port>", "the first broker's port, or the next free one", portOption, defaultPort)
     .option("--keys <dir>", "a folder of keys, for TLS with client certificates")
-    .option(
-      "--quota <megabytes>",
-      "the size beyond which the state may not grow (default: by the memory)",
-      wholeNumber(1, 1_000_000),
+    .option("--quota <megabytes>", "the size beyond which the state may not grow (default: by the memory)", (text) =>
+      wholeNumber(1, 1_000_000)(text.replace(/ ?mb$/i, "")),
     )
     .addOption(replicationOption("the bench's setting, or else push"))
+    .showHelpAfterError(protocolsAdvice)
     .action((options: UpOptions) => exitWith(import("./up.ts").then(({ up }) => up(shell, options))));
   for (const { name, setting, choices, description } of protocolOptions) {
     upCommand.addOption(new Option(`--${name} <${setting}>`, description).choices(choices));

@@ -14,6 +14,10 @@ export const protocolOptions = [
   },
 ] as const;
 
+/** For users who look for another such option. */
+export const protocolsAdvice =
+  'The ports for the clients of Redis, Kafka and ZooKeeper are open by default. Their settings are under "protocols" in bench.yaml.';
+
 /** The values of these options. */
 export type ProtocolOptions = { readonly [Name in (typeof protocolOptions)[number]["name"]]?: string };
 

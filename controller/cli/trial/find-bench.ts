@@ -46,7 +46,7 @@ export function findNodeBench(
 /** The nodes and their cables: those of the bench or, without one, a cable between every two nodes. */
 export function benchOfNodes(file: TextFile | null, nodes: Nodes): Bench {
   if (file === null) return meshBench(nodes ?? nodeCountDefault);
-  const bench = nodeBench(parseBench(file.text, file.name));
+  const bench = nodeBench(parseBench(file.text, file.name, file));
   if (nodes === null) return bench;
   throw new UserError(
     `${file.name} has ${bench.boards.length} boards, which are the nodes: give either a bench or ${typeof nodes === "number" ? "a number of nodes" : "their names"}.`,

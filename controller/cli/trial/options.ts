@@ -12,7 +12,7 @@ import type { StageName } from "../../workload/stages/names.ts";
 import { parseSchedule } from "../../workload/stages/schedule.ts";
 import type { TopologyName } from "../../workload/topology.ts";
 import { type NodeFaultKind, nodeFaultKinds } from "../../workload/trial-result.ts";
-import { amountOf, decimalOf, invalidValue } from "../options.ts";
+import { amountOf, decimalOf, invalidValue, unambiguous } from "../options.ts";
 
 /** The options as commander parses them. */
 export type TestOptions = {
@@ -72,7 +72,7 @@ export function faultsOption(text: string): readonly NodeFaultKind[] {
 /** Returns a parser for a number from `min` to `max`. With a `unit`, it also accepts a duration. */
 export function numberFrom(min: number, max: number, unit?: "ms" | "s"): (text: string) => number {
   return (text) => {
-    const number = unit === undefined ? decimalOf(text) : amountOf(text, unit);
+    const number = unit === undefined ? decimalOf(unambiguous(text)) : amountOf(text, unit);
     if (number >= min && number <= max) return number;
     throw invalidValue(`It must be a number from ${min} to ${max}.`, text);
   };

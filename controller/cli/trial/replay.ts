@@ -92,7 +92,13 @@ async function planOfStored(shell: Shell, { record, experiment, bench }: StoredT
   const { seed, words, programFolder = "" } = record;
   if (experiment !== null) {
     const program = await findProgram({ ...shell, folder: resolve(shell.folder, programFolder) }, words, undefined);
-    return planOfFile(parseProgramExperiment(experiment.text, experiment.name), experiment.name, bench, program, seed);
+    return planOfFile(
+      parseProgramExperiment(experiment.text, experiment.name, experiment),
+      experiment.name,
+      bench,
+      program,
+      seed,
+    );
   }
   const options = { ...(record.options as TestOptions), seed, runs: 1 };
   return planOf(await findProgram(shell, words, options.bin), options, bench);

@@ -1,5 +1,6 @@
 /** Which faults of an experiment a bench does not support, or only in part. Checked before anything starts. */
 
+import { counterpartAdvice } from "../../../device/spelling/foreign-words.ts";
 import { type Bench, type Board, type Cable, isPulledByHand } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
@@ -8,6 +9,7 @@ import { isReplaced, meansOf, missingCutterMessage } from "../../planner/means.t
 import { type Role, serviceOf } from "../../services/service.ts";
 import { services } from "../../services/services.ts";
 import { listed } from "../../words.ts";
+import { targetWords } from "../file/target.ts";
 import type { Experiment, Fault, FaultKind, Target } from "../model.ts";
 import { casesOf } from "./rehearse.ts";
 
@@ -148,7 +150,10 @@ function unknownTargets(fault: Fault, bench: Bench): readonly string[] {
     const { what, known } = namesFor(fault.kind, bench);
     return fault.target.names
       .filter((name) => !known.includes(name))
-      .map((name) => `The fault "${fault.kind}" on the bench ${bench.name}: ${unknownName(what, name, known)}`);
+      .map(
+        (name) =>
+          `The fault "${fault.kind}" on the bench ${bench.name}: ${unknownName(what, name, known)}${counterpartAdvice(name, targetWords)}`,
+      );
   }
   const boards = namesOf(bench.boards);
   const named = fault.groups.flat();

@@ -1,5 +1,6 @@
 /** The workload of an experiment's file: single operations with our own client, or a workload of a service. */
 
+import { counterpartAdvice, valuesMeantBy } from "../../../device/spelling/foreign-words.ts";
 import { resolveProtocols } from "../../../hardware/protocols.ts";
 import type { Problems } from "../../../hardware/yaml-file.ts";
 import { defaultWorkload } from "../../../sim/cluster/workload.ts";
@@ -26,6 +27,7 @@ const operations: WorkloadKind = {
   summary: "send single operations",
   keys: ["keys", "mix", "readMode", "timeout", "retryAfter"],
   operationsPerSecond: defaultWorkload.operationsPerSecond,
+  promises: ["linearizable", "exactly-once"],
   expect: ["linearizable", "exactly-once"],
   targets: [],
   resolve: (_written, common) => common,
@@ -35,6 +37,17 @@ const operations: WorkloadKind = {
 /** The description of a workload's `kind`. */
 export function kindOf({ kind = "" }: Pick<Written, "kind"> = {}): WorkloadKind {
   return workloadKinds.get(kind) ?? operations;
+}
+
+/** A workload in a message. */
+export function describeKind(written: Pick<Written, "kind"> = {}): string {
+  return kindOf(written) === operations ? "a workload of single operations" : `the workload "${written.kind}"`;
+}
+
+/** How to choose a workload that has what the user wants: `write "kind: cache"`. */
+export function kindAdvice(has: (kind: WorkloadKind) => boolean): string {
+  if (has(operations)) return 'remove "kind"';
+  return `write ${[...workloadKinds].flatMap(([name, kind]) => (has(kind) ? [`"kind: ${name}"`] : [])).join(" or ")}`;
 }
 
 /** What a run of this workload must keep unless its experiment has `expect`. */
@@ -85,12 +98,16 @@ function refuseKeys(written: Written, problems: Problems): void {
   const kind = kindOf(written);
   if (written.kind !== undefined && kind === operations) {
     const message = `The workload "${written.kind}" is for your own nodes: add "program:" with the command that starts one.`;
-    problems.add(["workload", "kind"], message);
+    const own = kindMeantBy(written.kind);
+    const otherwise = own === undefined ? 'remove "kind"' : `write "kind: ${own}"`;
+    problems.add(["workload", "kind"], `${message} For Adrift's own boards, ${otherwise}.`);
+    // The other keys may suit the kind that was meant.
+    return;
   }
-  const what = kind === operations ? "a workload of single operations" : `the workload "${written.kind}"`;
   for (const key of Object.keys(written)) {
     if (universalKeys.includes(key) || kind.keys.includes(key)) continue;
-    problems.add(["workload", key], `"${key}" does not apply to ${what}.`);
+    const advice = counterpartAdvice(key, kind.keys) || ` To use it, ${kindAdvice(({ keys }) => keys.includes(key))}.`;
+    problems.add(["workload", key], `"${key}" does not apply to ${describeKind(written)}.${advice}`);
   }
 }
 
@@ -100,11 +117,17 @@ function withPort(workload: ExperimentWorkload, file: ExperimentFile, problems: 
   const choices = resolveProtocols(file.protocols ?? {});
   for (const [name, choice] of Object.entries(choices)) {
     const refuse = (message: string): void => problems.add(["protocols", name], message);
-    if (name !== used) refuse(`"${name}" does not apply: the clients of this workload do not use that port.`);
+    const advice = `Those of "kind: ${kindMeantBy(name)}" do.`;
+    if (name !== used) refuse(`"${name}" does not apply: the clients of this workload do not use that port. ${advice}`);
     else if (choice === null) refuse(`The clients of this workload need the port "${name}": remove this line.`);
     else if (choice.port !== null) refuse('The bench determines the number of a port: write "port" in its file.');
   }
   return used === undefined ? workload : { ...workload, protocols: { [used]: choices[used]?.settings ?? {} } };
+}
+
+/** The `kind` for the clients of another system. */
+function kindMeantBy(word: string): string | undefined {
+  return valuesMeantBy(word).find((each) => workloadKinds.has(each));
 }
 
 function resolveMix(written: Written, problems: Problems): ExperimentWorkload["mix"] {

@@ -55,6 +55,9 @@ export function judgeLosses(
   if (broken !== undefined) return broken;
   if (check.verdict === "unknown") return { outcome: "undecided", detail: check.reason };
   if (check.statistics.ok === 0) return { outcome: "undecided", detail: "Not decided: no client was answered." };
+  if (run.experiment.workload.mix.add === 0) {
+    return { outcome: "undecided", detail: 'Not decided: without "add" in the mix, there is nothing to lose.' };
+  }
   return problems[0] ?? { outcome: "kept", detail: describeAllowed(losses, settings) };
 }
 

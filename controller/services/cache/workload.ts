@@ -28,6 +28,7 @@ export const counting: WorkloadKind<Written, CountingSettings> = {
   summary: "increment one counter through Redis's port",
   keys: ["mix", "timeout", "retryAfter", "besideBoards", "waitEvery"],
   operationsPerSecond: 100,
+  promises: ["bounded-loss", "linearizable", "exactly-once"],
   expect: ["bounded-loss"],
   targets: ["cache-leader"],
   resolve({ waitEvery = null }, common, problems) {

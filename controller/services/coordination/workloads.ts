@@ -48,6 +48,7 @@ export const workloads: Readonly<Record<string, WorkloadKind<Written, KeyClientS
     summary: "send single operations to ZooKeeper's port",
     keys: ["keys", "mix", "readMode", "timeout", "besideBoards", "session"],
     operationsPerSecond: defaultWorkload.operationsPerSecond,
+    promises: ofHistory,
     expect: ofHistory,
     targets: [],
     resolve(written, common, problems) {
@@ -67,12 +68,14 @@ function application(
   keys: readonly (keyof Written)[],
 ): WorkloadKind<Written, KeyClientSettings> {
   const hasLock = kind !== "queue";
+  const promises = hasLock ? [...ofHistory, "one-holder", "no-late-writes"] : ofHistory;
   return {
     summary,
     keys: [...keys, "timeout", "retryAfter"],
     // Quick enough for a story that people can follow.
     operationsPerSecond: 4,
-    expect: hasLock ? [...ofHistory, "one-holder", "no-late-writes"] : ofHistory,
+    promises,
+    expect: promises,
     targets: hasLock ? ["holder"] : [],
     resolve(written, { settings: _, ...common }, problems) {
       const { clients, operationsPerSecond } = common;

@@ -4,7 +4,9 @@ import { groupBy } from "../../../device/lists.ts";
 import type { EventLogEvent } from "../../../sim/services/event-log/events.ts";
 import type { EventLogSettings } from "../../../sim/services/event-log/settings.ts";
 import type { Verdict } from "../../check/check.ts";
+import { pollIn } from "../../check/history/log-operations.ts";
 import type { Operation } from "../../check/history/operations.ts";
+import { sightingsOf } from "../../check/logs/fates.ts";
 import { lossSentence, type RecordLoss, type Tally, tallyOf } from "../../check/logs/logs.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { capitalized, count, grouped, listed, seconds } from "../../words.ts";
@@ -40,7 +42,10 @@ export function analyse(events: readonly EventLogEvent[], run: AnalysedRun<Event
   ];
   const sends = run.history.operations.filter(({ op }) => op === "send");
   return {
-    promises: judgePromises(tally, withLeaderless(run.check, events, nameOf)),
+    promises: {
+      ...judgePromises(tally, withLeaderless(run.check, events, nameOf)),
+      ...untestedPromises(tally, settings, run.history.operations),
+    },
     story: story.filter(({ atUs }) => atUs >= run.fromUs),
     lanes: shown.map(([partition, spans]) => laneOf(partition, spans, nameOf(partition))),
     sections: leadersSection(leaders, lossLines),
@@ -77,6 +82,24 @@ function withLeaderless(check: Verdict, events: readonly EventLogEvent[], nameOf
     `${capitalized(nameOf(stranded.partition))} has no leader, since no replica is known to have all committed records. ` +
     'With "uncleanElections: true", one may lead anyway.';
   return { ...check, reason: `${check.reason} ${why}` };
+}
+
+/** The promises that the run had no chance to break. */
+function untestedPromises(
+  { lost }: Tally,
+  { acks }: EventLogSettings,
+  operations: readonly Operation[],
+): Readonly<Record<string, Judged>> {
+  const undecided = (why: string): Judged => ({ outcome: "undecided", detail: `Not decided: ${why}` });
+  const hasConsumed = operations.some(
+    (each) => each.op === "poll" && pollIn(each.value)?.member != null && sightingsOf(each).length > 0,
+  );
+  return {
+    // The producers' last records are always acknowledged, but only after the last fault.
+    ...(acks === 0 &&
+      lost === 0 && { "no-loss": undecided('with "acks: 0", no record is acknowledged. Use 1 or all.') }),
+    ...(!hasConsumed && { "read-once": undecided('the group has received no record. It needs "consumers".') }),
+  };
 }
 
 function judgePromises(tally: Tally, { verdict, reason }: Verdict): Record<(typeof promises)[number], Judged> {

@@ -7,6 +7,7 @@ import {
 } from "../../../sim/services/event-log/settings.ts";
 import { boundedDurationUs } from "../bounded-duration.ts";
 import type { Fields, WorkloadKind } from "../service.ts";
+import { promises } from "./analyse.ts";
 
 type Values = Pick<EventLogSettings, "partitions" | "replicas" | "acks" | "idempotent" | "consumers"> &
   Pick<EventLogSettings["topic"], "minIsr" | "flushFirst" | "uncleanElections" | "eligibleLeaders"> & {
@@ -47,6 +48,7 @@ export const producing: WorkloadKind<Written, EventLogSettings> = {
   summary: "produce to one topic through Kafka's port, and consume it as a group",
   keys: ["timeout", "retryAfter", "besideBoards", ...Object.keys(format(defaults))],
   operationsPerSecond: 50,
+  promises,
   expect: ["explained-loss"],
   targets: ["partition-leader", "partition-follower", "consumer"],
   resolve(written, common, problems) {

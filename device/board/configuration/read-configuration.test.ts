@@ -109,6 +109,14 @@ logLevel: loud
     ]);
   });
 
+  test.each([
+    ["raft: { snapshotAfterEntries: 10.000 }", "Write 10000 or 10."],
+    ["raft: { replication: kraft }", 'Did you mean "pull"?'],
+    ["redis: { host: localhost, port: 6379, maxmemory: 100mb }", "maxmemoryMegabytes: …"],
+  ])("when it has %s, then the error says what to write", (line, advice) => {
+    expect(errorsOf(`board: pi-1\n${line}\n`).join()).toContain(advice);
+  });
+
   test("when names are unknown or duplicate, then the error lists them with the known names", () => {
     const text = `board: pi-9
 boards:

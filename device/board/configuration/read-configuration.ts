@@ -2,6 +2,8 @@
 
 import { dirname, resolve } from "node:path";
 import { messageOf } from "../../errors.ts";
+import { counterpartAdvice } from "../../spelling/foreign-words.ts";
+import { misplacedKeyAdvice } from "../../spelling/misplaced-key.ts";
 import { respell } from "../../spelling/respell.ts";
 import { characterAdvice, colonAdvice } from "../../spelling/words.ts";
 import { type Mistake, mistakesMax, type Path, YamlDocument } from "../../spelling/yaml-document.ts";
@@ -34,7 +36,8 @@ export function readBoardConfiguration(
   environment: Readonly<Record<string, string | undefined>>,
 ): BoardConfiguration {
   const file = new YamlDocument(readText(path));
-  if (file.mistakes.length > 0) throw new ConfigurationError(sorted(file.mistakes, path));
+  const unreadable = file.mistakes.length > 0 ? file.mistakes : file.doubtfulNumbers();
+  if (unreadable.length > 0) throw new ConfigurationError(sorted(unreadable, path));
   const written = boardFile.safeParse(respell(file.value, boardFile), { reportInput: true });
   if (!written.success) {
     const mistakes = written.error.issues.slice(0, mistakesMax).flatMap((issue) => mistakesOf(issue, file));
@@ -72,13 +75,14 @@ function mistakesOf(issue: Issue, file: YamlDocument): readonly Mistake[] {
   if (issue.code === "unrecognized_keys") {
     return issue.keys.slice(0, mistakesMax).map((key) => ({
       ...file.positionOfKey(path, key),
-      message: `\`${placeText([...path, key])}\` ${message}.${colonAdvice(key) || characterAdvice(key)}`,
+      message: `\`${placeText([...path, key])}\` ${message}.${colonAdvice(key) || characterAdvice(key) || misplacedKeyAdvice(path, key, boardFile)}`,
     }));
   }
   const place = path.length === 0 ? "The file" : `\`${placeText(path)}\``;
   if (input === undefined) return [{ ...file.positionOf(path), message: `${place} is missing; it ${message}.` }];
   const adviceFor = issue.code === "invalid_type" && issue.expected === "object" ? colonAdvice : characterAdvice;
-  const advice = typeof input === "string" ? adviceFor(input) : "";
+  const allowed = issue.code === "invalid_value" ? issue.values.map(String) : [];
+  const advice = typeof input === "string" ? counterpartAdvice(input, allowed) || adviceFor(input) : "";
   return [{ ...file.positionOf(path), message: `${place} is ${describeValue(input)}, but ${message}.${advice}` }];
 }
 

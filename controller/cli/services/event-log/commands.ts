@@ -26,6 +26,7 @@ export function addTopicsCommand(program: Command, shell: Shell, exitWith: ExitW
     .option("--address <address>", "with --broker: a board's port for Kafka's clients; may be repeated", addressOption);
   addOptions(command)
     .addHelpText("after", examples)
+    .showHelpAfterError(examples)
     .action((action: Action, name: string | undefined, options: TopicsOptions) =>
       exitWith(import("./topics.ts").then(({ topics }) => topics(shell, action, name, options))),
     );
@@ -39,7 +40,7 @@ function addressOption(text: string, earlier: readonly Address[] = []): readonly
 
 const examples = `
 Examples:
-  ${adrift} topics create orders --partitions 3 --config retention.ms=3600000
+  ${adrift} topics create orders --partitions 3 --replicas 3 --config retention.ms=3600000
   ${adrift} topics describe orders    each partition's leader, replicas and offsets; the settings
   ${adrift} topics groups             the groups of consumers
   ${adrift} topics lag billing        how many records this group has yet to commit`;

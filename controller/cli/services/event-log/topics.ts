@@ -4,6 +4,8 @@ import { topicConfigs } from "../../../../device/gateway/kafka/requests/configs.
 import { defaultTopicSettings } from "../../../../device/machine/topics/index.ts";
 import { DefiniteError, IndefiniteError } from "../../../../device/mqtt/client.ts";
 import { printable } from "../../../../device/printable.ts";
+import { keysMeantBy } from "../../../../device/spelling/foreign-words.ts";
+import { thousandsDoubt } from "../../../../device/spelling/thousands.ts";
 import { controllerNode } from "../../../../hardware/model.ts";
 import { suggestion } from "../../../../hardware/suggestion.ts";
 import { BenchFailure } from "../../../bench.ts";
@@ -88,8 +90,13 @@ function settingOf(text: string): { readonly name: string; readonly value: strin
     throw new UserError(`Write --config ${printable(text)} as NAME=VALUE, such as min.insync.replicas=2.`);
   }
   const known = topicConfigs(defaultTopicSettings).map((each) => each.name);
+  const doubt = name.endsWith("ratio") ? null : thousandsDoubt(value);
+  if (doubt !== null) throw new UserError(printable(`--config ${name}: ${doubt}`));
   if (known.includes(name)) return { name, value };
-  const advice = suggestion(name, known) || ` Use: ${known.join(", ")}.`;
+  const option = keysMeantBy(name).find((word) => word === "partitions" || word === "replicas");
+  const same = known.find((each) => keysMeantBy(each).includes(name));
+  const advice =
+    option === undefined ? suggestion(same ?? name, known) || ` Use: ${known.join(", ")}.` : ` Use --${option}.`;
   throw new UserError(printable(`A topic has no setting "${name}".${advice}`));
 }
 

@@ -38,6 +38,7 @@ test("an incremental change sets, extends, reduces or restores one setting, and 
 
 test.each([
   ["retention.ms", 2, "1", "Only cleanup.policy is a list"],
+  ["retention.ms", 0, "60.000", "retention.ms must be a whole number"],
   ["retention.ms", 0, "1.5", "retention.ms must be a whole number"],
   ["cleanup.policy", 3, "delete", 'cleanup.policy must be "delete"'],
   ["min.cleanable.dirty.ratio", 0, "2", "from 0 to 1"],

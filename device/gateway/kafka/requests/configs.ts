@@ -141,7 +141,10 @@ function textAfter(
 
 /** Text that fits no type stays text, which the machine's check then rejects. */
 function parseValue(key: keyof TopicSettings, text: string): Json {
-  const isNumber = /^-?(?:\d{1,19}(?:\.\d*)?|\.\d+)(?:e-?\d{1,2})?$/.test(text);
+  // As in Kafka, only the ratio may have decimals: `60.000` milliseconds would be read as 60.
+  const isNumber = (key === "dirtyRatio" ? /^-?(?:\d{1,19}(?:\.\d*)?|\.\d+)(?:e-?\d{1,2})?$/ : /^-?\d{1,19}$/).test(
+    text,
+  );
   const number = isNumber ? Math.min(Number(text), Number.MAX_SAFE_INTEGER) : null;
   if (key === "flushFirst") return number !== null && number >= 1 ? number === 1 : text;
   if (key === "logAppendTime") return text === "logappendtime" || (text === "createtime" ? false : text);
