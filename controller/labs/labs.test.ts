@@ -11,6 +11,7 @@ import { type Grade, grade, type LabFailure, request } from "./grade.ts";
 import { hintsFor } from "./hint.ts";
 import type { Lab } from "./lab.ts";
 import { readLabs } from "./lab-folders.ts";
+import { readProgram } from "./lab-programs.ts";
 import type { Bundle, Mistake } from "./learner.ts";
 
 const isThorough = inject("isThorough");
@@ -18,6 +19,8 @@ const isThorough = inject("isThorough");
 /** The larger random cases that each right answer must pass, and the CPU time in which each mistake must be caught. */
 const usualLimits = { seeds: isThorough ? 100 : 1, cpuSeconds: 2 };
 const limitsOfStages = { seeds: isThorough ? 10 : 0, cpuSeconds: 5 };
+/** A long case runs only after all small ones. */
+const cpuSecondsOfLongCase = 8;
 
 /** This check tries thousands of lies, which takes seconds. */
 const isQuick = (check: CheckName): boolean => check !== "agreement";
@@ -80,7 +83,8 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
       expect(failure?.check).toBe(check);
       expect(failure && hintsFor(lab, failure, source)[0]?.name, failure?.problem).toBe(hint);
       if (lab.anyLanguage !== undefined) expect(failure?.rule).toBeDefined();
-      expect((user + system) / 1_000_000).toBeLessThan(limits.cpuSeconds);
+      const isLong = failure?.found === "in a long case";
+      expect((user + system) / 1_000_000).toBeLessThan(isLong ? cpuSecondsOfLongCase : limits.cpuSeconds);
     },
   );
 });
@@ -103,12 +107,12 @@ function otherAnswersIn({ path, file }: Lab): readonly string[] {
 }
 
 /** The common mistakes in a lab. */
-function mistakesIn({ path }: Lab) {
-  return readdirSync(join(path, "wrong")).map((name) => {
-    const source = readFileSync(join(path, "wrong", name), "utf8");
+function mistakesIn(lab: Lab) {
+  return readdirSync(join(lab.path, "wrong")).map((name) => {
+    const text = readFileSync(join(lab.path, "wrong", name), "utf8");
     const [, check, hint, larger] =
-      /^(?:\/\/|#) fails: ([\w-]+), hint: ([\w-]+)(, in a larger case)?$/m.exec(source) ?? [];
-    return { name, source, check, hint, needsLargerCase: larger !== undefined };
+      /^(?:\/\/|#) fails: ([\w-]+), hint: ([\w-]+)(, in a larger case)?$/m.exec(text) ?? [];
+    return { name, source: readProgram(lab, `wrong/${name}`), check, hint, needsLargerCase: larger !== undefined };
   });
 }
 

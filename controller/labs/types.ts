@@ -26,6 +26,8 @@ export type Memory = {
 export type Step = {
   /** Whether the thread must wait. Default: never. */
   readonly waits?: () => boolean;
+  /** Whether the step may change a value. Default: no. */
+  readonly writes?: boolean;
   readonly run: (thread: number) => number;
   /** What the step did, if it returned `result`. */
   readonly text: (result: number) => string;

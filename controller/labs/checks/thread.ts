@@ -3,20 +3,26 @@
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
 import { pictured } from "../../report/figure.ts";
-import { count, ordinal } from "../../words.ts";
+import { count, grouped, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
+import { type Finding, type LongCase, withLongCases } from "../long-case.ts";
+import { Processor, RunningThread, type TakenStep } from "../processor.ts";
 import { beat } from "../pulse.ts";
-import type { Memory, Step, Thread } from "../types.ts";
+import type { Memory, Thread } from "../types.ts";
 
 /** More steps than an addition needs. A thread that busy-waits for the other one uses them all up. */
 const stepsMax = 30;
 /** Enough switches to cover all 20 interleavings of two threads with three steps each. */
 const switchesMax = 5;
 const runsMax = 5_000;
+/** Thread 2 stops interfering after this many steps of thread 1, which may double its pauses between tries. */
+const contestedStepsMax = 200_000;
+/** A try can begin with a long pause. Only its last steps are shown. */
+const shownStepsMax = 6;
 
-/** A step that a thread has taken. */
-type TakenStep = { readonly thread: number; readonly text: string; readonly place: string | null };
+/** What the learner writes. */
+type Add = (memory: Memory) => Thread;
 
 /** One order of the steps of two threads. */
 type Run = {
@@ -42,7 +48,7 @@ type RunOptions = {
 type Order = { readonly switches: readonly number[]; readonly times: number };
 
 /** Two threads each add 1. In every order of their steps, the counter must be 2 in the end. In larger cases they add again. */
-export const allOrdersCheck: Check = {
+const smallOrdersCheck: Check = {
   search(learner) {
     let runs = 0;
     let lists: (readonly number[])[] = [[]];
@@ -54,7 +60,7 @@ export const allOrdersCheck: Check = {
         const run = runThreads(learner, switches);
         if (problemOf(run) !== null) {
           const found = `in the ${ordinal(runs)} order of the steps`;
-          const failure = allOrdersCheck.repeat(learner, switches as Json);
+          const failure = smallOrdersCheck.repeat(learner, switches as Json);
           return { summary: found, failure: failure && { ...failure, found } };
         }
         // A run with one more switch is identical up to the last switch, so only later places are new.
@@ -77,10 +83,25 @@ export const allOrdersCheck: Check = {
     const times = random.between(2, 5);
     const switches = Array.from({ length: stepsMax }, (_, place) => place).filter(() => random.chance(1, 2));
     if (problemOf(runThreads(learner, switches, { times })) === null) return null;
-    const failure = allOrdersCheck.repeat(learner, { switches, times });
+    const failure = smallOrdersCheck.repeat(learner, { switches, times });
     return failure && { ...failure, found: `a random run, seed ${seed}` };
   },
 };
+
+/** Thread 2 adds 1 just before each write of thread 1, for as long as thread 1 keeps trying. */
+const contention: LongCase = {
+  sizes: [10_000],
+  run(learner, triesMax) {
+    const { problem, tries } = contend(learner, triesMax, () => false);
+    if (problem === null) return null;
+    // A step's line is recorded one step ahead, so the last try needs the one before it.
+    const shown = contend(learner, triesMax, (number) => number === 1 || number >= tries.length - 1);
+    return explained(abridged(shown.tries), problem);
+  },
+};
+
+/** No addition is lost, in any order of the steps. */
+export const allOrdersCheck = withLongCases(smallOrdersCheck, [contention]);
 
 /** If one thread stops at any step and never continues, the other one must still finish. */
 export const nonBlockingCheck: Check = {
@@ -102,127 +123,6 @@ export const nonBlockingCheck: Check = {
   },
 };
 
-/** What the threads share, and what the processor can do with it. */
-class Processor implements Memory {
-  readonly values = new Map<string, number>();
-  readonly #placeOf: () => string | null;
-  #owner: number | null = null;
-
-  /** @param placeOf returns the learner's line that is running */
-  constructor(placeOf: () => string | null) {
-    this.#placeOf = placeOf;
-  }
-
-  readonly load = (name: string): Step =>
-    this.#step(
-      () => this.#valueOf(name),
-      (value) => `loads ${value}`,
-    );
-  readonly add = (one: number, other: number): Step => {
-    needNumbers(one, other);
-    return this.#step(
-      () => one + other,
-      (sum) => `adds: ${sum}`,
-    );
-  };
-
-  readonly store = (name: string, value: number): Step =>
-    this.#step(
-      () => {
-        this.values.set(name, value);
-        return value;
-      },
-      () => `stores ${value}`,
-    );
-
-  readonly compareAndSwap = (name: string, expected: number, next: number): Step =>
-    this.#step(
-      () => {
-        if (this.#valueOf(name) !== expected) return 0;
-        this.values.set(name, next);
-        return 1;
-      },
-      (swapped) => (swapped === 1 ? `swaps ${expected} for ${next}` : `finds no ${expected}`),
-    );
-
-  readonly lock = (): Step => ({
-    ...this.#step(
-      (thread) => {
-        this.#owner = thread;
-        return 1;
-      },
-      () => "locks",
-    ),
-    waits: () => this.#owner !== null,
-  });
-
-  readonly unlock = (): Step =>
-    this.#step(
-      (thread) => {
-        if (this.#owner !== thread) throw new LearnerMistake("A thread unlocks, but does not have the lock.");
-        this.#owner = null;
-        return 1;
-      },
-      () => "unlocks",
-    );
-
-  #valueOf(name: string): number {
-    return this.values.get(name) ?? 0;
-  }
-
-  #step(run: Step["run"], text: Step["text"]): Step {
-    return { run, text, place: this.#placeOf() };
-  }
-}
-
-/** Without `yield`, a learner's variable contains the step instead of its result. */
-function needNumbers(...values: readonly unknown[]): void {
-  if (values.every((value) => typeof value === "number")) return;
-  throw new LearnerMistake("This step needs numbers. Is `yield` missing before the step that returns them?");
-}
-
-/** A thread that has been started. */
-class RunningThread {
-  readonly number: number;
-  readonly #code: Thread;
-  #next: Step | null = null;
-  #taken = 0;
-  readonly #takenMax: number;
-
-  constructor(number: number, code: Thread, takenMax: number) {
-    this.number = number;
-    this.#code = code;
-    this.#takenMax = takenMax;
-    this.#advance(0);
-  }
-
-  get isDone(): boolean {
-    return this.#next === null;
-  }
-
-  get canRun(): boolean {
-    return this.#next !== null && this.#taken < this.#takenMax && this.#next.waits?.() !== true;
-  }
-
-  /** Executes the next step. */
-  run(): TakenStep {
-    if (this.#next === null) throw new RangeError("The thread is done.");
-    const { run, text, place } = this.#next;
-    const result = run(this.number);
-    this.#taken += 1;
-    this.#advance(result);
-    return { thread: this.number, text: text(result), place };
-  }
-
-  #advance(result: number): void {
-    const { value, done } = this.#code.next(result);
-    if (done !== true && typeof value?.run !== "function") {
-      throw new LearnerMistake('`yield` needs a step, such as: yield load("counter")');
-    }
-    this.#next = done === true ? null : value;
-  }
-}
-
 /** Runs both threads. With `stop`, the first one stops after that many steps, and the second one then runs alone. */
 function runThreads(
   learner: Learner,
@@ -230,19 +130,12 @@ function runThreads(
   { stop = null, times = 1, isShown = false }: RunOptions = {},
 ): Run {
   beat();
-  const add = functionOf<(memory: Memory) => Thread>(learner, "default");
+  const add = functionOf<Add>(learner, "default");
   const processor = new Processor(() => (isShown ? learner.lineOf() : null));
-  function* addRepeatedly(): Thread {
-    for (let time = 0; time < times; time += 1) {
-      const code = add(processor);
-      if (typeof Object(code)[Symbol.iterator] === "function") yield* code;
-      else throw new LearnerMistake("The function is not a thread. Begin it with `function*`, with a star.");
-    }
-  }
   const takenMax = stepsMax * times;
   const threads = [
-    new RunningThread(0, addRepeatedly(), stop ?? takenMax),
-    new RunningThread(1, addRepeatedly(), takenMax),
+    new RunningThread(0, addRepeatedly(add, processor, times), stop ?? takenMax),
+    new RunningThread(1, addRepeatedly(add, processor, times), takenMax),
   ];
   const steps: TakenStep[] = [];
   const places: number[] = [];
@@ -263,15 +156,78 @@ function runThreads(
   };
 }
 
+/** Runs the case `contention`. Each try is a list of steps up to a write of thread 1; the last one includes what follows. */
+function contend(learner: Learner, triesMax: number, isShown: (numberOfTry: number) => boolean) {
+  const add = functionOf<Add>(learner, "default");
+  const tries: TakenStep[][] = [];
+  const processor = new Processor(() => (isShown(tries.length + 1) ? learner.lineOf() : null));
+  const first = new RunningThread(0, addRepeatedly(add, processor, 1), 10 * contestedStepsMax);
+  const counter = () => processor.values.get("counter") ?? 0;
+  let second: RunningThread | null = null;
+  let additions = 0;
+  let steps: TakenStep[] = [];
+
+  /** Thread 2 finishes its addition, unless it must wait for the lock. */
+  function runSecond(): void {
+    while (second?.canRun === true) second.run();
+    if (second?.isDone !== true) return;
+    second = null;
+    additions += 1;
+    steps.push({ thread: 1, text: `adds 1: the counter is ${counter()}`, place: null });
+  }
+
+  for (let taken = 0; first.canRun; taken += 1) {
+    beat();
+    const isTry = first.isAboutToWrite;
+    if (isTry && tries.length < triesMax && taken < contestedStepsMax) {
+      second ??= new RunningThread(1, addRepeatedly(add, processor, 1), stepsMax);
+    }
+    runSecond();
+    if (first.canRun) steps.push(first.run());
+    if (!isTry) continue;
+    tries.push(steps);
+    steps = [];
+  }
+  runSecond();
+  tries.push([...(tries.pop() ?? []), ...steps]);
+
+  const stuck = [...(first.isDone ? [] : [1]), ...(second === null ? [] : [2])];
+  const deeds = `Thread 1 added 1 once, and thread 2 did so ${count(additions, "time")}`;
+  const loss = counter() === additions + 1 ? null : `${deeds}, but the counter is ${grouped(counter())}.`;
+  return { tries, problem: stuckProblemOf(stuck) ?? loss };
+}
+
+function* addRepeatedly(add: Add, memory: Memory, times: number): Thread {
+  for (let time = 0; time < times; time += 1) {
+    const code = add(memory);
+    if (typeof Object(code)[Symbol.iterator] === "function") yield* code;
+    else throw new LearnerMistake("The function is not a thread. Begin it with `function*`, with a star.");
+  }
+}
+
+/** The first and the last try, and between them one step that stands for all others. */
+function abridged(tries: readonly (readonly TakenStep[])[]): readonly TakenStep[] {
+  if (tries.length <= 2) return tries.flat();
+  const others = { thread: 0, text: `fails ${count(tries.length - 2, "more time")}`, place: null };
+  return [...(tries[0] ?? []), others, ...(tries.at(-1) ?? []).slice(-shownStepsMax)];
+}
+
 function problemOf({ times, counter, stuck }: Run): string | null {
-  if (stuck.length === 2) return "Neither thread ever finishes.";
-  if (stuck.length === 1) return `Thread ${stuck[0]} never finishes.`;
-  if (counter === 2 * times) return null;
-  return `Both threads added 1${times === 1 ? "" : `, ${times} times each`}, but the counter is ${counter}.`;
+  const loss = `Both threads added 1${times === 1 ? "" : `, ${times} times each`}, but the counter is ${counter}.`;
+  return stuckProblemOf(stuck) ?? (counter === 2 * times ? null : loss);
+}
+
+function stuckProblemOf(stuck: readonly number[]): string | null {
+  if (stuck.length === 0) return null;
+  return stuck.length === 2 ? "Neither thread ever finishes." : `Thread ${stuck[0]} never finishes.`;
 }
 
 function failureOf({ steps }: Run, problem: string, found: string, again: Json): Failure {
+  return { ...explained(steps, problem), found, again };
+}
+
+function explained(steps: readonly TakenStep[], problem: string): Required<Finding> {
   const events = steps.map(({ thread, text }) => ({ node: `thread ${thread + 1}`, mark: "●", text }) as const);
   const story = steps.map(({ thread, text, place }): Sentence => ({ text: `Thread ${thread + 1} ${text}.`, place }));
-  return { problem, found, ...pictured({ kind: "events", nodes: ["thread 1", "thread 2"], events }), story, again };
+  return { problem, ...pictured({ kind: "events", nodes: ["thread 1", "thread 2"], events }), story };
 }

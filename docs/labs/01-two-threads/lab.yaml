@@ -31,6 +31,11 @@ checks:
         when: never finishes
         hint: |
           A thread never gets the lock, because the other one still has it. What must a thread do when it has finished?
+      gives-up:
+        when: fails [\d,]+ more time
+        hint: |
+          Thread 1 stops comparing after a number of tries, but the other thread can get in between any number of times. What is the
+          only good reason to leave the loop?
       locks-too-late:
         when: locks
         hint: |
