@@ -32,8 +32,6 @@ export type SmallCase = {
   readonly reversesLate?: boolean;
   /** The nodes that can restart. Default: all. */
   readonly restarting?: readonly string[];
-  /** How long a cut lasts, while timers run. Must be less than `settleMs`. Default: until nothing else can happen. */
-  readonly cutMs?: number;
   /** The time for timers at the end, after all surprises are over. Default: 1 s. */
   readonly settleMs?: number;
 };
@@ -297,16 +295,14 @@ class SurprisingRun {
   #surpriseMessage(flight: Flight): void {
     const cable = cableBetween(flight.by, flight.message.dest);
     if (this.#cuts.has(cable) || !this.#world.isAlive(flight.message.dest)) return;
-    const { isAlwaysLate, cutMs } = this.#small;
-    if (isAlwaysLate?.(flight.message) === true) {
+    if (this.#small.isAlwaysLate?.(flight.message) === true) {
       this.#moments?.push({ kind: "surprise", atUs: this.#world.nowUs, place: { kind: "late", flight } });
       this.#late.push(flight);
     } else if (this.#has("late") && this.#happens({ kind: "late", flight })) {
       this.#late.push(flight);
     } else if (this.#has("cut") && this.#happens({ kind: "cut", flight })) {
       this.#world.cut(cable);
-      if (cutMs === undefined) this.#cuts.add(cable);
-      else this.#world.queue.at(this.#world.nowUs + cutMs * 1_000, () => this.#world.heal(cable));
+      this.#cuts.add(cable);
     }
   }
 

@@ -1,28 +1,123 @@
 /** Checks of a request that must count exactly once, although messages are lost and machines restart. */
 
-import type { Body, Handlers, Node } from "../../../device/node/index.ts";
+import type { Body, Handlers, Node, Program } from "../../../device/node/index.ts";
 import type { Random } from "../../../device/random.ts";
+import { cableBetween } from "../../../sim/nodes/nodes.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../../sim/nodes/surprises.ts";
 import type { Narrator } from "../../report/surprise-story.ts";
+import { count } from "../../words.ts";
 import type { Check } from "../check.ts";
 import { functionOf, type Learner } from "../learner.ts";
 import { handlersFrom, learnersProgram } from "../learners-program.ts";
+import { type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
+import { ScriptedRun } from "../scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 
 /** Checks that every order is counted despite these surprises. `mayRepeat` allows counting an order twice or more. */
 export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = false): Check {
-  return surpriseCheck({
-    program: (learner, isShown) => learnersProgram(learner, (node) => startNode(learner, node), isShown),
+  const small = surpriseCheck({
+    program: programOf,
     cases: [
       { ...caseOf(1, surprises), surprisesMax: 2 },
       { ...caseOf(2, surprises), surprisesMax: 2 },
-      // Outlasts a phone that gives up. The rest of the time is for one that doubles its pauses.
-      { ...caseOf(1, ["cut"]), cutMs: 30_000, settleMs: 100_000, surprisesMax: 1 },
     ],
     draw: (random: Random) => caseOf(random.between(1, 4), surprises),
-    judge: (run) => judge(run, mayRepeat),
+    judge: mayRepeat ? judgeLoss : judge,
     narrator,
   });
+  const restarts = surprises.includes("restarts");
+  const ofPhone = mayRepeat || restarts ? [longCut(restarts), ordersInCut(restarts)] : [];
+  return withLongCases(small, mayRepeat ? ofPhone : [...ofPhone, oldCopy(restarts)]);
+}
+
+const ids = ["phone", "shop"];
+const cable = cableBetween("phone", "shop");
+const view = { type: "read" };
+const ordersMax = 1_100;
+
+/** A cut outlasts a phone that gives up after a number of tries, or after a time. */
+function longCut(restarts: boolean): LongCase {
+  return {
+    sizes: [1],
+    run(learner) {
+      const run = orderInCut(learner, 1, restarts);
+      run.passYear();
+      const lost = run.world.log.filter((event) => event.kind === "message" && event.by === "phone" && event.lost);
+      run.world.heal(cable);
+      waitForTotal(run, 1);
+      return run.finding(judgeLoss, [
+        "The cable between phone and shop is cut.",
+        "phone takes order 1.",
+        ...(restarts ? [restartOf("phone")] : []),
+        `phone sends ${count(lost.length, "message")} while the cable is cut.`,
+        "After a year the cable is repaired, but the order never arrives.",
+      ]);
+    },
+  };
+}
+
+/** More orders wait than a phone with a bounded list keeps. */
+function ordersInCut(restarts: boolean): LongCase {
+  return {
+    sizes: sizesUpTo(ordersMax),
+    run(learner, orders) {
+      const run = orderInCut(learner, orders, restarts);
+      run.world.heal(cable);
+      for (let total = 1; total <= orders && waitForTotal(run, total); total += 1);
+      return run.finding(judgeLoss, [
+        "The cable between phone and shop is cut.",
+        `phone takes ${count(orders, "order")}, which all have to wait.`,
+        ...(restarts ? [restartOf("phone")] : []),
+        "The cable is repaired.",
+      ]);
+    },
+  };
+}
+
+/** A copy of the first order arrives when a shop with a bounded memory has forgotten it. */
+function oldCopy(restarts: boolean): LongCase {
+  return {
+    sizes: sizesUpTo(ordersMax),
+    run(learner, later) {
+      const run = new ScriptedRun(learner, programOf(learner), ids, view);
+      let copies = 0;
+      run.isLate = ({ body }) => body.type === "order" && ++copies === 1;
+      for (let number = 1; number <= 1 + later; number += 1) {
+        run.send("phone", { type: "tap", number });
+        if (waitForTotal(run, number)) continue;
+        return run.finding(judge, [`phone takes ${count(number, "order")}, one after the other.`]);
+      }
+      // Timers make a year slow, so only the shortest run has one.
+      const isYearLate = later === this.sizes[0];
+      if (isYearLate) run.passYear();
+      if (restarts) run.restart("shop");
+      run.release();
+      return run.finding(judge, [
+        "phone takes order 1. Its first copy is late, so phone sends another one.",
+        `phone takes ${count(later, "more order")}, one after the other.`,
+        ...(isYearLate ? ["A year passes."] : []),
+        ...(restarts ? [restartOf("shop")] : []),
+        "The first copy of order 1 arrives.",
+      ]);
+    },
+  };
+}
+
+function orderInCut(learner: Learner, orders: number, restarts: boolean): ScriptedRun {
+  const run = new ScriptedRun(learner, programOf(learner), ids, view);
+  run.world.cut(cable);
+  for (let number = 1; number <= orders; number += 1) run.send("phone", { type: "tap", number });
+  run.settle();
+  if (restarts) run.restart("phone");
+  return run;
+}
+
+function waitForTotal(run: ScriptedRun, total: number): boolean {
+  return run.waitFor(() => totalOf(run.viewOf("shop")) >= total);
+}
+
+function restartOf(node: string): string {
+  return `${node} restarts, without what it had not saved.`;
 }
 
 /** A person at the phone orders several pizzas, one after the other. */
@@ -31,7 +126,11 @@ function caseOf(orders: number, surprises: readonly SurpriseKind[]): SmallCase {
     node: "phone",
     body: { type: "tap", number: place + 1 },
   }));
-  return { ids: ["phone", "shop"], clients: [requests], surprises, view: { type: "read" }, settleMs: 10_000 };
+  return { ids, clients: [requests], surprises, view, settleMs: 10_000 };
+}
+
+function programOf(learner: Learner, isShown = false): Program {
+  return learnersProgram(learner, (node) => startNode(learner, node), isShown);
 }
 
 function startNode(learner: Learner, node: Node): Handlers {
@@ -50,13 +149,20 @@ function startNode(learner: Learner, node: Node): Handlers {
   };
 }
 
+function judge(run: SmallRun): string | null {
+  const total = totalOf(run.views.get("shop") ?? {});
+  return total > run.calls.length ? miscount(run.calls.length, total) : judgeLoss(run);
+}
+
 /** An order may be lost if the phone restarted before confirming it. */
-function judge({ calls, views }: SmallRun, mayRepeat: boolean): string | null {
+function judgeLoss({ calls, views }: SmallRun): string | null {
   const total = totalOf(views.get("shop") ?? {});
   const confirmed = calls.filter(({ answer }) => answer !== null).length;
-  if (total < confirmed) return `The person has ordered ${confirmed}, but the shop has counted ${total}.`;
-  if (mayRepeat || total <= calls.length) return null;
-  return `The person has ordered ${calls.length}, but the shop has counted ${total}.`;
+  return total < confirmed ? miscount(confirmed, total) : null;
+}
+
+function miscount(ordered: number, total: number): string {
+  return `The person has ordered ${ordered}, but the shop has counted ${total}.`;
 }
 
 const narrator: Narrator = {

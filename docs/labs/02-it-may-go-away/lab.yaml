@@ -32,11 +32,6 @@ checks:
         when: counted 0
         hint: |
           Both copies were lost in the same cut. How long does a cut last? Wait before you try again, and do not give up.
-      gives-up:
-        code: 'after\('
-        when: counted 0
-        hint: |
-          The phone has stopped repeating the order before the cut ended. It cannot know how long a cut lasts. What is the only good reason to stop?
   - check: repeated
     name: at most once
     promise: an order counts only once, even if the answer is lost
@@ -46,7 +41,7 @@ checks:
       - "Send `thanks` for a repeated order, too: the first one may have been lost. Otherwise the phone never stops repeating the order."
     mistakes:
       endless:
-        when: counted ([3-9]|\d\d)
+        when: 'ordered [1-3], but the shop has counted ([3-9]|\d\d)'
         hint: |
           The phone never stops repeating the order, because it does not learn that the order has arrived. What could the shop send back? And how can
           the shop see that it has this order already?
@@ -60,10 +55,27 @@ checks:
     mistakes:
       phone-forgets:
         code: 'shop\([^]*save'
-        when: phone restarts
+        when: '^(?![^]*(After a year|have to wait))[^]*phone restarts'
         hint: |
           The phone has restarted, and has forgotten an order that the shop does not have. The phone also needs `save`, and it must send
           what it has saved when it starts.
+
+mistakes:
+  drops-orders:
+    when: have to wait
+    hint: |
+      Many orders were open at the same time, and some are lost. Is there a limit to how many the phone keeps, saves or sends? When
+      may it forget an order?
+  gives-up:
+    code: 'after\('
+    when: 'After a year|^(?![^]*restarts)[^]*counted 0'
+    hint: |
+      The phone has stopped repeating the order before the cut ended. It cannot know how long a cut lasts. What is the only good reason to stop?
+  forgets-old-orders:
+    when: The first copy of order 1 arrives
+    hint: |
+      The shop has forgotten order 1, and counts it again. A copy can be late for any time, while any number of other orders
+      arrives. Can the shop ever know that no copy is left?
 
 end: |
   No network delivers a message exactly once. For an order to count exactly once, the phone repeats it, the shop recognizes the
