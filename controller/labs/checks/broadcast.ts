@@ -1,26 +1,31 @@
 /** Checks for a broadcast function: a client sends a message to one node, which must pass it on to all nodes. */
 
 import type { Json } from "../../../device/json.ts";
-import type { Handlers, Node } from "../../../device/node/index.ts";
+import type { Handlers, Node, Program } from "../../../device/node/index.ts";
 import type { Random } from "../../../device/random.ts";
 import type { SmallCase } from "../../../sim/nodes/surprises.ts";
 import { broadcastCase, broadcastJudge } from "../../check/workloads/broadcast-cases.ts";
 import type { BroadcastPromise } from "../../check/workloads/orders.ts";
 import { broadcastNarrator } from "../../report/broadcast-narrator.ts";
+import { count } from "../../words.ts";
 import type { Check } from "../check.ts";
 import { Delivery, placeOfDelivery } from "../delivery.ts";
 import { functionOf, type Learner } from "../learner.ts";
 import { handlersFrom, learnersProgram } from "../learners-program.ts";
+import { type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
 import { boardsOf } from "../scene.ts";
+import { ScriptedRun } from "../scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 
 /** What the learner writes: `deliver` shows a message to the clients of this node. */
 type CreateHandlers = (node: Node, deliver: (message: Json) => void) => unknown;
 
+const view = { type: "read" };
+
 /** The check of one promise. Messages can be late, and are lost only if their sender dies. */
 export function broadcastCheck(promise: BroadcastPromise): Check {
-  return surpriseCheck({
-    program: (learner, isShown) => learnersProgram(learner, (node) => startNode(learner, node, isShown), isShown),
+  const small = surpriseCheck({
+    program: programOf,
     cases: [
       { ...broadcastCase(promise), surprises: ["late", "dies"], surprisesMax: 3 },
       { ...caseOf(3, ["n1", "n1", "n2"]), surprisesMax: 1 },
@@ -33,6 +38,64 @@ export function broadcastCheck(promise: BroadcastPromise): Check {
     narrator: broadcastNarrator,
     placeOfView: placeOfDelivery,
   });
+  // Without a death, the later promises add nothing to the first.
+  return withLongCases(small, promise === "best-effort" ? [oldCopies, relay(promise)] : [relay(promise)]);
+}
+
+/** Copies arrive when nodes with a bounded memory have forgotten their messages. */
+const oldCopies: LongCase = {
+  sizes: sizesUpTo(1_100),
+  run(learner, messages) {
+    const ids = boardsOf(3);
+    const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+    run.isLate = ({ src, dest }) => src === "n3" || dest === "n1";
+    for (let number = 1; number <= messages; number += 1) run.send("n1", { type: "broadcast", message: `${number}` });
+    run.settle();
+    run.passYear();
+    endDelays(run, ids, messages);
+    return run.finding(broadcastJudge("best-effort"), [
+      `People at n1 write ${count(messages, "message")}, from "1" to "${messages}".`,
+      "All that n3 sends is late, and so is all that is sent to n1.",
+      "After a year, the late copies arrive.",
+    ]);
+  },
+};
+
+/**
+ * A message passes through a row of nodes, which is longer than a bound on how often it is forwarded. The row is a
+ * minority. It dies, unless the promise needs a sender that survives.
+ */
+function relay(promise: BroadcastPromise): LongCase {
+  const dies = promise !== "best-effort";
+  return {
+    sizes: Array.from({ length: 10 }, (_, place) => place + 3),
+    run(learner, hops) {
+      const ids = boardsOf(2 * hops + 3);
+      const row = ids.slice(0, hops);
+      const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+      const slow = dies ? row : row.slice(0, -1);
+      run.isLate = ({ src, dest }) => slow.includes(src) && dest !== ids[ids.indexOf(src) + 1];
+      run.request("n1", { type: "broadcast", message: "A" });
+      if (dies) for (const id of row) run.kill(id);
+      endDelays(run, dies ? ids.slice(hops) : ids, 1);
+      return run.finding(broadcastJudge(promise), [
+        `There are ${ids.length} nodes. A person at n1 writes "A".`,
+        `"A" goes from n1 to n2, from n2 to n3, and so on up to n${slow.length + 1}. The other copies on this way are late.`,
+        dies ? `n1 to n${hops} die, and their late copies are lost.` : "The late copies arrive.",
+      ]);
+    },
+  };
+}
+
+/** Lets all messages arrive, and waits until these nodes have delivered as many as people wrote. */
+function endDelays(run: ScriptedRun, survivors: readonly string[], messages: number): void {
+  run.isLate = () => false;
+  run.release();
+  run.waitFor(() => survivors.every((id) => run.viewOf(id)["messages"]?.length >= messages));
+}
+
+function programOf(learner: Learner, isShown: boolean): Program {
+  return learnersProgram(learner, (node) => startNode(learner, node, isShown), isShown);
 }
 
 function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {
@@ -63,7 +126,7 @@ function caseOf(nodes: number, senders: readonly string[]): SmallCase {
     ids: boardsOf(nodes),
     clients: senders.map((node, place) => [{ node, body: { type: "broadcast", message: "ABC".charAt(place) } }]),
     surprises: ["late", "dies"],
-    view: { type: "read" },
+    view,
     settleMs: 300,
   };
 }

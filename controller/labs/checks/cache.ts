@@ -16,8 +16,14 @@ const visitsMax = 15;
 
 const usual: ShopCase = { seed: 1, visits: visitsMax, roundsBefore: 4, roundsAfter: 25 };
 
-/** The first write after the cut is an order in the first case. In the second, which has a late cut, it is 24 visits away. */
-const cases: readonly ShopCase[] = [usual, { seed: 2, visits: 8, roundsBefore: 29, roundsAfter: 6 }];
+const cases: readonly ShopCase[] = [
+  // The first write after the cut is an order.
+  usual,
+  // The cut is late, and the first order is 24 visits away.
+  { seed: 2, visits: 8, roundsBefore: 29, roundsAfter: 6 },
+  // The load goes on until n1 has stepped down, which outlasts a rule that stops waiting.
+  { ...usual, roundsAfter: 60 },
+];
 
 /** Each returns what is wrong with a run, or `null`. */
 const judges = {

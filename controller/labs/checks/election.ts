@@ -1,6 +1,6 @@
 /** Checks of candidates that elect their leader through a coordination service. */
 
-import type { Body, Handlers, Message, Node } from "../../../device/node/index.ts";
+import type { Body, Handlers, Message, Node, Program } from "../../../device/node/index.ts";
 import type { Random } from "../../../device/random.ts";
 import type { Judge, SmallCase } from "../../../sim/nodes/surprises.ts";
 import type { Deed, Narrator } from "../../report/surprise-story.ts";
@@ -9,7 +9,9 @@ import type { Check } from "../check.ts";
 import { type ServiceAnswer, serviceName, startService } from "../election-service.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
+import { type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
 import { boardsOf } from "../scene.ts";
+import { ScriptedRun } from "../scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 import type { Entries } from "../types.ts";
 
@@ -18,13 +20,8 @@ const pauseMs = 10_000;
 
 /** Creates a check with five candidates, some of which die one after the other. */
 export function electionCheck(judge: Judge): Check {
-  return surpriseCheck({
-    program: (learner, isShown) =>
-      learnersProgram(
-        learner,
-        (node) => (node.id === serviceName ? startService(node) : startCandidate(learner, node, isShown)),
-        isShown,
-      ),
+  const small = surpriseCheck({
+    program: programOf,
     cases: [
       // First the leader dies, then one that waits, then the next leader.
       { ...caseOf(5, ["n1", "n3", "n2"]), surprisesMax: 2 },
@@ -36,6 +33,30 @@ export function electionCheck(judge: Judge): Check {
     narrator,
     placeOfView: ({ now }) => now["place"] ?? null,
   });
+  return withLongCases(small, [lastSurvivor(judge, "from the back"), lastSurvivor(judge, "from the front")]);
+}
+
+/** All candidates but the last one die. Depending on how it waits, one of the two orders wakes it up at each death. */
+function lastSurvivor(judge: Judge, order: "from the back" | "from the front"): LongCase {
+  return {
+    sizes: sizesUpTo(120),
+    run(learner, candidates) {
+      const ids = boardsOf(candidates);
+      const run = new ScriptedRun(learner, programOf(learner, false), [...ids, serviceName]);
+      const deaths = order === "from the front" ? ids.slice(0, -1) : ids.slice(0, -1).reverse();
+      for (const node of deaths) run.request(node, { type: "die" });
+      return run.finding(judge, [
+        `${count(candidates, "candidate")} start, from n1 to ${ids.at(-1)}.`,
+        `All but ${ids.at(-1)} die, one after the other: first ${deaths[0]}, then ${deaths[1]}, and so on.`,
+      ]);
+    },
+  };
+}
+
+function programOf(learner: Learner, isShown: boolean): Program {
+  const start: Program = (node) =>
+    node.id === serviceName ? startService(node) : startCandidate(learner, node, isShown);
+  return learnersProgram(learner, start, isShown);
 }
 
 function caseOf(candidates: number, deaths: readonly string[]): SmallCase {

@@ -4,9 +4,12 @@ import type { Handlers, Message, Node, Request } from "../../../device/node/inde
 import type { Random } from "../../../device/random.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../../sim/nodes/surprises.ts";
 import type { Deed, Narrator } from "../../report/surprise-story.ts";
+import { count } from "../../words.ts";
 import type { Check } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
+import { type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
+import { ScriptedRun } from "../scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 import type { Store } from "../types.ts";
 
@@ -45,7 +48,7 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
     // A late answer only delays the request that follows it, and a lost one only ends the client's payments.
     isRoutine: ({ src }) => src === "store",
   });
-  return surpriseCheck({
+  const small = surpriseCheck({
     program: (learner, isShown) =>
       learnersProgram(learner, (node) =>
         node.id === "store" ? startStore(learner, node, isShown) : startClient(node),
@@ -59,6 +62,40 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
     narrator,
     placeOfView: ({ now }) => now["place"] ?? null,
   });
+  return withLongCases(small, [oldWrite(surprises.includes("restarts"), isSumChecked)]);
+}
+
+/** Anna's write arrives when a store with a bounded memory has forgotten that her token is old. */
+function oldWrite(restarts: boolean, isSumChecked: boolean): LongCase {
+  return {
+    sizes: sizesUpTo(1_100),
+    run(learner, later) {
+      const program = learnersProgram(learner, (node) => startStore(learner, node, false));
+      const run = new ScriptedRun(learner, program, ["store"]);
+      const read = (client: string, token: number) => run.request("store", { type: "read", token }, client);
+      const write = (client: string, token: number, balance: number) =>
+        run.request("store", { type: "write", token, amount: 1, balance }, client);
+      read("Anna", 1);
+      for (let turn = 1; turn <= later; turn += 1) {
+        const client = turn % 2 === 1 ? "Ben" : "Cleo";
+        read(client, 1 + turn);
+        write(client, 1 + turn, turn);
+      }
+      run.passYear();
+      if (restarts) run.restart("store");
+      write("Anna", 1, 1);
+      return run.finding(
+        (ended) => judge(ended, isSumChecked),
+        [
+          "Anna has the lock, with token 1. She reads the balance, and her write is late.",
+          `Ben and Cleo get the lock in turn, ${count(later, "time")} in all, and add a payment each time.`,
+          "A year passes.",
+          ...(restarts ? ["store restarts, without what it had not saved."] : []),
+          "Anna's write arrives.",
+        ],
+      );
+    },
+  };
 }
 
 /** A client's payments, one after the other. */

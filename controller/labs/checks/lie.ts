@@ -5,12 +5,14 @@ import type { Json } from "../../../device/json.ts";
 import type { Program } from "../../../device/node/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import { findLie, type HonestViews, type Lie, type LyingCase, viewsAfter } from "../../../sim/nodes/lies.ts";
-import { pictured } from "../../report/figure.ts";
+import { type Pictured, pictured } from "../../report/figure.ts";
 import { count } from "../../words.ts";
 import type { Check, Failure } from "../check.ts";
 import { Delivery } from "../delivery.ts";
 import { functionOf, type Learner, withFunctions } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
+import { findingOf, type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
+import { beat } from "../pulse.ts";
 import type { Note, Teller } from "../types.ts";
 
 /** One entry per message that the liar may send to a node, listing its two possible contents. */
@@ -55,7 +57,7 @@ export function lieCheck(all: boolean): Check {
     const problem = judge(lying, views);
     return problem === null ? null : failureOf(lying, lie, views, problem, found);
   }
-  return {
+  const small: Check = {
     search(learner) {
       let lies = boldLies.length;
       // The second promise adds nothing for an honest sender.
@@ -88,7 +90,29 @@ export function lieCheck(all: boolean): Check {
       return null;
     },
   };
+  return withLongCases(small, all ? [] : [flood]);
 }
+
+/** Between any two honest notes, the liar sends more than a node with a bounded memory keeps. */
+const flood: LongCase = {
+  // Simple right answers search a list of all notes for each new one.
+  sizes: sizesUpTo(300),
+  run(learner, size) {
+    let invented = 0;
+    const floodOf = () => {
+      const messages = ["A", ...Array.from({ length: size }, () => `lie ${++invented}`)];
+      return messages.flatMap((message) => (["echo", "ready"] as const).map((kind): Note => ({ kind, message })));
+    };
+    const silence = new Map(["n1", "n2", "n3"].map((id) => [id, []]));
+    const views = viewsAfter(programOf(learner, floodOf), honestSender("B", []), silence);
+    const finding = findingOf(judgeHonestSender('"B"', views), [
+      "n4 lies.",
+      'n1 sends "B" to all nodes.',
+      `Before each note of another node, a node gets an echo and a "ready" from n4: for "A", and for ${count(size, "new message")}.`,
+    ]);
+    return finding && { ...finding, ...tableOf(views) };
+  },
+};
 
 /** What the liar sends one node: unlike in the search, also notes that contradict or repeat each other. */
 function drawNotes(random: Random, kinds: readonly Note["kind"][]): readonly Json[] {
@@ -100,10 +124,17 @@ function drawNotes(random: Random, kinds: readonly Note["kind"][]): readonly Jso
 /** The data needed to replay a lie. */
 type Again = { readonly lying: LyingCase; readonly lie: readonly (readonly [node: string, notes: readonly Json[]])[] };
 
-function programOf(learner: Learner): Program {
+/** @param floodOf returns the notes of n4 that a node receives before each note of another node */
+function programOf(learner: Learner, floodOf = (): readonly Note[] => []): Program {
   return learnersProgram(learner, (node) => {
     const { deliver, read } = new Delivery(learner, false);
-    const all = bestEffort<Note>(node, (note, sender) => teller.receive(note, sender));
+    const all = bestEffort<Note>(node, (note, sender) => {
+      for (const lie of sender === node.id ? [] : floodOf()) {
+        beat();
+        teller.receive(lie, "n4");
+      }
+      teller.receive(note, sender);
+    });
     const teller = functionOf<Teller>(learner, "default")(node, (note) => all.broadcast(note), deliver);
     withFunctions(teller, ["broadcast", "receive"]);
     return {
@@ -137,14 +168,18 @@ function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: stri
     ...(sent.length === 0 ? [`${liar} sends nothing.`] : sent),
     ...(latencySeed === undefined ? [] : ["Some notes overtake others."]),
   ];
-  const rows = [...views].map(([node, view]) => [node, `delivers ${deliveredIn(view) || "nothing"}`]);
   return {
     problem,
     found,
-    ...pictured({ kind: "table", headings: null, rows }),
+    ...tableOf(views),
     story: story.map((text) => ({ text, place: null })),
     again: { lying, lie: [...lie] },
   };
+}
+
+function tableOf(views: HonestViews): Pictured {
+  const rows = [...views].map(([node, view]) => [node, `delivers ${deliveredIn(view) || "nothing"}`]);
+  return pictured({ kind: "table", headings: null, rows });
 }
 
 function textOf({ kind, message }: Note): string {

@@ -7,6 +7,7 @@ import { type EventsFigure, type FigureEvent, pictured } from "../../report/figu
 import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
+import { findingOf, type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
 import { beat } from "../pulse.ts";
 
 /** A command: money that a person deposits or, if it is negative, withdraws. */
@@ -39,7 +40,7 @@ export function machineCheck(start: Start): Check {
     const { problem, story, figure } = runBank(learner, start, again);
     return problem === null ? null : { problem, found, ...pictured(figure), story, again };
   }
-  return {
+  const small: Check = {
     search(learner) {
       let runs = 0;
       let lists: (readonly number[])[] = [[]];
@@ -58,6 +59,47 @@ export function machineCheck(start: Start): Check {
     },
     repeat: (learner, again) => failureOf(learner, again as Again, "the same case as before"),
   };
+  return withLongCases(small, [manyAccounts(start)]);
+}
+
+/** More accounts and receipts than a bank or a snapshot with a bound keeps. Each account gets two deposits. */
+function manyAccounts(start: Start): LongCase {
+  return {
+    sizes: sizesUpTo(1_100),
+    run(learner, size) {
+      const deposits = Array.from({ length: 2 * size }, (_, place) => ({
+        account: `person ${(place % size) + 1}`,
+        amount: 10,
+      }));
+      const story = [
+        `${count(size, "person", "people")} deposit 10 each, in accounts of their own.`,
+        ...(start === "empty" ? [] : ["n1 takes a snapshot, and n2 starts with it."]),
+        "They all deposit 10 again.",
+      ];
+      const bank = new Bank();
+      const [first, second] = [new Board("n1", learner), new Board("n2", learner)];
+      const before = start === "empty" ? 0 : size;
+      const answers: string[] = [];
+      let snapshot: Iterable<Json> = [];
+      for (const [place, deposit] of deposits.entries()) {
+        if (place === size && start !== "empty")
+          snapshot = start === "snapshot" ? [...first.snapshot()] : first.snapshot();
+        answers.push(textOf(first.apply(deposit, place + 1)));
+        const problem = bank.problemOf(deposit, first);
+        if (problem !== null) return findingOf(problem, story);
+      }
+      second.restore(snapshot);
+      for (const [place, deposit] of [...deposits.entries()].slice(before)) {
+        const answer = textOf(second.apply(deposit, place + 1));
+        if (answer === answers[place]) continue;
+        return findingOf(differs, [
+          ...story,
+          `To ${deposit.account}, n1 answers: ${answers[place]}. n2 answers: ${answer}.`,
+        ]);
+      }
+      return null;
+    },
+  };
 }
 
 type Run = {
@@ -68,7 +110,6 @@ type Run = {
 
 /** Two boards apply the same payments. */
 function runBank(learner: Learner, start: Start, { places, before }: Again): Run {
-  beat();
   const ids = ["n1", "n2"];
   const events: FigureEvent[] = [];
   const story: Sentence[] = [];
@@ -170,6 +211,7 @@ class Board {
 
   /** Each board has its own `Math.random`. */
   #run<Result>(call: () => Result): Result {
+    beat();
     this.#learner.random = this.#random;
     try {
       return call();

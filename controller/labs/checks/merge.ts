@@ -2,12 +2,13 @@
 
 import { growOnlyCounter, observedRemoveSet } from "../../../device/algorithms/crdt/index.ts";
 import type { Json } from "../../../device/json.ts";
-import { type Node, startProgram } from "../../../device/node/index.ts";
+import { type Node, startProgram, type Turns } from "../../../device/node/index.ts";
 import { createRandom } from "../../../device/random.ts";
 import { type EventsFigure, type FigureEvent, pictured } from "../../report/figure.ts";
 import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
+import { type Finding, findingOf, type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
 import { beat } from "../pulse.ts";
 import type { Counter, List, Mergeable } from "../types.ts";
 
@@ -30,6 +31,10 @@ type DataType = {
   readonly describe: (step: Step) => string;
   /** Cases that `actionsAt` cannot produce. */
   readonly examples?: readonly (readonly Step[])[];
+  /** For the long case: what a value consists of, how to add the `number`th of them, and how to remove it again. */
+  readonly unit: string;
+  readonly addition: (number: number) => Action;
+  readonly removal?: (number: number) => Action;
 };
 
 type TypeName = "counter" | "list" | "text";
@@ -43,6 +48,8 @@ const types: Record<TypeName, DataType> = {
     },
     actionsAt: () => [["add"]],
     describe: ([node]) => `A person clicks at ${node}`,
+    unit: "click",
+    addition: () => ["add"],
   },
   list: {
     methods: ["add", "remove"],
@@ -56,6 +63,9 @@ const types: Record<TypeName, DataType> = {
       return removes.length === 0 ? [["add", "milk"]] : [["add", "milk"], ["add", "tea"], ...removes];
     },
     describe: ([node, method, item]) => `A person at ${node} ${method}s ${item}`,
+    unit: "item",
+    addition: (number) => ["add", `item ${number}`],
+    removal: (number) => ["remove", `item ${number}`],
   },
   text: {
     methods: ["insert", "remove"],
@@ -93,6 +103,10 @@ const types: Record<TypeName, DataType> = {
         ["n2", "insert", 0, "a"],
       ],
     ],
+    unit: "letter",
+    // Each round of letters fills the gaps of the one before, because numbers run out if all are typed at one place.
+    addition: (number) => ["insert", 2 * (number - 2 ** (31 - Math.clz32(number))), "a"],
+    removal: () => ["remove", 0],
   },
 };
 
@@ -110,7 +124,7 @@ export function mergeCheck(name: TypeName): Check {
     return problem === null ? null : { problem, found, ...pictured(figure), story, again: again as Json };
   }
 
-  return {
+  const small: Check = {
     search(learner) {
       let runs = 0;
       let lists: (readonly Step[])[] = [[]];
@@ -151,6 +165,58 @@ export function mergeCheck(name: TypeName): Check {
       return failureOf(run, { nodes: larger.nodes, steps }, `a random run, seed ${seed}`);
     },
   };
+  return withLongCases(small, [longCut(name, type)]);
+}
+
+const yearMs = 365 * 24 * 3_600_000;
+
+/** n2 misses more edits, more rounds of copies and more time than a copy with a bounded memory covers. */
+function longCut(name: TypeName, type: DataType): LongCase {
+  const { unit, addition, removal } = type;
+  return {
+    // Simple right answers take cubic time.
+    sizes: sizesUpTo(150),
+    run(learner, size) {
+      const ids = ["n1", "n2", "n3"];
+      const start = (id: string) => createPair(learner, name, type, id, ids);
+      const [n1, n2, n3] = [start("n1"), start("n2"), start("n3")];
+      const story: string[] = [];
+      let years = 0;
+
+      function editInCut(actionOf: (number: number) => Action, deed: string, expected: number): Finding | null {
+        for (let number = 1; number <= size; number += 1) {
+          const [method, ...given] = actionOf(number);
+          beat();
+          callMethod(n1.copy, method, given);
+        }
+        for (let round = 0; round < size; round += 1) exchange(n1, n3);
+        years += 1;
+        for (const { turns } of [n1, n2, n3]) turns.turn(years * yearMs, null);
+        exchange(n1, n3);
+        exchange(n2, n1);
+        story.push(
+          `n2 is cut off for a year. People at n1 ${deed}, and n1 and n3 exchange copies ${size} times.`,
+          "The cable is repaired. n1 receives the copy of n2, and n2 that of n1.",
+        );
+        const wrong = [n1, n2, n3].find(({ copy }) => sizeOf(shownBy(copy)) !== expected);
+        if (wrong === undefined) return null;
+        return findingOf(
+          `${wrong.node.id} shows ${count(sizeOf(shownBy(wrong.copy)), unit)} instead of ${expected}.`,
+          story,
+        );
+      }
+
+      const afterAdding = editInCut(addition, `add ${count(size, unit)}`, size);
+      return afterAdding ?? (removal === undefined ? null : editInCut(removal, "remove them all", 0));
+    },
+  };
+}
+
+/** `other` receives the copy of `one`, and then the other way round. */
+function exchange(one: Pair, other: Pair): void {
+  beat();
+  other.copy.merge(copyFromLearner(one.copy.state(), "state"));
+  one.copy.merge(copyFromLearner(other.copy.state(), "state"));
 }
 
 type Run = {
@@ -162,7 +228,7 @@ type Run = {
 };
 
 /** A node with the learner's copy and a correct one. */
-type Pair = { readonly node: Node; readonly copy: Copy; readonly model: Copy; value: Value };
+type Pair = { readonly node: Node; readonly turns: Turns; readonly copy: Copy; readonly model: Copy; value: Value };
 
 /**
  * Takes the steps that `choose` returns, until it returns `undefined`. Then the cables are healed, and each node
@@ -257,23 +323,24 @@ function createPair(
   id: string,
   ids: readonly string[],
 ): Pair {
-  const node = startNode(id, ids);
+  const { node, turns } = startNode(id, ids);
   const copy = functionOf<(node: Node) => Copy>(learner, name)(node);
   withFunctions(copy, [...methods, "value", "state", "merge"], name);
-  return { node, copy, model: create(id), value: shownBy(copy) };
+  return { node, turns, copy, model: create(id), value: shownBy(copy) };
 }
 
 /** A node that receives no messages: its copies are exchanged here. */
-function startNode(id: string, ids: readonly string[]): Node {
+function startNode(id: string, ids: readonly string[]): Pick<Pair, "node" | "turns"> {
   const started: Node[] = [];
   const program = (node: Node) => {
     started.push(node);
     return {};
   };
-  startProgram(program, { id, ids, saved: null, seed: id }).turn(0, null);
+  const turns = startProgram(program, { id, ids, saved: null, seed: id });
+  turns.turn(0, null);
   const [node] = started;
   if (node === undefined) throw new Error("The program has not started.");
-  return node;
+  return { node, turns };
 }
 
 function callMethod(copy: Copy, method: string, given: readonly Json[]): void {
@@ -317,6 +384,10 @@ function isSameOrder(one: string, other: string): boolean {
   const common = (text: string, within: string) =>
     [...new Set(text)].filter((letter) => within.includes(letter)).join("");
   return common(one, other) === common(other, one);
+}
+
+function sizeOf(value: Value): number {
+  return typeof value === "number" ? value : value.length;
 }
 
 /** A value's contents, ignoring order. */

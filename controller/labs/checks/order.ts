@@ -1,10 +1,9 @@
 /** Checks for logical clocks, and for causal delivery: a reply must not arrive before the message it answers. */
 
-import { bestEffort } from "../../../device/algorithms/broadcast/index.ts";
 import { isBefore, type Vector } from "../../../device/algorithms/clock/index.ts";
 import type { Json } from "../../../device/json.ts";
-import type { Body, Handlers, Node } from "../../../device/node/index.ts";
-import type { ClientRequest, SmallCase } from "../../../sim/nodes/surprises.ts";
+import type { Body, Handlers, Node, Program } from "../../../device/node/index.ts";
+import type { ClientRequest, Judge, SmallCase } from "../../../sim/nodes/surprises.ts";
 import { broadcastCase, broadcastJudge } from "../../check/workloads/broadcast-cases.ts";
 import {
   type CausalEvent,
@@ -19,7 +18,9 @@ import type { Check, Failure, Sentence } from "../check.ts";
 import { Delivery, placeOfDelivery } from "../delivery.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
+import { findingOf, type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
 import { beat } from "../pulse.ts";
+import { ScriptedRun } from "../scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 import type { Clock, Letter } from "../types.ts";
 
@@ -41,7 +42,7 @@ export function clockCheck(name: string, promise: ClockPromise, isSmaller: (one:
     const problem = checkClocks(promise, run.stamped, isSmaller);
     return problem === null ? null : { problem, found: "the same case as before", ...run, ...pictured(figure), again };
   }
-  return {
+  const small: Check = {
     repeat,
     search(learner) {
       let runs = 0;
@@ -59,6 +60,21 @@ export function clockCheck(name: string, promise: ClockPromise, isSmaller: (one:
       return { summary: `holds in all ${count(runs, "run")} with up to ${messagesMax} messages`, failure: null };
     },
   };
+  // More events than a clock with a bound can count.
+  const ring: LongCase = {
+    sizes: sizesUpTo(150),
+    run(learner, messages) {
+      const list = Array.from({ length: messages }, (_, at) => ({
+        node: `n${(at % 3) + 1}`,
+        to: `n${((at + 1) % 3) + 1}`,
+      }));
+      const problem = checkClocks(promise, runEvents(learner, name, list).stamped, isSmaller);
+      return findingOf(problem, [
+        `A message goes round from n1 to n2, n3 and n1, and is sent ${count(messages, "time")}.`,
+      ]);
+    },
+  };
+  return withLongCases(small, [ring]);
 }
 
 /** For `clockCheck`: compares numbers. */
@@ -132,7 +148,7 @@ function textOf(stamp: Json | undefined): string {
     .join(", ")}}`;
 }
 
-/** What the learner writes: `tellAll` is a broadcast of lab 14. No node dies, so best effort is enough. */
+/** What the learner writes: `tellAll` is a broadcast of lab 14. No node dies and no message is lost. */
 type Causal = (
   node: Node,
   tellAll: (letter: Letter) => void,
@@ -152,9 +168,11 @@ function talkOf(utterances: readonly Utterance[]): SmallCase {
   return { ...broadcastCase("causal"), clients, surprises: ["late"] };
 }
 
-/** The check that no node delivers an answer before its question. */
-export const causalCheck: Check = surpriseCheck({
-  program: (learner, isShown) => learnersProgram(learner, (node) => startCausal(learner, node, isShown), isShown),
+/** Nodes do not die here, so a message that is never delivered is a mistake. */
+const judgeCausal: Judge = (run) => broadcastJudge("causal")(run) ?? broadcastJudge("best-effort")(run);
+
+const shortTalksCheck = surpriseCheck({
+  program: programOf,
   cases: [
     { ...talkOf([["n1"], ["n2", 0]]), surprisesMax: 2 },
     { ...talkOf([["n1"], ["n1", 0], ["n2", 1], ["n1", 2]]), surprisesMax: 3 },
@@ -168,20 +186,60 @@ export const causalCheck: Check = surpriseCheck({
     );
     return { ...talkOf([[random.pick(ids)], ...answers]), reversesLate: random.chance(1, 2) };
   },
-  // Nodes do not die here, so a message that is never delivered is a mistake.
-  judge: (run) => broadcastJudge("causal")(run) ?? broadcastJudge("best-effort")(run),
+  judge: judgeCausal,
   narrator: broadcastNarrator,
   placeOfView: placeOfDelivery,
 });
 
+/** The check that no node delivers an answer before its question. */
+export const causalCheck = withLongCases(shortTalksCheck, [longTalk("in reverse order"), longTalk("in order")]);
+
+/**
+ * All letters of a talk wait at n3 for the first one. Whichever way a node walks through its list of them, in one of the
+ * two orders it finds only one ready letter in each pass.
+ */
+function longTalk(order: "in order" | "in reverse order"): LongCase {
+  return {
+    // Simple right answers take cubic time.
+    sizes: sizesUpTo(300),
+    run(learner, letters) {
+      const run = new ScriptedRun(learner, programOf(learner, false), ids, { type: "read" });
+      const hasAll = (id: string, number: number) => run.viewOf(id)["messages"]?.length >= number;
+      run.isLate = ({ dest }) => dest === "n3";
+      for (let number = 1; number <= letters; number += 1) {
+        const node = number % 2 === 1 ? "n1" : "n2";
+        if (!run.waitFor(() => hasAll(node, number - 1))) break;
+        run.request(node, { type: "broadcast", message: `${number}` });
+      }
+      run.isLate = () => false;
+      run.release((late) => (order === "in order" ? late.slice(1) : late.slice(1).reverse()));
+      run.passYear();
+      run.release();
+      run.waitFor(() => ids.every((id) => hasAll(id, letters)));
+      return run.finding(judgeCausal, [
+        `People at n1 and n2 write ${count(letters, "message")} in turn, from "1" to "${letters}". Each answers the one before.`,
+        `n3 receives all but "1", ${order}.`,
+        'A year later, n3 receives "1".',
+      ]);
+    },
+  };
+}
+
+function programOf(learner: Learner, isShown: boolean): Program {
+  return learnersProgram(learner, (node) => startCausal(learner, node, isShown), isShown);
+}
+
 function startCausal(learner: Learner, node: Node, isShown: boolean): Handlers {
   const { deliver, read } = new Delivery(learner, isShown);
-  const all = bestEffort<Letter>(node, (letter, from) => order.receive(letter, from));
-  const order = functionOf<Causal>(learner, "causal")(node, (letter) => all.broadcast(letter), deliver);
+  const tellAll = (letter: Letter) => {
+    for (const other of node.ids) if (other !== node.id) node.send(other, { type: "letter", message: letter });
+    order.receive(letter, node.id);
+  };
+  const order = functionOf<Causal>(learner, "causal")(node, tellAll, deliver);
   withFunctions(order, ["broadcast", "receive"], "causal");
   return {
-    ...all.handlers,
     read,
+    letter: ({ message }, { src }) => void order.receive(message, src),
     broadcast: ({ message }) => {
       order.broadcast(message);
       return {};

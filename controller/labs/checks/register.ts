@@ -2,14 +2,17 @@
 
 import { createCopies } from "../../../device/algorithms/register/copies.ts";
 import type { Json } from "../../../device/json.ts";
-import type { Handlers, Message, Node } from "../../../device/node/index.ts";
+import type { Handlers, Message, Node, Program } from "../../../device/node/index.ts";
 import type { Random } from "../../../device/random.ts";
 import type { Call, ClientRequest, SmallCase, SmallRun } from "../../../sim/nodes/surprises.ts";
 import { type RegisterPromise, readValue, registerCase, registerJudge } from "../../check/workloads/register-cases.ts";
 import { registerNarrator } from "../../report/register-narrator.ts";
+import { count } from "../../words.ts";
 import type { Check } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { learnersProgram, withLine } from "../learners-program.ts";
+import { type Finding, type LongCase, withLongCases } from "../long-case.ts";
+import { ScriptedRun } from "../scripted-run.ts";
 import { type SearchedCase, surpriseCheck } from "../surprise-check.ts";
 import type { Copies, Copy, Register } from "../types.ts";
 
@@ -17,13 +20,14 @@ const key = "x";
 
 /** The check of one promise. */
 export function registerCheck(promise: RegisterPromise): Check {
-  return surpriseCheck({
-    program: (learner, isShown) => learnersProgram(learner, (node) => startNode(learner, node, isShown)),
+  const small = surpriseCheck({
+    program: programOf,
     cases: cases[promise],
     draw: drawCase,
     judge: (run) => judge(run, promise),
     narrator: registerNarrator,
   });
+  return withLongCases(small, promise === "atomic" ? [slowCopies, contestedRead] : []);
 }
 
 const write = (node: string, value: string): ClientRequest => ({ node, body: { type: "write", value } });
@@ -64,6 +68,68 @@ const cases: Record<RegisterPromise, readonly [SearchedCase, ...SearchedCase[]]>
   ],
 };
 
+/** In the long cases n1 writes, and at first only its own copy arrives. */
+const isOfWrite = (message: Message): boolean => message.src === "n1" && message.dest !== "n1" && isCopy(message);
+
+/** A write and a read wait longer for their copies than a node with a timeout does. */
+const slowCopies: LongCase = {
+  sizes: [1],
+  run(learner) {
+    const run = new ScriptedRun(learner, programOf(learner, false), registerCase.ids);
+    run.isLate = (message) => isOfWrite(message) || (message.src === "n2" && isCopy(message));
+    const calls = [run.request("n1", { type: "write", value: "new" }), run.request("n2", { type: "read" })];
+    run.passYear(3_000);
+    return readAtN3(run, [
+      'A client writes "new" at n1, and another one reads at n2.',
+      "For a year, only n1 has the new copy: all others are late.",
+      ...calls.flatMap(answerText),
+    ]);
+  },
+};
+
+/** Each time a read at n2 asks for the newest copy, it finds a newer one that only n1 has. */
+const contestedRead: LongCase = {
+  // A try can ask several times.
+  sizes: [3_100],
+  run(learner, writesMax) {
+    const run = new ScriptedRun(learner, programOf(learner, false), registerCase.ids);
+    const isOfRead = ({ src, body }: Message) => src === "n2" && body.type === "question";
+    run.isLate = (message) => isOfWrite(message) || isOfRead(message);
+    const reading = run.request("n2", { type: "read" });
+    let writing: Call | null = null;
+    let writes = 0;
+    while (reading.answer === null && writes < writesMax) {
+      run.release((late) => late.filter(({ message }) => isOfWrite(message)));
+      // A node gets its next write only when it has answered the last one.
+      if (writing?.answer === null) break;
+      writes += 1;
+      writing = run.request("n1", { type: "write", value: `${writes}` });
+      run.release((late) => late.filter(({ message }) => isOfRead(message) && message.dest !== "n3"));
+    }
+    return readAtN3(run, [
+      "A client reads at n2.",
+      `Each time n2 asks the others, n1 has begun another write, whose copies are late. This happens ${count(writes, "time")}.`,
+      ...answerText(reading),
+    ]);
+  },
+};
+
+/** Ends a long case with a read that cannot reach n1. Then all late messages arrive. */
+function readAtN3(run: ScriptedRun, story: readonly string[]): Finding | null {
+  run.isLate = ({ src, dest }) => src === "n3" && dest === "n1";
+  const reading = run.request("n3", { type: "read" });
+  run.isLate = () => false;
+  run.release();
+  run.waitFor(() => run.calls.every(({ answer }) => answer !== null));
+  const ending = ["A client reads at n3, whose question to n1 is late.", ...answerText(reading)];
+  return run.finding((ended) => judge(ended, "atomic"), [...story, ...ending]);
+}
+
+/** A sentence about the answer to a call, if it has one so far. */
+function answerText(call: Call): readonly string[] {
+  return call.answer === null ? [] : [`${call.node} ${registerNarrator.answer(call)?.text}.`];
+}
+
 /** Each node has one client, so that it runs one write at a time. */
 function drawCase(random: Random): SmallCase {
   let writes = 0;
@@ -99,6 +165,10 @@ function checked(copy: Copy): Copy {
   const { number, writer, value }: Partial<Copy> = Object(copy);
   if (Number.isFinite(number) && typeof writer === "string" && value !== undefined) return copy;
   throw new LearnerMistake("`store` needs a copy with a `number`, a `writer` and a `value`.");
+}
+
+function programOf(learner: Learner, isShown: boolean): Program {
+  return learnersProgram(learner, (node) => startNode(learner, node, isShown));
 }
 
 function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {

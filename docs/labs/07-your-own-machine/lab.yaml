@@ -54,6 +54,13 @@ checks:
       - "A `Map`, its `entries()` and a generator show the present state when they are read. A list that you make at once, with `[...balances]`, stays as it is."
     mistakes: {}
 
+mistakes:
+  has-a-bound:
+    when: accounts of their own
+    hint: |
+      Your bank works with a few payments, but not with many. Is there a limit to its receipts, its accounts, or the items of
+      its snapshot? What happens to those beyond it?
+
 end: |
   The key-value store of Adrift's boards has the same interface, in device/machine/machine.ts. If all copies start
   in the same state, execute the same commands in the same order, and use nothing else, they reach the same state. But not at the same

@@ -50,11 +50,18 @@ checks:
       - "Save the balance and the greatest token together, each time that one of them changes: `node.save({ balance, newest })`."
     mistakes:
       forgets-the-token:
-        when: has already written|a payment is lost
+        when: '^(?![^]*A year passes)[^]*(has already written|a payment is lost)'
         code: save
         hint: |
           The store has restarted, and accepts an old request again. The balance has survived, but what about the greatest token? It can
           change with a read, too.
+
+mistakes:
+  forgets-old-tokens:
+    when: A year passes[^]*accepted Anna's write
+    hint: |
+      The store has forgotten that Anna's token is old. A write can be late for any time, and for any number of later locks. Which
+      single number is enough to recognize every old token, for ever?
 
 end: |
   A lock with a timeout ensures that one client has the lock, not that only one client acts. What protects the data is the store, with

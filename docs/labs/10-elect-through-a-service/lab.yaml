@@ -55,6 +55,13 @@ checks:
       - "`list` gives you all entries in order. Watch only the one directly before your own. When it is gone, look at the list again: perhaps it was not the leader."
     mistakes: {}
 
+mistakes:
+  stops-watching:
+    when: and so on
+    hint: |
+      Your code works with five candidates, but not with more. Is there a limit to how often a candidate looks again, or to how many
+      entries it considers? It cannot know how many others will die before its turn.
+
 end: |
   This is how ZooKeeper's clients elect a leader, and also how they wait for a lock. The service itself must not fail, so it runs on
   several boards with Raft: `npx adrift up`, then `npx adrift elect printer -- echo "this machine leads"`. And a leader that sleeps

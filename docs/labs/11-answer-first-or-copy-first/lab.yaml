@@ -35,6 +35,11 @@ checks:
         hint: |
           A cache that does not answer loses nothing, and is of no use. When a write has been copied, the leader asks you again, and
           `uncopied` is 0. What is the risk of answering then?
+      stops-waiting:
+        when: In the next 2\.40 s
+        hint: |
+          Your rule survives a short cut, but not a longer one. Does it answer after all when too many writes wait? A write is no
+          safer because many others are uncopied, too.
       counts-itself:
         when: \n21 answered writes are gone
         hint: |

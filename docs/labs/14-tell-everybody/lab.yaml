@@ -26,6 +26,11 @@ checks:
       - "`node.ids` has the names of all nodes, including this one. In `broadcast`, send the message to each of the others."
       - 'The message must have the type that the other handler waits for: `{ type: "tell", message }`.'
     mistakes:
+      forgets-messages:
+        when: the late copies arrive
+        hint: |
+          Your code works with a few messages, but not with many old ones. Does a node forget messages, after a time or to make room?
+          Can it ever know that no copy of a message is left?
       twice:
         when: delivered "\w" twice
         hint: |
@@ -36,12 +41,12 @@ checks:
         hint: |
           n1 sends to n2, n2 sends to n1, n1 sends to n2 … What must a node remember, so that it forwards each message only once?
       waits-for-all:
-        when: but n1 never delivered
+        when: '^(?![^]*and so on)[^]*but n1 never delivered'
         hint: |
           One node is dead, and n1 waits for it forever. For how many nodes may it wait at most, if one of three can die?
       counts-copies:
         code: length
-        when: never delivered
+        when: '^(?![^]*and so on)[^]*never delivered'
         hint: |
           A node has received the message once, and waits for another copy. It never comes, because the third node is dead.
           But how many nodes have the message when the first copy arrives? Count nodes, not copies.
@@ -59,6 +64,13 @@ checks:
       - A person at n1 saw the message, and then it was lost with n1. What did n1 do too early?
       - n1 may deliver only when the message cannot be lost any more. One of three nodes can die. How many must have the message?
       - "Wait for a majority. Each copy that arrives shows that its sender has the message: `tell({ message }, { src })`. Count these senders and this node in a `Set` for each message, and deliver when it has more than half of the nodes, once."
+
+mistakes:
+  stops-forwarding:
+    when: and so on
+    hint: |
+      Your code works with a few nodes, but not with more. Is there a limit to how often a message is forwarded, or to how many
+      nodes? What ends the forwarding even without such a limit?
 
 end: |
   You have built a uniform reliable broadcast. It survives the death of any minority, but it says nothing about order: n2 may

@@ -53,10 +53,21 @@ checks:
       - "With its answer, n2 can send how many messages it has delivered from each node: `tellAll({ message, after })`. What does n3 do if it has delivered fewer?"
       - "Keep letters that arrive too early in a list. After each delivery, look whether one of them is ready now. Count what you deliver from each node, also from this one."
     mistakes:
+      has-a-bound:
+        when: A year later
+        hint: |
+          Many letters wait for the first one, and for a long time. Is there a limit to how many letters your node keeps, to how long
+          they wait, or to how often it goes through them? Each delivery can make one more letter ready.
       never-looks-again:
         when: never delivers
         hint: |
           A letter is never delivered, although the one that it waited for has arrived meanwhile. When do you look at the waiting letters again?
+
+mistakes:
+  stops-counting:
+    when: goes round
+    hint: |
+      Your clock works for a few events, but not for many. Does a count stop at a limit, or begin again? It must grow for ever.
 
 end: |
   A vector clock shows exactly which events lead to which. If neither of two events leads to the other, it gives them no order, because

@@ -45,6 +45,17 @@ checks:
       - n2 answers with "new", although only one node has it. What should n2 make sure of first?
       - "Before it answers, the reader can give the others what it has found: `store(copy, then)`."
       - "`store(copy, () => …)` calls your function when two of three nodes have the copy. Answer only then."
+    mistakes:
+      stops-trying:
+        when: Each time n2 asks
+        hint: |
+          Your read starts again when it finds a newer copy, and at some point it gives up. Writes can go on for ever. But must a read
+          return the very newest copy? Which copy is safe to return?
+      stops-waiting:
+        when: For a year
+        hint: |
+          A node has answered although two nodes did not have the copy yet. Messages can be late for any time, so no timeout is
+          long enough. When does `store` call your function?
 
 end: |
   This register has no leader: no election, and no gap when a node dies. So why use Raft? Try to add "set the value to B, but

@@ -81,6 +81,13 @@ checks:
         hint: |
           A deleted letter has come back with a copy that still had it. You have solved this for the shopping list.
 
+mistakes:
+  has-a-bound:
+    when: cut off for a year
+    hint: |
+      Your copies work with a few edits, but not after a long cut. Does a node keep or send only the latest edits, or forget what
+      was removed? It cannot know how much another node has missed.
+
 end: |
   Your copies never wait for each other, and need no leader: they merge in any order, however often. Such types are called CRDTs. Editors
   for several people use them, but store which letter each one follows: your numbers run out after some dozens of letters at the same

@@ -27,6 +27,11 @@ checks:
       - "They can compare: when n1's message arrives, send an echo of it to all nodes, `tellAll({ kind: \"echo\", message })`. Echo only the first one."
       - "Deliver when enough different nodes have sent the same echo. With two groups of three among four nodes, at least one honest node is in both, and it has echoed only one message."
     mistakes:
+      forgets-notes:
+        when: new messages
+        hint: |
+          The liar has sent so many notes that your node has forgotten or ignored others. How can a node save memory without
+          letting the liar decide what it keeps? An honest node sends only one note of each kind.
       counts-notes:
         when: '(n4 sends .*)\n\1'
         hint: |
