@@ -23,7 +23,7 @@ type Again = { readonly long: number; readonly size: number };
 
 /** The usual sizes: each is a little above a bound that people choose. */
 export function sizesUpTo(max: number): readonly number[] {
-  return [...[6, 12, 120].filter((size) => size < max), max];
+  return [...[6, 12, 120].filter((size) => 2 * size < max), max];
 }
 
 /** A check that tries `cases` once the small cases of `check` have passed. */

@@ -104,7 +104,7 @@ export class ScriptedRun {
   }
 
   /** Lets a year pass. Once timers have sent `messagesMax` messages, the nodes sleep for the rest of it. */
-  passYear(messagesMax = 20_000): void {
+  passYear(messagesMax = 1_000): void {
     const endUs = this.world.nowUs + yearUs;
     this.#runTimers(endUs, messagesMax, () => false);
     this.#sleep(endUs, endUs);

@@ -68,7 +68,7 @@ function manyAccounts(start: Start): LongCase {
     sizes: sizesUpTo(1_100),
     run(learner, size) {
       const deposits = Array.from({ length: 2 * size }, (_, place) => ({
-        account: `person ${(place % size) + 1}`,
+        account: `guest${(place % size) + 1}`,
         amount: 10,
       }));
       const story = [

@@ -64,8 +64,8 @@ const types: Record<TypeName, DataType> = {
     },
     describe: ([node, method, item]) => `A person at ${node} ${method}s ${item}`,
     unit: "item",
-    addition: (number) => ["add", `item ${number}`],
-    removal: (number) => ["remove", `item ${number}`],
+    addition: (number) => ["add", `item${number}`],
+    removal: (number) => ["remove", `item${number}`],
   },
   text: {
     methods: ["insert", "remove"],

@@ -201,7 +201,7 @@ export const causalCheck = withLongCases(shortTalksCheck, [longTalk("in reverse 
 function longTalk(order: "in order" | "in reverse order"): LongCase {
   return {
     // Simple right answers take cubic time.
-    sizes: sizesUpTo(300),
+    sizes: sizesUpTo(150),
     run(learner, letters) {
       const run = new ScriptedRun(learner, programOf(learner, false), ids, { type: "read" });
       const hasAll = (id: string, number: number) => run.viewOf(id)["messages"]?.length >= number;

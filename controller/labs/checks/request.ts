@@ -33,7 +33,6 @@ export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = fal
 const ids = ["phone", "shop"];
 const cable = cableBetween("phone", "shop");
 const view = { type: "read" };
-const ordersMax = 1_100;
 
 /** A cut outlasts a phone that gives up after a number of tries, or after a time. */
 function longCut(restarts: boolean): LongCase {
@@ -41,7 +40,7 @@ function longCut(restarts: boolean): LongCase {
     sizes: [1],
     run(learner) {
       const run = orderInCut(learner, 1, restarts);
-      run.passYear();
+      run.passYear(20_000);
       const lost = run.world.log.filter((event) => event.kind === "message" && event.by === "phone" && event.lost);
       run.world.heal(cable);
       waitForTotal(run, 1);
@@ -59,7 +58,8 @@ function longCut(restarts: boolean): LongCase {
 /** More orders wait than a phone with a bounded list keeps. */
 function ordersInCut(restarts: boolean): LongCase {
   return {
-    sizes: sizesUpTo(ordersMax),
+    // A right phone may save all open orders at each try, in one turn.
+    sizes: sizesUpTo(300),
     run(learner, orders) {
       const run = orderInCut(learner, orders, restarts);
       run.world.heal(cable);
@@ -77,25 +77,23 @@ function ordersInCut(restarts: boolean): LongCase {
 /** A copy of the first order arrives when a shop with a bounded memory has forgotten it. */
 function oldCopy(restarts: boolean): LongCase {
   return {
-    sizes: sizesUpTo(ordersMax),
+    sizes: sizesUpTo(1_100),
     run(learner, later) {
       const run = new ScriptedRun(learner, programOf(learner), ids, view);
       let copies = 0;
       run.isLate = ({ body }) => body.type === "order" && ++copies === 1;
       for (let number = 1; number <= 1 + later; number += 1) {
+        // A shop may clean up only when an order arrives, so one follows the year.
+        if (number === 1 + later) run.passYear();
         run.send("phone", { type: "tap", number });
         if (waitForTotal(run, number)) continue;
         return run.finding(judge, [`phone takes ${count(number, "order")}, one after the other.`]);
       }
-      // Timers make a year slow, so only the shortest run has one.
-      const isYearLate = later === this.sizes[0];
-      if (isYearLate) run.passYear();
       if (restarts) run.restart("shop");
       run.release();
       return run.finding(judge, [
         "phone takes order 1. Its first copy is late, so phone sends another one.",
-        `phone takes ${count(later, "more order")}, one after the other.`,
-        ...(isYearLate ? ["A year passes."] : []),
+        `phone takes ${count(later, "more order")}, the last one a year later.`,
         ...(restarts ? [restartOf("shop")] : []),
         "The first copy of order 1 arrives.",
       ]);

@@ -90,7 +90,8 @@ const smallOrdersCheck: Check = {
 
 /** Thread 2 adds 1 just before each write of thread 1, for as long as thread 1 keeps trying. */
 const contention: LongCase = {
-  sizes: [10_000],
+  // A right answer that retries by recursion would run out of stack with many more.
+  sizes: [1_100],
   run(learner, triesMax) {
     const { problem, tries } = contend(learner, triesMax, () => false);
     if (problem === null) return null;
