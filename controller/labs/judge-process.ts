@@ -19,8 +19,11 @@ process.on("disconnect", () => process.exit());
 process.on("unhandledRejection", () => undefined);
 process.on("message", (job: Job) => {
   const answer = answerTo(job, allChecks);
-  Atomics.store(pulse, 0, 0);
-  send(answer);
+  // The watchdog must also see the learner's promises, which run after this function and may never end.
+  setImmediate(() => {
+    Atomics.store(pulse, 0, 0);
+    send(answer);
+  });
 });
 send({ kind: "ready" });
 

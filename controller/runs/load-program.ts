@@ -8,6 +8,7 @@ import type { BuildOptions, Message, Plugin } from "esbuild";
 import { messageOf } from "../../device/errors.ts";
 import type { Program } from "../../device/node/index.ts";
 import * as nodeModule from "../../device/program/index.ts";
+import { Interrupted, withGuard } from "../benches/programs/guarded.ts";
 import { UserError } from "../shell.ts";
 
 /**
@@ -61,7 +62,8 @@ type Exports = { readonly default?: unknown };
 export async function loadProgram(path: string, name: string, warn: (text: string) => void): Promise<Program> {
   try {
     const instantiate = await factoryOf(path, name, warn);
-    if (typeof instantiate().default === "function") return (node) => (instantiate().default as Program)(node);
+    const exported = await withGuard((guard) => guard(instantiate));
+    if (typeof exported.default === "function") return (node) => (instantiate().default as Program)(node);
   } catch (error) {
     throw new UserError(`${name} cannot be loaded: ${problemIn(error)}`, { cause: error });
   }
@@ -111,6 +113,7 @@ async function importBundle(path: string, options: BuildOptions): Promise<Export
 
 /** Describes esbuild's first error with its location, or any other error. */
 function problemIn(error: unknown): string {
+  if (error instanceof Interrupted) return "its code outside of functions has not ended. Is there an endless loop?";
   const [first] = error instanceof Error && "errors" in error ? (error.errors as readonly Message[]) : [];
   if (first === undefined) return messageOf(error);
   const { location, text } = first;

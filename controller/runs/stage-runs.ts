@@ -5,11 +5,12 @@ import { join } from "node:path";
 import type { Program } from "../../device/node/index.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { judgeTrial } from "../analysis/trial.ts";
-import { guarded, Interrupted } from "../benches/programs/guarded.ts";
+import { runGuarded } from "../benches/programs/drive.ts";
+import { withGuard } from "../benches/programs/guarded.ts";
 import { type NodeProgram, runTrial, type TrialTools } from "../benches/programs/run-trial.ts";
 import { runInProcess, stageSettings } from "../benches/programs/stages/in-process.ts";
 import { type SearchResult, type StageRun, search } from "../benches/programs/stages/search.ts";
-import { NodeFailure, type TrialSettings } from "../benches/programs/trial-types.ts";
+import type { TrialSettings } from "../benches/programs/trial-types.ts";
 import type { StageName } from "../workload/stages/names.ts";
 import { aimedCases, drawnCase } from "../workload/stages/plots.ts";
 import type { StageCase } from "../workload/stages/schedule.ts";
@@ -33,7 +34,6 @@ export type StageWatcher = { onRun(run: number, of: number): void; readonly onMe
 const usualNodeCount = 3;
 /** No attempt to shrink a failure begins after this time. */
 const shrinkMsMax = { virtual: 20_000, real: 60_000 };
-const inProcessMsMax = 20_000;
 
 /** Runs a stage. In virtual time, the run that it returns is repeated, and `again` is the result. */
 export async function runStage(
@@ -71,7 +71,8 @@ export async function runStage(
     next = searching.next(await runCase(next.value, isRealTime ? watcher.onMessage : undefined));
   }
   const { run } = next.value;
-  const again = isRealTime || run.result.interrupted ? null : await runCase(run.stageCase, watcher.onMessage);
+  const isCutShort = run.result.interrupted || (run.judged.verdict === "invalid" && run.result.isCostly === true);
+  const again = isRealTime || isCutShort ? null : await runCase(run.stageCase, watcher.onMessage);
   for (const log of readdirSync(folder)) rmSync(join(folder, log));
   for (const [log, bytes] of logsOf.get(run) ?? []) writeFileSync(join(folder, log), bytes);
   return { ...next.value, again: again?.result ?? null };
@@ -99,15 +100,10 @@ async function runModule(settings: TrialSettings, program: Program, { watcher }:
   await new Promise((resolve) => setImmediate(resolve));
   watcher.onProgress(0);
   let interrupted = watcher.isInterrupted();
-  const result = runInProcess(settings, program, (run) => {
-    try {
-      guarded(inProcessMsMax, run);
-    } catch (error) {
-      if (!(error instanceof Interrupted)) throw error;
-      if (error.isTimeout)
-        throw new NodeFailure(`A run did not end within ${inProcessMsMax / 1_000} s. Is there an endless loop?`);
-      interrupted = true;
-    }
-  });
+  const result = await withGuard((guard) =>
+    runInProcess(settings, program, (run, trial) => {
+      if (!runGuarded(guard, trial, run)) interrupted = true;
+    }),
+  );
   return { ...result, interrupted };
 }

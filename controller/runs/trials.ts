@@ -9,7 +9,8 @@ import { judgeTrial, type TrialDemands } from "../analysis/trial.ts";
 import { measureTrial } from "../analysis/trial-costs.ts";
 import { Warden } from "../benches/local/warden.ts";
 import type { Watcher } from "../benches/programs/drive.ts";
-import { findWhetherItKeepsTurns, type NodeProgram, runTrial, type TrialTools } from "../benches/programs/run-trial.ts";
+import { findWhetherItKeepsTurns } from "../benches/programs/probe.ts";
+import { type NodeProgram, runTrial, type TrialTools } from "../benches/programs/run-trial.ts";
 import { NodeFailure, OutsideWorld, type TrialSettings } from "../benches/programs/trial-types.ts";
 import type { ReportedTrial } from "../report/trial-figures.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
@@ -131,7 +132,8 @@ async function runSeeds(
     const seed = firstSeed + number - 1;
     const result = await run(seed, watcher.onMessage);
     const judged = judgeTrial(result, demands);
-    if (number === 1 && realTime === null && !result.interrupted) difference = firstDifference(result, await run(seed));
+    const isCutShort = result.interrupted || (result.failure !== null && result.isCostly === true);
+    if (number === 1 && realTime === null && !isCutShort) difference = firstDifference(result, await run(seed));
     if (number === runs || judged.verdict !== "valid" || difference !== null) {
       const costs = measureTrial(result, demands.workload);
       return { result, judged, costs, seed, runs: number, realTime, difference };

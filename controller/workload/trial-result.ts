@@ -47,6 +47,8 @@ export type TrialResult = {
   readonly lagUs: number;
   /** Runs in virtual time with the same fingerprint had the same events. */
   readonly fingerprint: string;
+  /** Set if the run took long, or the program would never have let it end. Such a failure is neither shrunk nor repeated. */
+  readonly isCostly?: true;
   /** Missing in real time. */
   readonly isVirtualTime?: true;
   /** Missing unless the trial was a run of a stage. */

@@ -42,6 +42,10 @@ export type Turns = {
   turn(atMs: number, message: Message | null, clockMs?: number): Turn;
 };
 
+/** The most messages of one turn, and the most timers at a time. An endless loop would otherwise fill the memory. */
+export const messagesPerTurnMax = 100_000;
+const timersMax = 100_000;
+
 type PendingTimer = { readonly endMs: number; readonly then: () => void };
 
 /** Prepares a program. It starts in its first turn. */
@@ -57,6 +61,9 @@ export function startProgram(program: Program, { id, ids, saved, seed }: NodeSta
   const send = (dest: string, body: Body) => {
     if (typeof body.type !== "string") {
       throw new TypeError(`${id} sends ${dest} a message without a type. Write send(to, { type: "…", … }).`);
+    }
+    if (effects.messages.length === messagesPerTurnMax) {
+      throw new RangeError(`${id} sends more than ${messagesPerTurnMax} messages at once. Is there an endless loop?`);
     }
     effects.messages.push({ src: id, dest, body: copyOfFields(body) });
   };
@@ -80,6 +87,11 @@ export function startProgram(program: Program, { id, ids, saved, seed }: NodeSta
     reply,
     after: (ms, then): Timer => {
       if (!Number.isFinite(ms)) throw new TypeError(`${id} calls after(${ms}, …). The first argument is a time in ms.`);
+      if (timers.size === timersMax) {
+        throw new RangeError(
+          `${id} has more than ${timersMax} timers. Does a loop or each timer start several new ones?`,
+        );
+      }
       const timer = { endMs: now + Math.max(1, Math.ceil(ms)), then };
       timers.add(timer);
       return { cancel: () => timers.delete(timer) };

@@ -20,6 +20,9 @@ export type TurnInput = {
   readonly message: Message | null;
 };
 
+/** What a node works on: its start, a message, or a timer (`null`). */
+export type BegunTurn = { readonly node: string; readonly isFirst: boolean; readonly message: Message | null };
+
 /** A node died on its own. `error` is what its program threw, or what is known of its end. */
 export type Death = { readonly error: unknown };
 

@@ -15,7 +15,7 @@ import { Fingerprint } from "../kernel/fingerprint.ts";
 import { EventQueue } from "../kernel/queue.ts";
 import { Topology, type Wiring } from "../kernel/topology.ts";
 import type { CutDirection } from "../network/network-types.ts";
-import type { StartNode } from "./node-host.ts";
+import type { BegunTurn, StartNode } from "./node-host.ts";
 import { SimNode } from "./sim-node.ts";
 
 /** The settings of a world. */
@@ -34,6 +34,9 @@ export type NodeWorldSettings = {
    */
   readonly onDeparture?: (by: string, flights: readonly Flight[]) => void;
   readonly onMessage?: MessageLog | undefined;
+  readonly onTurn?: (turn: BegunTurn) => void;
+  /** Called with each message and report of a turn, before it leaves. */
+  readonly onOutput?: (node: string, message: Message) => void;
   readonly onReport?: (event: ReportEvent) => void;
   /** Whether `onDeparture` also gets the messages that a node sends to itself. Default: no. */
   readonly holdsOwnMessages?: boolean;
@@ -304,8 +307,9 @@ export class NodeWorld {
       queue: this.queue,
       disk: new SimDisk({ schedule, random, timing }),
       defer: (action) => this.soon(0, action),
-      onTurn: (isRunning) => {
-        this.#isWaiting = isRunning;
+      onTurn: (turn) => {
+        this.#isWaiting = turn !== null;
+        if (turn !== null) this.#settings.onTurn?.(turn);
       },
       send: (messages) => this.#sendFrom(id, messages),
       onFailure: (error) => this.log.push({ kind: "fails", atUs: this.nowUs, node: id, error }),
@@ -314,7 +318,8 @@ export class NodeWorld {
 
   /** Sends the messages of a node's turn. Those to other nodes wait for `onDeparture`, if there is one. */
   #sendFrom(id: string, messages: readonly Message[]): void {
-    const { onDeparture, holdsOwnMessages = false } = this.#settings;
+    const { onOutput, onDeparture, holdsOwnMessages = false } = this.#settings;
+    for (const message of messages) onOutput?.(id, message);
     for (const message of messages) if (isReport(message)) this.report(id, message);
     const flights = messages.filter((message) => !isReport(message)).map((message) => this.depart(message, id));
     const isHeld = ({ message: { dest } }: Flight) =>

@@ -10,7 +10,7 @@ import type { Disk } from "../../device/storage/disk.ts";
 import { BoardClock } from "../kernel/clock.ts";
 import type { SimDisk } from "../kernel/disk.ts";
 import { type EventQueue, noTicket, type Ticket } from "../kernel/queue.ts";
-import type { Host, StartNode, TurnInput } from "./node-host.ts";
+import type { BegunTurn, Host, StartNode, TurnInput } from "./node-host.ts";
 
 /** The world in which a node runs. */
 export type SimNodeSettings = {
@@ -22,8 +22,8 @@ export type SimNodeSettings = {
   readonly queue: EventQueue;
   /** Calls `action` later at the present time. */
   readonly defer: (action: () => void) => void;
-  /** Called with `true` when a turn begins, and with `false` when the host has answered. No time may pass in between. */
-  readonly onTurn: (isRunning: boolean) => void;
+  /** Called when a turn begins, and with `null` when the host has answered. No time may pass in between. */
+  readonly onTurn: (turn: BegunTurn | null) => void;
   readonly send: (messages: readonly Message[]) => void;
   /** The host has ended on its own, and so the node. */
   readonly onFailure: (error: unknown) => void;
@@ -119,12 +119,12 @@ export class SimNode {
       return;
     }
     if (this.#host === null) return;
-    const { onTurn, onFailure } = this.#settings;
+    const { id, onTurn, onFailure } = this.#settings;
     const input = this.#inputFor(message);
+    onTurn({ node: id, isFirst: this.#turnedAtMs === null, message });
     this.#turnedAtMs = input.atMs;
-    onTurn(true);
     this.#host.turn(input, (outcome) => {
-      onTurn(false);
+      onTurn(null);
       if ("error" in outcome) {
         this.#end();
         onFailure(outcome.error);

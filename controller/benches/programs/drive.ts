@@ -1,10 +1,9 @@
 /** Advances the time of a trial: from event to event in virtual time, or in real time. */
 
-import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Host, HostStart } from "../../../sim/nodes/node-host.ts";
-import { guarded, Interrupted } from "./guarded.ts";
+import { type Guard, Interrupted } from "./guarded.ts";
 import { Trial } from "./trial.ts";
-import { type HostListener, NodeFailure, type TrialSettings } from "./trial-types.ts";
+import { EndlessTurn, type HostListener, type TrialSettings } from "./trial-types.ts";
 
 /** How the caller follows and stops a trial. */
 export type Watcher = {
@@ -22,8 +21,6 @@ const shortWaitUs = 100;
 /** The virtual time between two checks of the trial by the driver. */
 const sliceUs = 20_000;
 const guardedSliceUs = 200_000;
-/** How much real time an in-process program may take for one such slice. */
-const turnMsMax = 10_000;
 
 /** Runs one trial. */
 export class TrialDriver {
@@ -31,7 +28,7 @@ export class TrialDriver {
   interrupted = false;
   /** In real time: the longest that an event was overdue since the clients began. */
   lagUs = 0;
-  readonly #isGuarded: boolean;
+  readonly #guard: Guard | null;
   readonly #isRealTime: boolean;
   readonly #watcher: Watcher;
   readonly #startedMs = performance.now();
@@ -41,9 +38,9 @@ export class TrialDriver {
   /** Resumes `run` when it is waiting. */
   #continue: () => void = () => undefined;
 
-  /** @param isGuarded Whether the program runs in this process, and must be interrupted if it does not end. */
-  constructor(settings: TrialSettings, startHost: StartHost, watcher: Watcher, isGuarded: boolean) {
-    this.#isGuarded = isGuarded;
+  /** @param guard For a program in this process, which must be interrupted if it does not end. */
+  constructor(settings: TrialSettings, startHost: StartHost, watcher: Watcher, guard: Guard | null) {
+    this.#guard = guard;
     this.#isRealTime = settings.isRealTime;
     this.#watcher = watcher;
     const listener: HostListener = {
@@ -85,23 +82,12 @@ export class TrialDriver {
 
   /** Runs the world for one time slice, with a timeout for in-process programs, which might never return. */
   #runWorld(): boolean {
-    const { world } = this.trial;
-    const run = () => this.#advance();
-    if (!this.#isGuarded) return run();
-    try {
-      return guarded(turnMsMax, run);
-    } catch (error) {
-      if (!(error instanceof Interrupted)) throw error;
-      if (!error.isTimeout) {
-        this.interrupted = true;
-        return true;
-      }
-      const last = world.log.findLast((event) => event.kind === "message" && event.arrivedUs !== null);
-      const message = last?.kind === "message" ? ` The last message was ${stringifyExact(last.message)}.` : "";
-      throw new NodeFailure(
-        `The program did not finish its work within ${turnMsMax / 1_000} s. Is there an endless loop?${message}`,
-      );
-    }
+    if (this.#guard === null) return this.#advance();
+    let hasAdvanced = true;
+    this.interrupted = !runGuarded(this.#guard, this.trial, () => {
+      hasAdvanced = this.#advance();
+    });
+    return hasAdvanced;
   }
 
   #advance(): boolean {
@@ -114,7 +100,7 @@ export class TrialDriver {
   #untilUs(): number {
     const { nowUs, queue } = this.trial.world;
     if (this.#isRealTime) return Math.max(nowUs, Math.round((performance.now() - this.#startedMs) * 1_000));
-    return Math.max(queue.nextUs, nowUs + (this.#isGuarded ? guardedSliceUs : sliceUs));
+    return Math.max(queue.nextUs, nowUs + (this.#guard === null ? sliceUs : guardedSliceUs));
   }
 
   /** In real time, advances the world to the current time before it runs the action. */
@@ -144,9 +130,22 @@ export class TrialDriver {
     if (nowMs - this.#watchedMs < watchEveryMs) return;
     this.#watchedMs = nowMs;
     this.#watcher.onProgress(this.trial.doneUs);
-    // Ctrl-C during `guarded` does not reach the watcher.
+    // Ctrl-C within the guard does not reach the watcher.
     this.interrupted ||= this.#watcher.isInterrupted();
     // Signals are handled between turns of the event loop.
     await new Promise((resolve) => setImmediate(resolve));
+  }
+}
+
+/** Advances a trial whose program runs in this process. Returns `false` after Ctrl-C. @throws {Runaway} if that does not end */
+export function runGuarded(guard: Guard, trial: Trial, advance: () => void): boolean {
+  try {
+    guard(advance);
+    return true;
+  } catch (error) {
+    if (!(error instanceof Interrupted)) throw error;
+    if (error.timeoutMs !== null)
+      throw new EndlessTurn(trial.turn, `the program has run for ${error.timeoutMs / 1_000} s`);
+    return false;
   }
 }

@@ -6,26 +6,55 @@ import { errorCode } from "../../../device/errors.ts";
 const entry = Symbol.for("adrift.guarded");
 const script = new Script('globalThis[Symbol.for("adrift.guarded")]()');
 
-/** Thrown after the timeout, or on Ctrl-C. */
+/** Code counts as endless if it has used this much processor time when its timeout ends. */
+const computingMsMin = 5_000;
+const timeoutsMs = [10_000, 20_000];
+const lastTimeoutMs = 40_000;
+
+/** Calls a synchronous function. @throws {Interrupted} */
+export type Guard = <Result>(action: () => Result) => Result;
+
+/** Thrown if code does not end, or on Ctrl-C. */
 export class Interrupted extends Error {
   override readonly name = "Interrupted";
-  readonly isTimeout: boolean;
+  /** How long the code has run; `null` after Ctrl-C. */
+  readonly timeoutMs: number | null;
 
-  constructor(isTimeout: boolean) {
+  constructor(timeoutMs: number | null) {
     super("Interrupted.");
-    this.isTimeout = isTimeout;
+    this.timeoutMs = timeoutMs;
   }
 }
 
-/** Calls a synchronous function. @throws {Interrupted} if it takes too long, or on Ctrl-C */
-export function guarded<Result>(timeoutMs: number, action: () => Result): Result {
+/** The timeout has passed, but the machine gave the code too little of that time. */
+class Starved extends Error {}
+
+/**
+ * Runs work that calls a learner's code through a guard. Node.js interrupts code only by the clock, and cannot resume it. So
+ * if the machine was too busy, the work starts again with more time.
+ */
+export async function withGuard<Result>(work: (guard: Guard) => Result | Promise<Result>): Promise<Result> {
+  for (const timeoutMs of timeoutsMs) {
+    try {
+      return await work((action) => guarded(action, timeoutMs, computingMsMin));
+    } catch (error) {
+      if (!(error instanceof Starved)) throw error;
+    }
+  }
+  // Code that blocks, as on reading standard input, never gets enough processor time.
+  return work((action) => guarded(action, lastTimeoutMs, 0));
+}
+
+function guarded<Result>(action: () => Result, timeoutMs: number, dueMs: number): Result {
+  const before = process.cpuUsage();
   Reflect.set(globalThis, entry, action);
   try {
     return script.runInThisContext({ timeout: timeoutMs, breakOnSigint: true });
   } catch (error) {
     const code = errorCode(error);
-    if (code === "ERR_SCRIPT_EXECUTION_TIMEOUT") throw new Interrupted(true);
-    if (code === "ERR_SCRIPT_EXECUTION_INTERRUPTED") throw new Interrupted(false);
-    throw error;
+    if (code === "ERR_SCRIPT_EXECUTION_INTERRUPTED") throw new Interrupted(null);
+    if (code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
+    const { user, system } = process.cpuUsage(before);
+    throw user + system < dueMs * 1_000 ? new Starved() : new Interrupted(timeoutMs);
   }
 }

@@ -15,6 +15,12 @@ export function parseMessage(node: string, line: string, command: ProgramCommand
   } catch {
     const unended = missingLineBreak(node, line);
     if (unended !== null) return new NodeFailure(unended);
+    const number = /^\{.*?[:,[]\s*(NaN|-?Infinity)\s*[,}\]]/.exec(line)?.[1];
+    if (number !== undefined) {
+      return new NodeFailure(
+        `${node} printed the number ${number}, which JSON does not have: ${shown}. For "never", use null.`,
+      );
+    }
     const way = wayToDebug(command);
     const how = way === null ? "" : `, as with ${way}`;
     return new NodeFailure(

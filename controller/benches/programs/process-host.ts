@@ -3,12 +3,15 @@
 import { ExactNumber, parseExact, stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body, Message, Turn } from "../../../device/node/index.ts";
 import { isReport } from "../../../device/node/raft-reports.ts";
-import type { Death, Host, HostStart, TurnInput } from "../../../sim/nodes/node-host.ts";
+import { messagesPerTurnMax } from "../../../device/node/turns.ts";
+import type { BegunTurn, Death, Host, HostStart, TurnInput } from "../../../sim/nodes/node-host.ts";
+import { count } from "../../words.ts";
 import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
 import { parseMessage } from "./parse-message.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
-import { type HostListener, NodeFailure, OutsideWorld } from "./trial-types.ts";
+import { forStart, forTurn, lateStart, lateTurn } from "./time-limit.ts";
+import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "./trial-types.ts";
 
 /** The dependencies of a process host. */
 export type HostTools = {
@@ -19,26 +22,28 @@ export type HostTools = {
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
   /** Called with each state that a node saves in real time, as the text that its next start must get as `saved`. */
   readonly onSave?: (state: string) => void;
-  /** Whether turns have no time limit, as needed for debugging. */
+  /** Whether the start and the turns have no time limit, as needed for debugging. */
   readonly isPatient?: boolean;
 };
 
 /** The name under which the bench sends `init`. */
 export const initiator = "c0";
 
-/** The time limit of a turn, in real time. */
-const turnMsMax = 10_000;
+/** The most characters that a program may print in one turn. */
+const turnLengthMax = 64 << 20;
 
 /** A later time means "never", and has no exact number of microseconds. */
 const wakeMsMax = Number.MAX_SAFE_INTEGER / 1_000;
 
 type OpenTurn = {
+  readonly begun: BegunTurn;
   readonly messages: Message[];
   /** The state of its last `save` line. */
   save?: string;
   /** The earliest time at which the node can be woken next. */
   readonly wakeMsMin: number;
-  readonly deadline: NodeJS.Timeout | undefined;
+  /** The characters that it has printed. */
+  length: number;
   done(outcome: Turn | Death): void;
 };
 
@@ -76,27 +81,32 @@ export class ProcessHost implements Host {
   }
 
   turn({ atMs, message }: TurnInput, done: (outcome: Turn | Death) => void): void {
-    const next = this.#hasBegun ? message : this.#init();
+    const { id } = this.#start;
+    const begun = { node: id, isFirst: !this.#hasBegun, message };
+    const next = begun.isFirst ? this.#init() : message;
     const line = next === null ? null : { ...next, id: this.#tools.nextMessageId() };
-    if (!this.#hasBegun && next !== null) this.#listener.onHandshake?.(next);
+    if (begun.isFirst && next !== null) this.#listener.onHandshake?.(next);
     this.#hasBegun = true;
+    if (this.#tools.isPatient !== true) this.#setLimit(begun);
     if (!this.#keepsTurns) {
       if (line !== null) this.#process.send(stringifyExact(line));
       done({ messages: [], wakeMs: null });
       return;
     }
-    const { id } = this.#start;
-    const sent = line ?? { src: "bench", dest: id, body: { type: "wake" } };
-    const deadline = this.#tools.isPatient ? undefined : setTimeout(() => this.#fail(endlessTurn(id, sent)), turnMsMax);
     // Time would stand still if a node could answer each wake with another one for the same instant.
-    this.#open = { messages: [], wakeMsMin: line === null ? atMs + 1 : 0, deadline, done };
-    this.#process.send(stringifyExact({ ...sent, at: atMs }));
+    this.#open = { begun, messages: [], wakeMsMin: line === null ? atMs + 1 : 0, length: 0, done };
+    this.#process.send(stringifyExact({ ...(line ?? { src: "bench", dest: id, body: { type: "wake" } }), at: atMs }));
   }
 
   kill(): void {
     this.#process.kill();
-    clearTimeout(this.#open?.deadline);
     this.#open = null;
+  }
+
+  #setLimit(begun: BegunTurn): void {
+    if (this.#keepsTurns)
+      this.#process.setLimit(begun.isFirst ? forStart : forTurn, (overrun) => lateTurn(begun, overrun));
+    else if (begun.isFirst) this.#process.setLimit(forStart, (overrun) => lateStart(begun.node, overrun));
   }
 
   #init(): Message {
@@ -109,7 +119,7 @@ export class ProcessHost implements Host {
 
   #receive(line: string): void {
     const { id } = this.#start;
-    const message = parseMessage(id, line, this.#command);
+    const message = this.#excessAfter(line) ?? parseMessage(id, line, this.#command);
     if (message instanceof NodeFailure) this.#fail(message);
     else if (message.dest === "bench" && !isReport(message)) this.#receiveForBench(message.body);
     else if (message.dest === initiator) this.#begin(message);
@@ -117,8 +127,20 @@ export class ProcessHost implements Host {
     else this.#listener.onMessage(id, message);
   }
 
+  #excessAfter(line: string): EndlessTurn | null {
+    const open = this.#open;
+    if (open === null) return null;
+    open.length += line.length;
+    if (open.length <= turnLengthMax && open.messages.length < messagesPerTurnMax) return null;
+    return new EndlessTurn(
+      open.begun,
+      `it has printed ${count(open.messages.length, "message")}, with ${open.length >> 20} MiB`,
+    );
+  }
+
   #begin(message: Message): void {
     const { body: answer } = message;
+    if (!this.#keepsTurns) this.#process.clearLimit();
     this.#listener.onHandshake?.(message);
     if (answer.type === "init_ok") this.#listener.onReady(this.#start.id);
     else
@@ -157,7 +179,7 @@ export class ProcessHost implements Host {
   #end(outcome: Turn | Death): void {
     const turn = this.#open;
     this.#open = null;
-    clearTimeout(turn?.deadline);
+    this.#process.clearLimit();
     try {
       turn?.done(outcome);
     } catch (error) {
@@ -172,11 +194,4 @@ export class ProcessHost implements Host {
     if (this.#open === null) this.#listener.onFailure(error);
     else this.#end({ error });
   }
-}
-
-function endlessTurn(id: string, message: Message): NodeFailure {
-  return new NodeFailure(
-    `${id} did not finish its work on this message within ${turnMsMax / 1_000} s: ${stringifyExact(message)}. ` +
-      "Is there an endless loop?",
-  );
 }

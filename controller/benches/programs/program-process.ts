@@ -2,13 +2,16 @@
 
 import type { ChildProcess } from "node:child_process";
 import { createInterface } from "node:readline";
+import { Transform } from "node:stream";
 import { spawn } from "cross-spawn";
 import { platform } from "../../../device/board/platform.ts";
 import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
 import { residentBytes } from "../speed/memory.ts";
 import { messagesIn, missingLineBreak } from "./line-break.ts";
-import { NodeFailure } from "./trial-types.ts";
+import { ProcessMeter } from "./process-meter.ts";
+import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
+import { NodeFailure, Runaway } from "./trial-types.ts";
 
 /** How to start a program. */
 export type ProgramCommand = {
@@ -23,16 +26,19 @@ export type ProcessListener = {
   onLine(line: string): void;
   /** A line on standard error. */
   onErrorLine?(line: string): void;
-  /** The process exited, printed too much, or used too much memory. Called once, after the process was killed. */
+  /** The process exited, printed too much, or used too much memory or time. Called once, after the process was killed. */
   onFailure(failure: NodeFailure): void;
 };
 
 const lineLengthMax = 16 << 20;
 const memoryMibMax = 1_024;
-const memoryCheckMs = 500;
+const errorLineBytesMax = 64 << 10;
 const lastErrorsMax = 12;
+const lastErrorLengthMax = 1_000;
 /** How long a complete message may wait for its line break, which may come in a separate write. */
-const lineBreakMsMax = 3_000;
+const forLineBreak: Allowance = { computing: 3, working: 3, waiting: 3 };
+/** How long the pipes may stay open after the exit. A process that has left the group may hold them for ever. */
+const closeMsMax = 1_000;
 
 /** Runs a program in its own process group, so that everything that it starts ends with it. */
 export class ProgramProcess {
@@ -40,10 +46,14 @@ export class ProgramProcess {
   readonly #child: ChildProcess;
   readonly #listener: ProcessListener;
   readonly #warden: Pick<Warden, "watch" | "forget">;
-  readonly #memoryCheck: NodeJS.Timeout;
+  readonly #checks: NodeJS.Timeout;
+  /** `null` unless a time limit has run at the last check. */
+  #meter: ProcessMeter | null = null;
+  /** The limit of `setLimit`. */
+  #work: { readonly limit: TimeLimit; explain(overrun: Overrun): NodeFailure } | null = null;
   #rest = "";
   /** Runs while `#rest` holds the beginning of a line. */
-  #lineBreakCheck: NodeJS.Timeout | undefined;
+  #lineBreakLimit: TimeLimit | null = null;
   #lastErrors: string[] = [];
   #isOver = false;
 
@@ -63,14 +73,23 @@ export class ProgramProcess {
     const child = spawn(file, args, { cwd: folder, env: environment, ...platform.ownGroup });
     this.#child = child;
     if (child.pid !== undefined) warden.watch(child.pid);
-    log.follow(null, child.stderr);
-    createInterface({ input: child.stderr }).on("line", (line) => this.#noteError(line));
+    const errors = child.stderr.pipe(breakingLongLines());
+    log.follow(null, errors);
+    createInterface({ input: errors }).on("line", (line) => this.#noteError(line));
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
-    // The "close" handler below reports that the process has exited.
+    // The "exit" handler below reports that the process has exited.
     child.stdin.on("error", () => undefined);
-    child.once("error", (error) => this.#fail(`${name} could not be started: ${error.message}.`));
-    child.once("close", (code, signal) => this.#fail(`${name} ended by itself${howItEnded(code, signal)}`));
-    this.#memoryCheck = setInterval(() => this.#checkMemory(), memoryCheckMs).unref();
+    child.once("error", (error) => this.#fail(new NodeFailure(`${name} could not be started: ${error.message}.`)));
+    child.once("exit", (code, signal) => {
+      const report = () => this.#fail(new NodeFailure(`${name} ended by itself${howItEnded(code, signal)}`));
+      // Its last output may still be in the pipes.
+      child.once("close", report);
+      setTimeout(report, closeMsMax).unref();
+    });
+    this.#checks = setInterval(() => {
+      this.#checkMemory();
+      this.#checkTime();
+    }, checkEveryMs).unref();
   }
 
   /** Sends each line in a separate write, because some programs read only one line at a time. */
@@ -78,63 +97,93 @@ export class ProgramProcess {
     this.#child.stdin?.write(`${line}\n`);
   }
 
+  /** Fails unless `clearLimit` is called in time. */
+  setLimit(allowance: Allowance, explain: (overrun: Overrun) => NodeFailure): void {
+    this.#work = { limit: new TimeLimit(allowance), explain };
+  }
+
+  clearLimit(): void {
+    this.#work = null;
+  }
+
   /** Kills the process without reporting a failure. */
   kill(): void {
     // Once the process has ended, its id may be reused.
     if (this.#isOver) return;
     this.#isOver = true;
-    clearInterval(this.#memoryCheck);
-    clearInterval(this.#lineBreakCheck);
+    const { pid, stdin, stdout, stderr } = this.#child;
+    clearInterval(this.#checks);
     platform.killGroup(this.#child);
-    if (this.#child.pid !== undefined) this.#warden.forget(this.#child.pid);
+    if (pid !== undefined) this.#warden.forget(pid);
+    stdin?.destroy();
+    stdout?.destroy();
+    // The log still needs the last errors.
+    setTimeout(() => stderr?.destroy(), closeMsMax).unref();
   }
 
   #read(text: string): void {
     const lines = (this.#rest + text).split("\n");
     this.#rest = lines.pop() ?? "";
-    this.#awaitLineBreak(lines.length > 0);
+    if (lines.length > 0) this.#lineBreakLimit = null;
+    if (this.#rest !== "") this.#lineBreakLimit ??= new TimeLimit(forLineBreak);
     for (const line of lines.flatMap(messagesIn)) if (!this.#isOver) this.#listener.onLine(line);
     if (this.#rest.length > lineLengthMax) {
-      this.#fail(`${this.#name} printed ${lineLengthMax >> 20} MiB without a line end. Each message must be one line.`);
+      const text = `${this.#name} printed ${lineLengthMax >> 20} MiB without a line end. Each message must be one line.`;
+      this.#fail(new NodeFailure(text));
     }
   }
 
-  #awaitLineBreak(hasLineEnded: boolean): void {
-    if (hasLineEnded) {
-      clearInterval(this.#lineBreakCheck);
-      this.#lineBreakCheck = undefined;
-    }
-    if (this.#rest === "" || this.#isOver || this.#lineBreakCheck !== undefined) return;
-    const report = () => {
-      const problem = this.#lineBreakCheck === check ? missingLineBreak(this.#name, this.#rest) : null;
-      if (problem !== null) this.#fail(problem);
-    };
-    // If this process was busy, the line break may be waiting in the pipe, which is read before immediates run.
-    const check = setInterval(() => setImmediate(report), lineBreakMsMax);
-    this.#lineBreakCheck = check;
+  #checkTime(): void {
+    const { pid } = this.#child;
+    const meter = this.#meter;
+    const isLimited = pid !== undefined && (this.#work !== null || this.#lineBreakLimit !== null);
+    this.#meter = isLimited ? (meter ?? new ProcessMeter(pid)) : null;
+    if (!isLimited || meter === null) return;
+    const usage = meter.read();
+    const unended = this.#lineBreakLimit?.check(usage) ? missingLineBreak(this.#name, this.#rest) : null;
+    if (unended !== null) this.#fail(new NodeFailure(unended));
+    const overrun = this.#work?.limit.check(usage);
+    if (overrun && this.#work !== null) this.#fail(this.#work.explain(overrun));
   }
 
   #noteError(line: string): void {
     if (line.trim() === "") return;
     this.#listener.onErrorLine?.(line);
-    this.#lastErrors = [...this.#lastErrors, line].slice(-lastErrorsMax);
+    this.#lastErrors = [...this.#lastErrors, line.slice(0, lastErrorLengthMax)].slice(-lastErrorsMax);
   }
 
   /** Works only on Linux, where `/proc` shows the memory use of a process. */
   #checkMemory(): void {
     const mib = residentMib(this.#child.pid);
     if (mib > memoryMibMax) {
-      this.#fail(
-        `${this.#name} uses ${mib} MiB of memory, more than the allowed ${memoryMibMax} MiB. Does a list grow without end?`,
-      );
+      const text = `${this.#name} uses ${mib} MiB of memory, more than the allowed ${memoryMibMax} MiB. Does a list grow without end?`;
+      this.#fail(new Runaway(text));
     }
   }
 
-  #fail(message: string): void {
+  #fail(failure: NodeFailure): void {
     if (this.#isOver) return;
     this.kill();
-    this.#listener.onFailure(new NodeFailure(message, this.#lastErrors));
+    failure.lastErrors = this.#lastErrors;
+    this.#listener.onFailure(failure);
   }
+}
+
+/** Breaks lines of standard error that do not end, which readers would otherwise collect until memory is full. */
+function breakingLongLines(): Transform {
+  let lineBytes = 0;
+  return new Transform({
+    transform(bytes: Buffer, _encoding, done) {
+      const end = bytes.lastIndexOf("\n");
+      lineBytes = end === -1 ? lineBytes + bytes.length : bytes.length - end - 1;
+      this.push(bytes);
+      if (lineBytes > errorLineBytesMax) {
+        this.push("\n");
+        lineBytes = 0;
+      }
+      done();
+    },
+  });
 }
 
 function howItEnded(code: number | null, signal: NodeJS.Signals | null): string {

@@ -1,11 +1,10 @@
 /** The messages to learners' nodes: they wait until their receiver is ready, and noise and liars change them. */
 
-import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Random } from "../../../device/random.ts";
 import type { Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { NoiseSettings } from "../../bench-action.ts";
 import type { Liars } from "./liars.ts";
-import { NodeFailure, type TrialSettings } from "./trial-types.ts";
+import type { TrialSettings } from "./trial-types.ts";
 
 /** A probability, as numerator and denominator. */
 type Chance = readonly [number, number];
@@ -20,12 +19,6 @@ export type Noise = {
 
 /** The noise of a random fault. */
 export const drawnNoise: Noise = { lost: [10, 100], repeated: [10, 100], late: [20, 100], lateUsMax: 500_000 };
-
-/**
- * The limit on messages between nodes in each window of time: `messages`, or `perRequest` for each request and pair of nodes if
- * that is more.
- */
-const flood = { windowUs: 100_000, messages: 8_000, perRequest: 5 } as const;
 
 /** What affects the messages of a trial. */
 export type TrafficConditions = {
@@ -45,16 +38,11 @@ export class Traffic {
   readonly #ready = new Set<string>();
   /** Messages to nodes that have started, but are not ready yet. */
   #held: Flight[] = [];
-  /** The messages between nodes in the current window. */
-  #window = { sinceUs: 0, count: 0 };
-  readonly #windowMax: number;
 
-  constructor({ bench, requestsPerSecond }: TrialSettings, world: NodeWorld, conditions: TrafficConditions) {
+  constructor({ bench }: TrialSettings, world: NodeWorld, conditions: TrafficConditions) {
     this.#world = world;
     this.#nodes = bench.boards.map(({ name }) => name);
     this.#conditions = conditions;
-    const requests = requestsPerSecond * (flood.windowUs / 1_000_000);
-    this.#windowMax = Math.max(flood.messages, flood.perRequest * requests * this.#nodes.length ** 2);
   }
 
   /** A node that cannot receive messages yet; `undefined` if all can. */
@@ -86,14 +74,9 @@ export class Traffic {
     if (!this.#holdUntilReady(flight)) this.#world.travel(flight);
   }
 
-  /**
-   * Sends a message to another node. During noise it may be lost, late, or arrive twice.
-   *
-   * @throws {NodeFailure} if the nodes flood each other
-   */
+  /** Sends a message to another node. During noise it may be lost, late, or arrive twice. */
   fromNode(flight: Flight): void {
     if (this.#holdUntilReady(flight)) return;
-    this.#count(flight);
     if (!this.#conditions.liars.falsify(flight, this.#nodes.indexOf(flight.message.dest))) return;
     const noise = this.#conditions.noise();
     if (noise === null) this.#conditions.carry(flight);
@@ -106,17 +89,6 @@ export class Traffic {
     if (this.#ready.has(dest) || !this.#world.isAlive(dest)) return false;
     this.#held.push(flight);
     return true;
-  }
-
-  #count({ message }: Flight): void {
-    const { nowUs } = this.#world;
-    if (nowUs - this.#window.sinceUs > flood.windowUs) this.#window = { sinceUs: nowUs, count: 0 };
-    this.#window.count += 1;
-    if (this.#window.count <= this.#windowMax) return;
-    throw new NodeFailure(
-      `The nodes sent each other more than ${this.#windowMax} messages within ${flood.windowUs / 1_000} ms. The last is ` +
-        `${stringifyExact(message)}. Does a node forward what it has forwarded before?`,
-    );
   }
 
   #disturb(flight: Flight, { lost, repeated, late, lateUsMax }: Noise): void {

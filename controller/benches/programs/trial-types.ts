@@ -3,11 +3,13 @@
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/message.ts";
 import type { Bench } from "../../../hardware/model.ts";
+import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import type { MessageLog } from "../../../sim/nodes/nodes.ts";
 import type { Step } from "../../experiment/schedule.ts";
 import type { StageCase } from "../../workload/stages/schedule.ts";
 import type { NodeFaultKind } from "../../workload/trial-result.ts";
 import type { Workload, WorkloadSettings } from "../../workload/workload.ts";
+import { shortened } from "./line-break.ts";
 
 /** The workload, bench and faults of a trial. */
 export type TrialSettings = {
@@ -58,13 +60,36 @@ export type HostListener = {
 /** An error of a learner's program, which ends the trial. The message states what happened, where, and what to try. */
 export class NodeFailure extends Error {
   override readonly name = "NodeFailure";
-  /** The last lines that the program wrote to standard error, or where it threw an error. */
-  readonly lastErrors: readonly string[];
+  /** The last lines that the program wrote to standard error, or where it threw an error. Its process adds them. */
+  lastErrors: readonly string[];
 
   constructor(message: string, lastErrors: readonly string[] = []) {
     super(message);
     this.lastErrors = lastErrors;
   }
+}
+
+/** The failure of a program that would never let its trial end. */
+export class Runaway extends NodeFailure {}
+
+/** The failure of a node that does not end a turn. */
+export class EndlessTurn extends Runaway {
+  /** @param sign What it does instead, as in "it has computed for 10 s". */
+  constructor({ node, message, isFirst }: BegunTurn, sign: string) {
+    const cause = message === null ? "a timer" : `the message ${shortened(stringifyExact(message))}`;
+    super(
+      `${node} does not finish ${isFirst ? "its start" : `its work on ${cause}`}: ${sign}. Is there an endless loop?`,
+    );
+  }
+}
+
+/** The failure of a node that does not answer before the clients begin. */
+export function silence(node: string, request: string, waitedUs: number): Runaway {
+  return new Runaway(
+    `${node} did not answer "${request}" within ${waitedUs / 1_000_000} s. A node reads one message from each line of standard ` +
+      `input, and answers "${request}" with "${request}_ok". Is there an endless loop before that? If it prints an answer, does the ` +
+      "language keep output until a buffer is full? Then flush it after each line.",
+  );
 }
 
 /** The failure of a node that sends a message to a name that does not exist. */

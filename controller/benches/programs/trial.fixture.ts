@@ -7,6 +7,7 @@ import type { BroadcastPromise } from "../../check/workloads/orders.ts";
 import { workloads } from "../../workload/index.ts";
 import type { WorkloadName } from "../../workload/names.ts";
 import { type StartHost, TrialDriver } from "./drive.ts";
+import { withGuard } from "./guarded.ts";
 import { meshBench } from "./node-bench.ts";
 import { recordTrial, startInProcess } from "./run-trial.ts";
 import type { TrialSettings } from "./trial-types.ts";
@@ -52,6 +53,6 @@ export async function tryHosts(
     ...options,
   };
   const watcher = { onProgress: () => undefined, isInterrupted };
-  const result = await recordTrial(new TrialDriver(settings, start, watcher, true));
+  const result = await withGuard((guard) => recordTrial(new TrialDriver(settings, start, watcher, guard)));
   return { ...judgeTrial(result, { ...settings, availability: null }), result };
 }

@@ -136,7 +136,7 @@ test("a run in real time that falls behind says that the machine was too busy", 
 
 test("Ctrl-C while a program computes in this process ends the run", async () => {
   const turn = () => {
-    throw new Interrupted(false);
+    throw new Interrupted(null);
   };
   const { verdict, result } = await tryHosts("echo", () => ({ turn, kill: () => undefined }));
   expect({ verdict, interrupted: result.interrupted }).toEqual({ verdict: "unknown", interrupted: true });
@@ -163,7 +163,7 @@ test("Ctrl-C records a write that is not answered yet, since a read may have see
   const start = (...parts) => {
     const host = startInProcess(program)(...parts);
     const turn = (...input) => {
-      if (isSeen) throw new Interrupted(false);
+      if (isSeen) throw new Interrupted(null);
       host.turn(...input);
     };
     return { ...host, turn };

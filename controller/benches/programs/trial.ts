@@ -5,23 +5,26 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/index.ts";
 import { isReport, MalformedReport } from "../../../device/node/raft-reports.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
-import type { StartNode } from "../../../sim/nodes/node-host.ts";
+import type { BegunTurn, StartNode } from "../../../sim/nodes/node-host.ts";
 import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { createServices } from "../../../sim/nodes/services.ts";
 import type { NodeFault, TrialResult } from "../../workload/trial-result.ts";
 import { Clients } from "./clients.ts";
 import { DrawnFaults } from "./drawn-faults.ts";
 import { Executor } from "./executor.ts";
+import { FloodWatch } from "./flood.ts";
 import { travelUs } from "./latency.ts";
 import { Liars } from "./liars.ts";
 import { Load } from "./load.ts";
 import { ScheduledFaults } from "./scheduled-faults.ts";
 import { Director } from "./stages/director.ts";
 import { drawnNoise, scheduledNoise, Traffic } from "./traffic.ts";
-import { NodeFailure, OutsideWorld, type TrialSettings, unknownReceiver } from "./trial-types.ts";
+import { NodeFailure, OutsideWorld, Runaway, silence, type TrialSettings, unknownReceiver } from "./trial-types.ts";
 
 /** How long a node may take to start. */
 const startUsMax = 30_000_000;
+/** A process takes seconds for a run with more events than this. */
+const cheapEventsMax = 50_000;
 
 /** One trial. The caller advances the time of its world. */
 export class Trial {
@@ -30,9 +33,12 @@ export class Trial {
   readonly load: Load;
   /** When the clients began; `null` while nodes start. */
   beganAtUs: number | null = null;
+  /** The latest turn that has begun. */
+  turn: BegunTurn = { node: "", isFirst: true, message: null };
 
   readonly #settings: TrialSettings;
   readonly #traffic: Traffic;
+  readonly #flood: FloodWatch;
   readonly #clients: Clients;
   readonly #drawn: DrawnFaults;
   readonly #scheduled: ScheduledFaults;
@@ -49,12 +55,18 @@ export class Trial {
     const random = createRandom(seed);
     this.#settings = settings;
     this.nodes = bench.boards.map(({ name }) => name);
+    this.#flood = new FloodWatch(settings);
     this.world = new NodeWorld({
       ids: this.nodes,
       seed,
       start,
       wiring: bench,
       onMessage: settings.onMessage,
+      onTurn: (turn) => {
+        this.turn = turn;
+        if (!isRealTime) this.#flood.noteTurn(turn);
+      },
+      onOutput: (node, message) => this.#flood.count(node, message, this.world.nowUs),
       onReport: (event) => this.#director?.onReport(event),
       latencyUs: (drawn) => travelUs(latency, isRealTime, drawn),
       onDeparture: (_by, flights) => {
@@ -79,7 +91,7 @@ export class Trial {
     this.#director = stageCase === undefined ? null : new Director(settings, stageCase, parts);
     world.queue.at(startUsMax, () => {
       const late = this.#traffic.unreadyNode;
-      if (this.beganAtUs === null && late !== undefined) throw new NodeFailure(silence(late, "init"));
+      if (this.beganAtUs === null && late !== undefined) throw silence(late, "init", startUsMax);
     });
   }
 
@@ -95,6 +107,7 @@ export class Trial {
 
   /** Sends a message that a node printed between turns. */
   printed(node: string, message: Message): void {
+    this.#flood.count(node, message, this.world.nowUs);
     if (isReport(message)) {
       this.world.report(node, message);
       return;
@@ -118,7 +131,7 @@ export class Trial {
       if (outcome === "ok") this.#isPrepared(node);
       // Otherwise it was killed meanwhile, or it does not know this request.
       else if (answer !== null) throw new NodeFailure(`${node} answered ${stringifyExact(answer)} to "${setup.type}".`);
-      else if (this.world.isAlive(node)) throw new NodeFailure(silence(node, setup.type ?? ""));
+      else if (this.world.isAlive(node)) throw silence(node, setup.type ?? "", startUsMax);
     });
   }
 
@@ -153,6 +166,7 @@ export class Trial {
       failure: failure && { message: failure.message, lastErrors: failure.lastErrors },
       interrupted: false,
       lagUs: 0,
+      ...((failure instanceof Runaway || world.queue.happened > cheapEventsMax) && { isCostly: true }),
       // Computed when needed, since a stage shows only one of its many runs.
       get fingerprint() {
         return world.fingerprint;
@@ -206,15 +220,6 @@ export class Trial {
       );
     }
   }
-}
-
-/** The message for a node that does not answer before the clients begin. */
-export function silence(node: string, request: string): string {
-  return (
-    `${node} did not answer "${request}" within ${startUsMax / 1_000_000} s. A node reads one message from each line of standard ` +
-    `input, and answers "${request}" with "${request}_ok". If it prints an answer, does the language keep output until a buffer is ` +
-    "full? Then flush it after each line."
-  );
 }
 
 /** Converts an error that a process reported, or that an in-process program threw. */

@@ -13,26 +13,35 @@ import type { FromJudge } from "./tab-judge.ts";
 
 /** Wall-clock time, since a worker cannot measure CPU time. A normal run takes at most a twentieth of this. */
 const loopMsMax = 1_000;
+/** A longer time between two looks at the clock is a stall of the machine, or a tab in the background. */
+const lookMsMax = 100;
 const beatEveryMs = 200;
 /** Reading the clock takes longer than a loop iteration. */
 const turnsPerLook = 16;
 
 let map = "";
-let beganMs = 0;
+/** The time that this run has taken, and when it was last updated. */
+let spentMs = 0;
+let lookedMs = 0;
 let beatMs = 0;
 let turns = 0;
 
 watchPulse(() => {
-  beganMs = performance.now();
-  if (beganMs - beatMs < beatEveryMs) return;
-  beatMs = beganMs;
+  spentMs = 0;
+  lookedMs = performance.now();
+  if (lookedMs - beatMs < beatEveryMs) return;
+  beatMs = lookedMs;
   send({ kind: "beat" });
 });
 
 Object.assign(globalThis, {
   [loopGuard]() {
     turns += 1;
-    if (turns % turnsPerLook !== 0 || performance.now() - beganMs < loopMsMax) return;
+    if (turns % turnsPerLook !== 0) return;
+    const nowMs = performance.now();
+    spentMs += Math.min(nowMs - lookedMs, lookMsMax);
+    lookedMs = nowMs;
+    if (spentMs < loopMsMax) return;
     const loop = new Error("This loop does not end.");
     send({ kind: "endless", place: placeOfError(loop, createPlaceFinder(map)) });
     throw loop;
@@ -43,7 +52,9 @@ Object.assign(globalThis, {
 addEventListener("unhandledrejection", (event) => event.preventDefault());
 addEventListener("message", ({ data }: MessageEvent<Job>) => {
   ({ map } = data.bundle);
-  send(answerTo(data, browserChecks));
+  const answer = answerTo(data, browserChecks);
+  // The learner's promises run first, and may never end.
+  setTimeout(() => send(answer));
 });
 
 function send(message: FromJudge): void {

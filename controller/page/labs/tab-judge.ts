@@ -10,8 +10,11 @@ export type FromJudge =
   | { readonly kind: "beat" }
   | { readonly kind: "endless"; readonly place: string | null };
 
-/** The worker reports endless loops after a second. This limit is for all other code that does not end. */
-const silenceMsMax = 5_000;
+/**
+ * The worker reports endless loops after a second. This limit is for all other code that does not end. It counts ticks, so
+ * that a stall of the machine counts as one.
+ */
+const silence = { tickMs: 500, ticksMax: 10 } as const;
 
 /** Judges code in a worker, one job at a time. Starts another worker when code has hung. */
 export class TabJudge implements Judge {
@@ -38,21 +41,20 @@ type Answer = Extract<FromJudge, { readonly kind: "answer" | "fault" | "endless"
 
 function answerOf(worker: Worker, job: Job): Promise<Answer> {
   return new Promise((resolve) => {
-    let timer = 0;
+    let ticks = 0;
+    const timer = setInterval(() => {
+      ticks += 1;
+      if (ticks > silence.ticksMax) end({ kind: "endless", place: null });
+    }, silence.tickMs);
     const end = (answer: Answer): void => {
-      clearTimeout(timer);
+      clearInterval(timer);
       resolve(answer);
     };
-    const expectBeat = (): void => {
-      clearTimeout(timer);
-      timer = setTimeout(() => end({ kind: "endless", place: null }), silenceMsMax);
-    };
     worker.onmessage = ({ data }: MessageEvent<FromJudge>) => {
-      if (data.kind === "beat") expectBeat();
+      if (data.kind === "beat") ticks = 0;
       else if (data.kind !== "ready") end(data);
     };
     worker.onerror = ({ message }) => end({ kind: "fault", stack: message || "labs-judge.js could not be loaded." });
     worker.postMessage(job);
-    expectBeat();
   });
 }

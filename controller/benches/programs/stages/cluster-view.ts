@@ -14,6 +14,8 @@ export type NodeView = {
 };
 
 const timeoutUsMin = 150_000;
+/** Otherwise nodes that double their timeout would put off every deadline for ever. */
+const timeoutUsMax = 10_000_000;
 
 /** The state of all nodes. */
 export class ClusterView {
@@ -49,7 +51,7 @@ export class ClusterView {
     view.hasReported = true;
     if (role === view.role && term === view.term) return false;
     if (term > view.term && this.quietSinceUs !== null) {
-      this.timeoutUs = Math.max(this.timeoutUs, atUs - this.quietSinceUs);
+      this.timeoutUs = Math.min(timeoutUsMax, Math.max(this.timeoutUs, atUs - this.quietSinceUs));
       this.quietSinceUs = atUs;
     }
     Object.assign(view, { role, term, changedUs: atUs });

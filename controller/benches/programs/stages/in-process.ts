@@ -78,7 +78,7 @@ export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?:
 export function runInProcess(
   settings: TrialSettings,
   program: Program,
-  guard = (run: () => void) => run(),
+  guard = (run: () => void, _trial: Trial) => run(),
 ): TrialResult {
   const startProgram = hostOf(program);
   const started: string[] = [];
@@ -94,7 +94,7 @@ export function runInProcess(
         world.runUntil(world.nowUs + sliceUs);
         trial.examine();
       }
-    });
+    }, trial);
   } catch (error) {
     if (!(error instanceof NodeFailure)) throw error;
     return trial.result(error);

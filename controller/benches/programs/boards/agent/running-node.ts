@@ -17,8 +17,6 @@ export type NodeListener = {
   onReady(): void;
 };
 
-/** The time limit for `init`, and for a turn. */
-const answerMsMax = 30_000;
 const limitsCheckMs = 500;
 const errorBytesMax = 16 << 20;
 
@@ -38,10 +36,11 @@ export class RunningNode {
   #keepsTurns: boolean | null = null;
   /** What waits for the end of a turn or of a pause: messages, and `null` for the timer. Empty after a kill. */
   #inputs: (Message | null)[] = [];
+  /** From each launch until `init` is answered. */
+  #isStarting = false;
   #isInTurn = false;
   #isPaused = false;
   #wake: NodeJS.Timeout | undefined;
-  #deadline: NodeJS.Timeout | undefined;
   #errorBytes = 0;
   #seed = "";
 
@@ -72,7 +71,7 @@ export class RunningNode {
     this.#listener.record({ kind: "dies" });
   }
 
-  /** Stops or continues the program's processes. A turn that has begun ends first. */
+  /** Stops or continues the program's processes. A start or a turn that has begun ends first, since it has a time limit. */
   setPaused(isPaused: boolean): void {
     if (!this.isAlive || isPaused === this.#isPaused) return;
     this.#isPaused = isPaused;
@@ -102,7 +101,6 @@ export class RunningNode {
         onSave: (state) => {
           this.saved = state;
         },
-        isPatient: true,
       },
       {
         onHandshake: ({ body }) => {
@@ -112,8 +110,9 @@ export class RunningNode {
         },
         onReady: () => {
           if (this.#host !== host) return;
-          if (!offersTurns) clearTimeout(this.#deadline);
+          this.#isStarting = false;
           onReady();
+          this.#continue();
         },
         onMessage: (_, message) => send([message]),
         onFailure: (error) => this.#fail(error),
@@ -121,7 +120,7 @@ export class RunningNode {
       },
     );
     this.#host = host;
-    this.#setDeadline('answer "init"');
+    this.#isStarting = true;
     this.#turn(host, null);
   }
 
@@ -135,12 +134,11 @@ export class RunningNode {
   #continue(): void {
     while (this.#host !== null && !this.#isInTurn) {
       if (this.#isPaused) {
-        this.#signal("SIGSTOP");
+        if (!this.#isStarting) this.#signal("SIGSTOP");
         return;
       }
       const input = this.#inputs.shift();
       if (input === undefined) return;
-      if (this.#keepsTurns === true) this.#setDeadline("end a turn");
       this.#turn(this.#host, input);
     }
   }
@@ -156,7 +154,6 @@ export class RunningNode {
         return;
       }
       const { messages, save, wakeMs } = outcome;
-      clearTimeout(this.#deadline);
       clearTimeout(this.#wake);
       if (typeof save === "string") this.saved = save;
       if (wakeMs !== null) this.#wake = setTimeout(() => this.receive(null), Math.min(wakeMs - nowMs(), 2 ** 30));
@@ -164,14 +161,6 @@ export class RunningNode {
       this.#isInTurn = false;
       this.#continue();
     });
-  }
-
-  #setDeadline(work: string): void {
-    const text = `${this.#id} did not ${work} within ${answerMsMax / 1_000} s. Is there an endless loop, or output that was not flushed?`;
-    // A program without turns can be paused before it has answered.
-    const expire = () =>
-      this.#isPaused && !this.#isInTurn ? this.#setDeadline(work) : this.#fail(new NodeFailure(text));
-    this.#deadline = setTimeout(expire, answerMsMax);
   }
 
   /** A program that logs too much is not wrong, so it continues, and the rest is discarded. */
@@ -207,7 +196,6 @@ export class RunningNode {
     this.#inputs = [];
     this.#isInTurn = false;
     clearTimeout(this.#wake);
-    clearTimeout(this.#deadline);
   }
 
   #setPid(pid: number | null): void {

@@ -1,0 +1,68 @@
+/** Measures the processor time that a process and its descendants get, and how long they wait for it. Only on Linux. */
+
+import { readdirSync, readFileSync } from "node:fs";
+
+/** Microseconds, summed over threads. */
+export type Usage = {
+  readonly runUs: number;
+  /** The part of `runUs` that the first process has used itself. */
+  readonly ownRunUs: number;
+  /** Ready to run, but without a processor. */
+  readonly waitUs: number;
+};
+
+type ThreadTimes = { readonly isOwn: boolean; readonly runUs: number; readonly waitUs: number };
+
+/** Measures from its creation on. */
+export class ProcessMeter {
+  readonly #pid: number;
+  /** By id: the threads at the last reading. */
+  #threads: ReadonlyMap<string, ThreadTimes>;
+
+  constructor(pid: number) {
+    this.#pid = pid;
+    this.#threads = threadsOf(pid);
+  }
+
+  /** The usage since the last reading, without that of threads that have ended meanwhile; `null` if it is unknown. */
+  read(): Usage | null {
+    const before = this.#threads;
+    this.#threads = threadsOf(this.#pid);
+    const usage = { runUs: 0, ownRunUs: 0, waitUs: 0 };
+    for (const [id, now] of this.#threads) {
+      const { runUs = 0, waitUs = 0 } = before.get(id) ?? {};
+      usage.runUs += now.runUs - runUs;
+      usage.waitUs += now.waitUs - waitUs;
+      if (now.isOwn) usage.ownRunUs += now.runUs - runUs;
+    }
+    return this.#threads.size === 0 ? null : usage;
+  }
+}
+
+function threadsOf(first: number): ReadonlyMap<string, ThreadTimes> {
+  const threads = new Map<string, ThreadTimes>();
+  const pids = new Set([first]);
+  for (const pid of pids) {
+    const folder = `/proc/${pid}/task`;
+    for (const id of orNone(() => readdirSync(folder))) {
+      const [runNs, waitNs] = numbersIn(`${folder}/${id}/schedstat`);
+      if (runNs === undefined || waitNs === undefined) continue;
+      threads.set(id, { isOwn: pid === first, runUs: runNs / 1_000, waitUs: waitNs / 1_000 });
+      for (const child of numbersIn(`${folder}/${id}/children`)) pids.add(child);
+    }
+  }
+  return threads;
+}
+
+function numbersIn(path: string): readonly number[] {
+  return orNone(() => readFileSync(path, "latin1").match(/\d+/g) ?? []).map(Number);
+}
+
+/** Processes and threads may end at any time, and other systems have no such files. */
+function orNone(read: () => readonly string[]): readonly string[] {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
+}
