@@ -10,8 +10,9 @@ import type { RaftViolation } from "../check/raft/violation.ts";
 import { broken, type Call, type Judged, kept, keyOf } from "../check/workloads/calls.ts";
 import { capitalized, count, seconds } from "../words.ts";
 import { linearizableStore } from "../workload/registers.ts";
-import type { TrialResult } from "../workload/trial-result.ts";
-import { extraField, type Workload, type WorkloadSettings } from "../workload/workload.ts";
+import type { ProgramFailure, TrialResult } from "../workload/trial-result.ts";
+import { extraField, settleUs, type Workload, type WorkloadSettings } from "../workload/workload.ts";
+import { endOfWait, MachineStalls } from "./machine-stalls.ts";
 import { raftStory, type StoryStep } from "./raft-story.ts";
 
 /** The requirements that a trial must meet. */
@@ -36,6 +37,9 @@ export type JudgedTrial = {
   readonly steps: readonly StoryStep[];
 };
 
+/** A stage waits at least this long for progress. */
+const progressUs = 20_000_000;
+
 /** Judges all calls and reports of a trial. */
 export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTrial {
   const { nodes, events, failure, calls, interrupted, stage, benchFailure } = result;
@@ -53,8 +57,12 @@ export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTr
     // Learners meet this rule in the last stage.
     allowsCounting: stage !== undefined && stage.stageCase.stage !== "figure-8",
   });
-  const violation = checked?.violation ?? stage?.stall ?? null;
-  const promises = [...judgeRaft(checked, violation, result), ...judgeCalls(result, demands, isWhole)];
+  const stalls = new MachineStalls(result);
+  const found = checked?.violation ?? stage?.stall ?? null;
+  const isExcused = found !== null && found === stage?.stall && stalls.explainWait(found.atUs - progressUs, found.atUs);
+  const violation = isExcused ? null : found;
+  const raft = judgeRaft(checked, found, result).map((each) => (isExcused ? stalls.excuse(each) : each));
+  const promises = [...raft, ...judgeCalls(result, demands, isWhole, stalls)];
   const worst = (["invalid", "unknown"] as const).find((name) => promises.some(({ verdict }) => verdict === name));
   const verdict = worst ?? (interrupted ? "unknown" : "valid");
   const wrong = promises.find((promise) => promise.verdict === "invalid");
@@ -78,9 +86,14 @@ function judgeRaft(checked: CheckedReports | null, violation: RaftViolation | nu
 }
 
 /** If the program failed, nothing is said about its answers, since all else follows from that. */
-function judgeCalls(result: TrialResult, demands: TrialDemands, isWhole: boolean): readonly Judged[] {
+function judgeCalls(
+  result: TrialResult,
+  demands: TrialDemands,
+  isWhole: boolean,
+  stalls: MachineStalls,
+): readonly Judged[] {
   const { failure, calls, interrupted, stage } = result;
-  if (failure !== null) return [broken("program", failure.message, [])];
+  if (failure !== null) return [judgeFailure(failure, result, stalls)];
   const { workload, workloadSettings } = demands;
   // A stage demands answers itself, when no fault prevents them.
   if (stage !== undefined) return isWhole && calls.length > 0 ? [workload.judge(calls, workloadSettings)] : [];
@@ -88,14 +101,37 @@ function judgeCalls(result: TrialResult, demands: TrialDemands, isWhole: boolean
   const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
   const hasAnswers = calls.length === 0 || calls.some(({ outcome }) => outcome === "ok");
   return [
-    ...(hasAnswers ? [workload.judge(calls, workloadSettings)] : []),
-    judgeAnswers(calls, workload, interrupted),
-    ...(availability === null || interrupted ? [] : [judgeAvailability(calls, availability)]),
+    ...(hasAnswers ? [excuseIfOverdue(workload.judge(calls, workloadSettings), calls, stalls)] : []),
+    judgeAnswers(calls, workload, interrupted, stalls),
+    ...(availability === null || interrupted ? [] : [judgeAvailability(calls, availability, stalls)]),
   ];
 }
 
+/** Messages that piled up during a stall look like a flood. */
+function judgeFailure({ message }: ProgramFailure, { isFlooded, events }: TrialResult, stalls: MachineStalls): Judged {
+  const judged = broken("program", message, []);
+  const endUs = events.at(-1)?.atUs ?? 0;
+  return isFlooded === true && stalls.explainWait(endUs - 1, endUs) ? stalls.excuse(judged) : judged;
+}
+
+/** The final answers show nothing if stalls have disturbed them, or the quiet time before them. */
+function excuseIfOverdue(judged: Judged, calls: readonly Call[], stalls: MachineStalls): Judged {
+  if (judged.isOverdue !== true) return judged;
+  const finals = calls.filter(({ isFinal }) => isFinal);
+  const { fromUs } = spanOf(finals);
+  const isDisturbed = finals.some((call) => stalls.hinder(call)) || stalls.explainWait(fromUs - settleUs, fromUs);
+  return isDisturbed ? stalls.excuse(judged) : judged;
+}
+
+function spanOf(calls: readonly Call[]): { readonly fromUs: number; readonly toUs: number } {
+  return {
+    fromUs: calls.reduce((first, { invokedAtUs }) => Math.min(first, invokedAtUs), Infinity),
+    toUs: calls.reduce((last, call) => Math.max(last, endOfWait(call)), 0),
+  };
+}
+
 /** Checks that each type of request succeeded at least once. If one did not, an interrupted trial is undecided. */
-function judgeAnswers(calls: readonly Call[], workload: Workload, interrupted: boolean): Judged {
+function judgeAnswers(calls: readonly Call[], workload: Workload, interrupted: boolean, stalls: MachineStalls): Judged {
   const requested = new Set(calls.map(({ request }) => request.type ?? ""));
   for (const type of requested) {
     const ofType = calls.filter(({ request }) => request.type === type);
@@ -107,7 +143,9 @@ function judgeAnswers(calls: readonly Call[], workload: Workload, interrupted: b
         ? `None of ${ofType.length} requests "${type}" was answered. Does the program handle them, and reply?`
         : `None of ${ofType.length} requests "${type}" succeeded. The first error was ${stringifyExact(error)}.`;
     if (interrupted) return { name: "answers", verdict: "unknown", reason, calls: [] };
-    return broken("answers", reason, first === undefined ? [] : [first]);
+    const judged = broken("answers", reason, first === undefined ? [] : [first]);
+    const { fromUs, toUs } = spanOf(ofType);
+    return stalls.explainWait(fromUs, toUs) ? stalls.excuse(judged) : judged;
   }
   const ok = calls.filter(({ outcome }) => outcome === "ok").length;
   return kept(
@@ -129,12 +167,15 @@ function extraFieldRemark(calls: readonly Call[], { answers }: Workload): string
   return "";
 }
 
-function judgeAvailability(calls: readonly Call[], demanded: number): Judged {
+function judgeAvailability(calls: readonly Call[], demanded: number, stalls: MachineStalls): Judged {
   const failed = calls.filter(({ outcome }) => outcome !== "ok");
   const part = calls.length === 0 ? 1 : 1 - failed.length / calls.length;
   const percent = (value: number) => `${(Math.floor(value * 1_000) / 10).toFixed(1)} %`;
   const reason = `${percent(part)} of ${calls.length} requests succeeded, and ${percent(demanded)} must.`;
-  return part >= demanded ? kept("availability", reason) : broken("availability", reason, failed.slice(0, 1));
+  if (part >= demanded) return kept("availability", reason);
+  const unhindered = failed.filter((call) => !stalls.hinder(call));
+  const judged = broken("availability", reason, unhindered.slice(0, 1));
+  return 1 - unhindered.length / calls.length >= demanded ? stalls.excuse(judged) : judged;
 }
 
 const storyLinesMax = 24;

@@ -1,6 +1,7 @@
 /** The statistics of a trial, and the caveats about its result. */
 
 import type { Flight } from "../../sim/nodes/nodes.ts";
+import { MachineStalls } from "../analysis/machine-stalls.ts";
 import type { JudgedTrial } from "../analysis/trial.ts";
 import { quantilesOf, type TrialCosts } from "../analysis/trial-costs.ts";
 import { count, grouped } from "../words.ts";
@@ -99,10 +100,12 @@ export function trialCaveats({
       `This run was in real time, because ${realTime}. So it cannot be repeated exactly, and another run may end differently.`,
     );
   }
-  if (result.lagUs > lagUsMax) {
+  const stalls = new MachineStalls(result);
+  if (stalls.lostUs > 0 || result.lagUs > lagUsMax) {
+    const late = `This machine was too busy: messages were delivered up to ${milliseconds(result.lagUs / 1_000)} late.`;
     caveats.push(
-      `This machine was too busy: messages were delivered up to ${milliseconds(result.lagUs / 1_000)} late. ` +
-        "That adds to the latencies, and can cause timeouts and retries. Repeat the run when the machine is idle.",
+      `${stalls.lostUs > 0 ? stalls.sentence : late} ` +
+        "That distorts the latencies, and can cause timeouts and retries. Repeat the run when the machine is idle.",
     );
   }
   if (difference !== null) {

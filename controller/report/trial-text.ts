@@ -2,6 +2,7 @@
 
 import { printable } from "../../device/printable.ts";
 import type { Flight } from "../../sim/nodes/nodes.ts";
+import { MachineStalls } from "../analysis/machine-stalls.ts";
 import { lossReasons } from "../analysis/trial.ts";
 import type { Quantiles } from "../analysis/trial-costs.ts";
 import { count, seconds } from "../words.ts";
@@ -20,7 +21,7 @@ export function trialText(
   const { result, judged } = trial;
   const { verdict, promises, story, steps, advice } = judged;
   const figures = trialFigures(trial);
-  const lines = [`${verdictWord(verdict, paint)}  ${summaryOf(trial, figures)}`, ""];
+  const lines = [`${verdictWord(verdict, paint)}  ${stallsOf(result)}${summaryOf(trial, figures)}`, ""];
   const marks = { valid: paint("green", "✓"), invalid: paint("red", "✗"), unknown: paint("yellow", "?") };
   const width = Math.max(...promises.map(({ name }) => name.length));
   for (const { name, verdict: each, reason } of promises) {
@@ -42,6 +43,11 @@ export function trialText(
 }
 
 type Figures = ReturnType<typeof trialFigures>;
+
+function stallsOf(result: TrialResult): string {
+  const { lostUs, sentence } = new MachineStalls(result);
+  return lostUs === 0 ? "" : `${sentence} `;
+}
 
 function summaryOf({ result, judged, seed, runs }: ReportedTrial, figures: Figures): string {
   if (result.stage !== undefined) {

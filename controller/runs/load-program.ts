@@ -38,13 +38,15 @@ const importedPackages: Plugin = {
   },
 };
 
-/** Wraps the bundle in a function, which runs it again at each call and returns its exports. */
+/** Wraps the bundle in a function, which runs it again at each call and returns its exports. Its timers keep no command alive. */
 const asFactory: BuildOptions = {
   format: "cjs",
   define: { "import.meta": "__importMeta" },
   banner: {
     js: `import { createRequire as __createRequire } from "node:module";
 const __importMeta = import.meta, require = __createRequire(import.meta.url);
+const __unref = (set) => (...given) => set(...given).unref();
+const [setTimeout, setInterval, setImmediate] = [globalThis.setTimeout, globalThis.setInterval, globalThis.setImmediate].map(__unref);
 export default () => { const module = { exports: {} }, { exports } = module;`,
   },
   footer: { js: "return module.exports; };" },

@@ -132,7 +132,7 @@ async function runSeeds(
     const seed = firstSeed + number - 1;
     const result = await run(seed, watcher.onMessage);
     const judged = judgeTrial(result, demands);
-    const isCutShort = result.interrupted || (result.failure !== null && result.isCostly === true);
+    const isCutShort = !isComplete(result) || (result.failure !== null && result.isCostly === true);
     if (number === 1 && realTime === null && !isCutShort) difference = firstDifference(result, await run(seed));
     if (number === runs || judged.verdict !== "valid" || difference !== null) {
       const costs = measureTrial(result, demands.workload);
@@ -141,8 +141,12 @@ async function runSeeds(
   }
 }
 
+function isComplete({ interrupted, benchFailure }: TrialResult): boolean {
+  return !interrupted && benchFailure === undefined;
+}
+
 function firstDifference(one: TrialResult, other: TrialResult): ReportedTrial["difference"] {
-  if (one.fingerprint === other.fingerprint || other.interrupted) return null;
+  if (one.fingerprint === other.fingerprint || !isComplete(other)) return null;
   for (let at = 0; ; at += 1) {
     const [first = null, second = null] = [one.events[at], other.events[at]].map((event) =>
       event === undefined ? null : stringifyExact(event),

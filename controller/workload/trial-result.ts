@@ -21,6 +21,9 @@ export type NodeFault = {
   readonly toUs: number;
 };
 
+/** A period in which the machine stood still or was overloaded. It may be short, since a trial's clock may skip lost time. */
+export type MachineStall = { readonly fromUs: number; readonly toUs: number; readonly lostUs: number };
+
 /** An error of a learner's program, which ended the trial: what happened, where, and what to try. */
 export type ProgramFailure = {
   readonly message: string;
@@ -40,15 +43,19 @@ export type TrialResult = {
   readonly events: readonly NodeEvent[];
   readonly faults: readonly NodeFault[];
   readonly failure: ProgramFailure | null;
-  /** On boards: why the bench could not complete the run or its records. */
+  /** Why the bench could not complete the run or its records. */
   readonly benchFailure?: string;
   readonly interrupted: boolean;
   /** In real time: how far the bench fell behind its schedule at worst. 0 in virtual time. */
   readonly lagUs: number;
+  /** In real time: the stalls, in order. */
+  readonly stalls?: readonly MachineStall[];
   /** Runs in virtual time with the same fingerprint had the same events. */
   readonly fingerprint: string;
   /** Set if the run took long, or the program would never have let it end. Such a failure is neither shrunk nor repeated. */
   readonly isCostly?: true;
+  /** Set if the failure is that the nodes sent too many messages in a time. */
+  readonly isFlooded?: true;
   /** Missing in real time. */
   readonly isVirtualTime?: true;
   /** Missing unless the trial was a run of a stage. */

@@ -70,6 +70,9 @@ export type Requests = {
   final(previous: Call | null): Body | null;
 };
 
+/** After the faults: the quiet time before the final requests. Nodes that gossip every few seconds need all of it. */
+export const settleUs = 10_000_000;
+
 /** The final request of workloads that end with one read of each node. */
 export function readOnce(previous: Call | null): Body | null {
   return previous === null ? { type: "read" } : null;

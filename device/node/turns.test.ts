@@ -152,7 +152,13 @@ describe("a mistake in a program", () => {
     ["a set in a message", ({ send }) => send("n2", { type: "all", all: new Set([1]) }), "Write [...all]"],
     ["a message without a type", ({ send }) => send("n2", { all: 1 }), "without a type"],
     ["a timer without a time", ({ after }) => after(Number.NaN, () => {}), "time in ms"],
+    ["a loop that sends without end", ({ send }) => forever(() => send("n2", { type: "again" })), "endless loop"],
+    ["a loop that starts timers without end", (node) => forever(() => node.after(1, () => {})), "100000 timers"],
   ])("%s is reported", (_name, act, text) => {
     expect(() => answersOf((node) => void act(node))).toThrow(text);
   });
 });
+
+function forever(action: () => void): never {
+  for (;;) action();
+}

@@ -1,7 +1,11 @@
-/** Advances the time of a trial: from event to event in virtual time, or in real time. */
+/** Advances the time of a trial: from event to event in virtual time, or in real time without the stalls of the machine. */
 
+import { getHeapStatistics } from "node:v8";
 import type { Host, HostStart } from "../../../sim/nodes/node-host.ts";
+import { grouped } from "../../words.ts";
+import type { MachineStall } from "../../workload/trial-result.ts";
 import { type Guard, Interrupted } from "./guarded.ts";
+import { type MachineWatch, watchMachine } from "./machine-watch.ts";
 import { Trial } from "./trial.ts";
 import { EndlessTurn, type HostListener, type TrialSettings } from "./trial-types.ts";
 
@@ -22,6 +26,12 @@ const shortWaitUs = 100;
 const sliceUs = 20_000;
 const guardedSliceUs = 200_000;
 
+/** The share of this process's memory that a trial may fill. */
+const heapShareMax = 0.75;
+
+/** Thrown if the records of a trial do not fit into memory. That shows nothing about the program. */
+export class MemoryFull extends Error {}
+
 /** Runs one trial. */
 export class TrialDriver {
   readonly trial: Trial;
@@ -31,7 +41,8 @@ export class TrialDriver {
   readonly #guard: Guard | null;
   readonly #isRealTime: boolean;
   readonly #watcher: Watcher;
-  readonly #startedMs = performance.now();
+  /** The clock of a run in real time; `null` in virtual time, and before the run. */
+  #machine: MachineWatch | null = null;
   #watchedMs = 0;
   #failure: Error | null = null;
   #timer: NodeJS.Timeout | undefined;
@@ -58,13 +69,19 @@ export class TrialDriver {
     this.trial = new Trial(settings, (start) => startHost(start, listener));
   }
 
+  get stalls(): readonly MachineStall[] {
+    return this.#machine?.stalls ?? [];
+  }
+
   /**
    * Runs to the end, or until the watcher interrupts.
    *
-   * @throws {NodeFailure} if a program fails
+   * @throws {NodeFailure} if a program fails; {MemoryFull}
    */
   async run(): Promise<void> {
     const { trial } = this;
+    const watching = this.#isRealTime ? watchMachine() : null;
+    this.#machine = watching?.watch ?? null;
     try {
       while (!trial.load.isOver && !this.interrupted) {
         const isWaiting = !this.#runWorld();
@@ -75,6 +92,7 @@ export class TrialDriver {
         await this.#watch();
       }
     } finally {
+      watching?.stop();
       for (const node of trial.nodes) trial.world.crash(node);
       if (this.interrupted) trial.giveUp();
     }
@@ -99,7 +117,7 @@ export class TrialDriver {
 
   #untilUs(): number {
     const { nowUs, queue } = this.trial.world;
-    if (this.#isRealTime) return Math.max(nowUs, Math.round((performance.now() - this.#startedMs) * 1_000));
+    if (this.#machine !== null) return this.#machine.clockUs();
     return Math.max(queue.nextUs, nowUs + (this.#guard === null ? sliceUs : guardedSliceUs));
   }
 
@@ -129,6 +147,13 @@ export class TrialDriver {
     const nowMs = performance.now();
     if (nowMs - this.#watchedMs < watchEveryMs) return;
     this.#watchedMs = nowMs;
+    const { used_heap_size: usedBytes, heap_size_limit: limitBytes } = getHeapStatistics();
+    if (usedBytes > heapShareMax * limitBytes) {
+      throw new MemoryFull(
+        `The run was stopped, because it has filled ${grouped(usedBytes / 2 ** 20)} MiB of memory. Do the nodes send large messages ` +
+          "without end? Otherwise use a lower --rate or --time-limit.",
+      );
+    }
     this.#watcher.onProgress(this.trial.doneUs);
     // Ctrl-C within the guard does not reach the watcher.
     this.interrupted ||= this.#watcher.isInterrupted();

@@ -20,6 +20,9 @@ const secondUs = 1_000_000;
  */
 const bouncing = { hops: 100, windowUs: 5_000_000, perNode: 10_000 } as const;
 
+/** The failure of nodes that send too much. */
+export class Flood extends Runaway {}
+
 /** Counts everything that the nodes of one trial send. */
 export class FloodWatch {
   readonly #nodes: readonly string[];
@@ -63,7 +66,7 @@ export class FloodWatch {
     this.#receivedHops.set(node, (message && this.#hops.get(message)) ?? 0);
   }
 
-  /** @throws {Runaway} if this message is one too many */
+  /** @throws {Flood} if this message is one too many */
   count(node: string, message: Message, nowUs: number): void {
     const limits = this.#limits;
     const { dest } = message;
@@ -96,6 +99,6 @@ class RateLimit {
   count(message: Message, nowUs: number): void {
     if (nowUs - this.#window.sinceUs > this.#windowUs) this.#window = { sinceUs: nowUs, count: 0 };
     this.#window.count += 1;
-    if (this.#window.count > this.#max) throw new Runaway(this.#explain(message));
+    if (this.#window.count > this.#max) throw new Flood(this.#explain(message));
   }
 }

@@ -3,7 +3,7 @@
 import type { Random } from "../../../device/random.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { type Call, keyOf } from "../../check/workloads/calls.ts";
-import type { Requests } from "../../workload/workload.ts";
+import { type Requests, settleUs } from "../../workload/workload.ts";
 import type { Clients } from "./clients.ts";
 import type { Liars } from "./liars.ts";
 import type { TrialSettings } from "./trial-types.ts";
@@ -11,8 +11,6 @@ import type { TrialSettings } from "./trial-types.ts";
 /** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
 const patienceMs = 5_000;
 const patienceLatencies = 10;
-/** After the faults: the quiet time before the final requests. Nodes that gossip every few seconds need all of it. */
-const settleUs = 10_000_000;
 /** The pause before a final request that equals the one before it. */
 const repeatUs = 200_000;
 /** At the end, the interval between checks whether all requests are answered. */

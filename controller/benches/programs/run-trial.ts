@@ -7,7 +7,7 @@ import { hostOf } from "../../../sim/nodes/node-host.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
 import { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
-import { type StartHost, TrialDriver, type Watcher } from "./drive.ts";
+import { MemoryFull, type StartHost, TrialDriver, type Watcher } from "./drive.ts";
 import { type Guard, withGuard } from "./guarded.ts";
 import { messageIds } from "./message-ids.ts";
 import { ProcessHost } from "./process-host.ts";
@@ -45,10 +45,15 @@ export async function recordTrial(driver: TrialDriver): Promise<TrialResult> {
   try {
     await driver.run();
   } catch (error) {
+    if (error instanceof MemoryFull) {
+      driver.trial.world.log.length = 0;
+      return { ...driver.trial.result(null), calls: [], benchFailure: error.message };
+    }
     if (!(error instanceof NodeFailure)) throw error;
     failure = error;
   }
-  return { ...driver.trial.result(failure), interrupted: driver.interrupted, lagUs: driver.lagUs };
+  const { trial, interrupted, lagUs, stalls } = driver;
+  return { ...trial.result(failure), interrupted, lagUs, stalls };
 }
 
 function startHostOf(program: NodeProgram, { warden, logFolder, onErrorLine }: TrialTools): StartHost {

@@ -1,4 +1,4 @@
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { asNode, reliable } from "../../../device/algorithms/broadcast/index.ts";
 import { bracha } from "../../../device/algorithms/byzantine/index.ts";
 import type { Program } from "../../../device/node/index.ts";
@@ -21,6 +21,7 @@ import {
   startText,
 } from "./programs.fixture.ts";
 import { startInProcess } from "./run-trial.ts";
+import { tryCase } from "./stages/in-process.ts";
 import { type Options, tryHosts, tryProgram } from "./trial.fixture.ts";
 
 test.each([
@@ -111,27 +112,49 @@ describe("a wrong program is invalid, with the reason", () => {
     ["a wrong type", () => ({ echo: ({ echo }) => ({ type: "echo", echo }) }), /must be "echo_ok" or "error"/],
     ["an unknown receiver", sendToUnknown, /sent a message to "n9", which does not exist/],
     ["an endless flood", flood, /Does a node forward what it has forwarded before\?/],
+    ["messages to itself that multiply", multiplying("n0", "tell"), /8,000 messages to each other within 100 ms/],
+    ["requests to a service that multiply", multiplying("lin-tso", "ts"), /40,000 requests to services/],
+    ["messages that bounce", bouncing(2), /30,000 messages back and forth.*Does a node answer an answer/],
+    ["endless reports", reporting, /40,000 reports within 1,000 ms/],
   ])("%s ends the run", async (_mistake, program, message) => {
     const { result } = await tryProgram("echo", program);
     expect(result.failure).toMatchObject({ message: expect.stringMatching(message) });
   });
 });
 
+test("a token may travel for ever", async () => {
+  expect(await tryProgram("echo", bouncing(1), { durationUs: 6_000_000 })).toMatchObject({ verdict: "valid" });
+});
+
+const stageCase = { stage: "elect", seed: 1, nodeCount: 3, schedule: "cut:A,heal" } as const;
+
+test("a stage ends although the nodes double their election timeout for ever", () => {
+  const doubling: Program = ({ id, send, after }) => {
+    const campaign = (term: number) => {
+      send("bench", { type: "raft_role", role: "candidate", term });
+      send("bench", { type: "raft_vote", term, for: id });
+      after(2 ** term, () => campaign(term + 1));
+    };
+    campaign(1);
+    return {};
+  };
+  expect(tryCase(doubling, stageCase)?.property).toBe("a leader is elected");
+});
+
+test("a failure that does not end by itself is not shrunk", () => {
+  let starts = 0;
+  const counted: Program = (node) => {
+    starts += 1;
+    return reporting(node);
+  };
+  expect(tryCase(counted, stageCase, { shrinks: true })?.property).toBe("program");
+  expect(starts).toBe(3);
+});
+
 test("a run without lost messages says that it shows nothing about cuts", async () => {
   const { result } = await tryProgram("echo", answerWithRequest, { faults: ["partition"] });
   const caveats = trialCaveats({ result, realTime: null, difference: null });
   expect(caveats.join()).toContain("this run shows nothing about cuts");
-});
-
-test("a run in real time that falls behind says that the machine was too busy", async () => {
-  let nowMs = 0;
-  const clock = vi.spyOn(performance, "now").mockImplementation(() => {
-    nowMs += 300;
-    return nowMs;
-  });
-  onTestFinished(() => clock.mockRestore());
-  const { result } = await tryProgram("echo", answerWithRequest, { isRealTime: true, durationUs: 1_000_000 });
-  expect(trialCaveats({ result, realTime: "--real was given", difference: null }).join()).toContain("too busy");
 });
 
 test("Ctrl-C while a program computes in this process ends the run", async () => {
@@ -217,4 +240,32 @@ function flood({ ids, send }: Parameters<Program>[0]) {
     for (const each of ids) send(each, { type: "tell" });
   };
   return { echo: sendToAll, tell: sendToAll };
+}
+
+/** Sends two messages for each one that it receives. */
+function multiplying(to: string, type: string): Program {
+  return ({ send }) => {
+    const sendTwo = () => {
+      for (const msg_id of [1, 2]) send(to, { type, msg_id });
+    };
+    return { echo: sendTwo, tell: sendTwo, ts_ok: sendTwo };
+  };
+}
+
+/** Each node starts this many tokens, which travel in a ring. */
+function bouncing(tokens: number): Program {
+  return ({ id, ids, send }) => {
+    const token = () => send(ids[(ids.indexOf(id) + 1) % ids.length] ?? id, { type: "token" });
+    for (let started = 0; started < tokens; started += 1) token();
+    return { echo: ({ echo }) => ({ echo }), token };
+  };
+}
+
+function reporting({ send, after }: Parameters<Program>[0]) {
+  const report = () => {
+    for (let each = 0; each < 100; each += 1) send("bench", { type: "raft_role", role: "follower", term: 0 });
+    after(0, report);
+  };
+  report();
+  return {};
 }

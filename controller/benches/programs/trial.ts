@@ -12,7 +12,7 @@ import type { NodeFault, TrialResult } from "../../workload/trial-result.ts";
 import { Clients } from "./clients.ts";
 import { DrawnFaults } from "./drawn-faults.ts";
 import { Executor } from "./executor.ts";
-import { FloodWatch } from "./flood.ts";
+import { Flood, FloodWatch } from "./flood.ts";
 import { travelUs } from "./latency.ts";
 import { Liars } from "./liars.ts";
 import { Load } from "./load.ts";
@@ -167,6 +167,7 @@ export class Trial {
       interrupted: false,
       lagUs: 0,
       ...((failure instanceof Runaway || world.queue.happened > cheapEventsMax) && { isCostly: true }),
+      ...(failure instanceof Flood && { isFlooded: true }),
       // Computed when needed, since a stage shows only one of its many runs.
       get fingerprint() {
         return world.fingerprint;

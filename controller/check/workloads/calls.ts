@@ -34,6 +34,8 @@ export type Judged = {
   readonly calls: readonly Call[];
   /** The element or record concerned, by which the messages that carried it can be found. */
   readonly about?: unknown;
+  /** Set if only the final answers are at fault, and more time might have put them right. */
+  readonly isOverdue?: true;
 };
 
 /** A promise that holds. */
@@ -45,6 +47,11 @@ export function kept(name: string, reason: string): Judged {
 export function broken(name: string, reason: string, calls: readonly Call[], about?: unknown): Judged {
   const inOrder = [...new Set(calls)].sort((one, other) => one.invokedAtUs - other.invokedAtUs);
   return { name, verdict: "invalid", reason, calls: inOrder, ...(about !== undefined && { about }) };
+}
+
+/** A broken promise about the final answers, which more time might have kept. */
+export function overdue(name: string, reason: string, calls: readonly Call[], about?: unknown): Judged {
+  return { ...broken(name, reason, calls, about), isOverdue: true };
 }
 
 /** When a call ended; never, if no answer arrived. */
@@ -65,7 +72,7 @@ export function silentNode(name: string, finals: ReadonlyMap<string, Call>): Jud
     const reason =
       `${call.node} ${how} "${call.request.type}" in the end, after all faults had ended and all was quiet. ` +
       "A node must serve its clients again once it reaches the others.";
-    return broken(name, reason, [call]);
+    return overdue(name, reason, [call]);
   }
   return null;
 }

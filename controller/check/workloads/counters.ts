@@ -1,7 +1,7 @@
 /** Counters on several nodes: in the end, does every node report the sum? */
 
 import { counterBounds } from "../linearizability/counter-bounds.ts";
-import { broken, type Call, endOf, type Judged, kept, lastFinalCalls, silentNode } from "./calls.ts";
+import { broken, type Call, endOf, type Judged, kept, lastFinalCalls, overdue, silentNode } from "./calls.ts";
 
 /** What clients did to a counter. */
 export type CounterHistory = {
@@ -22,7 +22,8 @@ const sumsMax = 100_000;
 export function checkCounter(calls: readonly Call[], { adds, reads }: CounterHistory): Judged {
   const finals = lastFinalCalls(calls);
   const silent = silentNode(name, finals);
-  if (silent !== null) return silent;
+  const outOfBounds = checkBounds({ adds, reads });
+  if (silent !== null) return outOfBounds ?? silent;
   const acknowledged = adds.filter(({ call }) => call.outcome === "ok");
   const unknown = adds.filter(({ call }) => call.outcome === "info");
   const sum = acknowledged.reduce((total, { delta }) => total + delta, 0);
@@ -35,10 +36,10 @@ export function checkCounter(calls: readonly Call[], { adds, reads }: CounterHis
       `${call.node} reports ${value} in the end, but the ${acknowledged.length} acknowledged operations add up to ${sum}` +
       `${unknown.length === 0 ? "" : `, and no subset of the ${unknown.length} with an unknown outcome explains the difference`}. ` +
       (right === undefined ? adviceFor(value, sum, adds) : adviceIfStale(right.call.node));
-    return broken(name, reason, [call]);
+    return (outOfBounds === null ? overdue : broken)(name, reason, [call]);
   }
   return (
-    checkBounds({ adds, reads }) ??
+    outOfBounds ??
     kept(name, `In the end, each of ${finals.size} nodes reports the sum of ${acknowledged.length} operations.`)
   );
 }

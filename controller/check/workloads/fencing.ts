@@ -1,7 +1,7 @@
 /** Locks with fencing tokens: does the store reject the write of a client that has lost its lock? */
 
 import { countLeading } from "../../../device/lists.ts";
-import { broken, type Call, endOf, type Judged, kept, keyOf, lastFinalCalls, silentNode } from "./calls.ts";
+import { broken, type Call, endOf, type Judged, kept, keyOf, lastFinalCalls, overdue, silentNode } from "./calls.ts";
 
 /** What clients did with a lock, and with the value that it protects. */
 export type FencingHistory = {
@@ -80,7 +80,7 @@ function checkEnd(
   }
   const last = accepted.filter(({ token }) => token === newest).map(({ call }) => call);
   const reason = `${wrong.call.node} returns ${keyOf(wrong.value)} in the end, which was not written with the newest token ${newest}.`;
-  return broken(name, reason, [...last, wrong.call]);
+  return overdue(name, reason, [...last, wrong.call]);
 }
 
 /** The first item with a smaller token than one that had ended before it began. */

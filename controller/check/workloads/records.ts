@@ -2,7 +2,7 @@
 
 import { strictTerms, type Terms } from "../history/terms.ts";
 import { countBelow } from "../linearizability/sorted.ts";
-import { broken, type Call, endOf, type Judged, kept, keyOf, lastFinalCalls, silentNode } from "./calls.ts";
+import { broken, type Call, endOf, type Judged, kept, keyOf, lastFinalCalls, overdue, silentNode } from "./calls.ts";
 
 /** A place in a log; a `bigint` only beyond 2^53. */
 export type Offset = number | bigint;
@@ -205,7 +205,7 @@ function checkEnd({ sends, polls }: RecordHistory): Judged {
     if (returned.has(placeOf(log, offset))) continue;
     const lastPolls = new Map(finals.filter(({ from }) => log in from).map((poll) => [poll.call.node, poll.call]));
     const reason = `${call.node} acknowledged ${keyOf(record)} at offset ${offset} of log "${log}", but in the end no node returns it.`;
-    return broken(name, reason, [call, ...lastPolls.values()], record);
+    return overdue(name, reason, [call, ...lastPolls.values()], record);
   }
   return kept(name, `No reader skipped a record, and all ${acknowledged} acknowledged ones can be read in the end.`);
 }

@@ -1,6 +1,6 @@
 /** Sets that grow and shrink on several nodes: in the end, does every node have what it must have? */
 
-import { broken, type Call, endOf, type Judged, kept, keyOf, lastFinalCalls, silentNode } from "./calls.ts";
+import { broken, type Call, endOf, type Judged, kept, keyOf, lastFinalCalls, overdue, silentNode } from "./calls.ts";
 
 /** An element that was added or removed. */
 export type SetChange = { readonly element: unknown; readonly call: Call };
@@ -81,7 +81,7 @@ function checkEnd(
       `${final.node} does not have ${element.key} in the end, although ${why}. ` +
       `${missing.length === 1 ? "Everything else arrived" : `${missing.length} elements are missing${where}`}.`;
     const changes = [...element.adds, ...element.removes].map(callOf);
-    return broken(name, reason, [...changes, read ?? final, final], element.value);
+    return overdue(name, reason, [...changes, read ?? final, final], element.value);
   }
   const [returned] = excess;
   if (returned !== undefined) {
@@ -92,7 +92,8 @@ function checkEnd(
         ? `${element.adds[0]?.call.node} refused to add it`
         : `${remove.call.node} had it and removed it`;
     const reason = `${final.node} still has ${element.key} in the end, although ${why}.`;
-    return broken(name, reason, [...element.adds.map(callOf), ...element.removes.map(callOf), final], element.value);
+    const shown = [...element.adds.map(callOf), ...element.removes.map(callOf), final];
+    return (remove === undefined ? broken : overdue)(name, reason, shown, element.value);
   }
   return kept(name, `In the end, each of ${finals.size} nodes has all ${required} elements that it must have.`);
 }

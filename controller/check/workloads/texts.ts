@@ -1,6 +1,6 @@
 /** A text that several people write at the same time on different nodes: do all see the same in the end? */
 
-import { broken, type Call, type Judged, kept, lastFinalCalls, silentNode } from "./calls.ts";
+import { broken, type Call, type Judged, kept, lastFinalCalls, overdue, silentNode } from "./calls.ts";
 
 /** What clients did to a text. Each letter is inserted once. */
 export type TextHistory = {
@@ -34,13 +34,13 @@ export function checkText(calls: readonly Call[], { inserts, deletes, reads }: T
   const other = last.find(({ text }) => text !== first?.text);
   if (first !== undefined && other !== undefined) {
     const reason = `In the end, ${first.call.node} has the text "${first.text}", and ${other.call.node} has "${other.text}".`;
-    return broken(name, reason, [first.call, other.call]);
+    return overdue(name, reason, [first.call, other.call]);
   }
   const text = first?.text ?? "";
   const deleted = deletes.find(({ letter }) => letter !== null && letter !== "" && text.includes(letter));
   if (first !== undefined && deleted !== undefined) {
     const reason = `The letter "${deleted.letter}" was deleted, but is still there in the end.`;
-    return broken(name, reason, [deleted.call, first.call]);
+    return overdue(name, reason, [deleted.call, first.call]);
   }
   const known = new Set(deletes.map(({ letter }) => letter));
   const missing = inserts.filter(
@@ -50,7 +50,7 @@ export function checkText(calls: readonly Call[], { inserts, deletes, reads }: T
   const unknownDeletes = deletes.filter(({ letter }) => letter === null).length;
   if (first !== undefined && lost !== undefined && missing.length > unknownDeletes) {
     const reason = `The letter "${lost.letter}" is missing in the end, although ${lost.call.node} acknowledged it and no client deleted it.`;
-    return broken(name, reason, [lost.call, first.call], lost.letter);
+    return overdue(name, reason, [lost.call, first.call], lost.letter);
   }
   return kept(name, `In the end, all ${finals.size} nodes have the same text of ${text.length} letters.`);
 }

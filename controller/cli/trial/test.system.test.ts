@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { createTestShell } from "../../shell.fixture.ts";
 
@@ -88,6 +88,10 @@ for line in sys.stdin:
     other.join()
     print(text[middle:])
 `,
+  "slow.js": skeleton("async ({ echo }) => (await wait(50), { echo })"),
+  "prints.py":
+    'from adrift import Node\nnode = Node()\n\n\n@node.on("echo")\ndef echo(body, src):\n' +
+    '    while True:\n        print(\'{"src":"n0","dest":"n0","body":{}}\')\n\n\nnode.run()\n',
   "strict.js": skeleton(
     "({ echo }) => ({ echo })",
     `process.stdin.on("data", (text) => String(text).includes('"turns"') && process.exit(1));`,
@@ -178,6 +182,26 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
   ])("messages stay whole if %s", async (_how, command) => {
     const { out } = await run(`-w echo --node-count 1 --time-limit 1 --real --json -- ${command}`);
     expect(JSON.parse(out)).toMatchObject({ verdict: "valid" });
+  });
+
+  test("a wake that JSON does not have is explained", async () => {
+    const { out } = await run("-w echo -- python3 wakes.py 1e999");
+    expect(out.replaceAll(/\s+/g, " ")).toContain("n0 printed the number Infinity, which JSON does not have");
+  });
+
+  test("a turn with endless output is ended, and its message is named", async () => {
+    const { out } = await run("-w echo --node-count 1 -- python3 prints.py");
+    expect(out.replaceAll(/\s+/g, " ")).toMatch(
+      /n0 does not finish its work on the message .*"echo".*: it has printed 100,000 messages/,
+    );
+  });
+
+  test("given a machine that stalls again and again, then a right program is valid, and the first line says why", async () => {
+    const now = performance.now.bind(performance);
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 7_000 * Math.floor(now() / 300));
+    onTestFinished(() => clock.mockRestore());
+    const { out } = await run("-w echo --node-count 1 --rate 100 --time-limit 1 --real -- node slow.js");
+    expect(out).toMatch(/^VALID {2}This machine stalled or was overloaded for \d+/);
   });
 
   test.skipIf(lacks("go"))("so does a Go program, with the guide's example", async () => {

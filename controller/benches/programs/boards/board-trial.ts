@@ -4,13 +4,15 @@ import { randomBytes, randomInt } from "node:crypto";
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isReport } from "../../../../device/node/raft-reports.ts";
+import { endOfWait } from "../../../analysis/machine-stalls.ts";
 import { BenchFailure, type ExperimentBench } from "../../../bench.ts";
 import { adrift } from "../../../invocation.ts";
 import { UserError } from "../../../shell.ts";
 import { listed } from "../../../words.ts";
-import type { TrialResult } from "../../../workload/trial-result.ts";
+import type { MachineStall, TrialResult } from "../../../workload/trial-result.ts";
 import { returnWithinUs } from "../../hardware-watch.ts";
 import { realTime, waitUntil } from "../../time.ts";
+import { watchMachine } from "../machine-watch.ts";
 import { sitecustomize } from "../python.ts";
 import type { TrialTools } from "../run-trial.ts";
 import { NodeFailure, type TrialSettings } from "../trial-types.ts";
@@ -116,15 +118,18 @@ class BoardTrial {
 
   async run(): Promise<TrialResult> {
     const ticker = setInterval(() => this.#act(() => this.#tick()), tickMs);
+    // Boards have clocks of their own, so this trial's time cannot skip a stall.
+    const machine = watchMachine(this.#waiting.nowUs);
     try {
       await this.#start().catch((error: unknown) => (error instanceof Stopped ? null : Promise.reject(error)));
       await this.#work().catch((error: unknown) => error instanceof Stopped || this.#fail(error));
       const interrupted = this.#tools.watcher.isInterrupted();
       await this.#collect();
-      return this.#result(interrupted);
+      return this.#result(interrupted, machine.watch.stalls);
     } finally {
       this.#phase = "over";
       clearInterval(ticker);
+      machine.stop();
       clearTimeout(this.#wake);
       await Promise.all(this.#nodes.map((node) => this.#close(node)));
     }
@@ -216,7 +221,7 @@ class BoardTrial {
     this.#boards.warn(`${node.name} is cut off. Your program there ends when its cable is back, or after 16 minutes.`);
   }
 
-  #result(interrupted: boolean): TrialResult {
+  #result(interrupted: boolean, stalls: readonly MachineStall[]): TrialResult {
     const error = this.#error;
     if (error !== null && !(error instanceof NodeFailure || error instanceof UserError)) throw error;
     const { calls, unsent: unsentRequests } = this.#clients.load;
@@ -230,7 +235,8 @@ class BoardTrial {
       failure: error instanceof NodeFailure ? { message: error.message, lastErrors: error.lastErrors } : null,
       ...(error instanceof UserError && { benchFailure: error.message }),
       interrupted,
-      lagUs: this.#lagUs,
+      lagUs: stalls.reduce((most, { lostUs }) => Math.max(most, lostUs), this.#lagUs),
+      stalls,
       fingerprint: "",
     };
   }
@@ -320,10 +326,6 @@ class BoardTrial {
   #fail(error: unknown): void {
     this.#error ??= error;
   }
-}
-
-function endOfWait({ completedAtUs, gaveUpAtUs = 0 }: TrialResult["calls"][number]): number {
-  return completedAtUs ?? gaveUpAtUs;
 }
 
 function unconfinedWarning(why: string): string {

@@ -1,0 +1,48 @@
+import { expect, onTestFinished, test } from "vitest";
+import { ProgramProcess } from "./program-process.ts";
+import type { Allowance } from "./time-limit.ts";
+import { NodeFailure } from "./trial-types.ts";
+
+const never = 1_000;
+
+/** Runs a script until it fails. The message of an overrun is its activity. */
+function failureOf(script: string, allowance: Partial<Allowance> = {}): Promise<NodeFailure> {
+  const command = { file: process.execPath, args: ["-e", script], folder: ".", environment: process.env };
+  const ignore = () => undefined;
+  return new Promise((onFailure) => {
+    const program = new ProgramProcess(
+      "n0",
+      command,
+      { follow: ignore },
+      { watch: ignore, forget: ignore },
+      { onLine: ignore, onFailure },
+    );
+    program.setLimit(
+      { computing: never, working: never, waiting: never, ...allowance },
+      ({ activity }) => new NodeFailure(activity),
+    );
+    onTestFinished(() => program.kill());
+  });
+}
+
+test.skipIf(process.platform !== "linux").each([
+  ["computing", "for (;;);"],
+  ["waiting", "setInterval(() => {}, 1000)"],
+  ["working", "child_process.spawnSync(process.execPath, ['-e', 'for (;;);'])"],
+])("a program is stopped when its time for %s is used up", async (activity, script) => {
+  expect(await failureOf(script, { [activity]: 1 })).toMatchObject({ message: activity });
+});
+
+test("the end of a program is reported although a process outside of its group holds the pipes", async () => {
+  const { message, lastErrors } = await failureOf(`
+    const child = child_process.spawn(process.execPath, ["-e", "setInterval(() => console.error(), 100)"], { detached: true, stdio: "inherit" });
+    process.exit(3);`);
+  expect([message, lastErrors]).toEqual([expect.stringContaining("ended by itself, with the exit status 3"), []]);
+});
+
+test("standard error without line breaks is read in parts", async () => {
+  const { lastErrors } = await failureOf('process.stderr.write("x".repeat(1_000_000)); setInterval(() => {}, 1000)', {
+    waiting: 1,
+  });
+  expect(lastErrors[0]).toBe("x".repeat(1_000));
+});
