@@ -82,10 +82,11 @@ test.each<[string, WorkloadName, Partial<TrialResult>]>([
   expect(verdictOn(name, result, stall(0, 40))).toBe("invalid");
 });
 
-test("a stall that the trial's clock has skipped leaves the nodes their quiet time, but many short ones do not", () => {
+test("a stall that the trial's clock has skipped leaves the nodes their quiet time, but a steady loss does not", () => {
   const lost = endingWith({ value: [] }, { value: [] });
   expect(verdictOn("g-set", lost, stall(25, 25, 7))).toBe("invalid");
-  expect(verdictOn("g-set", lost, ...[21, 23, 25, 27].map((at) => stall(at, at, 0.1)))).toBe("unknown");
+  expect(verdictOn("g-set", lost, ...[21, 23, 25, 27].map((at) => stall(at, at, 0.1)))).toBe("invalid");
+  expect(verdictOn("g-set", lost, ...[21, 23, 25, 27].map((at) => stall(at, at, 1)))).toBe("unknown");
 });
 
 test("a single short stall explains no timeout", () => {

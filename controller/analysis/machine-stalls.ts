@@ -47,6 +47,13 @@ export class MachineStalls {
     return this.#disturbedUs(fromUs, toUs) > explainingShare * (toUs - fromUs);
   }
 
+  /** Whether stalls have taken so much of this time that messages may still have been on their way. */
+  shortenWait(fromUs: number, toUs: number): boolean {
+    const takenUs = (period: Period) =>
+      overlapUs(period, fromUs, toUs) * Math.min(1, period.lostUs / (period.toUs - period.fromUs));
+    return this.#periods.reduce((sum, period) => sum + takenUs(period), 0) > explainingShare * (toUs - fromUs);
+  }
+
   /** A broken promise as an undecided one. */
   excuse({ name, reason }: Judged): Judged {
     const why = "The stalls of this machine may be the cause, so repeat the run when it is idle.";
@@ -54,9 +61,12 @@ export class MachineStalls {
   }
 
   #disturbedUs(fromUs: number, toUs: number): number {
-    const overlapUs = (period: Period) => Math.max(0, Math.min(toUs, period.toUs) - Math.max(fromUs, period.fromUs));
-    return this.#periods.reduce((sum, period) => sum + overlapUs(period), 0);
+    return this.#periods.reduce((sum, period) => sum + overlapUs(period, fromUs, toUs), 0);
   }
+}
+
+function overlapUs(period: Period, fromUs: number, toUs: number): number {
+  return Math.max(0, Math.min(toUs, period.toUs) - Math.max(fromUs, period.fromUs));
 }
 
 /** When the client got an answer, or gave up. */

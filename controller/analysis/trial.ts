@@ -114,12 +114,12 @@ function judgeFailure({ message }: ProgramFailure, { isFlooded, events }: TrialR
   return isFlooded === true && stalls.explainWait(endUs - 1, endUs) ? stalls.excuse(judged) : judged;
 }
 
-/** The final answers show nothing if stalls have disturbed them, or the quiet time before them. */
+/** The final answers show nothing if stalls have disturbed them, or taken the quiet time before them. */
 function excuseIfOverdue(judged: Judged, calls: readonly Call[], stalls: MachineStalls): Judged {
   if (judged.isOverdue !== true) return judged;
   const finals = calls.filter(({ isFinal }) => isFinal);
   const { fromUs } = spanOf(finals);
-  const isDisturbed = finals.some((call) => stalls.hinder(call)) || stalls.explainWait(fromUs - settleUs, fromUs);
+  const isDisturbed = finals.some((call) => stalls.hinder(call)) || stalls.shortenWait(fromUs - settleUs, fromUs);
   return isDisturbed ? stalls.excuse(judged) : judged;
 }
 

@@ -1,6 +1,8 @@
 /** Recognizes messages that are not followed by a line break. */
 
 const shownLengthMax = 200;
+/** What a Node.js program in virtual time prints last in each turn. No line break of the program can follow it. */
+const afterTurn = '"dest":"bench","body":{"type":"turn"';
 
 /**
  * Takes apart the messages of one line. Many languages write a text and its line break separately, so that the message of
@@ -9,7 +11,7 @@ const shownLengthMax = 200;
 export function messagesIn(line: string): readonly string[] {
   const messages: string[] = [];
   let rest = line;
-  while (rest.includes("}{")) {
+  while (rest.includes("}{") && !rest.includes(afterTurn)) {
     const length = objectLength(rest);
     if (length === 0 || rest[length] !== "{") break;
     messages.push(rest.slice(0, length));

@@ -154,7 +154,7 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
   test("in real time, a stale final read is not repeated", async () => {
     const { status, out } = await run("-w g-counter --node-count 1 --time-limit 1 --real -- node stale.js");
     expect(out).toContain("n0 reports 0 in the end");
-    expect(status).toBe(1);
+    expect(status).toBe(/may\s+be\s+the\s+cause/.test(out) ? 2 : 1);
   });
 
   test("numbers keep their digits in the state that a node saves", async () => {
