@@ -4,6 +4,7 @@ import type { Call } from "../check/workloads/calls.ts";
 import { workloads } from "../workload/index.ts";
 import type { WorkloadName } from "../workload/names.ts";
 import type { MachineStall, TrialResult } from "../workload/trial-result.ts";
+import { noFaults } from "../benches/programs/trial.fixture.ts";
 import { judgeTrial } from "./trial.ts";
 
 const second = 1_000_000;
@@ -32,7 +33,7 @@ function verdictOn(name: WorkloadName, given: Partial<TrialResult>, ...stalls: M
   const result = { nodes: ["n0"], beganAtUs: 0, interrupted: false, lagUs: 0, ...empty, ...given, stalls };
   const sizes = { keyCount: 1, writesPerKeyMax: 1, transactionLengthMax: 1 };
   const workloadSettings = { promise: null, topology: "grid", consistencyModels: [], ...sizes } as const;
-  return judgeTrial(result, { workload: workloads[name], workloadSettings, availability: null }).verdict;
+  return judgeTrial(result, { ...noFaults, workload: workloads[name], workloadSettings, availability: null }).verdict;
 }
 
 const echo = (at: number, answer: string | null) =>

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { noFaults } from "../benches/programs/trial.fixture.ts";
 import type { Call } from "../check/workloads/calls.ts";
 import { echo } from "../workload/identity.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
@@ -36,7 +37,7 @@ function verdictOn(interrupted: boolean): string {
     writesPerKeyMax: 1,
     transactionLengthMax: 1,
   } as const;
-  return judgeTrial(result, { workload: echo, workloadSettings, availability: null }).verdict;
+  return judgeTrial(result, { ...noFaults, workload: echo, workloadSettings, availability: null }).verdict;
 }
 
 test("given no answer to any request, then the trial is invalid; if it was stopped early, it is undecided", () => {

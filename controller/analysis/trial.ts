@@ -14,9 +14,10 @@ import type { ProgramFailure, TrialResult } from "../workload/trial-result.ts";
 import { extraField, settleUs, type Workload, type WorkloadSettings } from "../workload/workload.ts";
 import { endOfWait, MachineStalls } from "./machine-stalls.ts";
 import { raftStory, type StoryStep } from "./raft-story.ts";
+import { type AskedFaults, judgeFaults } from "./trial-faults.ts";
 
 /** The requirements that a trial must meet. */
-export type TrialDemands = {
+export type TrialDemands = AskedFaults & {
   readonly workload: Workload;
   readonly workloadSettings: WorkloadSettings;
   /** The fraction of requests that must succeed; `null` for any. */
@@ -63,6 +64,7 @@ export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTr
   const violation = isExcused ? null : found;
   const raft = judgeRaft(checked, found, result).map((each) => (isExcused ? stalls.excuse(each) : each));
   const promises = [...raft, ...judgeCalls(result, demands, isWhole, stalls)];
+  if (isWhole) promises.push(...judgeFaults(demands, result.isVirtualTime === true));
   const worst = (["invalid", "unknown"] as const).find((name) => promises.some(({ verdict }) => verdict === name));
   const verdict = worst ?? (interrupted ? "unknown" : "valid");
   const wrong = promises.find((promise) => promise.verdict === "invalid");

@@ -38,7 +38,7 @@ export class ScheduledFaults {
     const running = nodes.filter((node) => this.#world.isAlive(node));
     const { actions, targets } = this.#injector.perform(step, { boards: running, leader: null, voters: nodes });
     for (const action of actions) this.#executor.carryOut(action);
-    if (step.kind !== "begin") return;
+    if (step.kind !== "begin" || actions.length === 0) return;
     const { fault, beginUs, endUs } = step.occurrence;
     // Names the isolated nodes, since a long list of cables would be hard to read.
     const text = fault.kind === "isolate" ? this.#separation(targets) : capitalized(faultSentence(fault, targets));

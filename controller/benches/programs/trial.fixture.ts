@@ -18,6 +18,9 @@ export type Options = Partial<Omit<TrialSettings, "workload">> & {
   readonly promise?: BroadcastPromise;
 };
 
+/** For the demands of a trial that is judged without being run. */
+export const noFaults = { bench: meshBench(1), durationUs: 1, faults: [], faultIntervalUs: 0, steps: [] };
+
 /** Runs a program on three nodes in virtual time. */
 export function tryProgram(name: WorkloadName, program: Program, options: Options = {}) {
   return tryHosts(name, startInProcess(program), options);
