@@ -16,6 +16,7 @@ import type { Chronicler } from "./chronicler.ts";
 import { type CutTimes, cutTimes } from "./cut-times.ts";
 import { type HardwareTimes, hardwareTimes } from "./hardware-times.ts";
 import { type Judgement, judgeRun } from "./judge.ts";
+import { MachineStalls } from "./machine-stalls.ts";
 import { missedFaults, type UnnoticedCut, unnoticedCuts } from "./missed-faults.ts";
 import { type Recovery, recoveriesOf } from "./recovery.ts";
 
@@ -36,6 +37,7 @@ export type ConcludedRun<Run extends RunResult = RunResult> = {
   readonly longestStall: Stall | null;
   readonly cuts: readonly CutTimes[];
   readonly unnoticed: readonly UnnoticedCut[];
+  readonly machine: MachineStalls;
   readonly waits: readonly HardwareTimes[];
   readonly recoveries: readonly Recovery[];
   /** Only after `traceRule`, for a failed run with a mutant. */
@@ -84,6 +86,7 @@ export function concludeRun<Run extends RunResult>(
   const { violation, liveness, interrupted } = run;
   const cuts = cutTimes(chronicle, run.kind === "simulated");
   const unnoticed = run.kind === "simulated" ? [] : unnoticedCuts(cuts, chronicle);
+  const machine = new MachineStalls({ stalls: run.kind === "simulated" ? [] : (run.stalls ?? []), beganAtUs: 0 });
   const evidence = {
     expect: experiment.expect,
     chronicle,
@@ -96,6 +99,7 @@ export function concludeRun<Run extends RunResult>(
     deaths: run.kind === "simulated" ? [] : run.deaths,
     interrupted,
     missed: missedFaults(chronicle, unnoticed),
+    machine,
   };
   return {
     experiment,
@@ -111,6 +115,7 @@ export function concludeRun<Run extends RunResult>(
     longestStall: availability.longestStall(),
     cuts,
     unnoticed,
+    machine,
     waits: hardwareTimes(chronicle, availability),
     recoveries: recoveriesOf(chronicle, availability),
   };

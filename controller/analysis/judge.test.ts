@@ -7,6 +7,7 @@ import { parsePromise } from "../experiment/file/promises.ts";
 import { Availability } from "./availability.ts";
 import type { Chronicle, LeaderSpan, NotedMoment } from "./chronicle.ts";
 import { type Evidence, judgeRun } from "./judge.ts";
+import { MachineStalls } from "./machine-stalls.ts";
 
 const bench = parseBench("boards: 3", "three.yaml");
 const endUs = 10_000_000;
@@ -80,7 +81,14 @@ function judged({
     carriers: [],
   };
   const availability = new Availability(historyOf(history).operations, endUs);
-  const usual = { violation: null, liveness: null, deaths: [], missed: [], interrupted: false };
+  const usual = {
+    violation: null,
+    liveness: null,
+    deaths: [],
+    missed: [],
+    machine: new MachineStalls({ beganAtUs: 0 }),
+    interrupted: false,
+  };
   return judgeRun({
     ...usual,
     ...rest,

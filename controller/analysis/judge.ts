@@ -24,6 +24,7 @@ import { seconds } from "../words.ts";
 import type { Availability } from "./availability.ts";
 import type { Chronicle, NotedMoment } from "./chronicle.ts";
 import { excusedUs } from "./hardware-times.ts";
+import type { MachineStalls } from "./machine-stalls.ts";
 import type { MissedFault } from "./missed-faults.ts";
 
 /** The input of the judgement. */
@@ -44,6 +45,7 @@ export type Evidence = {
   /** Whether the run was stopped before its end. */
   readonly interrupted: boolean;
   readonly missed: readonly MissedFault[];
+  readonly machine: MachineStalls;
 };
 
 /** An expectation and its result. */
@@ -73,20 +75,30 @@ export type Judgement = {
 export const allFaults = "all faults happen";
 
 /** Judges a run. */
-export function judgeRun(evidence: Evidence): Judgement {
-  const expectations = evidence.expect.map((expectation) => judgeExpectation(expectation, evidence));
-  if (evidence.missed.length > 0) {
-    const detail = evidence.missed.map(({ sentence }) => sentence).join(" ");
-    expectations.push({ expects: allFaults, outcome: "undecided", met: null, detail });
-  }
+export function judgeRun(given: Evidence): Judgement {
+  const { liveness, machine, missed, chronicle } = given;
+  const isExcused = liveness !== null && machine.explainWait(chronicle.endUs - liveness.withinUs, chronicle.endUs);
+  const evidence = isExcused ? { ...given, liveness: null } : given;
+  const expectations = [
+    ...evidence.expect.map((expectation) => judgeExpectation(expectation, evidence)),
+    ...(missed.length > 0 ? [undecidedDemand(allFaults, missed.map(({ sentence }) => sentence).join(" "))] : []),
+    ...(isExcused ? [undecidedDemand(liveness.demand, `Not decided: ${stalled}.`)] : []),
+  ];
   const findings = failuresOf(evidence);
   const isWrong = expectations.some(({ met }) => met === false) || findings.length > 0;
-  const { failure } = evidence.chronicle;
+  const { failure } = chronicle;
   const isOpen = expectations.some(({ met }) => met === null) || evidence.interrupted || failure !== null;
   const judgement = { verdict: isWrong ? "invalid" : isOpen ? "unknown" : "valid", expectations, findings } as const;
   if (failure === null) return judgement;
   const { device, commandedUs, detail } = failure;
   return { ...judgement, hardwareFailure: { device, commandedUs, detail } };
+}
+
+const stalled = "this machine stalled or was overloaded";
+
+/** A demand that applies to every run, although no experiment lists it. */
+function undecidedDemand(expects: string, detail: string): JudgedExpectation {
+  return { expects, outcome: "undecided", met: null, detail };
 }
 
 function judgeExpectation({ promise, outcome: expected }: Expectation, evidence: Evidence): JudgedExpectation {
@@ -195,7 +207,8 @@ function judgeMoments(
 }
 
 /** Why the cluster is not to blame for a missed deadline; `null` if it is. */
-function excuseFor(moment: NotedMoment, promise: Timed, { chronicle, missed }: Evidence): string | null {
+function excuseFor(moment: NotedMoment, promise: Timed, { chronicle, missed, machine }: Evidence): string | null {
+  if (machine.disturb(moment.atUs, (moment.observedUs ?? moment.atUs) + promise.withinUs)) return stalled;
   if (promise.kind === "leader" && missed.some(({ isInChronicle }) => isInChronicle)) return "a cut had no effect";
   if (isMajorityLostByHand(moment, promise.withinUs, chronicle)) {
     return "a person had pulled a cable without being asked, and no majority was connected";

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import type { Body } from "../../device/node/message.ts";
+import { noFaults } from "../benches/programs/trial.fixture.ts";
 import type { Call } from "../check/workloads/calls.ts";
 import { workloads } from "../workload/index.ts";
 import type { WorkloadName } from "../workload/names.ts";
 import type { MachineStall, TrialResult } from "../workload/trial-result.ts";
-import { noFaults } from "../benches/programs/trial.fixture.ts";
 import { judgeTrial } from "./trial.ts";
 
 const second = 1_000_000;

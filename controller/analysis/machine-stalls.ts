@@ -13,7 +13,7 @@ const lostUsMin = 250_000;
 /** The share of a wait that must be disturbed to explain it. */
 const explainingShare = 1 / 4;
 
-/** The stalls of one trial. */
+/** The stalls of one run in real time. */
 export class MachineStalls {
   /** The time that was lost since the clients began. */
   readonly lostUs: number;
@@ -39,7 +39,12 @@ export class MachineStalls {
 
   /** Whether a stall may be why this call did not succeed. */
   hinder(call: Call): boolean {
-    return call.outcome !== "ok" && this.#disturbedUs(call.invokedAtUs, endOfWait(call) + 1) > 0;
+    return call.outcome !== "ok" && this.disturb(call.invokedAtUs, endOfWait(call) + 1);
+  }
+
+  /** Whether a stall may be why a deadline for this time was missed. */
+  disturb(fromUs: number, toUs: number): boolean {
+    return this.#disturbedUs(fromUs, toUs) > 0;
   }
 
   /** Whether stalls may be why the nodes made no progress in this time. */

@@ -2,6 +2,7 @@
 
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import type { LinkEvent, RunEvent, StepEvent, TargetEvent } from "../experiment/run-result.ts";
+import type { MachineStall } from "../workload/trial-result.ts";
 import type { Time } from "./time.ts";
 
 /** The settings of a run in real time. */
@@ -17,6 +18,8 @@ export type RealTimeSettings = {
   readonly openJournal?: () => Journal | null;
   /** Ends the faults that the experiment has not caused, before the cluster must recover. */
   readonly endOtherFaults?: () => Promise<void>;
+  /** Called when the run begins, with its clock. The returned list grows with each stall of this machine. */
+  readonly watchStalls?: (nowUs: () => number) => readonly MachineStall[];
   /** Called repeatedly. */
   readonly progress?: (progress: Progress) => void;
 };

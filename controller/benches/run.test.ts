@@ -13,7 +13,7 @@ import { createStandIn, type StandIn } from "./stand-in-bench.fixture.ts";
 
 const threeBoards = parseBench("boards: 3", "bench.yaml");
 
-type Around = Partial<Pick<RealTimeSettings, "isInterrupted" | "onEvent">> & {
+type Around = Partial<Pick<RealTimeSettings, "isInterrupted" | "onEvent" | "watchStalls">> & {
   readonly bench?: Bench;
   readonly reject?: (action: BenchAction) => void;
   readonly before?: (standIn: StandIn) => void;
@@ -29,6 +29,7 @@ async function run(text: string, around: Around = {}) {
       seed: 1,
       time: standIn.time,
       isInterrupted: () => around.isInterrupted?.() ?? false,
+      watchStalls: around.watchStalls,
       ...(around.onEvent === undefined ? {} : { onEvent: around.onEvent }),
     }),
   );
@@ -97,6 +98,27 @@ faults: [{ fault: cut, target: holder, at: 0s, for: 1s }]
     });
     expect(concluded.judgement.verdict).toBe("unknown");
     expect(concluded.judgement.expectations.at(-1)?.detail).toMatch(/^No board noticed the cut of the cable pi-\d\.$/);
+  });
+
+  it("given a deadline that is missed while this machine stalls, then it is undecided", async () => {
+    const hurried = cutLeader.replace("leader within 2s", "leader within 10ms");
+    const verdictWith = async (fromUs) => {
+      const watchStalls = () => [{ fromUs, toUs: fromUs + 500_000, lostUs: 500_000 }];
+      return (await run(hurried, { watchStalls })).concluded.judgement.verdict;
+    };
+    expect([await verdictWith(900_000), await verdictWith(2_000_000)]).toEqual(["unknown", "invalid"]);
+  });
+
+  it("given a stall that outlasts a fault, then the fault still lasts as long as planned", async () => {
+    const { concluded } = await run(cutLeader, {
+      before({ time }) {
+        const { sleep } = time;
+        const isInStall = (atUs) => atUs > 800_000 && atUs < 5_000_000;
+        time.sleep = (us) => sleep(isInStall(time.nowUs() + us) ? 5_000_000 - time.nowUs() : us);
+      },
+    });
+    const [{ fromUs, toUs }] = concluded.chronicle.faults;
+    expect(toUs - fromUs).toBeGreaterThan(1_900_000);
   });
 
   it("given a new bench, then the run begins once there is a leader", async () => {

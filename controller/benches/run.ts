@@ -65,6 +65,8 @@ export async function runInRealTime(
 
 /** How often waits check for an interruption. */
 const pollEveryUs = 20_000;
+/** A timer that is later than this shows a stall of the machine. */
+const stallUsMin = 250_000;
 
 class RealTimeRun {
   readonly #experiment: Experiment;
@@ -88,7 +90,7 @@ class RealTimeRun {
   #lateUsMax = 0;
   /** When the bench last completed an action. */
   #doneUs = 0;
-  /** For how long the schedule was paused for a person or the hardware. */
+  /** For how long the schedule was paused for a person, the hardware or a stall. */
   #pausedUs = 0;
   #zeroUs = 0;
   #zeroWallUs = 0;
@@ -128,6 +130,7 @@ class RealTimeRun {
     this.#zeroUs = time.nowUs();
     this.#zeroWallUs = time.wallUs();
     this.#journal = this.#settings.openJournal?.() ?? null;
+    const stalls = this.#settings.watchStalls?.(() => this.#nowUs) ?? [];
     this.#bench.watchLinks?.((cable, up, byPanel) => this.#recordLink(cable, up, byPanel));
     for (const client of this.#clients.all) client.startWork();
     const isComplete = await this.#followAgenda();
@@ -138,7 +141,7 @@ class RealTimeRun {
     const isRunning = isComplete && this.#failure === null;
     const liveness = isRunning ? await this.#checkRecovery() : null;
     for (const client of this.#clients.all) client.stopWork();
-    return this.#conclude(liveness, !isRunning || isInterrupted());
+    return this.#conclude({ liveness, stalls, interrupted: !isRunning || isInterrupted() });
   }
 
   close(): Promise<unknown> {
@@ -196,7 +199,10 @@ class RealTimeRun {
       progress?.({ kind: "running", ...this.#agenda.progressAt(this.#scheduleUs) });
       const wakeUs = this.#nowUs + Math.min(leftUs, pollEveryUs);
       await time.sleep(wakeUs - this.#nowUs);
-      this.#lateUsMax = Math.max(this.#lateUsMax, this.#nowUs - wakeUs);
+      const lateUs = this.#nowUs - wakeUs;
+      this.#lateUsMax = Math.max(this.#lateUsMax, lateUs);
+      // Otherwise a fault could begin and end at once when the machine continues.
+      if (lateUs > stallUsMin) this.#pausedUs += lateUs;
     }
   }
 
@@ -387,7 +393,7 @@ class RealTimeRun {
     return flightEvents(await this.#bench.flightRecords(), time, this.#statusesAtStart);
   }
 
-  async #conclude(liveness: LivenessFailure | null, interrupted: boolean): Promise<RealOutcome> {
+  async #conclude(ending: Pick<RealRun, "liveness" | "stalls" | "interrupted">): Promise<RealOutcome> {
     const { seed } = this.#settings;
     const durationUs = this.#nowUs;
     const flight = await this.#flight(durationUs);
@@ -398,9 +404,8 @@ class RealTimeRun {
       seed,
       durationUs,
       history: this.#history,
-      liveness,
       faults: this.#faults,
-      interrupted,
+      ...ending,
       lateUsMax: this.#lateUsMax,
     };
     const records = { zeroUs: this.#zeroUs, run, events: this.#events, waits: this.#waits, flight };

@@ -10,6 +10,7 @@ import type { NetworkCounters } from "../../sim/network/network-types.ts";
 import type { Death, RealKind } from "../bench.ts";
 import type { BenchAction } from "../bench-action.ts";
 import type { ServiceEvent } from "../services/services.ts";
+import type { MachineStall } from "../workload/trial-result.ts";
 import type { Pair } from "./fault-injector.ts";
 import type { Fault, FaultKind } from "./model.ts";
 import type { Step } from "./schedule.ts";
@@ -171,6 +172,8 @@ export type RealRun = AnyRun & {
   readonly deaths: readonly Death[];
   /** The largest delay of the controller's own timers. On a busy machine, boards are late too. */
   readonly lateUsMax: number;
+  /** When this machine stood still or was overloaded. Not stored: the verdict has what they explain. */
+  readonly stalls?: readonly MachineStall[];
 };
 
 /** The content of `run.json`: how the run was made and, if simulated, the values that a replay must reproduce. */
@@ -206,7 +209,7 @@ export type SimulatedRecord = AnyRecord & {
 };
 
 /** The record of a run in real time: all of the run except its history. */
-export type RealRecord = AnyRecord & Omit<RealRun, "history">;
+export type RealRecord = AnyRecord & Omit<RealRun, "history" | "stalls">;
 
 /** What a run can be repeated from: its experiment's file, or the seed of a campaign. */
 export type RunSource =

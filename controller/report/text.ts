@@ -67,11 +67,12 @@ function storyLine({ atUs, kind, text }: StoryLine, width: number, columns: numb
 }
 
 function verdictLines(concluded: ConcludedRun, { columns, paint }: Layout): readonly string[] {
-  const { judgement, check, run, history, cuts, waits } = concluded;
+  const { judgement, check, run, history, cuts, waits, machine } = concluded;
   const { statistics } = check;
   const word = verdictWord(judgement.verdict, paint);
+  const stalled = machine.lostUs > 0 && judgement.verdict !== "valid" ? `${machine.sentence} ` : "";
   const summary =
-    `${count(history.operations.length, "operation")} of clients: ${outcomesText(statistics)}; ` +
+    `${stalled}${count(history.operations.length, "operation")} of clients: ${outcomesText(statistics)}; ` +
     `${count(run.elections, "election")}.`;
   const lines = [
     ...wrapped(summary, columns - judgement.verdict.length - 3).map((line, at) =>

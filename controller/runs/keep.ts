@@ -124,7 +124,7 @@ function recordOf({ concluded, files, source, seed, startedAt, shell }: RunEndin
     ...originOf(startedAt, shell),
   } as const;
   if (run.kind !== "simulated") {
-    const { history: _, ...outcome } = run;
+    const { history: _, stalls: _stalls, ...outcome } = run;
     return { ...record, ...outcome, seed };
   }
   const { kind, fingerprint, durationUs: virtualUs, events } = run;

@@ -9,6 +9,7 @@ import type { ExperimentBench, RealKind } from "../bench.ts";
 import { ExperimentCuts } from "../benches/panel/experiment-cuts.ts";
 import { type Offer, offerBench } from "../benches/panel/offer.ts";
 import { createPanelBench } from "../benches/panel/panel-bench.ts";
+import { watchMachine } from "../benches/programs/machine-watch.ts";
 import type { BenchSettings } from "../benches/real-bench.ts";
 import { runInRealTime } from "../benches/run.ts";
 import type { AnnouncedEvent, Journal, Progress } from "../benches/run-settings.ts";
@@ -104,6 +105,7 @@ async function runWithProgress(
   const bench = await startBench(prepared, personAtAny([atTerminal, atPage]), shell);
   const leftovers: string[] = [];
   let page: WatchedRun | null = null;
+  let stopWatching = (): void => undefined;
   try {
     if (shown !== null) {
       const { serveRunPage } = await import("../page/live/watched-run.ts");
@@ -123,12 +125,18 @@ async function runWithProgress(
       progress: (progress) => showProgress(bar, progress, experiment),
       openJournal: () => joined([openJournal(), page?.journal ?? null, panel.journal]),
       endOtherFaults: () => panel.end(),
+      watchStalls(nowUs) {
+        const { watch, stop } = watchMachine(nowUs);
+        stopWatching = stop;
+        return watch.stalls;
+      },
     });
     // The report names a device that failed.
     const isReported = outcome.events.some(({ kind }) => kind === "failed");
     if (outcome.failure !== null && !isReported) leftovers.push(outcome.failure.message);
     return { ...outcome, leftovers };
   } finally {
+    stopWatching();
     bar.clear();
     try {
       await page?.close(`The experiment has ended. "${adrift} open latest" shows its verdict.`);
