@@ -5,7 +5,7 @@ import { MachineWatch, watchTickMs } from "./machine-watch.ts";
 type Load = { readonly run: number; readonly wait: number; readonly others: number };
 
 /** A watch on a machine with two cores, which the test lets run or stand still. */
-function watchOf({ run, wait, others }: Load = { run: 0.1, wait: 0, others: 0 }) {
+function watchOf({ run, wait, others }: Load = { run: 0, wait: 0, others: 0 }) {
   const state = { nowUs: 0, ownUs: 0, loadedUs: 0 };
   const watch = new MachineWatch({
     cores: 2,
@@ -51,6 +51,12 @@ test("the time in which the bench itself works is no stall", () => {
   const { tickAfter, seconds } = watchOf();
   tickAfter(3_000, 3_000);
   expect(seconds()).toEqual({ clock: 3, lost: 0 });
+});
+
+test("nodes that leave the bench no processor cause no stall", () => {
+  const { tickAfter, seconds } = watchOf({ run: 2, wait: 20, others: 0 });
+  tickAfter(3_000, 300);
+  expect(seconds().lost).toBe(0);
 });
 
 test.each([

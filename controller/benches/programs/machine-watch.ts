@@ -67,11 +67,11 @@ export class MachineWatch {
     const lengthUs = this.#readUs - sinceUs;
     if (lengthUs < periodUs) return;
     const toUs = Math.round(this.#trialUs());
-    const lostUs = Math.round(Math.max(stoppedUs, this.#withheldShare(lengthUs) * lengthUs));
+    const lostUs = Math.round(this.#lostUs(lengthUs, stoppedUs));
     const isStall = lostUs >= stallShare * lengthUs;
     if (isStall) this.stalls.push({ fromUs, toUs, lostUs });
     // The clock has skipped the time in which it was stopped.
-    this.#pace = isStall ? Math.max(paceMin, (lengthUs - lostUs) / (lengthUs - stoppedUs)) : 1;
+    this.#pace = isStall && lostUs > stoppedUs ? Math.max(paceMin, (lengthUs - lostUs) / (lengthUs - stoppedUs)) : 1;
     this.#period = { sinceUs: this.#readUs, fromUs: toUs, stoppedUs: 0 };
   }
 
@@ -80,13 +80,15 @@ export class MachineWatch {
     return Math.max(0, gapUs - watchTickMs * 1_000 - (this.#machine.ownUs() - this.#ownUs));
   }
 
-  /** What other processes took of the processor time that the trial asked for. Nodes that crowd out each other lose none. */
-  #withheldShare(lengthUs: number): number {
+  /** The time that a period has lost. Nodes that crowd out each other, or this process, lose none. */
+  #lostUs(lengthUs: number, stoppedUs: number): number {
     const load = this.#machine.load();
-    if (load === null) return 0;
+    if (load === null) return stoppedUs;
+    const { cores } = this.#machine;
     const { runUs, waitUs, allUs } = load;
-    const dueUs = Math.min(runUs + waitUs, this.#machine.cores * lengthUs);
-    return (Math.min(dueUs, allUs) - runUs) / Math.max(dueUs, lengthUs);
+    const dueUs = Math.min(runUs + waitUs, cores * lengthUs);
+    const takenByOthers = (Math.min(dueUs, allUs) - runUs) / Math.max(dueUs, lengthUs);
+    return Math.max(takenByOthers * lengthUs, Math.min(stoppedUs, lengthUs - runUs / cores));
   }
 }
 

@@ -10,7 +10,7 @@ import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
 import { parseMessage } from "./parse-message.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
-import { forStart, forTurn, lateStart, lateTurn } from "./time-limit.ts";
+import { forStart, forTurn, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
 import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "./trial-types.ts";
 
 /** The dependencies of a process host. */
@@ -57,6 +57,8 @@ export class ProcessHost implements Host {
   readonly #process: ProgramProcess;
   #open: OpenTurn | null = null;
   #hasBegun = false;
+  /** Whether it has answered `init`. */
+  #hasAnswered = false;
 
   /** @param keepsTurns Whether the program acts only in turns, and ends each with a line for the bench. */
   constructor(
@@ -104,9 +106,10 @@ export class ProcessHost implements Host {
   }
 
   #setLimit(begun: BegunTurn): void {
-    if (this.#keepsTurns)
-      this.#process.setLimit(begun.isFirst ? forStart : forTurn, (overrun) => lateTurn(begun, overrun));
-    else if (begun.isFirst) this.#process.setLimit(forStart, (overrun) => lateStart(begun.node, overrun));
+    const explain = (overrun: Overrun) =>
+      this.#hasAnswered ? lateTurn(begun, overrun) : lateStart(begun.node, overrun);
+    if (begun.isFirst) this.#process.setLimit(forStart, explain);
+    else if (this.#keepsTurns) this.#process.setLimit(forTurn, explain);
   }
 
   #init(): Message {
@@ -140,6 +143,7 @@ export class ProcessHost implements Host {
 
   #begin(message: Message): void {
     const { body: answer } = message;
+    this.#hasAnswered = true;
     if (!this.#keepsTurns) this.#process.clearLimit();
     this.#listener.onHandshake?.(message);
     if (answer.type === "init_ok") this.#listener.onReady(this.#start.id);

@@ -5,22 +5,25 @@ import { readdirSync, readFileSync } from "node:fs";
 /** Microseconds, summed over threads. */
 export type Usage = {
   readonly runUs: number;
-  /** The part of `runUs` that the first process has used itself. */
+  /** The part of `runUs` that the program has used itself, without its children. */
   readonly ownRunUs: number;
   /** Ready to run, but without a processor. */
   readonly waitUs: number;
 };
 
-type ThreadTimes = { readonly isOwn: boolean; readonly runUs: number; readonly waitUs: number };
+type ThreadTimes = { readonly depth: number; readonly runUs: number; readonly waitUs: number };
 
 /** Measures from its creation on. */
 export class ProcessMeter {
   readonly #pid: number;
+  readonly #ownDepth: number;
   /** By id: the threads at the last reading. */
   #threads: ReadonlyMap<string, ThreadTimes>;
 
-  constructor(pid: number) {
+  /** @param ownDepth How many generations below `pid` the program itself runs. */
+  constructor(pid: number, ownDepth = 0) {
     this.#pid = pid;
+    this.#ownDepth = ownDepth;
     this.#threads = threadsOf(pid);
   }
 
@@ -33,7 +36,7 @@ export class ProcessMeter {
       const { runUs = 0, waitUs = 0 } = before.get(id) ?? {};
       usage.runUs += now.runUs - runUs;
       usage.waitUs += now.waitUs - waitUs;
-      if (now.isOwn) usage.ownRunUs += now.runUs - runUs;
+      if (now.depth === this.#ownDepth) usage.ownRunUs += now.runUs - runUs;
     }
     return this.#threads.size === 0 ? null : usage;
   }
@@ -41,14 +44,14 @@ export class ProcessMeter {
 
 function threadsOf(first: number): ReadonlyMap<string, ThreadTimes> {
   const threads = new Map<string, ThreadTimes>();
-  const pids = new Set([first]);
-  for (const pid of pids) {
+  const depths = new Map([[first, 0]]);
+  for (const [pid, depth] of depths) {
     const folder = `/proc/${pid}/task`;
     for (const id of orNone(() => readdirSync(folder))) {
       const [runNs, waitNs] = numbersIn(`${folder}/${id}/schedstat`);
       if (runNs === undefined || waitNs === undefined) continue;
-      threads.set(id, { isOwn: pid === first, runUs: runNs / 1_000, waitUs: waitNs / 1_000 });
-      for (const child of numbersIn(`${folder}/${id}/children`)) pids.add(child);
+      threads.set(id, { depth, runUs: runNs / 1_000, waitUs: waitNs / 1_000 });
+      for (const child of numbersIn(`${folder}/${id}/children`)) depths.set(child, depth + 1);
     }
   }
   return threads;

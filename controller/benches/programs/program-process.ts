@@ -19,6 +19,8 @@ export type ProgramCommand = {
   readonly args: readonly string[];
   readonly folder: string;
   readonly environment: NodeJS.ProcessEnv;
+  /** How many processes of the bench stand between `file` and the program, counting `file`. Default: none. */
+  readonly wrappers?: number;
 };
 
 /** What a process reports. */
@@ -44,6 +46,7 @@ const closeMsMax = 1_000;
 export class ProgramProcess {
   readonly #name: string;
   readonly #child: ChildProcess;
+  readonly #wrappers: number;
   readonly #listener: ProcessListener;
   readonly #warden: Pick<Warden, "watch" | "forget">;
   readonly #checks: NodeJS.Timeout;
@@ -68,7 +71,8 @@ export class ProgramProcess {
     this.#name = name;
     this.#listener = listener;
     this.#warden = warden;
-    const { file, args, folder, environment } = command;
+    const { file, args, folder, environment, wrappers = 0 } = command;
+    this.#wrappers = wrappers;
     // Unlike Node's `spawn`, this one also starts `.cmd` files and scripts with `#!` on Windows.
     const child = spawn(file, args, { cwd: folder, env: environment, ...platform.ownGroup });
     this.#child = child;
@@ -137,7 +141,7 @@ export class ProgramProcess {
     const { pid } = this.#child;
     const meter = this.#meter;
     const isLimited = pid !== undefined && (this.#work !== null || this.#lineBreakLimit !== null);
-    this.#meter = isLimited ? (meter ?? new ProcessMeter(pid)) : null;
+    this.#meter = isLimited ? (meter ?? new ProcessMeter(pid, this.#wrappers)) : null;
     if (!isLimited || meter === null) return;
     const usage = meter.read();
     const unended = this.#lineBreakLimit?.check(usage) ? missingLineBreak(this.#name, this.#rest) : null;

@@ -4,7 +4,7 @@ import type { Readable } from "node:stream";
 import type { Message } from "../../../../../device/node/message.ts";
 import { messageIds } from "../../message-ids.ts";
 import { ProcessHost } from "../../process-host.ts";
-import { NodeFailure } from "../../trial-types.ts";
+import { EndlessTurn, NodeFailure } from "../../trial-types.ts";
 import type { Happening } from "../protocol.ts";
 import type { Workspace } from "./workspace.ts";
 
@@ -182,7 +182,7 @@ export class RunningNode {
 
   #fail(error: unknown): void {
     if (!(error instanceof NodeFailure)) throw error;
-    if (this.#keepsTurns === null) {
+    if (this.#keepsTurns === null && !(error instanceof EndlessTurn)) {
       this.#startPlainly();
       return;
     }

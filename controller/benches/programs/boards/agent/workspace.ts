@@ -137,6 +137,8 @@ export class Workspace {
       file: "setpriv",
       args: ["--pdeathsig", "KILL", "unshare", ...namespaces, ...script, ...command],
       folder: "/",
+      // `unshare`, and the shell that runs `enter`.
+      wrappers: 2,
       environment: withPythonSettings(
         { PATH: path, HOME: `${inside}/files`, LANG: "C.UTF-8" },
         join(inside, sitecustomizePath),
