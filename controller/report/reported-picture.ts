@@ -39,7 +39,9 @@ export function reportedFigures(raft: ReportedRaft): readonly Figure[] {
 function partsOf(raft: ReportedRaft): { readonly timeline: Timeline; readonly logs: LogsFigure | null } {
   const { result, violation, bench } = raft;
   const endUs = endOf(raft);
-  const events = result.events.filter(({ atUs }) => atUs <= endUs);
+  // The bench ends all programs after the run, which may be at the very time of the violation.
+  const last = result.events.findLastIndex(({ kind }) => kind !== "dies");
+  const events = result.events.filter(({ atUs }, place) => (place <= last ? atUs <= endUs : atUs < endUs));
   const lanes = nodeLanesOf(bench, events);
   // As in all texts about a trial, time begins when the nodes are ready.
   const since = (atUs: number): number => Math.max(0, atUs - (result.beganAtUs ?? 0));
