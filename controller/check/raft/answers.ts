@@ -62,6 +62,7 @@ export function checkAnswers(
     // A node may skip a repeated request, and one that its client has given up.
     const isCertain = call.outcome === "ok" && entriesOf.get(storeText(entry.command))?.length === 1;
     const state = stateOf(call);
+    if (call.outcome === "fail" && isEffective(call, state.now)) noteRefused(call, entry, earliest);
     const after = valuesAfter(call, state.now, isCertain);
     if (after.size === 0) note(call, `before ${entryText(entry)} the key has ${[...state.now].join(" or ")}`, entry);
     else state.now = after;
@@ -92,6 +93,24 @@ function valuesAfter({ request, answer }: Call, before: ReadonlySet<string>, isC
   const changed = applies ? [valueText(request.type === "write" ? request["value"] : request["to"])] : [];
   if (!isCertain) return new Set([...before, ...changed]);
   return new Set(answer?.type === "error" ? [...before].filter((value) => value !== from) : changed);
+}
+
+/** Whether a change takes effect, whichever of these values the key has. */
+function isEffective({ request }: Call, before: ReadonlySet<string>): boolean {
+  return request.type === "write" || [...before].every((value) => value === valueText(request["from"]));
+}
+
+function noteRefused(call: Call, entry: Entry, earliest: Earliest): void {
+  const { event } = entry.commit?.step ?? entry.first;
+  earliest.note(Math.max(endOf(call), event.atUs), () => ({
+    property: "a refused request is never committed",
+    nodes: [...new Set([call.node, event.node])],
+    problem:
+      `${call.node} answered "${commandText({ body: call.request })}" with ${answerText(call)}, which promises that the request ` +
+      `has no effect, now or later. But it was committed: ${event.node} commits ${entryText(entry)}.`,
+    rule: rules.refuse,
+    reports: [entry.first.event, event],
+  }));
 }
 
 function noteInvented(entry: Entry, earliest: Earliest): void {

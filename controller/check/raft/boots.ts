@@ -1,8 +1,8 @@
 /**
  * Sorts the reports of a run by boot, and notes what is certain at each.
  *
- * Only the order of one node's reports is reliable. Even there, the reports of one handler come in any order, and a crash
- * or the end of the run may cut off the last ones. The checks rely on terms for the order between nodes.
+ * The reports of one handler come in any order, and a crash or the end of the run may cut off the last ones. The order
+ * between nodes is known only in virtual time. In real time, the checks rely on terms for it.
  */
 
 import type { RaftRole } from "../../../device/node/raft-reports.ts";
@@ -48,6 +48,8 @@ export type Step = {
 export type Reports = {
   readonly nodes: readonly string[];
   readonly slack: Slack;
+  /** How long the report of a vote or a copy may follow the report of the node that counted it. `Infinity` in real time. */
+  readonly lateUs: number;
   /** In the order of their arrival. */
   readonly steps: readonly Step[];
   readonly boots: ReadonlyMap<string, readonly Boot[]>;
@@ -87,7 +89,13 @@ export function reportsOf(nodes: readonly string[], events: readonly NodeEvent[]
     noteEarlierReports(boot, slack);
     noteLaterReports(boot, slack);
   }
-  return { nodes, slack, steps, boots };
+  return { nodes, slack, lateUs: lateUsOf(steps, events, slack), steps, boots };
+}
+
+/** Whether another node may have counted the vote or the copy of `step` when it sent the report `counting`. */
+export function mayPrecede({ lateUs }: Reports, { event, isRestoring }: Step, counting: ReportEvent): boolean {
+  // A crash may have cut off a late report, which the restart then repeats.
+  return event.node === counting.node || event.atUs <= counting.atUs + lateUs || (isRestoring && lateUs > 0);
 }
 
 /** Whether a crash or the end of the run may have cut off what `node` did until `atUs`, and no restart has repeated it. */
@@ -95,6 +103,18 @@ export function mayBeUnreported({ boots, slack }: Reports, node: string, atUs: n
   const own = boots.get(node) ?? [];
   const last = own.findLast(({ isComplete }) => isComplete) ?? own[0];
   return last !== undefined && last.endUs <= atUs + slack.reportUs;
+}
+
+/** In virtual time the order is exact, if all votes and copies were reported in the turns that their messages began. */
+function lateUsOf(steps: readonly Step[], events: readonly NodeEvent[], { handlerUs, reportUs }: Slack): number {
+  if (handlerUs > 0) return Infinity;
+  const arrivals = new Set(events.map((each) => each.kind === "message" && `${each.message.dest} ${each.arrivedUs}`));
+  const isLate = ({ event: { node, atUs, report }, role, isRestoring }: Step) => {
+    const isCopy = report.type === "raft_log" && role !== "leader" && report.entries.some(({ term }) => term > 0);
+    const isVote = report.type === "raft_vote" && report.for !== node;
+    return (isCopy || isVote) && !isRestoring && !arrivals.has(`${node} ${atUs}`);
+  };
+  return steps.some(isLate) ? reportUs : 0;
 }
 
 function noteStart(boot: Boot, { handlerUs, reportUs }: Slack): void {

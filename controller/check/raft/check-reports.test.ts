@@ -9,10 +9,11 @@ import { checkReports } from "./check-reports.ts";
 const nodes = ["a", "b", "c"];
 const stepUs = 100_000;
 
-/** `1=7` is an entry of term 1 that writes 7. */
+/** `1=7` is an entry of term 1 that writes 7, and `1=7=6` one that swaps 6 for 7. */
 function entryOf(word: string) {
-  const [term, value] = word.split("=").map(Number);
-  return { term, command: value === undefined ? null : { src: "c1", body: { type: "write", key: 1, value } } };
+  const [term, value, from] = word.split("=").map(Number);
+  const body = from === undefined ? { type: "write", key: 1, value } : { type: "cas", key: 1, from, to: value };
+  return { term, command: value === undefined ? null : { src: "c1", body } };
 }
 
 function reportOf([verb = "", number, ...rest]: readonly string[]): Body {
@@ -23,7 +24,7 @@ function reportOf([verb = "", number, ...rest]: readonly string[]): Body {
 }
 
 /** Each line is one handler: a node, and its reports with commas between. */
-function propertyOf(lines: readonly string[], calls: readonly Call[] | null = null) {
+function propertyOf(lines: readonly string[], calls: readonly Call[] | null = null, slack = slackOf(true)) {
   const reader = new ReportReader(nodes);
   const events: NodeEvent[] = nodes.map((node) => ({ kind: "starts", atUs: 0, node }));
   for (const [place, line] of lines.entries()) {
@@ -39,9 +40,7 @@ function propertyOf(lines: readonly string[], calls: readonly Call[] | null = nu
     }
   }
   for (const node of nodes) events.push({ kind: "dies", atUs: (lines.length + 9) * stepUs, node });
-  return (
-    checkReports({ nodes, events, calls, slack: slackOf(true), allowsCounting: false })?.violation?.property ?? null
-  );
+  return checkReports({ nodes, events, calls, slack, allowsCounting: false })?.violation?.property ?? null;
 }
 
 const elected = ["a candidate 1, vote 1 a", "b follower 1, vote 1 a", "a leader 1"];
@@ -73,10 +72,6 @@ test.each([
 
 test.each([
   [
-    "a vote and an entry are reported after their effects",
-    ["a candidate 1, vote 1 a", "a leader 1, log 1 1=7", "a commit 1", "b follower 1, vote 1 a", "b log 1 1=7"],
-  ],
-  [
     "a crash erases a vote that no leader needed",
     [...elected, "c follower 1, vote 1 a", "c restarts, follower 0", "c candidate 1, vote 1 c"],
   ],
@@ -97,6 +92,14 @@ test.each([
   expect(propertyOf(lines)).toBeNull();
 });
 
+test.each([
+  ["a leader has the votes of a majority", ["a candidate 1, vote 1 a", "a leader 1", "b follower 1, vote 1 a"]],
+  ["a committed entry is on a majority", [...elected, "a log 1 1=7", "a commit 1", "b log 1 1=7"]],
+])("a majority that is complete only later in the term breaks '%s', but not in real time", (property, lines) => {
+  expect(propertyOf(lines)).toBe(property);
+  expect(propertyOf(lines, null, { handlerUs: 1, reportUs: 1 })).toBeNull();
+});
+
 function call(request: Body, answer: Body, place: number): Call {
   const times = { invokedAtUs: place * stepUs, completedAtUs: (place + 0.5) * stepUs };
   return { client: "c1", node: "a", request: { key: 1, ...request }, answer, outcome: "ok", isFinal: false, ...times };
@@ -114,6 +117,18 @@ test.each([
 ])("the committed log does not explain %s", (_, calls) => {
   expect(propertyOf(twoWrites, [write(7, 1), write(8, 2), read(8, 3)])).toBeNull();
   expect(propertyOf(twoWrites, calls)).toBe("the committed log explains the answers");
+});
+
+test.each([
+  ["a refused request is never committed", { type: "write", value: 8 }, "fail"],
+  ["a refused request is never committed", { type: "cas", from: 7, to: 8 }, "fail"],
+  [null, { type: "cas", from: 6, to: 8 }, "fail"],
+  [null, { type: "write", value: 8 }, "info"],
+] as const)("finds %s if %j is committed, and its outcome is %s", (property, request, outcome) => {
+  const word = request.type === "write" ? "1=8" : `1=8=${request.from}`;
+  const lines = [...elected, `a log 1 1=7 ${word}`, `b log 1 1=7 ${word}`, "a commit 2"];
+  const refused = { ...call(request, { type: "error", code: outcome === "fail" ? 11 : 0 }, 2), outcome };
+  expect(propertyOf(lines, [write(7, 1), refused])).toBe(property);
 });
 
 test("a report of the whole log is kept as its change", () => {

@@ -1,7 +1,7 @@
 /** Checks the committed entries, once all reports are known. */
 
 import { listed } from "../../words.ts";
-import { mayBeUnreported, type Reports } from "./boots.ts";
+import { mayBeUnreported, mayPrecede, type Reports } from "./boots.ts";
 import { type Entry, entryText, type Holding, type Logs, type Suspicion } from "./logs.ts";
 import { rules } from "./rules.ts";
 import type { Earliest } from "./violation.ts";
@@ -44,7 +44,10 @@ function checkMajority(reports: Reports, entry: Entry, earliest: Earliest): void
   const { nodes } = reports;
   const { event, role } = commit.step;
   const isMajority = (some: readonly string[]) => 2 * some.length > nodes.length;
-  const holders = nodes.filter((node) => (holdings.get(node)?.term ?? Number.NaN) <= commit.term);
+  const holders = nodes.filter((node) => {
+    const holding = holdings.get(node);
+    return holding !== undefined && holding.term <= commit.term && mayPrecede(reports, holding.first, event);
+  });
   const isKept = ({ loss }: Holding) => loss === null || (loss.isRepaired && loss.boot.startUs < event.atUs);
   const possible = nodes.filter((node) => {
     const holding = holdings.get(node);
@@ -56,10 +59,11 @@ function checkMajority(reports: Reports, entry: Entry, earliest: Earliest): void
   const losses = holders.flatMap((node) => (possible.includes(node) ? [] : (holdings.get(node)?.loss ?? [])));
   const loss = losses.sort((one, other) => one.boot.startUs - other.boot.startUs).at(-1);
   if (loss === undefined || !isMajority(holders)) {
+    const when = reports.lateUs === Infinity ? "in that term" : "by then";
     earliest.note(event.atUs, () => ({
       property: "a committed entry is on a majority",
       nodes: [...new Set([event.node, ...holders])],
-      problem: `${event.node} commits ${entryText(entry)}, which only ${listed(holders)} of ${nodes.length} nodes had stored in that term.`,
+      problem: `${event.node} commits ${entryText(entry)}, which only ${listed(holders)} of ${nodes.length} nodes had stored ${when}.`,
       rule: role === "leader" ? rules.leaderCommit : rules.followerCommit,
       reports: [entry.first.event, event],
     }));
@@ -84,7 +88,8 @@ export function checkCounted(
   earliest: Earliest,
 ): void {
   const { event, termMin } = step;
-  const lacking = nodes.filter((node) => (entry.holdings.get(node)?.sinceUs ?? Infinity) > event.atUs + slack.reportUs);
+  const sinceUs = (node: string) => entry.holdings.get(node)?.first.event.atUs ?? Infinity;
+  const lacking = nodes.filter((node) => sinceUs(node) > event.atUs + slack.reportUs);
   if (isUndone || lacking.length === 0 || (entry.commit?.term ?? 0) < termMin) return;
   earliest.note(event.atUs, () => ({
     property: "only entries of the leader's term are committed by counting",

@@ -1,7 +1,7 @@
 /** Checks terms, votes and leaders. */
 
 import { listed } from "../../words.ts";
-import { type Boot, mayBeUnreported, type Reports, type Step } from "./boots.ts";
+import { type Boot, mayBeUnreported, mayPrecede, type Reports, type Step } from "./boots.ts";
 import { type Entry, entryText, type Logs } from "./logs.ts";
 import { rules } from "./rules.ts";
 import type { Earliest } from "./violation.ts";
@@ -137,7 +137,7 @@ export class Elections {
     const boot = losses.at(-1);
     if (boot === undefined || !isMajority([...possible, ...losses])) {
       const voters = supports.filter(({ counts, lostIn }) => counts || lostIn !== null).map(({ node }) => node);
-      const votes = voters.length === 0 ? "no node has" : `of ${nodes.length} nodes only ${listed(voters)}`;
+      const votes = voters.length === 0 ? "no node had" : `of ${nodes.length} nodes only ${listed(voters)} had`;
       this.#earliest.note(event.atUs, () => ({
         property: "a leader has the votes of a majority",
         nodes: [...new Set([event.node, ...voters])],
@@ -177,7 +177,8 @@ export class Elections {
       // The crash may have cut off the reports of this whole term.
       const lastTerm = before?.steps.at(-1)?.termMin ?? Infinity;
       const isCutOff = before !== null && before.endUs <= event.atUs + slack.reportUs && lastTerm <= term;
-      if (isForLeader || (isCutOff && boot.restoredTerm > term && boot.isComplete)) [counts, lostIn] = [true, null];
+      const isInTime = isForLeader && mayPrecede(this.#reports, vote.step, event);
+      if (isInTime || (isCutOff && boot.restoredTerm > term && boot.isComplete)) [counts, lostIn] = [true, null];
       before = boot;
     }
     const isUnknown = this.#votesOf(node, term).length === 0 && mayBeUnreported(this.#reports, node, event.atUs);

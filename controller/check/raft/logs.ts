@@ -19,8 +19,8 @@ export type Entry = ReportedEntry & {
 
 /** A node has had an entry. */
 export type Holding = {
-  /** When it first had it, and the lowest term in which it may have. */
-  readonly sinceUs: number;
+  /** Its first report of the entry, and the lowest term in which it may have had it. */
+  readonly first: Step;
   readonly term: number;
   /** The latest restart that lost the entry or its term, and whether the node has received it again since. */
   loss: { readonly boot: Boot; readonly of: "log" | "term"; isRepaired: boolean } | null;
@@ -150,7 +150,7 @@ export class Logs {
     const { node, atUs } = step.event;
     // The report of a restored entry may have been cut off by the crash.
     const term = step.isRestoring ? 0 : step.termMin;
-    const holding = holdings.get(node) ?? { sinceUs: atUs, term, loss: null, removal: null };
+    const holding = holdings.get(node) ?? { first: step, term, loss: null, removal: null };
     holdings.set(node, holding);
     const { loss, removal } = holding;
     if (loss !== null) loss.isRepaired = true;

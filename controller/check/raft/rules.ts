@@ -17,7 +17,7 @@ export const rules = {
   appendOnly:
     "All servers: a leader that sees a higher term becomes a follower before it accepts entries, and it rejects those of a lower term.",
   followerCommit:
-    "AppendEntries, rules 2 and 5: reject unless your log has prevLogTerm at prevLogIndex. Only then set commitIndex to leaderCommit or to the index of the last new entry, whichever is less. Entries behind that may be left from an old leader.",
+    "AppendEntries, rules 2 and 5: reject unless your log has prevLogTerm at prevLogIndex. Only then set commitIndex to leaderCommit or to the index of the last new entry, whichever is less. Entries behind that may be left from an old leader. Report each change of the log, on leaders too.",
   leaderCommit:
     "Leaders: commit an index only if matchIndex has reached it on a majority. Set matchIndex to 0 after each election, and raise it only to what a successful request of this term contained. Report each change of the log, on followers too.",
   ownTerm:
@@ -26,6 +26,8 @@ export const rules = {
     "Persistent state: save currentTerm, votedFor and the log before you answer a message. After a restart, load them and report the role, the vote and the whole log.",
   answer:
     "Leaders: answer a client only after its entry is committed and applied, and only if the entry at that index is still its own. Apply committed entries in order. Report each entry in raft_log, with the client's request as its command.",
+  refuse:
+    "Leaders: refuse a request only before it is in a log. After that, a later leader may commit it, also if you have stepped down or removed it from your own log. Send no answer then, or the error 0, which leaves the outcome open.",
   read: "Leaders: answer from the committed log. For a read too, a leader must know that no other has replaced it, and that it has applied all committed entries: send reads through the log (§8).",
   report: 'After each start, and whenever the role or the term changes, send {"type":"raft_role",…} to "bench".',
   elect:

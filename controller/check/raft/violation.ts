@@ -21,6 +21,7 @@ export type RaftProperty =
   | "the vote survives a crash"
   | "the log survives a crash"
   | "the committed log explains the answers"
+  | "a refused request is never committed"
   | "every node reports"
   | "a leader is elected"
   | "a leader stays"

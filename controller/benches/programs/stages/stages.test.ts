@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Body, Node, Program } from "../../../../device/node/index.ts";
+import type { Body, Handlers, Node, Program } from "../../../../device/node/index.ts";
 import { createRandom } from "../../../../device/random.ts";
 import type { NodeEvent } from "../../../../sim/nodes/nodes.ts";
 import { slackOf } from "../../../check/raft/boots.ts";
@@ -66,6 +66,26 @@ describe.each(styles)("a correct Raft with %j", (style) => {
       expect(checkReports(run)?.violation?.problem, JSON.stringify(each)).toBeUndefined();
     }
   });
+});
+
+test("a commit on two of five nodes is found, although the other copies follow within milliseconds", () => {
+  const program: Program = (node) => {
+    const handlers = raftOf({})(node);
+    const appended: Handlers[string] = (body, request) => {
+      for (const src of node.ids) handlers["appended"]?.(body, { ...request, src });
+    };
+    return { ...handlers, appended };
+  };
+  const failure = tryCase(program, { stage: "split", seed: 1, nodeCount: 5, schedule: "cut:AB,write:A" });
+  expect(failure?.problem).toMatch(/which only n\d and n\d of 5 nodes had stored by then/);
+});
+
+test("a Raft that reports from a timer, after its messages, raises no alarm", () => {
+  const program = changed(raftOf({}), ({ send, after }) => ({
+    send: (to, body) =>
+      void (to === "bench" && body["for"] !== undefined ? after(5, () => send(to, body)) : send(to, body)),
+  }));
+  expect(searchStage(program, "elect").failure?.problem).toBeUndefined();
 });
 
 test("a run without a stage checks the reports too", async () => {
