@@ -2,14 +2,14 @@
 
 import { listed } from "../../words.ts";
 import { mayBeUnreported, mayPrecede, type Reports } from "./boots.ts";
-import { type Entry, entryText, type Holding, type Logs, type Suspicion } from "./logs.ts";
+import { type Commit, entryText, type Holding, type Logs, type Suspicion } from "./logs.ts";
 import { rules } from "./rules.ts";
 import type { Earliest } from "./violation.ts";
 
 /** Checks that committed entries are on a majority, and stay there. */
 export function checkCommits(reports: Reports, logs: Logs, earliest: Earliest): void {
   for (const removal of logs.removals) checkRemoval(removal, earliest);
-  for (const entry of logs.commits) checkMajority(reports, entry, earliest);
+  for (const commit of logs.commits) checkMajority(reports, commit, earliest);
 }
 
 /** A leader of an earlier term may replace an entry that is committed later, as in Figure 8. */
@@ -38,15 +38,14 @@ function checkRemoval({ step, entry, isUndone }: Suspicion, earliest: Earliest):
 }
 
 /** A node may lose what it reported before saving it, unless the majority needed that copy. */
-function checkMajority(reports: Reports, entry: Entry, earliest: Earliest): void {
-  const { commit, holdings, term } = entry;
-  if (commit === null || term === 0) return;
+function checkMajority(reports: Reports, { step: { event, role }, entry, term }: Commit, earliest: Earliest): void {
+  if (entry.term === 0) return;
+  const { holdings } = entry;
   const { nodes } = reports;
-  const { event, role } = commit.step;
   const isMajority = (some: readonly string[]) => 2 * some.length > nodes.length;
   const holders = nodes.filter((node) => {
     const holding = holdings.get(node);
-    return holding !== undefined && holding.term <= commit.term && mayPrecede(reports, holding.first, event);
+    return holding !== undefined && holding.term <= term && mayPrecede(reports, holding.first, event);
   });
   const isKept = ({ loss }: Holding) => loss === null || (loss.isRepaired && loss.boot.startUs < event.atUs);
   const possible = nodes.filter((node) => {

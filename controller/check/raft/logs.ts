@@ -13,9 +13,12 @@ export type Entry = ReportedEntry & {
   readonly previous: Entry | null;
   readonly first: Step;
   readonly holdings: Map<string, Holding>;
-  /** The first report that it is committed, and a term by which it certainly was. */
-  commit: { step: Step; term: number } | null;
+  /** The first report that it is committed, and the lowest term by which it certainly was. That may be another report's. */
+  commit: { readonly step: Step; readonly term: number } | null;
 };
+
+/** A report that an entry is committed, and the highest term in which its node may have been. */
+export type Commit = { readonly step: Step; readonly entry: Entry; readonly term: number };
 
 /** A node has had an entry. */
 export type Holding = {
@@ -48,8 +51,8 @@ type NodeLog = {
 export class Logs {
   /** The committed log. If nodes disagree, the entries that were noted first. */
   readonly committed: Entry[] = [];
-  /** All entries that any node has committed. */
-  readonly commits: Entry[] = [];
+  /** The commits of all entries, except those that follow another in both time and term. */
+  readonly commits: Commit[] = [];
   readonly removals: Suspicion[] = [];
   /** A leader has committed up to an entry of an older term. */
   readonly counted: Suspicion[] = [];
@@ -213,10 +216,10 @@ export class Logs {
 
   #commit(entry: Entry, step: Step): void {
     const term = Math.max(step.termMax, entry.term);
-    if (entry.commit === null) this.commits.push(entry);
-    entry.commit ??= { step, term };
-    entry.commit.term = Math.min(entry.commit.term, term);
-    if (step.event.atUs < entry.commit.step.event.atUs) entry.commit.step = step;
+    const known = entry.commit;
+    const first = known !== null && known.step.event.atUs <= step.event.atUs ? known.step : step;
+    entry.commit = { step: first, term: Math.min(known?.term ?? term, term) };
+    if (first !== known?.step || term < known.term) this.commits.push({ step, entry, term });
     const other = this.committed[entry.index - 1] ?? entry;
     this.committed[entry.index - 1] = other;
     if (other === entry || other.commit === null) return;
