@@ -10,6 +10,7 @@ import type { RaftViolation } from "../check/raft/violation.ts";
 import { broken, type Call, type Judged, kept, keyOf } from "../check/workloads/calls.ts";
 import { capitalized, count, seconds } from "../words.ts";
 import { linearizableStore } from "../workload/registers.ts";
+import { stageNames } from "../workload/stages/names.ts";
 import type { ProgramFailure, TrialResult } from "../workload/trial-result.ts";
 import { extraField, settleUs, type Workload, type WorkloadSettings } from "../workload/workload.ts";
 import { endOfWait, MachineStalls } from "./machine-stalls.ts";
@@ -55,8 +56,8 @@ export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTr
     events,
     calls: isWhole && demands.workload === linearizableStore ? calls : null,
     slack: slackOf(result.isVirtualTime === true, result.lagUs),
-    // Learners meet this rule in the last stage.
-    allowsCounting: stage !== undefined && stage.stageCase.stage !== "figure-8",
+    // Learners meet this rule in the stage `figure-8`.
+    allowsCounting: stage !== undefined && stageNames.indexOf(stage.stageCase.stage) < stageNames.indexOf("figure-8"),
   });
   const stalls = new MachineStalls(result);
   const found = checked?.violation ?? stage?.stall ?? null;

@@ -68,4 +68,5 @@ export const browserChecks = {
   "raft-split": stageCheck("split"),
   "raft-restart": stageCheck("restart"),
   "raft-figure-8": stageCheck("figure-8"),
+  "raft-hostile": stageCheck("hostile"),
 } satisfies Record<string, Check>;

@@ -33,6 +33,8 @@ export type Outcome = {
 export type Failure = {
   /** What is wrong, in one sentence. */
   readonly problem: string;
+  /** The promise that is broken, if it is not the check's own. */
+  readonly promise?: string;
   /** In lab 19: the rule of the paper that the code probably breaks. */
   readonly rule?: string;
   /** How it was found. Example: `1 surprise, found in the 4th run`. */

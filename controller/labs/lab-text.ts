@@ -52,7 +52,7 @@ export function gradeText(lab: Lab, { results, failure }: Grade, page: Page): st
   }
   const check = lab.checks.find((each) => each.check === failure.check);
   return (
-    `${paint("red", "✗")} ${paint("bold", `${check?.name}`)}: ${check?.promise}\n` +
+    `${paint("red", "✗")} ${paint("bold", `${check?.name}`)}: ${failure.promise ?? check?.promise}\n` +
     `  ${paint("dim", failure.found)}\n\n` +
     pictureOf(failure, page) +
     storyOf(failure, page) +

@@ -18,12 +18,12 @@ const isThorough = inject("isThorough");
 
 /** The larger random cases that each right answer must pass, and the CPU time in which each mistake must be caught. */
 const usualLimits = { seeds: isThorough ? 100 : 1, cpuSeconds: 2 };
-const limitsOfStages = { seeds: isThorough ? 10 : 0, cpuSeconds: 5 };
+const limitsOfStages = { seeds: isThorough ? 10 : 0, cpuSeconds: 15 };
 /** A long case runs only after all small ones. */
 const cpuSecondsOfLongCase = 8;
 
-/** This check tries thousands of lies, which takes seconds. */
-const isQuick = (check: CheckName): boolean => check !== "agreement";
+/** These checks try thousands of lies, or hundreds of schedules, which takes seconds. */
+const isQuick = (check: CheckName): boolean => check !== "agreement" && check !== "raft-hostile";
 
 /** Added to a learner's script: each exported function prints when it is called, also one inside an exported object. */
 const printEachCall = `

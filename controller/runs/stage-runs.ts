@@ -12,7 +12,7 @@ import { runInProcess, stageSettings } from "../benches/programs/stages/in-proce
 import { type SearchResult, type StageRun, search } from "../benches/programs/stages/search.ts";
 import type { TrialSettings } from "../benches/programs/trial-types.ts";
 import type { StageName } from "../workload/stages/names.ts";
-import { aimedCases, drawnCase } from "../workload/stages/plots.ts";
+import { casesOfStage, drawnCase } from "../workload/stages/plots.ts";
 import type { StageCase } from "../workload/stages/schedule.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 
@@ -24,7 +24,7 @@ export type StagePlan = {
   /** Replaces the stage's own schedules, and is not shrunk. */
   readonly schedule: string | undefined;
   readonly firstSeed: number;
-  /** The seeds for `schedule`; without one, 1 more than the random schedules after the aimed ones. */
+  /** The seeds for `schedule`; without one, 1 more than the random schedules after the stage's own. */
   readonly runs: number;
 };
 
@@ -78,7 +78,7 @@ export async function runStage(
   return { ...next.value, again: again?.result ?? null };
 }
 
-/** A run in real time takes many seconds, so each schedule gets only one seed. */
+/** A run in real time takes many seconds, so a stage is brief there. */
 function casesOf(
   { name: stage, nodes, schedule, firstSeed, runs }: StagePlan,
   isRealTime: boolean,
@@ -87,9 +87,8 @@ function casesOf(
   if (schedule !== undefined) {
     return seeds.map((seed) => ({ stage, seed, nodeCount: nodes?.length ?? usualNodeCount, schedule }));
   }
-  const aimed = aimedCases(stage, firstSeed, isRealTime ? 1 : Infinity);
   return [
-    ...aimed.map((each) => ({ ...each, nodeCount: nodes?.length ?? each.nodeCount })),
+    ...casesOfStage(stage, { firstSeed, nodeCount: nodes?.length, isBrief: isRealTime }),
     ...seeds.slice(1).map((seed) => drawnCase(stage, seed, nodes?.length)),
   ];
 }

@@ -15,6 +15,8 @@ import { handlersFrom, learnersProgram } from "../learners-program.ts";
 
 /** With its margin, the picture fits into a narrow terminal. */
 const pictureColumns = 64;
+/** Every stage demands this besides its own promise. */
+const progressPromise = "nodes make progress while a majority can reach each other";
 
 /** Creates the check of a stage. */
 export function stageCheck(stage: StageName): Check {
@@ -52,6 +54,7 @@ function shownFailure({ stageCase, property, problem, rule, story, result, viola
   const raft = { result, violation, bench: meshBench(result.nodes) };
   return {
     problem: `Broken: "${property}". ${problem}`,
+    ...(violation !== null && violation === result.stage?.stall && { promise: progressPromise }),
     ...(rule !== null && { rule }),
     found: `${nodeCount} nodes, ${schedule === "none" ? "no fault" : `the schedule ${schedule}`}, seed ${seed}`,
     picture: reportedPicture(raft, pictureColumns, (_, text) => text),

@@ -36,7 +36,7 @@ export function ResultView({ attempt, next, onPlace }: ResultViewProps) {
       ) : (
         <>
           <h2>
-            {failed.name}: {failed.promise}
+            {failed.name}: {failure.promise ?? failed.promise}
           </h2>
           <p class="small">{failure.found}</p>
           <FailureView failure={failure} onPlace={onPlace} />

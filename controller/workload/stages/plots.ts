@@ -1,21 +1,27 @@
 /** The schedules of each stage. Every run begins with the election of `A`, and ends by healing everything. */
 
 import { createRandom, shuffled } from "../../../device/random.ts";
+import { hostileCase } from "./hostile.ts";
 import type { StageName } from "./names.ts";
-import type { StageCase } from "./schedule.ts";
+import { lettersOf, type StageCase } from "./schedule.ts";
 
 /** A number of nodes, a schedule, and more seeds than usual if a certain node must win a race. */
 type Plot = readonly [nodeCount: number, schedule: string, seeds?: number];
 
+type AimedStage = Exclude<StageName, "hostile">;
+
 const usualSeeds = 2;
+const hostileRuns = { usual: 200, brief: 8 };
 const phrasesPerRun = 8;
 
 /** The simplest first. */
-const plots: Readonly<Record<StageName, readonly Plot[]>> = {
+const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
   elect: [
     // The leader is cut off and returns; then it campaigns alone.
     [3, "calm,cut:A,elect:B,heal,calm,cut:A,wait,wait"],
     [3, "cut:A,rivals,elect:B"],
+    // Only two former leaders are left, which have learned of the newer term from refusals.
+    [3, "calm,cut:A,elect:B,cut:B,late:C,wait,heal,release,cut:AB,elect:A", 4],
     // Half of the nodes are no majority.
     [4, "cut:AB,wait,wait"],
     [5, "cut:A,rivals,elect:B,cut:B,elect:C,cut:C,wait,wait"],
@@ -25,6 +31,8 @@ const plots: Readonly<Record<StageName, readonly Plot[]>> = {
     // An entry reaches no follower, while the acknowledgement of an earlier one is late.
     [3, "late:A,write:A,mute:A,write:A,release,cut:A,elect:B,agree"],
     [3, "write:A,write:A,agree,cut:B,repeat:B,wait"],
+    // Only the deposed leader can win, since its log is the longest.
+    [3, "cut:A,write:A,wait,cut:AB,wait,elect:A"],
     // Old votes reach a candidate.
     [3, "cut:A,elect:B,heal,calm,cut:A,wait,repeat:A,wait"],
     // A minority receives every vote twice, and another one every acknowledgement.
@@ -69,7 +77,7 @@ const plots: Readonly<Record<StageName, readonly Plot[]>> = {
 };
 
 /** What random schedules consist of. `?` is any node, `<` a minority and `>` a majority. */
-const phrases: Readonly<Record<StageName, readonly string[]>> = {
+const phrases: Readonly<Record<AimedStage, readonly string[]>> = {
   elect: ["elect:A,cut:A", "cut:?", "wait", "heal", "heal,calm", "rivals"],
   replicate: ["noise", "twice", "load", "load", "elect:A,write:A", "repeat:?", "late:?", "release", "heal,agree"],
   split: ["cut:<", "cut:>,elect:A", "elect:A,cut:A", "mute:?", "deaf:?", "heal", "load", "load", "agree", "wait"],
@@ -77,21 +85,38 @@ const phrases: Readonly<Record<StageName, readonly string[]>> = {
   "figure-8": ["cut:>,elect:A,cut:A,write:A", "cut:>,elect:A,write:A,cut:A", "cut:>,elect:A,wait", "cut:>,agree"],
 };
 
-/** The aimed cases of a stage: each plot with `firstSeed`, then with the next seeds, up to `seedsMax`. */
-export function aimedCases(stage: StageName, firstSeed: number, seedsMax: number): readonly StageCase[] {
-  const rounds = Math.min(seedsMax, Math.max(...plots[stage].map(([, , seeds = usualSeeds]) => seeds)));
+/** What the caller may fix of a stage's cases. */
+export type CaseChoices = {
+  readonly firstSeed?: number;
+  /** Default: as many nodes as each schedule needs. */
+  readonly nodeCount?: number | undefined;
+  /** Gives each plot only one seed, and `hostile` only its first schedules. */
+  readonly isBrief?: boolean;
+};
+
+/** The cases of a stage: each plot with `firstSeed`, then with the next seeds. Those of `hostile` are drawn from it. */
+export function casesOfStage(
+  stage: StageName,
+  { firstSeed = 1, nodeCount, isBrief = false }: CaseChoices = {},
+): readonly StageCase[] {
+  if (stage === "hostile") {
+    const seeds = Array.from({ length: isBrief ? hostileRuns.brief : hostileRuns.usual }, (_, run) => firstSeed + run);
+    return seeds.map((seed) => hostileCase(seed, createRandom(`${firstSeed} ${seed}`), nodeCount));
+  }
+  const rounds = isBrief ? 1 : Math.max(...plots[stage].map(([, , seeds = usualSeeds]) => seeds));
   return Array.from({ length: rounds }, (_, round) =>
-    plots[stage].flatMap(([nodeCount, schedule, seeds = usualSeeds]) =>
-      round < seeds ? [{ stage, seed: firstSeed + round, nodeCount, schedule }] : [],
+    plots[stage].flatMap(([needed, schedule, seeds = usualSeeds]) =>
+      round < seeds ? [{ stage, seed: firstSeed + round, nodeCount: nodeCount ?? needed, schedule }] : [],
     ),
   ).flat();
 }
 
-/** A random schedule with the faults of a stage. */
+/** A random schedule with the faults of a stage, which is not one of its own cases. */
 export function drawnCase(stage: StageName, seed: number, givenCount?: number): StageCase {
   const random = createRandom(`${stage} ${seed}`);
+  if (stage === "hostile") return hostileCase(seed, random, givenCount);
   const nodeCount = givenCount ?? random.pick([3, 3, 4, 5]);
-  const letters = [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ".slice(0, nodeCount)];
+  const letters = lettersOf(nodeCount);
   const half = Math.floor(letters.length / 2);
   const some = (sign: string) =>
     shuffled(letters, random)

@@ -26,6 +26,7 @@ const verbsWithNodes = [
   "write",
   "writes",
   "read",
+  "cas",
   "cut",
   "mute",
   "deaf",
@@ -42,6 +43,11 @@ export type ScheduleStep = {
   readonly verb: (typeof verbsWithNodes)[number] | (typeof verbsAlone)[number];
   readonly places: readonly number[];
 };
+
+/** The letters that stand for nodes. */
+export function lettersOf(nodeCount: number): readonly string[] {
+  return [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ".slice(0, nodeCount)];
+}
 
 /** The steps of a schedule as texts. */
 export function wordsOf(schedule: string): readonly string[] {

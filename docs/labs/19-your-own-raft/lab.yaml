@@ -54,17 +54,28 @@ checks:
       - Save all three together, load all three at the start, and report them. Everything else begins anew, the commit index and the store too.
   - check: raft-figure-8
     name: figure-8
-    promise: no entry of an older term is committed by counting
+    promise: committed entries stay, also if leaders are cut off just after they append
     stage: { page: 5-figure-8.md, answer: answer }
     hints:
       - A majority has the entry. Which node lacks it, and could still win an election?
       - Voters compare the term of the last entry first. So which entries protect a log against such a candidate?
       - Count copies only for an entry of the leader's current term. When that is committed, all entries before it are committed with it.
+  - check: raft-hostile
+    name: hostile
+    promise: all invariants hold and all answers are right, also in random schedules
+    stage: { page: 6-hostile.md, answer: answer }
+    hints:
+      - Which node acts on something that was true in an earlier term, or in another role?
+      - Write down the logs after each step of the schedule, as rows of terms. Beside the leader's, write its `matchIndex` for each follower. Which number is not true?
+      - Compare your code with Figure 2, one sentence at a time. For each shortcut that the figure does not have, ask what a late message or a new leader does to it.
 
 mistakes:
   votes-twice:
     when: '"one vote in a term"'
     hint: Two candidates asked in the same term. Does the node remember its first vote, also one for itself? Is the vote forgotten anywhere but where the term rises?
+  no-timer-after-leading:
+    when: '"a leader is elected".* stepped down as leader'
+    hint: A leader has no election timer. Which line starts it again when a result or a refused candidate deposes the leader? No heartbeat may follow.
   fixed-timeout:
     when: '"a leader is elected"(?!.* follower).* candidate'
     hint: The terms rise, and each node is a candidate in each. If all timers end together, each node votes for itself. Draw a new random timeout for each election.
@@ -77,6 +88,9 @@ mistakes:
   no-heartbeats:
     when: '"a leader stays"'
     hint: Followers start elections although there is a leader. Does it send heartbeats again and again, and does each one restart the follower's timer?
+  does-not-back-off:
+    when: '"clients are answered"|"all nodes catch up"'
+    hint: Nothing wrong was committed, but a request or a follower is stuck. Does the leader lower `nextIndex` after each refusal, and send again? Do heartbeats carry what a follower lacks, and the commit index?
   counts-a-vote-twice:
     when: 'arrives twice[^]*"a leader has the votes'
     hint: One voter's answer arrived twice. Count voters, not answers.
@@ -110,6 +124,9 @@ mistakes:
   answers-early:
     when: '"the committed log explains the answers"'
     hint: An entry in the leader's log can still be lost. Answer when the entry is applied, and check that the entry at that index is still the client's.
+  refuses-what-may-commit:
+    when: '"a refused request is never committed"'
+    hint: The node gave up on an entry, but another node still had it, and won an election. Which answer is true while the node cannot know the outcome?
   reads-locally:
     when: '"linearizable"'
     hint: A leader cannot know that it still leads, and a new one may not have applied everything yet. Let reads go through the log, as writes do.

@@ -11,6 +11,8 @@ export type NodeView = {
   /** When its role or term changed last. */
   changedUs: number;
   hasReported: boolean;
+  /** Whether it has stepped down as leader, and has not been a candidate since. */
+  isDeposed: boolean;
 };
 
 const timeoutUsMin = 150_000;
@@ -32,6 +34,7 @@ export class ClusterView {
       commitIndex: 0,
       changedUs: 0,
       hasReported: false,
+      isDeposed: false,
     };
     this.#views.set(node, view);
     return view;
@@ -54,7 +57,8 @@ export class ClusterView {
       this.timeoutUs = Math.min(timeoutUsMax, Math.max(this.timeoutUs, atUs - this.quietSinceUs));
       this.quietSinceUs = atUs;
     }
-    Object.assign(view, { role, term, changedUs: atUs });
+    const isDeposed = role === "follower" && (view.isDeposed || view.role === "leader");
+    Object.assign(view, { role, term, changedUs: atUs, isDeposed });
     return role === "leader";
   }
 

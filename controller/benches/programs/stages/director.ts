@@ -48,6 +48,8 @@ type Fault = NodeFault & { toUs: number };
 const burstWrites = 12;
 const loadRequests = 12;
 const patienceUsMin = 1_000_000;
+/** Longer than any run. */
+const endlessPatienceUs = 86_400_000_000;
 const startUsMax = 30_000_000;
 
 /** The director of one run. */
@@ -59,6 +61,8 @@ export class Director {
   readonly #scene: Scene;
   /** How late a report may be. */
   readonly #slackUs: number;
+  /** In the stage `hostile`, the schedule's clients wait until the run ends, and so get the late answers of a deposed leader. */
+  readonly #isHostile: boolean;
   /** The nodes, by their letters. An election changes the order. */
   readonly #cast: string[];
   readonly #moments: { readonly atUs: number; text: string }[] = [];
@@ -76,9 +80,10 @@ export class Director {
     this.#stageCase = stageCase;
     this.#parts = parts;
     this.#slackUs = slackOf(!isRealTime).reportUs;
+    this.#isHostile = stageCase.stage === "hostile";
     this.#cast = bench.boards.map(({ name }) => name);
     const network = new StageNetwork(world, bench, random);
-    const ask: Scene["ask"] = (node, type, patienceUs) => this.#ask(node, type, true, patienceUs);
+    const ask: Scene["ask"] = (node, type, patienceUs) => this.#ask(node, this.#requestOf(type), true, patienceUs);
     this.#scene = { world, network, view: new ClusterView(), ask };
   }
 
@@ -142,6 +147,7 @@ export class Director {
       yield* agree(this.#scene);
       yield* succeed(this.#scene, "read");
     }
+    if (this.#isHostile) clients.giveUpAll();
     while (clients.openCount > 0) yield Infinity;
     // The checker excuses what happens just before the end.
     yield* pause(world, 2.1 * this.#slackUs);
@@ -164,14 +170,15 @@ export class Director {
         return yield* pause(world, Math.max(2 * view.timeoutUs, 1.5 * this.#slackUs));
       case "write":
       case "read":
+      case "cas":
         return yield* this.#await(
           nodes,
-          nodes.map((node) => this.#ask(node, verb, true)),
+          nodes.map((node) => this.#ask(node, this.#requestOf(verb), true)),
         );
       case "writes": {
         this.#note(`Clients send ${names} ${burstWrites} writes.`);
         const burst = nodes.flatMap((node) =>
-          Array.from({ length: burstWrites }, () => this.#ask(node, "write", false)),
+          Array.from({ length: burstWrites }, () => this.#ask(node, this.#requestOf("write"), false)),
         );
         return yield* this.#await(nodes, burst);
       }
@@ -265,7 +272,9 @@ export class Director {
     this.#note(`Clients send ${loadRequests} requests to all nodes.`);
     for (let sent = 0; sent < loadRequests; sent += 1) {
       const leader = random.chance(1, 2) ? view.leaderOf(network.majority()) : undefined;
-      this.#ask(leader ?? random.pick(this.#cast), random.pick(["read", "write", "cas"] as const), false);
+      const node = leader ?? random.pick(this.#cast);
+      const key = this.#isHostile && random.chance(1, 4) ? 2 : 1;
+      this.#ask(node, this.#requestOf(random.pick(["read", "write", "cas"] as const), key), false);
       if (random.chance(2, 3)) yield* pause(world, view.timeoutUs / 8);
     }
   }
@@ -274,7 +283,7 @@ export class Director {
   *#await(nodes: readonly string[], requests: readonly Asked[]): Waiting {
     const { world, network, view } = this.#scene;
     const isHindered = network.isDisturbed || nodes.some((node) => !network.majority().includes(node));
-    const limitUs = isHindered ? Math.round(view.timeoutUs / 3) : Infinity;
+    const limitUs = isHindered || this.#isHostile ? Math.round(view.timeoutUs / 3) : Infinity;
     yield* until(
       world,
       () => requests.every(({ call }) => call !== null),
@@ -282,10 +291,9 @@ export class Director {
     );
   }
 
-  #ask(node: string, type: "read" | "write" | "cas", isNoted: boolean, patienceUs = 0): Asked {
+  #ask(node: string, body: Body, isNoted: boolean, patienceUs = this.#isHostile ? endlessPatienceUs : 0): Asked {
     const { clients, load } = this.#parts;
     const asked: Asked = { call: null };
-    const body = this.#requestOf(type);
     const request = `"${requestText(body)}"`;
     const moment = isNoted ? this.#note(`A client sends ${node} ${request}.`) : null;
     const timeoutUs = Math.max(patienceUsMin, patienceUs, 2 * this.#slackUs, 2 * this.#scene.view.timeoutUs);
@@ -301,12 +309,10 @@ export class Director {
     return asked;
   }
 
-  #requestOf(type: "read" | "write" | "cas"): Body {
-    if (type === "read") return { type, key: 1 };
+  #requestOf(type: "read" | "write" | "cas", key = 1): Body {
+    if (type === "read") return { type, key };
     this.#value += 1;
-    return type === "write"
-      ? { type, key: 1, value: this.#value }
-      : { type, key: 1, from: this.#value - 1, to: this.#value };
+    return type === "write" ? { type, key, value: this.#value } : { type, key, from: this.#value - 1, to: this.#value };
   }
 
   #note(text: string) {

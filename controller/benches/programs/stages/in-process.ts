@@ -8,7 +8,7 @@ import { defaultConsistencyModel } from "../../../check/isolation/levels.ts";
 import type { RaftViolation } from "../../../check/raft/violation.ts";
 import { linearizableStore } from "../../../workload/registers.ts";
 import type { StageName } from "../../../workload/stages/names.ts";
-import { aimedCases } from "../../../workload/stages/plots.ts";
+import { casesOfStage } from "../../../workload/stages/plots.ts";
 import type { StageCase } from "../../../workload/stages/schedule.ts";
 import type { TrialResult } from "../../../workload/trial-result.ts";
 import { meshBench } from "../node-bench.ts";
@@ -37,9 +37,9 @@ const sliceUs = 20_000;
 const realLatencyMs = 10;
 const unlimited = { mayUseFewerNodes: true, mayContinue: () => true };
 
-/** Runs the aimed cases of a stage. A failure has the smallest schedule that was found. */
+/** Runs the cases of a stage. A failure has the smallest schedule that was found. */
 export function searchStage(program: Program, stage: StageName): { runs: number; failure: StageFailure | null } {
-  const { run, runs } = runAll(program, search(aimedCases(stage, 1, Infinity), unlimited));
+  const { run, runs } = runAll(program, search(casesOfStage(stage), unlimited));
   return { runs, failure: failureOf(run) };
 }
 

@@ -72,7 +72,10 @@ export function* elect(scene: Scene): Waiting<string | undefined> {
   const isElected = yield* until(world, hasLeader, () => limitUsOf(scene));
   view.quietSinceUs = null;
   if (isElected || network.isDisturbed) return view.leaderOf(nodes);
-  throw stall(scene, "a leader is elected", `none of them became leader`, rules.elect);
+  const deposed = nodes.filter((node) => view.of(node).isDeposed);
+  if (deposed.length === 0) throw stall(scene, "a leader is elected", "none of them became leader", rules.elect);
+  const what = `none of them became leader. ${listed(deposed)} stepped down as leader, and started no election after that`;
+  throw stall(scene, "a leader is elected", what, rules.timer);
 }
 
 /** Waits until the majority has followed one leader for a while. @throws {Stall} */

@@ -20,7 +20,7 @@ export type Shrinking = {
   mayContinue(): boolean;
 };
 
-const attemptsMax = 80;
+const attemptsMax = 300;
 const nodeCountMin = 3;
 
 /** Runs the cases up to the first that fails, and shrinks that. */
@@ -55,8 +55,10 @@ export function* shrink(failed: StageRun, { mayUseFewerNodes, mayContinue }: Shr
     before = smallest;
     if (mayUseFewerNodes && smallest.stageCase.nodeCount > nodeCountMin) yield* attempt({ nodeCount: nodeCountMin });
     // Some steps can go only together, as a cut and its end.
-    for (const size of [4, 2, 1]) {
-      for (let at = words().length - size; at >= 0; at = Math.min(at - 1, words().length - size)) {
+    for (const size of [16, 8, 4, 2, 1]) {
+      // Only short stretches are worth a run at each position.
+      const stride = size > 2 ? size / 2 : 1;
+      for (let at = words().length - size; at >= 0; at = Math.min(at - stride, words().length - size)) {
         yield* attempt({ schedule: scheduleOf(words().toSpliced(at, size)) });
       }
     }

@@ -5,7 +5,7 @@ import type { NodeEvent } from "../../../../sim/nodes/nodes.ts";
 import { slackOf } from "../../../check/raft/boots.ts";
 import { checkReports } from "../../../check/raft/check-reports.ts";
 import { stageNames } from "../../../workload/stages/names.ts";
-import { aimedCases } from "../../../workload/stages/plots.ts";
+import { casesOfStage } from "../../../workload/stages/plots.ts";
 import { tryProgram } from "../trial.fixture.ts";
 import { drawnCase, runInProcess, searchStage, stageSettings, tryCase } from "./in-process.ts";
 import { raftOf, type Style } from "./raft.fixture.ts";
@@ -54,13 +54,16 @@ describe.each(styles)("a correct Raft with %j", (style) => {
 
   test.each(stageNames)("passes the stage %s, and random schedules", (stage) => {
     const drawn = [1, 4].map((nodeCount) => drawnCase(stage, nodeCount, nodeCount));
-    for (const each of [...aimedCases(stage, 1, 1), ...drawn]) {
+    for (const each of [...casesOfStage(stage, { isBrief: true }), ...drawn]) {
       expect(tryCase(program, each)?.problem, JSON.stringify(each)).toBeUndefined();
     }
   });
 
   test("raises no alarm if its reports are late, and the last ones before a crash are lost", () => {
-    for (const each of [...aimedCases("restart", 1, 1), ...aimedCases("figure-8", 1, 1)]) {
+    for (const each of [
+      ...casesOfStage("restart", { isBrief: true }),
+      ...casesOfStage("figure-8", { isBrief: true }),
+    ]) {
       const { nodes, events, calls } = runInProcess(stageSettings(each, false), program);
       const run = { nodes, events: delayed(events, each.seed), calls, slack: slackOf(false), allowsCounting: false };
       expect(checkReports(run)?.violation?.problem, JSON.stringify(each)).toBeUndefined();
@@ -80,6 +83,13 @@ test("a commit on two of five nodes is found, although the other copies follow w
   expect(failure?.problem).toMatch(/which only n\d and n\d of 5 nodes had stored by then/);
 });
 
+test("a deposed leader may commit an entry after its successor, with another majority", () => {
+  const schedule = "cut:AB,write:A,cut:BCD,elect:B,write:B,cut:AE,wait";
+  for (const seed of [1, 2, 3, 4]) {
+    expect(tryCase(raftOf({}), { stage: "split", seed, nodeCount: 5, schedule })?.problem).toBeUndefined();
+  }
+});
+
 test("a Raft that reports from a timer, after its messages, raises no alarm", () => {
   const program = changed(raftOf({}), ({ send, after }) => ({
     send: (to, body) =>
@@ -96,6 +106,20 @@ test("a run without a stage checks the reports too", async () => {
   const wrong = await tryProgram("lin-kv", reporting(raftOf({}), inOneTerm), options);
   expect(wrong.verdict).toBe("invalid");
   expect(wrong.violation?.property).toBe("a leader has the votes of a majority");
+});
+
+test("a client of the stage hostile still waits when its deposed leader answers, many timeouts later", () => {
+  const schedule = "agree,deaf:A,write:A,heal,cut:A,elect:B,wait,wait,wait,wait,wait,wait,wait,wait";
+  const program: Program = (node) => {
+    const handlers = raftOf({})(node);
+    const write: Handlers[string] = (body, request) => {
+      node.after(2_000, () => node.reply(request, { type: "error", code: 11 }));
+      return handlers["write"]?.(body, request);
+    };
+    return { ...handlers, write };
+  };
+  const failure = tryCase(program, { stage: "hostile", seed: 1, nodeCount: 3, schedule });
+  expect(failure?.problem).toMatch(/with error 11, .* But it was committed/);
 });
 
 test("a Raft that saves nothing fails at restart, with the smallest schedule and its story", () => {

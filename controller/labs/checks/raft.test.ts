@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { bundleOfLab } from "../bundle.ts";
+import { allChecks, type CheckName } from "../checks.ts";
+import { grade } from "../grade.ts";
+import { findLab } from "../lab-folders.ts";
+import { gradeText } from "../lab-text.ts";
+
+const lab = findLab("19");
+
+async function textOf(mistake: string, check: CheckName): Promise<string> {
+  const code = await bundleOfLab(lab, `wrong/${mistake}.patch`);
+  const result = "problem" in code ? code : grade(allChecks, code, [check], null);
+  if ("problem" in result) throw new Error(result.problem);
+  return gradeText(lab, result, { columns: 1_000, paint: (_, text) => text, lineAt: () => null });
+}
+
+test.each(["elect", "replicate", "figure-8"] as const)(
+  "given a deposed leader without an election timer, then the stage %s names progress and that timer",
+  async (stage) => {
+    const text = await textOf("no-timer-after-leading", `raft-${stage}`);
+    expect(text.split("\n")[0]).toBe(`✗ ${stage}: nodes make progress while a majority can reach each other`);
+    expect(text).toMatch(/stepped down as leader, and started no election.*start its\s+election timer/s);
+  },
+);
+
+test("given a leader that refuses its clients when it steps down, then a short schedule shows the commit", async () => {
+  const text = await textOf("refuses-what-may-commit", "raft-hostile");
+  expect(text).toMatch(/^✗ hostile: all invariants hold.*with error 11, .* But it was committed/s);
+  expect(/the schedule (\S+),/.exec(text)?.[1]?.split(",").length).toBeLessThan(8);
+});
