@@ -1,14 +1,17 @@
 /** Mechanical changes to the model answer of a lab. */
 
+import { execFileSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
 import { parse } from "@babel/parser";
 import { traverseFast } from "@babel/types";
 import { isExperiment } from "../../controller/labs/experiment-bundle.ts";
 import { type Change, changesOf, type Edit, named } from "../fuzz/changes.ts";
 import type { Source } from "../fuzz/source.ts";
 
-/** For code: Stryker's changes, and the slips that it lacks. For an experiment: each line is dropped. */
+/** For TypeScript: Stryker's changes, and the slips that it lacks. For an experiment: each line is dropped. */
 export async function changesOfAnswer(source: Source): Promise<readonly Change[]> {
   if (isExperiment(source.path)) return named(source, droppedLines(source));
+  if (source.path.endsWith(".py")) return named(source, pythonEdits(source));
   return [...(await changesOf(source)), ...named(source, slips(source))];
 }
 
@@ -28,6 +31,11 @@ function slips({ text }: Source): readonly Edit[] {
     replace(`void [${textOf(node.callee)}(${given.join(", ")}), (${textOf(last)})()]`);
   });
   return edits;
+}
+
+function pythonEdits({ text }: Source): readonly Edit[] {
+  const script = fileURLToPath(new URL("changes.py", import.meta.url));
+  return JSON.parse(execFileSync("python3", [script], { input: text, encoding: "utf8" }));
 }
 
 function droppedLines({ text }: Source): readonly Edit[] {

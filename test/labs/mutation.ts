@@ -3,7 +3,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { program } from "commander";
+import { Option, program } from "commander";
 import { seedsMax } from "../../controller/cli/lab/class.ts";
 import { allChecks } from "../../controller/labs/checks.ts";
 import { bundleExperiment, isExperiment } from "../../controller/labs/experiment-bundle.ts";
@@ -14,18 +14,38 @@ import { type Bundle, LearnerMistake, type Mistake } from "../../controller/labs
 import { watchPulse } from "../../controller/labs/pulse.ts";
 import { loopGuard } from "../../controller/page/labs/loop-guard.ts";
 import { translate } from "../../controller/page/labs/translate.ts";
+import { type StageName, stageNames } from "../../controller/workload/stages/names.ts";
+import { casesOfStage } from "../../controller/workload/stages/plots.ts";
 import { messageOf } from "../../device/errors.ts";
-import { applied } from "../fuzz/changes.ts";
+import { applied, sampleOf } from "../fuzz/changes.ts";
 import { print, wholeNumber } from "../fuzz/options.ts";
-import { excerpt } from "../fuzz/source.ts";
+import { excerpt, type Source } from "../fuzz/source.ts";
 import { changesOfAnswer } from "./changes.ts";
+import { failedCase } from "./stages.ts";
 
-const { seeds } = program
+type Options = {
+  readonly seeds: number;
+  readonly sample?: number;
+  readonly sampleSeed: number;
+  readonly only?: readonly string[];
+  readonly python: boolean;
+  readonly stage?: StageName;
+  readonly runs?: number;
+};
+type Outcome = "caught" | "caught only by a seed" | "survived";
+
+const { seeds, sample, sampleSeed, only, python, stage, runs } = program
   .name("npm run labs:mutation --")
   .argument("[labs...]", "the numbers of the labs; default: all")
   .option("--seeds <count>", "the larger random cases for each change", wholeNumber, seedsMax)
+  .option("--sample <count>", "the number of changes for each lab; default: all", wholeNumber)
+  .option("--sample-seed <seed>", "selects the sample", wholeNumber, 1)
+  .option("--only <names...>", "instead of a sample: the changes with these names")
+  .option("--python", "for lab 19: change the answer in Python", false)
+  .addOption(new Option("--stage <name>", "for lab 19: only this stage").choices(stageNames))
+  .option("--runs <count>", "for lab 19: only the first runs of each stage", wholeNumber)
   .parse()
-  .opts<{ seeds: number }>();
+  .opts<Options>();
 
 /** No small run of a right answer turns its loops this often. */
 const turnsMax = 20_000;
@@ -48,24 +68,38 @@ try {
 print(`\n${total.changes - total.survivors} of ${total.changes} changes caught. ${total.survivors} survived.`);
 
 async function measure(lab: Lab): Promise<void> {
-  const path = `${lab.name}/answer/${lab.file}`;
-  const text = readFileSync(join(lab.path, "answer", lab.file), "utf8");
-  if (outcomeOf(lab, text) !== "survived") throw new Error(`${path} fails, so a catch would prove nothing.`);
-  const changes = await changesOfAnswer({ path, text });
+  const file = python && lab.anyLanguage !== undefined ? lab.file.replace(/ts$/, "py") : lab.file;
+  const answer = { path: `${lab.name}/answer/${file}`, text: readFileSync(join(lab.path, "answer", file), "utf8") };
+  const outcomeOf = (source: Source) => (lab.anyLanguage === undefined ? gradeOf(lab, source) : stagesOf(source));
+  if ((await outcomeOf(answer)) !== "survived")
+    throw new Error(`${answer.path} fails, so a catch would prove nothing.`);
+  const all = await changesOfAnswer(answer);
+  const changes =
+    only === undefined
+      ? sampleOf(all, sample ?? all.length, sampleSeed)
+      : all.filter(({ name }) => only.includes(name));
   let survivors = 0;
   for (const change of changes) {
-    const outcome = outcomeOf(lab, applied(change).text);
+    const outcome = await outcomeOf(applied(change));
     if (outcome === "caught") continue;
     if (outcome === "survived") survivors += 1;
-    print(`${outcome}: ${change.place}\n    - ${excerpt(change.original)}\n    + ${excerpt(change.replacement)}`);
+    const { name, place, original, replacement } = change;
+    print(`${outcome}: ${place}, change ${name}\n    - ${excerpt(original)}\n    + ${excerpt(replacement)}`);
   }
   print(`Lab ${lab.number}: ${changes.length - survivors} of ${changes.length} changes caught.`);
   total.changes += changes.length;
   total.survivors += survivors;
 }
 
+async function stagesOf(source: Source): Promise<Outcome> {
+  const cases = (stage === undefined ? stageNames : [stage]).flatMap((each) => casesOfStage(each).slice(0, runs));
+  const failed = await failedCase(source, cases);
+  if (failed === undefined) return "survived";
+  return failed.stage === "hostile" && stage === undefined ? "caught only by a seed" : "caught";
+}
+
 /** Grades as `adrift lab --grade` does, up to the first failure. */
-function outcomeOf(lab: Lab, text: string): "caught" | "caught only by a seed" | "survived" {
+function gradeOf(lab: Lab, { text }: Source): Outcome {
   const code = isExperiment(lab.file) ? experimentOf(lab.file, text) : translate(lab.file, text);
   if ("problem" in code) return "caught";
   // A changed experiment has no run on a real bench, so this check would catch every change.

@@ -1,0 +1,44 @@
+/** Tries a changed Raft in the stages of lab 19. Unlike the lab, it does not shrink a failure. */
+
+import { copyFileSync, mkdtempSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { judgeTrial } from "../../controller/analysis/trial.ts";
+import { Warden } from "../../controller/benches/local/warden.ts";
+import { runTrial } from "../../controller/benches/programs/run-trial.ts";
+import { stageSettings } from "../../controller/benches/programs/stages/in-process.ts";
+import { findCommand } from "../../controller/cli/trial/find-program.ts";
+import { allChecks } from "../../controller/labs/checks.ts";
+import { loadLearner } from "../../controller/labs/learner.ts";
+import { translate } from "../../controller/page/labs/translate.ts";
+import type { StageCase } from "../../controller/workload/stages/schedule.ts";
+import { root, type Source } from "../fuzz/source.ts";
+
+/** The first case that a Raft in TypeScript or Python fails; `undefined` if it passes all. */
+export async function failedCase({ path, text }: Source, cases: readonly StageCase[]): Promise<StageCase | undefined> {
+  if (path.endsWith(".py")) return await failedInPython(text, cases);
+  const code = translate(path, text);
+  if ("problem" in code) return cases[0];
+  const learner = loadLearner(code);
+  return cases.find((each) => allChecks[`raft-${each.stage}`].runAgain?.(learner, each) !== null);
+}
+
+async function failedInPython(text: string, cases: readonly StageCase[]): Promise<StageCase | undefined> {
+  const warden = new Warden();
+  const folder = mkdtempSync(join(tmpdir(), "adrift-lab-"));
+  warden.remove(folder);
+  try {
+    writeFileSync(join(folder, "raft.py"), text);
+    copyFileSync(join(root, "docs/guide/own-node/adrift.py"), join(folder, "adrift.py"));
+    const command = findCommand(undefined, ["python3", "raft.py"], folder);
+    const tools = { warden, logFolder: folder, watcher: { onProgress: () => undefined, isInterrupted: () => false } };
+    for (const each of cases) {
+      const settings = stageSettings(each, false);
+      const result = await runTrial(settings, { kind: "command", command, keepsTurns: true }, tools);
+      if (judgeTrial(result, { ...settings, availability: null }).verdict === "invalid") return each;
+    }
+    return undefined;
+  } finally {
+    await warden.release();
+  }
+}
