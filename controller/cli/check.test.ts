@@ -40,6 +40,7 @@ describe("adrift check", () => {
   it.each([
     ["0", 0],
     ["-1", -1],
+    ["4.625", 4.625],
     [":empty", "empty"],
     ['"0"', "0"],
     ['{"a":null}', { a: null }],

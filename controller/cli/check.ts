@@ -3,7 +3,7 @@
 import { createReadStream, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import type { Json } from "../../device/json.ts";
-import { thousandsDoubt } from "../../device/spelling/thousands.ts";
+import { thousandsDoubtOfValue } from "../../device/spelling/thousands.ts";
 import type { AnyVerdict, Question } from "../check/any-verdict.ts";
 import { ChoiceError, modelNamed, requireConsistencyModels } from "../check/jepsen/choice.ts";
 import { models } from "../check/jepsen/models.ts";
@@ -48,13 +48,13 @@ export async function check(shell: Shell, files: readonly string[], options: Che
 
 function initialValueOf(text: string): Json {
   const refuse = (problem: string): UserError => new UserError(`${commandText(["--initial-value", text])}: ${problem}`);
-  const doubt = thousandsDoubt(text);
+  const doubt = thousandsDoubtOfValue(text);
   if (doubt !== null) throw refuse(doubt);
   try {
     return parseValue(text);
   } catch (error) {
     if (!(error instanceof NotationError)) throw error;
-    throw refuse(`It must be one value in JSON or EDN, such as 0, nil, [1 2] or a text in quotation marks.`);
+    throw refuse("It must be one value in JSON or EDN, such as 0, nil, [1 2] or a text in quotation marks.");
   }
 }
 

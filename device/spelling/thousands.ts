@@ -23,3 +23,8 @@ export function thousandsDoubt(typed: string): string | null {
   const small = decimals.endsWith("0") ? Number(number) : `${number}0`;
   return `The dot in ${number} may separate thousands or decimals. Write ${whole}${decimals}${unit} or ${small}${unit}.`;
 }
+
+/** The same for a value of a key, where decimals such as `3.141` are usual. Only a last 0 would not be kept as typed. */
+export function thousandsDoubtOfValue(typed: string): string | null {
+  return typed.trimEnd().endsWith("0") ? thousandsDoubt(typed) : null;
+}

@@ -1,7 +1,7 @@
 /** Parses keys and values. Rejects what would be stored differently than it was typed. */
 
 import type { Json } from "../../../device/json.ts";
-import { thousandsDoubt } from "../../../device/spelling/thousands.ts";
+import { thousandsDoubtOfValue } from "../../../device/spelling/thousands.ts";
 import { largeNumberIn } from "../../check/history/large-number.ts";
 import { UserError } from "../../shell.ts";
 
@@ -14,7 +14,7 @@ export function typedValue(typed: string, isText: boolean): Json {
   const text = typedText(typed);
   if (isText) return text;
   const value = jsonOr(text);
-  const doubt = typeof value === "number" ? thousandsDoubt(text) : null;
+  const doubt = typeof value === "number" ? thousandsDoubtOfValue(text) : null;
   if (doubt !== null) throw new UserError(`${doubt} For a text, add --text.`);
   const large = largeNumberIn(value);
   if (large === null) return value;
@@ -26,7 +26,7 @@ export function typedValue(typed: string, isText: boolean): Json {
 
 /** Parses a number to be added. @throws {UserError} if it is not a number, or cannot be represented exactly. */
 export function typedNumber(typed: string): number {
-  const doubt = thousandsDoubt(typed);
+  const doubt = thousandsDoubtOfValue(typed);
   if (doubt !== null) throw new UserError(doubt);
   const number = typed.trim() === "" ? Number.NaN : Number(typed);
   if (!Number.isFinite(number)) throw new UserError(`${JSON.stringify(typed)} is not a number that can be added.`);
