@@ -64,8 +64,8 @@ describe("the folder of a run", () => {
     expect(readRunFolder(path, base)).toEqual({
       path,
       record,
-      bench: { name: "five-boards.yaml", text: "boards: 5\n" },
-      experiment: { name: "tried.yaml", text: "duration: 1s\n" },
+      bench: { name: "five-boards.yaml", text: "boards: 5\n", isStored: true },
+      experiment: { name: "tried.yaml", text: "duration: 1s\n", isStored: true },
       history: '{"process":"c1","type":"invoke","op":"read","key":"x","atUs":2}\n',
       events: '{"atUs":1,"kind":"fault","what":"cable pi-1 is cut","begins":true}\n',
       verdict: '{\n  "verdict": "valid"\n}\n',
