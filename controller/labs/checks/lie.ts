@@ -93,14 +93,19 @@ export function lieCheck(all: boolean): Check {
   return withLongCases(small, all ? [] : [flood]);
 }
 
+/** Honest nodes need far fewer notes. Without a limit, nodes that answer a flood with more notes would never end. */
+const floodsMax = 50;
+
 /** Between any two honest notes, the liar sends more than a node with a bounded memory keeps. */
 const flood: LongCase = {
   // Simple right answers search a list of all notes for each new one.
   sizes: sizesUpTo(300),
   run(learner, size) {
-    let invented = 0;
+    let floods = 0;
     const floodOf = () => {
-      const messages = ["A", ...Array.from({ length: size }, () => `lie ${++invented}`)];
+      floods += 1;
+      if (floods > floodsMax) return [];
+      const messages = ["A", ...Array.from({ length: size }, (_, place) => `lie ${floods}.${place}`)];
       return messages.flatMap((message) => (["echo", "ready"] as const).map((kind): Note => ({ kind, message })));
     };
     const silence = new Map(["n1", "n2", "n3"].map((id) => [id, []]));

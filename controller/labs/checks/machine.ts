@@ -82,8 +82,7 @@ function manyAccounts(start: Start): LongCase {
       const answers: string[] = [];
       let snapshot: Iterable<Json> = [];
       for (const [place, deposit] of deposits.entries()) {
-        if (place === size && start !== "empty")
-          snapshot = start === "snapshot" ? [...first.snapshot()] : first.snapshot();
+        if (place === size && start !== "empty") snapshot = snapshotOf(first, start);
         answers.push(textOf(first.apply(deposit, place + 1)));
         const problem = bank.problemOf(deposit, first);
         if (problem !== null) return findingOf(problem, story);
@@ -110,6 +109,7 @@ type Run = {
 
 /** Two boards apply the same payments. */
 function runBank(learner: Learner, start: Start, { places, before }: Again): Run {
+  beat();
   const ids = ["n1", "n2"];
   const events: FigureEvent[] = [];
   const story: Sentence[] = [];
@@ -134,7 +134,7 @@ function runBank(learner: Learner, start: Start, { places, before }: Again): Run
     let snapshot: Iterable<Json> = [];
     for (let place = 0; place <= places.length; place += 1) {
       if (place === before && start !== "empty") {
-        snapshot = start === "snapshot" ? [...first.snapshot()] : first.snapshot();
+        snapshot = snapshotOf(first, start);
         events.push({ node: "n1", mark: "●", text: "snapshot" });
         story.push({ text: "n1 takes a snapshot.", place: null });
       }
@@ -163,6 +163,10 @@ function runBank(learner: Learner, start: Start, { places, before }: Again): Run
   return { problem, story, figure: { kind: "events", nodes: ids, events } };
 }
 
+function snapshotOf(board: Board, start: Start): Iterable<Json> {
+  return start === "late snapshot" ? board.snapshot() : [...board.snapshot()];
+}
+
 const differs = "The boards answer the same payment differently.";
 
 /** A board with the learner's machine. */
@@ -183,6 +187,7 @@ class Board {
   }
 
   apply(command: Payment, index: number): MachineResult {
+    beat();
     // A leader can write several entries in the same millisecond.
     const context = { index, timeMs: Math.ceil(index / 2) * 1_000, client: "bank" };
     const result = this.#run(() => this.#machine.apply({ ...command }, context));
@@ -211,7 +216,6 @@ class Board {
 
   /** Each board has its own `Math.random`. */
   #run<Result>(call: () => Result): Result {
-    beat();
     this.#learner.random = this.#random;
     try {
       return call();

@@ -13,6 +13,10 @@ import { type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
 import { ScriptedRun } from "../scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 
+const ids = ["phone", "shop"];
+const cable = cableBetween("phone", "shop");
+const view = { type: "read" };
+
 /** Checks that every order is counted despite these surprises. `mayRepeat` allows counting an order twice or more. */
 export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = false): Check {
   const small = surpriseCheck({
@@ -29,10 +33,6 @@ export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = fal
   const ofPhone = mayRepeat || restarts ? [longCut(restarts), ordersInCut(restarts)] : [];
   return withLongCases(small, mayRepeat ? ofPhone : [...ofPhone, oldCopy(restarts)]);
 }
-
-const ids = ["phone", "shop"];
-const cable = cableBetween("phone", "shop");
-const view = { type: "read" };
 
 /** A cut outlasts a phone that gives up after a number of tries, or after a time. */
 function longCut(restarts: boolean): LongCase {

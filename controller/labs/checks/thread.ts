@@ -17,7 +17,7 @@ const stepsMax = 30;
 const switchesMax = 5;
 const runsMax = 5_000;
 /** Thread 2 stops interfering after this many steps of thread 1, which may double its pauses between tries. */
-const contestedStepsMax = 200_000;
+const contestedStepsMax = 100_000;
 /** A try can begin with a long pause. Only its last steps are shown. */
 const shownStepsMax = 6;
 
@@ -93,11 +93,11 @@ const contention: LongCase = {
   // A right answer that retries by recursion would run out of stack with many more.
   sizes: [1_100],
   run(learner, triesMax) {
-    const { problem, tries } = contend(learner, triesMax, () => false);
+    const { problem, taken } = contend(learner, triesMax, () => false);
     if (problem === null) return null;
-    // A step's line is recorded one step ahead, so the last try needs the one before it.
-    const shown = contend(learner, triesMax, (number) => number === 1 || number >= tries.length - 1);
-    return explained(abridged(shown.tries), problem);
+    // A step's line is recorded one step ahead.
+    const isShown = (step: number) => step < stepsMax || step >= taken - 2 * shownStepsMax - 1;
+    return explained(contend(learner, triesMax, isShown).steps, problem);
   },
 };
 
@@ -157,15 +157,24 @@ function runThreads(
   };
 }
 
-/** Runs the case `contention`. Each try is a list of steps up to a write of thread 1; the last one includes what follows. */
-function contend(learner: Learner, triesMax: number, isShown: (numberOfTry: number) => boolean) {
+/**
+ * Runs the case `contention`. A try is the steps up to a write of thread 1. Of the steps, it returns those of the first and
+ * the last try, and between them one that stands for all others.
+ *
+ * @param isShown whether to record the learner's line after this number of thread 1's steps
+ */
+function contend(learner: Learner, triesMax: number, isShown: (taken: number) => boolean) {
   const add = functionOf<Add>(learner, "default");
-  const tries: TakenStep[][] = [];
-  const processor = new Processor(() => (isShown(tries.length + 1) ? learner.lineOf() : null));
-  const first = new RunningThread(0, addRepeatedly(add, processor, 1), 10 * contestedStepsMax);
+  let taken = 0;
+  const processor = new Processor(() => (isShown(taken) ? learner.lineOf() : null));
+  const first = new RunningThread(0, addRepeatedly(add, processor, 1), 5 * contestedStepsMax);
   const counter = () => processor.values.get("counter") ?? 0;
   let second: RunningThread | null = null;
   let additions = 0;
+  let tries = 0;
+  let firstTry: readonly TakenStep[] = [];
+  let lastTry: readonly TakenStep[] = [];
+  /** The latest steps since the last try. */
   let steps: TakenStep[] = [];
 
   /** Thread 2 finishes its addition, unless it must wait for the lock. */
@@ -177,25 +186,28 @@ function contend(learner: Learner, triesMax: number, isShown: (numberOfTry: numb
     steps.push({ thread: 1, text: `adds 1: the counter is ${counter()}`, place: null });
   }
 
-  for (let taken = 0; first.canRun; taken += 1) {
+  for (; first.canRun; taken += 1) {
     beat();
     const isTry = first.isAboutToWrite;
-    if (isTry && tries.length < triesMax && taken < contestedStepsMax) {
+    if (isTry && tries < triesMax && taken < contestedStepsMax) {
       second ??= new RunningThread(1, addRepeatedly(add, processor, 1), stepsMax);
     }
     runSecond();
     if (first.canRun) steps.push(first.run());
+    steps = steps.slice(-shownStepsMax);
     if (!isTry) continue;
-    tries.push(steps);
+    tries += 1;
+    if (tries === 1) firstTry = steps;
+    else lastTry = steps;
     steps = [];
   }
   runSecond();
-  tries.push([...(tries.pop() ?? []), ...steps]);
 
   const stuck = [...(first.isDone ? [] : [1]), ...(second === null ? [] : [2])];
   const deeds = `Thread 1 added 1 once, and thread 2 did so ${count(additions, "time")}`;
   const loss = counter() === additions + 1 ? null : `${deeds}, but the counter is ${grouped(counter())}.`;
-  return { tries, problem: stuckProblemOf(stuck) ?? loss };
+  const others = tries > 2 ? [{ thread: 0, text: `fails ${count(tries - 2, "more time")}`, place: null }] : [];
+  return { taken, steps: [...firstTry, ...others, ...lastTry, ...steps], problem: stuckProblemOf(stuck) ?? loss };
 }
 
 function* addRepeatedly(add: Add, memory: Memory, times: number): Thread {
@@ -204,13 +216,6 @@ function* addRepeatedly(add: Add, memory: Memory, times: number): Thread {
     if (typeof Object(code)[Symbol.iterator] === "function") yield* code;
     else throw new LearnerMistake("The function is not a thread. Begin it with `function*`, with a star.");
   }
-}
-
-/** The first and the last try, and between them one step that stands for all others. */
-function abridged(tries: readonly (readonly TakenStep[])[]): readonly TakenStep[] {
-  if (tries.length <= 2) return tries.flat();
-  const others = { thread: 0, text: `fails ${count(tries.length - 2, "more time")}`, place: null };
-  return [...(tries[0] ?? []), others, ...(tries.at(-1) ?? []).slice(-shownStepsMax)];
 }
 
 function problemOf({ times, counter, stuck }: Run): string | null {
