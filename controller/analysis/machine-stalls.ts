@@ -15,7 +15,7 @@ const explainingShare = 1 / 4;
 
 /** The stalls of one run in real time. */
 export class MachineStalls {
-  /** The time that was lost since the clients began. */
+  /** The time that was lost since the clients began, or in all if they did not. */
   readonly lostUs: number;
   /** The periods that stalls have disturbed, in order and without overlaps. */
   readonly #periods: readonly Period[];
@@ -23,7 +23,7 @@ export class MachineStalls {
   constructor({ stalls = [], beganAtUs }: Pick<TrialResult, "stalls" | "beganAtUs">) {
     const periods: Period[] = [];
     for (const { fromUs, toUs, lostUs } of stalls) {
-      if (beganAtUs === null || toUs < beganAtUs) continue;
+      if (toUs < (beganAtUs ?? 0)) continue;
       const last = periods.at(-1);
       if (last === undefined || last.toUs < fromUs) periods.push({ fromUs, toUs: toUs + aftermathUs, lostUs });
       else Object.assign(last, { toUs: toUs + aftermathUs, lostUs: last.lostUs + lostUs });

@@ -32,7 +32,7 @@ export type StagePlan = {
 export type StageWatcher = { onRun(run: number, of: number): void; readonly onMessage?: MessageLog | undefined };
 
 const usualNodeCount = 3;
-/** No attempt to shrink a failure begins after this time. */
+/** The time for a failing run and the attempts to shrink it. None begins that would probably end later. */
 const shrinkMsMax = { virtual: 20_000, real: 60_000 };
 
 /** Runs a stage. In virtual time, the run that it returns is repeated, and `again` is the result. */
@@ -60,15 +60,19 @@ export async function runStage(
   };
   const cases = casesOf(plan, isRealTime);
   let shrinkEndMs: number | null = null;
+  let lastRunMs = 0;
   const mayContinue = () => {
-    shrinkEndMs ??= performance.now() + shrinkMsMax[isRealTime ? "real" : "virtual"];
-    return plan.schedule === undefined && performance.now() < shrinkEndMs && !tools.watcher.isInterrupted();
+    shrinkEndMs ??= performance.now() - lastRunMs + shrinkMsMax[isRealTime ? "real" : "virtual"];
+    return plan.schedule === undefined && performance.now() + lastRunMs < shrinkEndMs && !tools.watcher.isInterrupted();
   };
   const searching = search(cases, { mayUseFewerNodes: plan.nodes === undefined, mayContinue });
   let next = searching.next();
   for (let number = 1; next.done !== true; number += 1) {
     if (shrinkEndMs === null) watcher.onRun(number, cases.length);
-    next = searching.next(await runCase(next.value, isRealTime ? watcher.onMessage : undefined));
+    const startedMs = performance.now();
+    const run = await runCase(next.value, isRealTime ? watcher.onMessage : undefined);
+    lastRunMs = performance.now() - startedMs;
+    next = searching.next(run);
   }
   const { run } = next.value;
   const isCutShort = run.result.interrupted || (run.judged.verdict === "invalid" && run.result.isCostly === true);

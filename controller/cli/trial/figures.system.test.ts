@@ -36,7 +36,7 @@ beforeAll(() => {
 });
 afterAll(remove);
 
-describe("the figures of adrift test", { timeout: 120_000 }, () => {
+describe("the figures of adrift test", () => {
   test("a value that travels one hop of 100 ms is stable after nearly that time", async () => {
     const { figures } = await documentOf("-w broadcast --rate 200 --latency 100 fan.mjs");
     expect(figures.stableLatencyMs.median).toBeGreaterThan(70);
@@ -68,7 +68,7 @@ describe("the figures of adrift test", { timeout: 120_000 }, () => {
   });
 });
 
-describe("Maelstrom's options", { timeout: 120_000 }, () => {
+describe("Maelstrom's options", () => {
   test("nodes have the given names, also when the run is repeated without their file", async () => {
     writeFileSync(join(folder, "nodes.txt"), "ant\r\n\r\nbee\r\n");
     const { status, err } = await run("-w echo -n fly --nodes cat,dog --nodes-file nodes.txt --no-ssh stored.mjs");

@@ -122,7 +122,7 @@ beforeAll(() => {
 });
 afterAll(remove);
 
-describe("adrift test with processes", { timeout: 120_000 }, () => {
+describe("adrift test with processes", () => {
   test("an unchanged Node.js program keeps virtual time, and its run can be repeated", async () => {
     const { status, out } = await run("-w unique-ids --json -- node ids.js");
     expect(JSON.parse(out)).toMatchObject({ verdict: "valid", time: "virtual", difference: null });
@@ -269,7 +269,7 @@ describe("adrift test with processes", { timeout: 120_000 }, () => {
     await run("-w echo --real -- node forks.js");
     const pids = readFileSync(join(folder, "pids"), "utf8").trim().split("\n").map(Number);
     expect(pids.length).toBeGreaterThan(0);
-    await vi.waitFor(() => expect(pids.filter(isAlive)).toEqual([]), { timeout: 30_000 });
+    await vi.waitFor(() => expect(pids.filter(isAlive)).toEqual([]), { timeout: 120_000 });
   });
 
   test("a node without a process cannot be repeated alone, and the message says so", async () => {

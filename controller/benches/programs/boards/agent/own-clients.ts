@@ -20,6 +20,9 @@ type OpenCall = Pick<OwnCall, "request" | "invokedAtUs"> & {
   then(call: OwnCall): void;
 };
 
+/** A timeout passes in steps, so that a stall of the machine takes only one of them. */
+const timeoutSteps = 10;
+
 /** Each request has a client of its own, so that a late answer matches no other request. */
 export class OwnClients {
   /** When the last request of the stock was sent. */
@@ -56,7 +59,12 @@ export class OwnClients {
     const { node, newName, send } = this.#parts;
     const client = newName();
     const invokedAtUs = send({ src: client, dest: node, body: { ...request, msg_id: 1 } });
-    const timeout = setTimeout(() => this.#complete(client, null), timeoutUs / 1_000);
+    let steps = 0;
+    const step = () => {
+      steps += 1;
+      if (steps === timeoutSteps) this.#complete(client, null);
+    };
+    const timeout = setInterval(step, timeoutUs / 1_000 / timeoutSteps);
     this.#open.set(client, { request, invokedAtUs, timeout, then });
     return invokedAtUs;
   }
@@ -75,7 +83,7 @@ export class OwnClients {
     if (open === undefined) return;
     const { request, invokedAtUs, timeout, then } = open;
     this.#open.delete(client);
-    clearTimeout(timeout);
+    clearInterval(timeout);
     then({ client, request, answer, invokedAtUs, endedByUs: this.#parts.clock.latestUs() });
   }
 }
