@@ -2,7 +2,7 @@
 
 import { getHeapStatistics } from "node:v8";
 import type { Host, HostStart } from "../../../sim/nodes/node-host.ts";
-import { grouped } from "../../words.ts";
+import { grouped, seconds } from "../../words.ts";
 import type { MachineStall } from "../../workload/trial-result.ts";
 import { type Guard, Interrupted } from "./guarded.ts";
 import { type MachineWatch, watchMachine } from "./machine-watch.ts";
@@ -25,12 +25,13 @@ const shortWaitUs = 100;
 /** The virtual time between two checks of the trial by the driver. */
 const sliceUs = 20_000;
 const guardedSliceUs = 200_000;
-
 /** The share of this process's memory that a trial may fill. */
 const heapShareMax = 0.75;
+/** In virtual time, a trial may take this many times as long as it lasts, or `usMin` if that is more. */
+const slowness = { factorMax: 50, usMin: 30_000_000 } as const;
 
-/** Thrown if the records of a trial do not fit into memory. That shows nothing about the program. */
-export class MemoryFull extends Error {}
+/** Thrown if a trial would take too much memory or time. The program may still be right. */
+export class Abandoned extends Error {}
 
 /** Runs one trial. */
 export class TrialDriver {
@@ -41,8 +42,10 @@ export class TrialDriver {
   readonly #guard: Guard | null;
   readonly #isRealTime: boolean;
   readonly #watcher: Watcher;
-  /** The clock of a run in real time; `null` in virtual time, and before the run. */
-  #machine: MachineWatch | null = null;
+  readonly #machine: MachineWatch;
+  readonly #stopWatching: () => void;
+  /** The machine's clock at the last check before the clients began. */
+  #startUs = 0;
   #watchedMs = 0;
   #failure: Error | null = null;
   #timer: NodeJS.Timeout | undefined;
@@ -67,21 +70,20 @@ export class TrialDriver {
       onAnswer: () => this.#continue(),
     };
     this.trial = new Trial(settings, (start) => startHost(start, listener));
+    ({ watch: this.#machine, stop: this.#stopWatching } = watchMachine());
   }
 
   get stalls(): readonly MachineStall[] {
-    return this.#machine?.stalls ?? [];
+    return this.#isRealTime ? this.#machine.stalls : [];
   }
 
   /**
    * Runs to the end, or until the watcher interrupts.
    *
-   * @throws {NodeFailure} if a program fails; {MemoryFull}
+   * @throws {NodeFailure} if a program fails; {Abandoned}
    */
   async run(): Promise<void> {
     const { trial } = this;
-    const watching = this.#isRealTime ? watchMachine() : null;
-    this.#machine = watching?.watch ?? null;
     try {
       while (!trial.load.isOver && !this.interrupted) {
         const isWaiting = !this.#runWorld();
@@ -92,7 +94,7 @@ export class TrialDriver {
         await this.#watch();
       }
     } finally {
-      watching?.stop();
+      this.#stopWatching();
       for (const node of trial.nodes) trial.world.crash(node);
       if (this.interrupted) trial.giveUp();
     }
@@ -117,7 +119,7 @@ export class TrialDriver {
 
   #untilUs(): number {
     const { nowUs, queue } = this.trial.world;
-    if (this.#machine !== null) return this.#machine.clockUs();
+    if (this.#isRealTime) return this.#machine.clockUs();
     return Math.max(queue.nextUs, nowUs + (this.#guard === null ? sliceUs : guardedSliceUs));
   }
 
@@ -147,18 +149,32 @@ export class TrialDriver {
     const nowMs = performance.now();
     if (nowMs - this.#watchedMs < watchEveryMs) return;
     this.#watchedMs = nowMs;
-    const { used_heap_size: usedBytes, heap_size_limit: limitBytes } = getHeapStatistics();
-    if (usedBytes > heapShareMax * limitBytes) {
-      throw new MemoryFull(
-        `The run was stopped, because it has filled ${grouped(usedBytes / 2 ** 20)} MiB of memory. Do the nodes send large messages ` +
-          "without end? Otherwise use a lower --rate or --time-limit.",
-      );
-    }
+    this.#checkCosts();
     this.#watcher.onProgress(this.trial.doneUs);
     // Ctrl-C within the guard does not reach the watcher.
     this.interrupted ||= this.#watcher.isInterrupted();
     // Signals are handled between turns of the event loop.
     await new Promise((resolve) => setImmediate(resolve));
+  }
+
+  #checkCosts(): void {
+    const { used_heap_size: usedBytes, heap_size_limit: limitBytes } = getHeapStatistics();
+    if (usedBytes > heapShareMax * limitBytes) {
+      throw new Abandoned(
+        `The run was stopped, because it has filled ${grouped(usedBytes / 2 ** 20)} MiB of memory. Do the nodes send large messages ` +
+          "without end? Otherwise use a lower --rate or --time-limit.",
+      );
+    }
+    const { world, beganAtUs } = this.trial;
+    const clockUs = this.#machine.clockUs();
+    if (beganAtUs === null) this.#startUs = clockUs;
+    const takenUs = clockUs - this.#startUs;
+    if (takenUs > Math.max(slowness.usMin, slowness.factorMax * world.nowUs)) {
+      throw new Abandoned(
+        `The run was stopped, because the nodes took ${seconds(takenUs)} for ${seconds(world.nowUs)} of virtual time. Does a ` +
+          "frequent timer sleep or compute for long? Let a timer do the waiting, or use --real.",
+      );
+    }
   }
 }
 

@@ -16,7 +16,7 @@ const secondUs = 1_000_000;
 
 /**
  * A message bounces if it ends a chain of `hops` messages, each of which caused the next. The limit allows one endless chain for
- * each node, as a token in a ring needs, or a leader that answers each reply with an append.
+ * each node, as a token in a ring needs, or a leader that answers each reply with an append. Or as many for each request as above.
  */
 const bouncing = { hops: 100, windowUs: 5_000_000, perNode: 10_000 } as const;
 
@@ -34,8 +34,9 @@ export class FloodWatch {
 
   constructor({ bench, requestsPerSecond }: TrialSettings) {
     const { length } = bench.boards;
-    const requests = requestsPerSecond * (burst.windowUs / 1_000_000);
-    const max = Math.max(burst.messages, burst.perRequest * requests * length ** 2);
+    const forRequests = (windowUs: number) =>
+      burst.perRequest * requestsPerSecond * (windowUs / secondUs) * length ** 2;
+    const max = Math.max(burst.messages, forRequests(burst.windowUs));
     const othersMax = othersFactor * max;
     this.#nodes = bench.boards.map(({ name }) => name);
     this.#limits = {
@@ -54,7 +55,7 @@ export class FloodWatch {
       clients: new RateLimit(othersMax, secondUs, "messages to clients", "Is a request answered again and again?"),
       reports: new RateLimit(othersMax, secondUs, "reports", "Report only what has changed."),
       bouncing: new RateLimit(
-        bouncing.perNode * length,
+        Math.max(bouncing.perNode * length, forRequests(bouncing.windowUs)),
         bouncing.windowUs,
         "messages back and forth",
         "Does a node answer an answer, or pass on what it has passed on before?",

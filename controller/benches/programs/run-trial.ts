@@ -7,7 +7,7 @@ import { hostOf } from "../../../sim/nodes/node-host.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
 import { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
-import { MemoryFull, type StartHost, TrialDriver, type Watcher } from "./drive.ts";
+import { Abandoned, type StartHost, TrialDriver, type Watcher } from "./drive.ts";
 import { type Guard, withGuard } from "./guarded.ts";
 import { messageIds } from "./message-ids.ts";
 import { ProcessHost } from "./process-host.ts";
@@ -45,7 +45,8 @@ export async function recordTrial(driver: TrialDriver): Promise<TrialResult> {
   try {
     await driver.run();
   } catch (error) {
-    if (error instanceof MemoryFull) {
+    if (error instanceof Abandoned) {
+      // The records may be too large to store.
       driver.trial.world.log.length = 0;
       return { ...driver.trial.result(null), calls: [], benchFailure: error.message };
     }

@@ -1,9 +1,10 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { asNode, reliable } from "../../../device/algorithms/broadcast/index.ts";
 import { bracha } from "../../../device/algorithms/byzantine/index.ts";
 import type { Program } from "../../../device/node/index.ts";
 import { trialCaveats } from "../../report/trial-figures.ts";
 import type { WorkloadName } from "../../workload/names.ts";
+import type { StartHost } from "./drive.ts";
 import { Interrupted } from "./guarded.ts";
 import { meshBench } from "./node-bench.ts";
 import {
@@ -124,6 +125,27 @@ describe("a wrong program is invalid, with the reason", () => {
 
 test("a token may travel for ever", async () => {
   expect(await tryProgram("echo", bouncing(1), { durationUs: 6_000_000 })).toMatchObject({ verdict: "valid" });
+});
+
+test("a run whose virtual time hardly passes is given up, without blame", async () => {
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  onTestFinished(() => clock.mockRestore());
+  const slowlyTicking: StartHost = ({ id }, listener) => ({
+    turn: ({ atMs }, done) =>
+      setImmediate(() => {
+        nowMs += 100;
+        if (atMs === 0) listener.onReady(id);
+        done({ messages: [], wakeMs: atMs + 1 });
+        listener.onAnswer();
+      }),
+    kill: () => undefined,
+  });
+  const { verdict, promises } = await tryHosts("echo", slowlyTicking, { bench: meshBench(10) });
+  expect([verdict, promises[0]?.reason]).toEqual([
+    "unknown",
+    expect.stringMatching(/took 30\.\d+ s for 0\.\d+ s of virtual/),
+  ]);
 });
 
 const stageCase = { stage: "elect", seed: 1, nodeCount: 3, schedule: "cut:A,heal" } as const;
