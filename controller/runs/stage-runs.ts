@@ -35,7 +35,7 @@ const usualNodeCount = 3;
 /** The time for a failing run and the attempts to shrink it. None begins that would probably end later. */
 const shrinkMsMax = { virtual: 20_000, real: 60_000 };
 
-/** Runs a stage. In virtual time, the run that it returns is repeated, and `again` is the result. */
+/** Runs a stage. In virtual time, the run that it returns is repeated unless that is costly, and `again` is the result. */
 export async function runStage(
   plan: StagePlan,
   program: NodeProgram,
@@ -75,7 +75,8 @@ export async function runStage(
     next = searching.next(run);
   }
   const { run } = next.value;
-  const isCutShort = run.result.interrupted || (run.judged.verdict === "invalid" && run.result.isCostly === true);
+  const { interrupted, benchFailure, isCostly = false } = run.result;
+  const isCutShort = interrupted || benchFailure !== undefined || (run.judged.verdict === "invalid" && isCostly);
   const again = isRealTime || isCutShort ? null : await runCase(run.stageCase, watcher.onMessage);
   for (const log of readdirSync(folder)) rmSync(join(folder, log));
   for (const [log, bytes] of logsOf.get(run) ?? []) writeFileSync(join(folder, log), bytes);
