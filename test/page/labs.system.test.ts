@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { applyPatch } from "../../controller/labs/patch.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
 import type { LoopbackServer } from "../../device/broker/loopback-server.ts";
@@ -53,6 +54,10 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
     await button(page, "line 8").click();
     await button(page, "a hint (1 of 3)").click();
     await page.getByText("Which node could still send it to n3?").waitFor();
+
+    await replaceCode(page, applyPatch(fileOfLab("answer/tell.ts"), fileOfLab("wrong/remembers-100-messages.patch")));
+    await headline(page, 'n2 delivered "1" twice.').waitFor();
+    await page.getByText("After a year, the late copies arrive.").waitFor();
 
     await replaceCode(page, fileOfLab("answer/tell.ts"));
     await headline(page, "All 3 promises hold.").waitFor();
