@@ -185,8 +185,7 @@ export function runGuarded(guard: Guard, trial: Trial, advance: () => void): boo
     return true;
   } catch (error) {
     if (!(error instanceof Interrupted)) throw error;
-    if (error.timeoutMs !== null)
-      throw new EndlessTurn(trial.turn, `the program has run for ${error.timeoutMs / 1_000} s`);
+    if (error.excess !== null) throw new EndlessTurn(trial.turn, `the program has ${error.excess}`);
     return false;
   }
 }

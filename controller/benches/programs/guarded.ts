@@ -1,7 +1,10 @@
 /** Interrupts in-process code that never returns, so that a learner's infinite loop does not hang the command. */
 
+import { once } from "node:events";
 import { promiseHooks } from "node:v8";
 import { Script } from "node:vm";
+import { Worker } from "node:worker_threads";
+import { platform } from "../../../device/board/platform.ts";
 import { errorCode } from "../../../device/errors.ts";
 import { UserError } from "../../shell.ts";
 
@@ -14,6 +17,13 @@ const timeoutsMs = [10_000, 20_000];
 const lastTimeoutMs = 40_000;
 /** The most callbacks of promises in a row, without a turn of the event loop. */
 const callbacksMax = 5_000_000;
+/** How much memory one call may take, as in the labs. Node.js ends the process at an array of twice that size. */
+const growthMibMax = 700;
+
+/** Shared with `memory-guard.mjs`. */
+const [call, stopped] = [new Int32Array(new SharedArrayBuffer(4)), new Int32Array(new SharedArrayBuffer(4))];
+let calls = 0;
+let memoryGuard: Worker | null = null;
 
 /** Calls a synchronous function. @throws {Interrupted} */
 export type Guard = <Result>(action: () => Result) => Result;
@@ -21,12 +31,12 @@ export type Guard = <Result>(action: () => Result) => Result;
 /** Thrown if code does not end, or on Ctrl-C. */
 export class Interrupted extends Error {
   override readonly name = "Interrupted";
-  /** How long the code has run; `null` after Ctrl-C. */
-  readonly timeoutMs: number | null;
+  /** What the code has done too much of, as in "run for 10 s"; `null` after Ctrl-C. */
+  readonly excess: string | null;
 
-  constructor(timeoutMs: number | null) {
+  constructor(excess: string | null) {
     super("Interrupted.");
-    this.timeoutMs = timeoutMs;
+    this.excess = excess;
   }
 }
 
@@ -38,6 +48,7 @@ class Starved extends Error {}
  * if the machine was too busy, the work starts again with more time.
  */
 export async function withGuard<Result>(work: (guard: Guard) => Result | Promise<Result>): Promise<Result> {
+  await startMemoryGuard();
   const stopWatching = watchPromises();
   try {
     for (const timeoutMs of timeoutsMs) {
@@ -52,6 +63,15 @@ export async function withGuard<Result>(work: (guard: Guard) => Result | Promise
   } finally {
     stopWatching();
   }
+}
+
+/** It needs signals, as a pause does. */
+async function startMemoryGuard(): Promise<void> {
+  if (memoryGuard !== null || platform.whyNoPause !== null) return;
+  const workerData = { call, stopped, growthBytesMax: growthMibMax << 20 };
+  memoryGuard = new Worker(new URL("./memory-guard.mjs", import.meta.url), { workerData, execArgv: [] });
+  await once(memoryGuard, "message");
+  memoryGuard.unref();
 }
 
 /** An endless chain of promises runs outside of the guard, and nothing can stop it. So the uncaught error ends this process. */
@@ -76,13 +96,19 @@ function watchPromises(): () => void {
 function guarded<Result>(action: () => Result, timeoutMs: number, dueMs: number): Result {
   const before = process.cpuUsage();
   Reflect.set(globalThis, entry, action);
+  calls += 1;
+  Atomics.store(call, 0, calls);
   try {
     return script.runInThisContext({ timeout: timeoutMs, breakOnSigint: true });
   } catch (error) {
     const code = errorCode(error);
-    if (code === "ERR_SCRIPT_EXECUTION_INTERRUPTED") throw new Interrupted(null);
+    if (code === "ERR_SCRIPT_EXECUTION_INTERRUPTED") {
+      throw new Interrupted(Atomics.load(stopped, 0) === calls ? `taken ${growthMibMax} MiB of memory` : null);
+    }
     if (code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
     const { user, system } = process.cpuUsage(before);
-    throw user + system < dueMs * 1_000 ? new Starved() : new Interrupted(timeoutMs);
+    throw user + system < dueMs * 1_000 ? new Starved() : new Interrupted(`run for ${timeoutMs / 1_000} s`);
+  } finally {
+    Atomics.store(call, 0, 0);
   }
 }

@@ -105,6 +105,8 @@ for line in sys.stdin:
       "require('node:fs').appendFileSync('pids', child.pid + '\\n');",
   ),
   "echo.mjs": "export default () => ({ echo: ({ echo }) => ({ echo }) });\n",
+  "grows.mjs":
+    "export default () => ({ echo: () => { for (const all = []; ; ) all.push(new Array(1e5).fill(7)); } });\n",
   "plain.py": "print(1)\n",
   "node.py": 'print("listening on stdin", flush=True)\ninput()\n',
   "echo.py":
@@ -270,6 +272,14 @@ describe("adrift test with processes", () => {
     const pids = readFileSync(join(folder, "pids"), "utf8").trim().split("\n").map(Number);
     expect(pids.length).toBeGreaterThan(0);
     await vi.waitFor(() => expect(pids.filter(isAlive)).toEqual([]), { timeout: 120_000 });
+  });
+
+  test("a node without a process that fills the memory is stopped in time", async () => {
+    const { status, out } = await run("-w echo grows.mjs");
+    expect(out.replaceAll(/\s+/g, " ")).toMatch(
+      /does not finish its work on the message .* has taken 700 MiB of memory/,
+    );
+    expect(status).toBe(1);
   });
 
   test("a node without a process cannot be repeated alone, and the message says so", async () => {
