@@ -11,8 +11,15 @@ import { lettersOf, type StageCase, scheduleOf } from "./schedule.ts";
 
 const requests = ["write:L", "write:L,write:L", "writes:L", "read:L", "write:L,cas:F", "load", "agree"];
 
-/** What a new leader meets first: a client, or followers whose logs it has not changed yet. */
-const openings = ["read:L", "cas:L", "load", "write:L,read:F,cas:F,repeat:F", "cut:>,wait", "heal,wait"];
+/** What a new leader meets first: clients, or old messages and followers whose logs it has not changed yet. */
+const openings = [
+  "read:L",
+  "cas:L",
+  "load",
+  "write:L,read:F,cas:F,repeat:F",
+  "heal,repeat:*,wait",
+  "heal,cut:F,swaps:L,write:L,heal,repeat:*",
+];
 
 /** `R` is one of the requests. */
 const faults = [
@@ -49,6 +56,7 @@ const elections = [
   "cut:!,elect:L,cut:LF,write:L,crash:F,start:F,cut:^,elect:L",
   "cut:!,elect:L,cut:LF,write:L,cut:^,elect:L",
   "crash:*,start:*,cut:!,elect:L",
+  // A rival can win only among more nodes than the smallest majority.
   "cut:!,heal,cut:F,rivals,elect:L,repeat:*",
   "heal,late:L,read:L,write:L,cut:!,elect:L,write:L,read:F,heal",
 ];
@@ -68,7 +76,7 @@ export function hostileCase(seed: number, random: Random, nodeCount = random.pic
   };
   // In a hasty schedule most leaders commit nothing, so that logs diverge as in Figure 8.
   const isHasty = random.chance(1, 3);
-  const phrases = [random.pick(requests)];
+  const phrases = ["swaps:L", random.pick(requests)];
   for (let left = random.between(terms.min, terms.max + 1); left > 0; left -= 1) {
     if (!isHasty && random.chance(2, 3))
       phrases.push(random.pick(chosen.faults).replace("R", random.pick(chosen.requests)));
@@ -79,7 +87,7 @@ export function hostileCase(seed: number, random: Random, nodeCount = random.pic
     if (!isHasty || random.chance(1, 4)) phrases.push(random.pick(openings));
   }
   const cast = new Cast(lettersOf(nodeCount), random);
-  const schedule = scheduleOf([...phrases, "write:L"]).replaceAll(/[LF?*<>!^]/g, (sign) => cast.lettersOf(sign));
+  const schedule = scheduleOf([...phrases, "swaps:L"]).replaceAll(/[LF?*<>!^]/g, (sign) => cast.lettersOf(sign));
   return { stage: "hostile", seed, nodeCount, schedule };
 }
 

@@ -27,6 +27,7 @@ const verbsWithNodes = [
   "writes",
   "read",
   "cas",
+  "swaps",
   "cut",
   "mute",
   "deaf",

@@ -121,6 +121,9 @@ mistakes:
     hint: |
       `leaderCommit` is an index into the leader's log, and a follower may have other entries there. So it must first compare the term of
       the previous entry, and then commit only up to the last entry of this message.
+  applies-twice:
+    when: '"the committed log explains the answers".*"cas key 2'
+    hint: This node's store is not what the committed log gives. Each entry must be applied exactly once. Can a late message lower `commitIndex`? Is the store rebuilt from the first entry after a restart?
   answers-early:
     when: '"the committed log explains the answers"'
     hint: An entry in the leader's log can still be lost. Answer when the entry is applied, and check that the entry at that index is still the client's.

@@ -61,8 +61,8 @@ export class Director {
   readonly #scene: Scene;
   /** How late a report may be. */
   readonly #slackUs: number;
-  /** In the stage `hostile`, the schedule's clients wait until the run ends, and so get the late answers of a deposed leader. */
-  readonly #isHostile: boolean;
+  /** Whether the schedule's clients wait until the run ends, and so get the late answers of a deposed leader. */
+  readonly #hasPatientClients: boolean;
   /** The nodes, by their letters. An election changes the order. */
   readonly #cast: string[];
   readonly #moments: { readonly atUs: number; text: string }[] = [];
@@ -74,13 +74,15 @@ export class Director {
   #wake: Ticket = noTicket;
   /** The last value that a client has tried to store. No two are the same. */
   #value = 0;
+  /** The last value of key 2 that was acknowledged in time; `null` before the first. */
+  #swapped: number | null = null;
 
   constructor({ bench, isRealTime }: TrialSettings, stageCase: StageCase, parts: DirectorParts) {
     const { world, random } = parts;
     this.#stageCase = stageCase;
     this.#parts = parts;
     this.#slackUs = slackOf(!isRealTime).reportUs;
-    this.#isHostile = stageCase.stage === "hostile";
+    this.#hasPatientClients = stageCase.stage === "hostile";
     this.#cast = bench.boards.map(({ name }) => name);
     const network = new StageNetwork(world, bench, random);
     const ask: Scene["ask"] = (node, type, patienceUs) => this.#ask(node, this.#requestOf(type), true, patienceUs);
@@ -147,7 +149,7 @@ export class Director {
       yield* agree(this.#scene);
       yield* succeed(this.#scene, "read");
     }
-    if (this.#isHostile) clients.giveUpAll();
+    if (this.#hasPatientClients) clients.giveUpAll();
     while (clients.openCount > 0) yield Infinity;
     // The checker excuses what happens just before the end.
     yield* pause(world, 2.1 * this.#slackUs);
@@ -182,6 +184,9 @@ export class Director {
         );
         return yield* this.#await(nodes, burst);
       }
+      case "swaps":
+        for (const node of nodes) yield* this.#swaps(node);
+        return;
       case "load":
         return yield* this.#load();
       case "cut":
@@ -265,6 +270,24 @@ export class Director {
     );
   }
 
+  /**
+   * Writes key 2 once, and from then on sends two swaps in the wrong order. No write repairs that key, and the first swap
+   * succeeds if it is applied again. So the next swaps show whether a node has skipped or repeated an entry.
+   */
+  *#swaps(node: string): Waiting {
+    const [key, from, to] = [2, this.#swapped, this.#value + 1];
+    this.#value += 2;
+    const swaps = [
+      { type: "cas", key, from: to, to: to + 1 },
+      { type: "cas", key, from, to },
+    ];
+    const requests = (from === null ? [{ type: "write", key, value: to }] : swaps).map((body) =>
+      this.#ask(node, body, true),
+    );
+    yield* this.#await([node], requests);
+    if (requests.at(-1)?.call?.answer?.type?.endsWith("_ok")) this.#swapped = to;
+  }
+
   /** Sends random requests within an election timeout, half of them to the leader. */
   *#load(): Waiting {
     const { world, view, network } = this.#scene;
@@ -272,9 +295,11 @@ export class Director {
     this.#note(`Clients send ${loadRequests} requests to all nodes.`);
     for (let sent = 0; sent < loadRequests; sent += 1) {
       const leader = random.chance(1, 2) ? view.leaderOf(network.majority()) : undefined;
-      const node = leader ?? random.pick(this.#cast);
-      const key = this.#isHostile && random.chance(1, 4) ? 2 : 1;
-      this.#ask(node, this.#requestOf(random.pick(["read", "write", "cas"] as const), key), false);
+      this.#ask(
+        leader ?? random.pick(this.#cast),
+        this.#requestOf(random.pick(["read", "write", "cas"] as const)),
+        false,
+      );
       if (random.chance(2, 3)) yield* pause(world, view.timeoutUs / 8);
     }
   }
@@ -283,7 +308,7 @@ export class Director {
   *#await(nodes: readonly string[], requests: readonly Asked[]): Waiting {
     const { world, network, view } = this.#scene;
     const isHindered = network.isDisturbed || nodes.some((node) => !network.majority().includes(node));
-    const limitUs = isHindered || this.#isHostile ? Math.round(view.timeoutUs / 3) : Infinity;
+    const limitUs = isHindered || this.#hasPatientClients ? Math.round(view.timeoutUs / 3) : Infinity;
     yield* until(
       world,
       () => requests.every(({ call }) => call !== null),
@@ -291,7 +316,12 @@ export class Director {
     );
   }
 
-  #ask(node: string, body: Body, isNoted: boolean, patienceUs = this.#isHostile ? endlessPatienceUs : 0): Asked {
+  #ask(
+    node: string,
+    body: Body,
+    isNoted: boolean,
+    patienceUs = this.#hasPatientClients ? endlessPatienceUs : 0,
+  ): Asked {
     const { clients, load } = this.#parts;
     const asked: Asked = { call: null };
     const request = `"${requestText(body)}"`;
@@ -309,7 +339,8 @@ export class Director {
     return asked;
   }
 
-  #requestOf(type: "read" | "write" | "cas", key = 1): Body {
+  #requestOf(type: "read" | "write" | "cas"): Body {
+    const key = 1;
     if (type === "read") return { type, key };
     this.#value += 1;
     return type === "write" ? { type, key, value: this.#value } : { type, key, from: this.#value - 1, to: this.#value };
