@@ -86,7 +86,7 @@ export class Director {
     this.#cast = bench.boards.map(({ name }) => name);
     const network = new StageNetwork(world, bench, random);
     const ask: Scene["ask"] = (node, type, patienceUs) => this.#ask(node, this.#requestOf(type), true, patienceUs);
-    this.#scene = { world, network, view: new ClusterView(), ask };
+    this.#scene = { world, network, view: new ClusterView(), extraTimeouts: 0, ask };
   }
 
   get record(): StageRecord {
@@ -324,6 +324,8 @@ export class Director {
   ): Asked {
     const { clients, load } = this.#parts;
     const asked: Asked = { call: null };
+    // These requests make logs long, and each entry may take a follower one heartbeat to refuse and one to receive.
+    if (patienceUs === endlessPatienceUs) this.#scene.extraTimeouts += 1;
     const request = `"${requestText(body)}"`;
     const moment = isNoted ? this.#note(`A client sends ${node} ${request}.`) : null;
     const timeoutUs = Math.max(patienceUsMin, patienceUs, 2 * this.#slackUs, 2 * this.#scene.view.timeoutUs);

@@ -21,6 +21,8 @@ export type Scene = {
   readonly world: NodeWorld;
   readonly network: StageNetwork;
   readonly view: ClusterView;
+  /** How many election timeouts later than usual progress is due. Never falls. */
+  extraTimeouts: number;
   /** Lets a new client send a request, and wait at least `patienceUs` for the answer. */
   ask(node: string, type: "write" | "read", patienceUs: number): Asked;
 };
@@ -150,8 +152,9 @@ export function requestText(body: Body): string {
   return commandText({ body });
 }
 
-function limitUsOf({ network, view: { timeoutUs } }: Scene): number {
-  return network.isDisturbed ? hopeTimeouts * timeoutUs : Math.max(patience.usMin, patience.timeouts * timeoutUs);
+function limitUsOf({ network, view: { timeoutUs }, extraTimeouts }: Scene): number {
+  if (network.isDisturbed) return hopeTimeouts * timeoutUs;
+  return Math.max(patience.usMin, (patience.timeouts + extraTimeouts) * timeoutUs);
 }
 
 function stall(scene: Scene, property: RaftProperty, what: string, rule: string, waitedUs = limitUsOf(scene)): Stall {

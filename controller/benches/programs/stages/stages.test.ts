@@ -183,6 +183,23 @@ test("a Raft with a timeout of 5 s passes if its first election begins at once, 
   expect(tryCase(program, { stage: "replicate", seed: 1, nodeCount: 3, schedule: "agree" })?.problem).toBeUndefined();
 });
 
+test("a follower that gets one entry with each heartbeat has time for the long logs of the stage hostile", () => {
+  const program = changed(raftOf({ timeoutMs: 1_000, batchMax: 1 }), ({ send, after }) => {
+    const busy = new Set<string>();
+    return {
+      send: (to, body) => {
+        if (body.type !== "append") return send(to, body);
+        if (busy.has(to)) return;
+        busy.add(to);
+        after(600, () => busy.delete(to));
+        send(to, body);
+      },
+    };
+  });
+  const schedule = `cut:A,elect:B,${"writes:B,".repeat(12)}agree`;
+  expect(tryCase(program, { stage: "hostile", seed: 1, nodeCount: 3, schedule })?.problem).toBeUndefined();
+});
+
 test("repeated messages count as a fault", () => {
   const settings = stageSettings({ stage: "replicate", seed: 1, nodeCount: 3, schedule: "repeat:B" }, false);
   expect(runInProcess(settings, raftOf({})).faults).toHaveLength(1);
