@@ -97,7 +97,7 @@ class Cast {
   readonly #random: Random;
   #leader = "A";
   #former = "B";
-  /** The nodes of the latest sign. Before an election, they are those that have the leader's last entries. */
+  /** The nodes of the latest `F` or `<`. After a closing, they have the leader's last entries. */
   #latest = "";
 
   constructor(letters: readonly string[], random: Random) {

@@ -102,7 +102,7 @@ mistakes:
     hint: The candidate counted a vote that it did not get in this term. Is it left from its last election? A majority is more than half of all nodes, and each vote must be reported.
   obeys-an-old-leader:
     when: '(cut off|no other node|are lost)[^]*"a committed entry is never removed"|"terms never fall"|"leader append-only"|"a node is in the latest term'
-    hint: Compare the terms before anything else. A higher term makes any node a follower of that term. A message with a lower term is from a deposed leader, and changes nothing.
+    hint: Compare the terms before anything else. A higher term makes any node a follower of that term. A message with a lower term is from a deposed leader, and changes nothing. No other message that you refuse may change the log either.
   cuts-on-late-append:
     when: '"a committed entry is never removed"'
     hint: A late or repeated message has fewer entries than the follower. Remove entries only from one that has the same index as a new one, and another term.
