@@ -6,6 +6,9 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
+const boardEntry = "device/board/main.ts";
+/** Shows `adrift deploy` the highest label of a data folder that the program opens. */
+const labelMark = "// adrift-label-max 3\n";
 
 /**
  * Writes `board.mjs` and `broker.mjs` into a folder.
@@ -15,7 +18,7 @@ const root = fileURLToPath(new URL("..", import.meta.url));
  */
 export async function bundlePrograms(folder) {
   const [board, broker] = await Promise.all([
-    bundle("device/board/main.ts", join(folder, "board.mjs")),
+    bundle(boardEntry, join(folder, "board.mjs")),
     bundle("device/board/broker-main.ts", join(folder, "broker.mjs")),
   ]);
   return { board: board.outFile, broker: broker.outFile };
@@ -49,6 +52,7 @@ function licenceOf(folder) {
  * @param {string[]} external the packages to leave out
  */
 async function bundle(entry, outFile, external = []) {
+  const marks = entry === boardEntry ? labelMark : "";
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     entryPoints: [entry],
@@ -63,7 +67,7 @@ async function bundle(entry, outFile, external = []) {
     define: { adriftVersion: JSON.stringify(packageVersion()) },
     // CommonJS packages call `require` for Node's modules, but an ES module has no `require`.
     banner: {
-      js: 'import{createRequire as adriftRequire}from"node:module";const require=adriftRequire(import.meta.url);',
+      js: `${marks}import{createRequire as adriftRequire}from"node:module";const require=adriftRequire(import.meta.url);`,
     },
     write: false,
     logLevel: "warning",

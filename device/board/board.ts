@@ -9,6 +9,7 @@ import { randomBytes } from "node:crypto";
 import type { GatewayDriver } from "../gateway/driver.ts";
 import type { GatewayHost } from "../gateway/gateway.ts";
 import type { ProtocolName } from "../gateway/protocols.ts";
+import { contentLabels } from "../machine/labels.ts";
 import { createMachines } from "../machine/machines.ts";
 import type { Keys } from "../mqtt/keys.ts";
 import { createRandom } from "../random.ts";
@@ -240,7 +241,7 @@ export class Board {
       },
       // Different in each boot, so that late replies to an earlier boot match no request.
       random: createRandom(randomBytes(16).toString("hex")),
-      options: this.#options,
+      options: { ...this.#options, storage: { ...this.#options.storage, labels: contentLabels } },
       machines: createMachines,
       ...correctRules,
       observer: both(this.#recorder, driver),

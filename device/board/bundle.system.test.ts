@@ -17,6 +17,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { freePort } from "../mqtt/free-port.fixture.ts";
+import { bootLabels } from "../storage/sealed-text.ts";
 import type { BrokerOrder } from "./broker-orders.ts";
 import { provision } from "./disk/data-folder.ts";
 
@@ -37,6 +38,10 @@ afterEach(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("given the bundled programs in a separate folder", () => {
+  test("then the board's first line has the highest label that it opens", () => {
+    expect(readFileSync(programs.board, "utf8").split("\n", 1)).toEqual([`// adrift-label-max ${bootLabels.at(-1)}`]);
+  });
+
   test("then each is one JavaScript file of limited size, without native modules", () => {
     expect(readdirSync(folder).toSorted()).toEqual(["board.mjs", "broker.mjs"]);
     for (const file of Object.values(programs)) {

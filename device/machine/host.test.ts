@@ -216,13 +216,10 @@ describe("several machines", () => {
     expect(newer.host.query("list", null)).toEqual({ ok: true, value: [] });
   });
 
-  it("given an unknown machine, when a command addresses it, then it is refused with the reason", () => {
+  it("given an unknown machine, when a command addresses it, then it is refused before the log, and never skipped in it", () => {
     const board = bench();
     const session = board.register();
-    expect(board.add(session, 1, { machine: "lock" }).outcome).toEqual({
-      kind: "refused",
-      error: 'There is no machine "lock" here, only kv.',
-    });
+    expect(() => board.add(session, 1, { machine: "lock" })).toThrow('Entry 2 is for the machine "lock"');
     expect(board.host.check("lock", null)).toMatch(/no machine "lock"/);
     expect(board.host.query("lock", null)).toMatchObject({ ok: false });
   });

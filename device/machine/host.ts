@@ -54,6 +54,13 @@ type CommandApplied<Kind> = {
   readonly outcome: AppliedOutcome;
 };
 
+/** An entry is for a machine that this version lacks. A board that skipped it would have another state than the others. */
+export class UnknownMachine extends Error {
+  constructor(index: number, machine: string) {
+    super(`Entry ${index} is for the machine "${machine}", which this version of Adrift lacks. Update this board.`);
+  }
+}
+
 /** Settings of a host. */
 export type MachineHostOptions = {
   /** Creates the empty machines, with unique names. Must be the same on every board. */
@@ -74,7 +81,7 @@ export type RestorePart = (part: StatePart) => void;
 export type MachineHost = {
   /**
    * Applies the committed command entry at `index`. Invalid `data` does not throw. Throws if `index` is not greater
-   * than the last applied one; the board must stop then.
+   * than the last applied one, and `UnknownMachine` if this host lacks the entry's machine; the board must stop then.
    */
   apply(index: number, data: string): Applied;
 
@@ -170,6 +177,9 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
       state.lastIndex = index;
       const entry = decodeCommand(data, index);
       if (entry === null) return undecodable;
+      if (entry.kind !== "register" && entry.machine !== refusalName && !state.machines.has(entry.machine)) {
+        throw new UnknownMachine(index, entry.machine);
+      }
       state.nowMs = Math.max(state.nowMs, entry.timeMs);
       state.sessions.expire(state.nowMs);
       switch (entry.kind) {

@@ -50,6 +50,11 @@ export function encodeCommand(entry: LogCommand): string {
   }
 }
 
+/** The machine that an encoded command addresses, if any. Reads only the beginning, as `encodeCommand` writes it. */
+export function machineOfCommand(data: string): string | undefined {
+  return /^\{(?:"upkeep"|"client":"(?:[^"\\]|\\.)*",(?:"\w+":\d+,){3}"machine"):"([^"]*)"/.exec(data)?.[1];
+}
+
 /**
  * Decodes a command from the log; `null` if the text is invalid. All boards return the same result. The entry's `index`
  * only selects a place in the cache.

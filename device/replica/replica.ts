@@ -7,7 +7,13 @@
  */
 
 import { messageOf } from "../errors.ts";
-import { createMachineHost, type MachineHost, type RestorePart, type StatePart } from "../machine/host.ts";
+import {
+  createMachineHost,
+  type MachineHost,
+  type RestorePart,
+  type StatePart,
+  UnknownMachine,
+} from "../machine/host.ts";
 import {
   type Effects,
   type Entry,
@@ -227,15 +233,16 @@ export class Replica {
     });
   }
 
-  /** Runs a step unless this replica has stopped. A violated invariant stops it; any other error is thrown. */
+  /** Runs a step unless this replica has stopped. A violated invariant or an unknown machine stops it; other errors are thrown. */
   #guard(step: () => void): void {
     if (this.#stopped !== null) return;
     try {
       step();
     } catch (error) {
-      if (!(error instanceof InvariantViolation)) throw error;
       if (error instanceof LostEntries) this.#abandonDisk(error);
-      else this.#stop(error.message, error.invariant);
+      else if (error instanceof InvariantViolation) this.#stop(error.message, error.invariant);
+      else if (error instanceof UnknownMachine) this.#stop(error.message);
+      else throw error;
     }
   }
 

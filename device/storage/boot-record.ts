@@ -5,7 +5,7 @@
 
 import { isObject, isText, parseJson, toAsciiJson } from "../json.ts";
 import type { MemberId } from "../raft/types.ts";
-import { sealText, type Unreadable, unsealText } from "./sealed-text.ts";
+import { bootKind, bootLabels, sealText, type Unreadable, unsealText } from "./sealed-text.ts";
 
 /** The owner of a disk. */
 export type BootRecord = {
@@ -24,21 +24,21 @@ const bootStates = ["formatting", "formatted", "incomplete"] as const;
 
 /** The result of reading the boot record. */
 export type ReadBootRecord =
-  | { readonly kind: "valid"; readonly boot: BootRecord; readonly state: BootState }
+  | { readonly kind: "valid"; readonly boot: BootRecord; readonly state: BootState; readonly label: number }
   | Unreadable;
 
 /** The name of the boot record's file. */
 export const bootFile = "boot";
 
 /** Encodes the file. */
-export function encodeBootRecord(boot: BootRecord, state: BootState): Uint8Array {
+export function encodeBootRecord(boot: BootRecord, state: BootState, label?: number): Uint8Array {
   const { cluster, board, member } = boot;
-  return sealText(sealKind, `${toAsciiJson({ cluster, board, member, state })}\n`);
+  return sealText(bootKind, `${toAsciiJson({ cluster, board, member, state })}\n`, label);
 }
 
 /** Decodes the file. */
 export function decodeBootRecord(bytes: Uint8Array): ReadBootRecord {
-  const unsealed = unsealText(sealKind, bytes);
+  const unsealed = unsealText(bootKind, bytes, bootLabels);
   if (unsealed.kind !== "valid") return unsealed;
   const value = parseJson(unsealed.text);
   const boot = parseBootRecord(value);
@@ -47,7 +47,7 @@ export function decodeBootRecord(bytes: Uint8Array): ReadBootRecord {
   if (boot === null || state === undefined) {
     return { kind: "unknown", reason: "its checksum is right, but this version does not know its content" };
   }
-  return { kind: "valid", boot, state };
+  return { kind: "valid", boot, state, label: unsealed.label };
 }
 
 /** Parses a boot record; `null` if `value` is not one. */
@@ -56,5 +56,3 @@ export function parseBootRecord(value: unknown): BootRecord | null {
   const { cluster, board, member } = value;
   return isText(cluster) && isText(board) && isText(member) ? { cluster, board, member } : null;
 }
-
-const sealKind = "adrift-boot";

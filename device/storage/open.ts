@@ -3,6 +3,7 @@
 import { joinBytes } from "../bytes.ts";
 import { type Disk, type Done, orElse } from "./disk.ts";
 import { removeFiles } from "./files.ts";
+import { labelFor, raiseLabel } from "./labelling.ts";
 import { MemberStorage } from "./member-storage.ts";
 import { encodeRecord } from "./record.ts";
 import { recover, type ValidDisk } from "./recovery.ts";
@@ -19,11 +20,26 @@ export function openStorage(
   onPart: OnRecoveredPart,
   done: (opened: Opened) => void,
 ): void {
-  recover(disk, identity, onPart, (recovery) => {
-    if (recovery.kind !== "valid") return done(recovery);
-    repair(disk, recovery, (result) => {
-      done(result.ok ? ready(disk, recovery, options) : { kind: "failed", error: result.error });
-    });
+  const { labels } = options;
+  let snapshotLabel = 0;
+  const onLabelledPart: OnRecoveredPart = (number, part) => {
+    if (number === 0) snapshotLabel = labels?.ofSnapshot(part.data) ?? 0;
+    onPart(number, part);
+  };
+  recover(disk, identity, onLabelledPart, (found) => {
+    if (found.kind !== "valid") return done(found);
+    // An older version may have stored content without its label.
+    const label = labels
+      ? labelFor(found.log.replay.entries, labels, Math.max(found.label, snapshotLabel))
+      : found.label;
+    const finish: Done<null> = (result) => {
+      done(result.ok ? ready(disk, { ...found, label }, options) : { kind: "failed", error: result.error });
+    };
+    repair(
+      disk,
+      found,
+      label === found.label ? finish : orElse(finish, () => raiseLabel(disk, found.boot, label, finish)),
+    );
   });
 }
 

@@ -7,6 +7,7 @@ import { marksFile, type SortedFiles, sortFiles } from "./files.ts";
 import { LogReader, type LogTail, unknownFormat } from "./log-reader.ts";
 import { readAhead } from "./read-ahead.ts";
 import { readRecord } from "./record.ts";
+import { firstLabel } from "./sealed-text.ts";
 import { flushedThroughAfter, segmentFile } from "./segment.ts";
 import {
   decodeSnapshot,
@@ -26,6 +27,8 @@ export type RecoveryResult = Exclude<Opened, { readonly kind: "ready" }> | Valid
 export type ValidDisk = {
   readonly kind: "valid";
   readonly boot: BootRecord;
+  /** That of the boot record. */
+  readonly label: number;
   readonly log: LogReader;
   readonly tail: LogTail;
   readonly snapshot: FoundSnapshot | null;
@@ -73,6 +76,7 @@ class Recovery {
   readonly #files: SortedFiles;
   readonly #onPart: OnRecoveredPart;
   readonly #done: (result: RecoveryResult) => void;
+  #label = firstLabel;
 
   constructor(disk: Disk, files: SortedFiles, onPart: OnRecoveredPart, done: (result: RecoveryResult) => void) {
     this.#disk = disk;
@@ -93,6 +97,7 @@ class Recovery {
       if (record.kind === "unknown") return done(unknownFormat(bootFile, record.reason));
       if (record.kind === "broken") return done(damaged(bootFile, record.reason, null));
       const { boot, state } = record;
+      this.#label = record.label;
       const refusal = checkIdentity(boot, identity);
       if (refusal !== null) return done({ kind: "refused", file: bootFile, reason: refusal });
       if (state === "formatting") return done({ kind: "empty" });
@@ -128,7 +133,8 @@ class Recovery {
     // A snapshot that does not match was being installed when the power was cut. The log has no restart record for it.
     const fitting = this.#files.snapshots.filter(({ index, term }) => log.replay.termAt(index) === term);
     const readNewest = (firstDamage: Damage | null): void => {
-      const finish = (found: FoundSnapshot | null) => this.#done(conclude(boot, this.#files, log, found, firstDamage));
+      const finish = (found: FoundSnapshot | null) =>
+        this.#done(conclude({ boot, label: this.#label }, this.#files, log, found, firstDamage));
       const file = fitting.pop()?.file;
       if (file === undefined) finish(null);
       else this.#readSnapshot(file, finish, (damage) => readNewest(firstDamage ?? damage));
@@ -198,7 +204,7 @@ class Recovery {
 }
 
 function conclude(
-  boot: BootRecord,
+  { boot, label }: Pick<ValidDisk, "boot" | "label">,
   files: SortedFiles,
   log: LogReader,
   snapshot: FoundSnapshot | null,
@@ -221,6 +227,7 @@ function conclude(
   return {
     kind: "valid",
     boot,
+    label,
     log,
     tail,
     snapshot,

@@ -10,32 +10,39 @@ import { crc32c } from "../crc32c.ts";
 import { asciiBytes, readAscii, writeAscii } from "./ascii.ts";
 
 /** The result of reading a sealed file. */
-export type Unsealed = { readonly kind: "valid"; readonly text: string } | Unreadable;
+export type Unsealed = { readonly kind: "valid"; readonly text: string; readonly label: number } | Unreadable;
 
 /** Why a file cannot be read. `unknown`: it is intact as far as this version can check, so it must never be erased. */
 export type Unreadable =
   | { readonly kind: "broken"; readonly reason: string }
   | { readonly kind: "unknown"; readonly reason: string };
 
-/** Formats 1 and 2 both have this label, and differ in their content. The next format has the label 3. */
-const label = "1";
+/** The label of a file whose format has not changed since format 1. */
+export const firstLabel = 1;
 
-const kinds = ["adrift-boot", "adrift-boot-number", "adrift-snapshot"];
+/** The kind of the boot record, whose label stands for the whole disk. */
+export const bootKind = "adrift-boot";
+/** The labels of a boot record that this version knows. */
+export const bootLabels: readonly number[] = [firstLabel, 3];
+
+const kinds = [bootKind, "adrift-boot-number", "adrift-snapshot"];
 
 /** Encodes `text` as a file of this kind. */
-export function sealText(kind: string, text: string): Uint8Array {
+export function sealText(kind: string, text: string, label = firstLabel): Uint8Array {
   const bytes = asciiBytes(`00000000 ${kind} ${label}\n${text}`);
   writeAscii(bytes, 0, checksumText(bytes));
   return bytes;
 }
 
-/** Decodes a file of this kind and checks its checksum and label. */
-export function unsealText(kind: string, bytes: Uint8Array): Unsealed {
+/** Decodes a file of this kind, and checks its checksum and that it has one of these labels. */
+export function unsealText(kind: string, bytes: Uint8Array, labels: readonly number[] = [firstLabel]): Unsealed {
   if (bytes.length < checksumLength) return { kind: "broken", reason: `it ends after ${bytes.length} bytes` };
   const endOfLine = bytes.indexOf(0x0a);
   const [, actualKind = "", actualLabel = ""] = readAscii(bytes, 0, Math.max(endOfLine, 0)).split(" ");
+  const label = labels.find((each) => String(each) === actualLabel);
+  const isOfAnother = actualKind === kind && /^\d+$/.test(actualLabel) && label === undefined;
   // Another format may have another checksum.
-  if (actualKind === kind && /^\d+$/.test(actualLabel) && actualLabel !== label && !isLabelDamaged(bytes, endOfLine)) {
+  if (isOfAnother && !labels.some((each) => isDamagedLabel(String(each), bytes, endOfLine))) {
     return { kind: "unknown", reason: `it has format ${actualLabel}, which this version does not know` };
   }
   const expected = readAscii(bytes, 0, checksumLength);
@@ -46,19 +53,20 @@ export function unsealText(kind: string, bytes: Uint8Array): Unsealed {
       reason: `its checksum is ${actual}, but its first line has ${JSON.stringify(expected)}`,
     };
   }
-  if (actualKind !== kind || actualLabel !== label) {
+  if (actualKind !== kind || label === undefined) {
     // A known file in the place of another one is a misdirected write.
-    const isKnown = actualLabel === label && kinds.includes(actualKind);
-    const reason = `it is labelled "${actualKind} ${actualLabel}", not "${kind} ${label}"`;
+    const isKnown =
+      kinds.includes(actualKind) && (actualKind === bootKind ? bootLabels : [firstLabel]).includes(Number(actualLabel));
+    const reason = `it is labelled "${actualKind} ${actualLabel}", not "${kind} ${labels.join(" or ")}"`;
     return { kind: isKnown ? "broken" : "unknown", reason };
   }
-  return { kind: "valid", text: readAscii(bytes, endOfLine + 1, bytes.length) };
+  return { kind: "valid", text: readAscii(bytes, endOfLine + 1, bytes.length), label };
 }
 
 const checksumLength = 8;
 
-/** Whether the checksum is that of the same file with this version's label. */
-function isLabelDamaged(bytes: Uint8Array, endOfLine: number): boolean {
+/** Whether the checksum is that of the same file with this label. */
+function isDamagedLabel(label: string, bytes: Uint8Array, endOfLine: number): boolean {
   const relabelled = Uint8Array.from(bytes);
   writeAscii(relabelled, endOfLine - label.length, label);
   return checksumText(relabelled) === readAscii(bytes, 0, checksumLength);

@@ -14,6 +14,15 @@ export type StorageIdentity = { readonly cluster: string; readonly board: string
 export type StorageOptions = {
   /** The size at which a segment of the log is full. Default: 1 MiB. */
   readonly segmentBytesMax?: number;
+  /** Without them, the disk keeps its label. */
+  readonly labels?: ContentLabels;
+};
+
+/** The label that a disk needs before it holds a command, or a snapshot with this first part. At most `max`. */
+export type ContentLabels = {
+  readonly max: number;
+  ofCommand(data: string): number;
+  ofSnapshot(firstPart: string): number;
 };
 
 /** Receives the parts of the newest snapshot during opening. Part 0 may come again, if a newer snapshot was broken. */

@@ -2,11 +2,13 @@
 
 import { describe, expect, inject, test } from "vitest";
 import { createMachineHost, type MachineHost, type RestorePart } from "../../device/machine/host.ts";
+import { contentLabels } from "../../device/machine/labels.ts";
 import { encodeCommand } from "../../device/machine/log-command.ts";
 import { createMachines } from "../../device/machine/machines.ts";
 import type { Snapshot } from "../../device/raft/index.ts";
 import { createRandom } from "../../device/random.ts";
 import { open } from "../../device/replica/opening.ts";
+import { decodeBootRecord } from "../../device/storage/boot-record.ts";
 import type { Recovered, Storage } from "../../device/storage/index.ts";
 import { goodDiskTiming, SimDisk } from "../../sim/kernel/disk.ts";
 import { EventQueue } from "../../sim/kernel/queue.ts";
@@ -22,12 +24,12 @@ class Card {
   readonly disk: SimDisk;
   readonly #board: string;
 
-  constructor(release: ReleaseName, board: string, seed = 0) {
+  constructor(release: ReleaseName, board: string, seed = 0, folder = "data") {
     const schedule = (delayUs: number, completion: () => void) => this.queue.at(this.queue.nowUs + delayUs, completion);
     this.#board = board;
     this.disk = new SimDisk({ schedule, random: createRandom(seed), timing: goodDiskTiming });
     const mounted = this.disk.mount();
-    for (const [file, bytes] of readStored(release, `data/${board}/log`))
+    for (const [file, bytes] of readStored(release, `${folder}/${board}/log`))
       mounted.replace(file, new Uint8Array(bytes), () => {});
     while (this.queue.step());
   }
@@ -36,7 +38,7 @@ class Card {
   startOpening(then: (opened: Opened) => void): void {
     const machines = createMachineHost({ machines: createMachines });
     let restore: RestorePart | null = null;
-    const place = { disk: this.disk.mount(), cluster: "rack", board: this.#board, storage: {} };
+    const place = { disk: this.disk.mount(), cluster: "rack", board: this.#board, storage: { labels: contentLabels } };
     open(
       {
         ...place,
@@ -68,10 +70,19 @@ class Card {
     while (this.queue.step());
     return results[0] ?? expect.unreachable("The card does not open.");
   }
+
+  label(): number {
+    let label = 0;
+    this.disk.mount().read("boot", ({ value }) => {
+      ({ label } = decodeBootRecord(value));
+    });
+    while (this.queue.step());
+    return label;
+  }
 }
 
 function stateOf({ machines }: Opened): string {
-  return machines.snapshot(Number.POSITIVE_INFINITY).next().value?.data ?? "";
+  return Array.from(machines.snapshot(Number.POSITIVE_INFINITY), ({ data }) => data).join("\n");
 }
 
 function configurationsIn({ recovered }: Opened) {
@@ -86,7 +97,9 @@ function snapshotOf(opened: Opened): Snapshot {
 
 describe.each(releases)("given the data folders of %s", (release) => {
   test.each(boards)("then %s has its snapshot, its changes of members and all values", (board) => {
-    const opened = new Card(release, board).open();
+    const card = new Card(release, board);
+    const opened = card.open();
+    expect(card.label(), "it can go back").toBe(1);
     const read = (key: string) => opened.machines.query("kv", { op: "read", key });
     expect(opened.recovered).toMatchObject({
       snapshot: { configuration: { pinned: [] } },
@@ -135,3 +148,22 @@ describe.each(releases)("given the data folders of %s", (release) => {
     expect([...snapshotsSeen]).toEqual([whole.recovered.snapshot?.index, snapshotOf(whole).index]);
   });
 });
+
+test.each(["pi-1", "pi-3"])(
+  "given the folder of %s from d469036 with all services, then its label is raised, and a power cut at any moment loses nothing",
+  (board) => {
+    const whole = stateOf(new Card("d469036", board, 0, "services").open());
+    for (const text of ["/node", '"greeting","hello"', '"orders"', '"shop"']) expect(whole).toContain(text);
+    const labelsSeen = new Set();
+    for (let steps = 0, isComplete = false; !isComplete; steps += 1) {
+      const card = new Card("d469036", board, steps, "services");
+      card.startOpening(() => {});
+      for (let step = 0; step < steps; step += 1) isComplete = !card.queue.step();
+      card.disk.cutPower();
+      labelsSeen.add(card.label());
+      expect(stateOf(card.open()) === whole, `the state after ${steps} steps`).toBe(true);
+      expect(card.label()).toBe(3);
+    }
+    expect([...labelsSeen]).toEqual([1, 3]);
+  },
+);

@@ -14,11 +14,12 @@ import { freePort } from "../../device/mqtt/free-port.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { lacksHistory, Release } from "./release.fixture.ts";
 import { boards, ReleaseRack } from "./release-rack.fixture.ts";
+import { useServices } from "./services.fixture.ts";
 import { ballast, releases } from "./stored.fixture.ts";
 
 const isSkipped = lacks(...rackParts, "git") || lacksHistory();
 
-// Each step builds on the one before it, so a step cannot be repeated.
+// Each step builds on the one before it.
 describe.skipIf(isSkipped).each(releases)("given a rack with the program, keys and files of %s", (name) => {
   const shell = createTestShell();
   let release: Release;
@@ -29,10 +30,13 @@ describe.skipIf(isSkipped).each(releases)("given a rack with the program, keys a
   /** The sum that the key `count` must have. */
   let count = 0;
   const snapshotsReceived: string[] = [];
+  const lacksServices = name === "22ce4df" || name === "6f41f11";
+  let readServices: () => Promise<object>;
 
   beforeAll(async () => {
     [release, { board: today }] = await Promise.all([Release.build(name), findPrograms()]);
     running = await ReleaseRack.start(release);
+    if (!lacksServices) readServices = await useServices(running);
     client = await running.connect("observer");
     client.onEvent((board, { happening }) => {
       if (JSON.stringify(happening).includes('"snapshotReceived"')) snapshotsReceived.push(board);
@@ -86,33 +90,39 @@ describe.skipIf(isSkipped).each(releases)("given a rack with the program, keys a
     await expectSnapshotAt("pi-3");
   });
 
-  it("given the cache's port on that board, then its clients get an error that names the old boards, whichever board leads", async () => {
-    const port = await freePort();
-    const line = `redis: { host: ${running.addressOf("pi-3")}, port: ${port}, mode: best-effort }\n`;
-    running.configure("pi-3", (text) => text + line);
-    await running.restart("pi-3");
-    for (const leader of ["pi-1", "pi-3"]) {
-      await running.lead(leader);
-      expect(await running.ask("pi-3", port, "SET early 1")).toMatch(
-        /^-TRYAGAIN .*pi-1 runs an older version.*deploy pi-1"$/,
-      );
-    }
-    running.configure("pi-3", (text) => text.replace(line, ""));
-  });
+  it.runIf(lacksServices)(
+    "given the cache's port on that board, then its clients get an error that names the old boards, whichever board leads",
+    async () => {
+      const port = await freePort();
+      const line = `redis: { host: ${running.addressOf("pi-3")}, port: ${port}, mode: best-effort }\n`;
+      running.configure("pi-3", (text) => text + line);
+      await running.restart("pi-3");
+      for (const leader of ["pi-1", "pi-3"]) {
+        await running.lead(leader);
+        expect(await running.ask("pi-3", port, "SET early 1")).toMatch(
+          /^-TRYAGAIN .*pi-1 runs an older version.*deploy pi-1"$/,
+        );
+      }
+      running.configure("pi-3", (text) => text.replace(line, ""));
+    },
+  );
 
-  it("given the event log's port on that board, then its clients find no leader, and its log names an old board", async () => {
-    const port = await freePort();
-    const line = `kafka: { host: ${running.addressOf("pi-3")}, port: ${port} }\n`;
-    running.configure("pi-3", (text) => text + line);
-    await running.restart("pi-3");
-    for (const leader of ["pi-1", "pi-3"]) {
-      await running.lead(leader);
-      const response = await callOver(running.dial("pi-3", port), "metadata", 1, { topics: [{ name: "early" }] });
-      expect(response).toMatchObject({ brokers: [], topics: [{ error: 5 }] });
-    }
-    expect(running.rack.logOf("pi-3")).toMatch(/pi-1 runs an older version.*topics/);
-    running.configure("pi-3", (text) => text.replace(line, ""));
-  });
+  it.runIf(lacksServices)(
+    "given the event log's port on that board, then its clients find no leader, and its log names an old board",
+    async () => {
+      const port = await freePort();
+      const line = `kafka: { host: ${running.addressOf("pi-3")}, port: ${port} }\n`;
+      running.configure("pi-3", (text) => text + line);
+      await running.restart("pi-3");
+      for (const leader of ["pi-1", "pi-3"]) {
+        await running.lead(leader);
+        const response = await callOver(running.dial("pi-3", port), "metadata", 1, { topics: [{ name: "early" }] });
+        expect(response).toMatchObject({ brokers: [], topics: [{ error: 5 }] });
+      }
+      expect(running.rack.logOf("pi-3")).toMatch(/pi-1 runs an older version.*topics/);
+      running.configure("pi-3", (text) => text.replace(line, ""));
+    },
+  );
 
   if (name === "22ce4df") {
     it("when the updated board leads, then it reports what the others cannot do, and deploy starts with the one that waits", async () => {
@@ -156,6 +166,17 @@ describe.skipIf(isSkipped).each(releases)("given a rack with the program, keys a
       appendFileSync(running.rack.benchFile, `protocols: { redis: { port: ${port} } }\n`);
       await deploy(today);
       for (const [at, board] of boards.entries()) expect(await running.ask(board, port, "INCR n")).toBe(`:${at + 1}`);
+    });
+  }
+
+  if (!lacksServices) {
+    it("then all services have their data, and no board goes back to the release", async () => {
+      const words = ["deploy", "--bench", running.rack.benchFile, "--bundle", release.program];
+      for (const option of ["--dry-run", "--yes"]) {
+        const refused = { status: 1, out: expect.stringContaining("Its data folder has format 3") };
+        expect(await shell.adrift([...words, option])).toMatchObject(refused);
+      }
+      expect(await readServices()).toEqual({ node: true, key: "$5\r\nhello", record: true, offset: 1 });
     });
   }
 

@@ -10,6 +10,7 @@ import { leaderOf } from "../../controller/cluster/agreement.ts";
 import { Connection } from "../../device/mqtt/connection.ts";
 import { Release } from "./release.fixture.ts";
 import { boards, ReleaseRack, until } from "./release-rack.fixture.ts";
+import { useServices } from "./services.fixture.ts";
 import { ballast, releases, writeStored } from "./stored.fixture.ts";
 
 const experiment = `name: short
@@ -30,6 +31,7 @@ const files = new Map<string, Buffer>();
 const release = await Release.build(name);
 try {
   await recordRack();
+  if (releases.indexOf(name) >= releases.indexOf("d469036")) await recordServices();
   await recordRuns();
   add("benches", join(release.folder, "hardware/benches"));
   add("experiments", join(release.folder, "controller/experiment/ready"));
@@ -72,6 +74,25 @@ async function recordRack(): Promise<void> {
     files.set("wire/payloads.json", Buffer.from(JSON.stringify(wanted)));
   } finally {
     await Promise.all(listeners.map((connection) => connection.close()));
+    await running.stop();
+  }
+}
+
+/** `pi-1` has the data of all services in its log. Later, `pi-3` has it only in a snapshot. */
+async function recordServices(): Promise<void> {
+  const running = await ReleaseRack.start(release);
+  const addStopped = async (target: string, board: string): Promise<void> => {
+    await running.awaitCaughtUp();
+    await running.rack.control(board, "stop");
+    add(target, join(running.rack.folder, board, "var/lib/adrift"));
+    await running.rack.control(board, "start");
+  };
+  try {
+    await useServices(running);
+    await addStopped("services/pi-1", "pi-1");
+    await running.leaveBehind("pi-3", await running.connect("anna"));
+    await addStopped("services/pi-3", "pi-3");
+  } finally {
     await running.stop();
   }
 }

@@ -5,7 +5,7 @@ import type { LoadProcess } from "./load/load-process.ts";
 
 /** A running cluster of three members, with its load process. */
 export type Contestant = {
-  /** The name with the version, such as `adrift 0.1.0`. */
+  /** The name with the version, such as `adrift 0.2.0`. */
   readonly name: string;
   readonly load: LoadProcess;
   /** The folder of the members' data. */

@@ -148,8 +148,10 @@ async function showPlan(
       const current = (await ports.get(board)?.sha256()) ?? "";
       const changesPorts = (await ports.get(board)?.hasOtherSettings()) ?? false;
       const changesReplication = (await replications.get(board)?.hasOtherSettings()) ?? false;
-      const why =
-        current === program.sha256 && !changesPorts && !changesReplication ? null : whyNotWithout(board, statuses);
+      const isSame = current === program.sha256 && !changesPorts && !changesReplication;
+      const why = isSame
+        ? null
+        : ((await ports.get(board)?.whyNotChangeTo(program.text)) ?? whyNotWithout(board, statuses));
       const leads = isLeader(board, statuses);
       return {
         board,

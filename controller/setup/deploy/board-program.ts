@@ -4,8 +4,9 @@ import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
+import { formatsOf, whyNotGoBack } from "./going-back.ts";
 import type { Program } from "./program.ts";
-import { withSettingsOf } from "./settings.ts";
+import { dataFolderIn, withSettingsOf } from "./settings.ts";
 
 const commandMsMax = 30_000;
 const copyMsMax = 120_000;
@@ -38,8 +39,19 @@ export class BoardProgram {
     return (await this.#nextConfiguration()) !== null;
   }
 
+  /** Why the program with this text would refuse the board's data, or lose some; `null` if it would not. */
+  async whyNotChangeTo(text: string): Promise<string | null> {
+    const formats = formatsOf(text);
+    if (formats === null) return null;
+    // For a program that knows labels, the label decides alone.
+    const present = formats.labelMax > 1 ? null : formatsOf(await this.#read("board.mjs"));
+    return whyNotGoBack(formats, present, await this.#label());
+  }
+
   /** Copies a program and the bench's settings to the board, and keeps the present ones for `restore`. */
   async copy({ text, sha256 }: Program): Promise<void> {
+    const obstacle = await this.whyNotChangeTo(text);
+    if (obstacle !== null) throw new BenchFailure(obstacle);
     const configuration = await this.#nextConfiguration();
     this.#changesSettings = configuration !== null;
     if (configuration !== null) {
@@ -56,10 +68,26 @@ export class BoardProgram {
     await this.#run(`${stop}; ${this.#activate}; ${start}`);
   }
 
-  /** Restarts the board with what it had before. */
+  /** Restarts the board with what it had before. Keeps the new program, and then fails, if that has raised the label of the data. */
   async restore(): Promise<void> {
+    const previous = formatsOf(await this.#read("board.previous.mjs"));
+    const obstacle = previous && whyNotGoBack(previous, null, await this.#label());
     const ports = this.#changesSettings ? `; cp -p ${settings}.previous.yaml ${settings}.next.yaml` : "";
-    await this.#run(`${stop}; cp board.previous.mjs board.next.mjs${ports}; ${this.#activate}; ${start}`);
+    const program = obstacle === null ? "board.previous.mjs" : "board.mjs";
+    await this.#run(`${stop}; cp ${program} board.next.mjs${ports}; ${this.#activate}; ${start}`);
+    if (obstacle !== null) throw new BenchFailure(`It keeps the new program. ${obstacle}`);
+  }
+
+  #read(program: "board.mjs" | "board.previous.mjs"): Promise<string> {
+    return this.#run(`cat ${program}`, "", copyMsMax);
+  }
+
+  /** The label of the board's data folder; 1 if it has none yet. */
+  async #label(): Promise<number> {
+    const boot = `${dataFolderIn(await this.#run(`cat ${settings}.yaml`))}/log/boot`;
+    // The path is the script's input, so that no shell interprets it.
+    const firstLine = await this.#run('boot=$(cat); [ ! -e "$boot" ] || head -n 1 "$boot"', boot);
+    return Number(/ (\d+)$/m.exec(firstLine)?.[1] ?? 1);
   }
 
   get #activate(): string {

@@ -21,6 +21,7 @@ const names = ["pi-1", "pi-2", "pi-3"];
 /** Runs `adrift deploy`. */
 async function run(
   options: DeployOptions,
+  followMsMax?: number,
 ): Promise<{ readonly status: number; readonly out: string; readonly err: string }> {
   const texts = { out: "", err: "" };
   const stream = (name: "out" | "err"): Stream => ({
@@ -40,7 +41,7 @@ async function run(
     commandLine: "adrift deploy",
     noteInterruption: () => ({ isRequested: false }),
   };
-  const status = await deployToRack(shell, [], options, 10_000);
+  const status = await deployToRack(shell, [], options, followMsMax);
   return { status, ...texts };
 }
 
@@ -48,24 +49,26 @@ describe.skipIf(lacks(...rackParts))("given three boards that are updated over S
   let rack: RackOfProcesses;
   let clients: WorkingClients;
   const connected: ConnectedClient[] = [];
-  /** The boards that are offline, and the largest number of them at any moment. */
-  const away = new Set<string>();
+  /** The boards that are offline, each with the absences that lasted when its own began. */
+  const away = new Map<string, { readonly boot: number; readonly others: Set<object> }>();
+  /** The absences that ended with a new boot. On a busy machine, boards also lose their connection without one. */
+  const restarts: { readonly others: Set<object> }[] = [];
+  const overlapping = () => restarts.filter(({ others }) => restarts.some((other) => others.has(other)));
   const leaders = new Map<string, string | null>();
-  let awayMax = 0;
 
   beforeAll(async () => {
     rack = await RackOfProcesses.start();
     for (const name of ["anna", "ben", "observer"]) connected.push(await connectAs(name));
     const observer = connected.at(-1);
-    observer?.onStatus(({ from, online, status }) => {
+    observer?.onStatus(({ from, online, boot, status }) => {
+      const absence = away.get(from);
+      if (online && absence !== undefined && absence.boot !== boot) restarts.push(absence);
       if (online) away.delete(from);
-      else away.add(from);
+      else if (absence === undefined) away.set(from, { boot, others: new Set(away.values()) });
       if (status !== null) leaders.set(from, status.leader);
-      awayMax = Math.max(awayMax, away.size);
     });
     await observer?.write("founded", true);
     await vi.waitUntil(() => away.size === 0 && leaders.size === names.length, { timeout: 60_000 });
-    awayMax = 0;
     clients = new WorkingClients(connected.slice(0, 2));
   });
   afterAll(async () => {
@@ -76,10 +79,11 @@ describe.skipIf(lacks(...rackParts))("given three boards that are updated over S
   function connectAs(name: string): Promise<ConnectedClient> {
     const { brokers } = rack.access;
     const keys = readKeys(join(rack.folder, "keys"), name);
-    return connect({ cluster: rack.bench.cluster, brokers: brokers.map(({ url }) => url), keys, deadlineMs: 10_000 });
+    return connect({ cluster: rack.bench.cluster, brokers: brokers.map(({ url }) => url), keys, deadlineMs: 120_000 });
   }
 
-  const deploy = (bundle: string) => run({ bench: rack.benchFile, bundle, yes: true, json: true });
+  const deploy = (bundle: string, followMsMax?: number) =>
+    run({ bench: rack.benchFile, bundle, yes: true, json: true }, followMsMax);
   const configurationOf = (board: string) => join(rack.folder, board, "etc/adrift/board.yaml");
   const setPort = (port: number) => {
     const text = readFileSync(rack.benchFile, "utf8").replace(/^protocols:.*\n/m, "");
@@ -102,7 +106,7 @@ describe.skipIf(lacks(...rackParts))("given three boards that are updated over S
     expect(outcomesOf(ended)).toEqual(names.map((board) => ({ board, outcome: "updated", detail: "" })));
     expect([ended.status, rack.additions]).toEqual([0, ["// next\n", "// next\n", "// next\n"]]);
     expect(ended.err).toMatch(/hands over to/);
-    expect(awayMax).toBe(1);
+    expect([restarts.length, overlapping()]).toEqual([3, []]);
   });
 
   it("when they already run the program, then nothing changes", async () => {
@@ -154,13 +158,16 @@ describe.skipIf(lacks(...rackParts))("given three boards that are updated over S
       const configurations = () => names.map((name) => readFileSync(configurationOf(name), "utf8"));
       const before = configurations();
       setPort(await freePort());
-      const ended = await deploy(rack.bundle("bad.mjs", (text) => `${early}${text}`));
+      const ended = await deploy(
+        rack.bundle("bad.mjs", (text) => `${early}${text}`),
+        25_000,
+      );
       const outcomes = outcomesOf(ended);
       expect(outcomes.map(({ outcome }) => outcome).sort()).toEqual(["left", "left", "undone"]);
       expect(outcomes.find(({ outcome }) => outcome === "undone")?.detail).toMatch(/did not follow a leader/);
       expect([ended.status, rack.additions]).toEqual([1, ["// next\n", "// next\n", "// next\n"]]);
       expect(configurations()).toEqual(before);
-      expect(awayMax).toBe(1);
+      expect(overlapping()).toEqual([]);
       await expect.poll(() => away.size).toBe(0);
     },
   );

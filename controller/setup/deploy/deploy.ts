@@ -13,7 +13,7 @@ export type DeployParts = {
   readonly program: Program;
   readonly cluster: Pick<ClusterObserver, "statuses" | "carryOut">;
   /** By board. */
-  readonly programs: ReadonlyMap<string, Pick<BoardProgram, keyof BoardProgram>>;
+  readonly programs: ReadonlyMap<string, Pick<BoardProgram, Exclude<keyof BoardProgram, "whyNotChangeTo">>>;
   /** How long a restarted board may take to follow the leader. */
   readonly followMsMax: number;
   /** Receives a sentence for each step. */

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { parseDocument } from "yaml";
+import { defaultDataFolder } from "../../../device/board/configuration/configuration-schema.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
 import { configurePorts, onAllInterfaces } from "../../benches/protocol-ports.ts";
@@ -37,4 +38,10 @@ export function withSettingsOf(bench: Bench, text: string): string {
   else if (replication === "push" && document.hasIn(["raft", "replication"]))
     document.deleteIn(["raft", "replication"]);
   return isDeepStrictEqual(document.toJS(), before) ? text : document.toString({ lineWidth: 0 });
+}
+
+/** The data folder that a `board.yaml` names, or the default. */
+export function dataFolderIn(text: string): string {
+  const data = parseDocument(text).get("data");
+  return typeof data === "string" ? data : defaultDataFolder;
 }

@@ -36,6 +36,12 @@ describe("a board", () => {
       "warning",
       /version 1\.1\.0, and this machine 1\.2\.0/,
     ],
+    [
+      "of version 0.1.0",
+      { ...well, status: { ...status, version: "0.1.0" } },
+      "warning",
+      /can lose acknowledged writes/,
+    ],
     ["without carrier", { ...well, status: { ...status, carrier: false } }, "warning", /no carrier/],
     ["whose link flaps", { ...well, linkDrops: 4 }, "warning", /link flaps/],
     ["that has only started", { ...well, clock: { ...clock, upMs: 400 } }, "warning", /less than 30 s ago/],

@@ -35,6 +35,8 @@ const youngMs = 30_000;
 const nearlyFull = 0.8;
 /** The version of a program that was not bundled. */
 const withoutVersion = "unbundled";
+/** The version of three releases, which a status does not distinguish: see `docs/reference/formats.md`. */
+const unsafeVersion = "0.1.0";
 
 /** How a board runs: as a service on its own machine, or as a process that was started by hand. */
 export type BoardPlace = "service" | "process";
@@ -149,8 +151,11 @@ function roleFindings(board: string, status: BoardStatus | null, place: BoardPla
 
 function versionFindings(board: string, status: BoardStatus | null, ours: string): Finding[] {
   const theirs = status?.version ?? withoutVersion;
-  if (theirs === ours || theirs === withoutVersion) return [];
   const cure = `Update it with "${adrift} deploy --bench FILE".`;
+  if (theirs === unsafeVersion) {
+    return [warning(board, `it runs version ${theirs}, some builds of which can lose acknowledged writes`, cure)];
+  }
+  if (theirs === ours || theirs === withoutVersion) return [];
   return [warning(board, `it runs version ${theirs}, and this machine ${ours}`, cure)];
 }
 

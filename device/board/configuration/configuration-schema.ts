@@ -32,6 +32,8 @@ export const brokerUrl = text("mqtt://host:port, or mqtts://host:port with keys"
 
 /** The folder for a board's durable state. */
 export const dataFolder = path;
+/** The data folder of a `board.yaml` that names none. */
+export const defaultDataFolder = "/var/lib/adrift";
 
 /** The port of the metrics server. */
 export const metricsPort = port;
@@ -43,7 +45,7 @@ export const logLevel = word(["trace", "debug", "info", "warn", "error", "silent
 export const boardFile = mapping({
   board: name,
   cluster: z._default(name, "adrift"),
-  data: z._default(dataFolder, "/var/lib/adrift"),
+  data: z._default(dataFolder, defaultDataFolder),
   boards: list(mapping({ name, inbox: name }), 1, "boards, each with name and inbox"),
   founders: z.optional(list(name, 1, "names of boards")),
   brokers: list(mapping({ name, url: brokerUrl }), 1, "brokers, each with name and url"),

@@ -4,7 +4,8 @@
  * machine `kv`, without fences.
  */
 
-import { isList, isObject, type Json, parseJson } from "../../json.ts";
+import { isObject, type Json } from "../../json.ts";
+import { machinesOfSnapshot } from "../../machine/labels.ts";
 import { decodeCommand } from "../../machine/log-command.ts";
 import { refusalName } from "../../machine/refusal.ts";
 import type { Configuration, Entry } from "../../raft/index.ts";
@@ -109,11 +110,8 @@ function impossibleCommand(command: Command, { format, machines = unlistedMachin
   return format === 1 ? "apply commands for the tree or with a fence" : null;
 }
 
-/** The first line of a snapshot names its machines. */
 function impossibleSnapshot(firstPart: string, { machines = unlistedMachines }: Abilities): string | null {
-  const head = parseJson(firstPart.split("\n", 1)[0] ?? "");
-  const named = isObject(head) && isList(head["machines"]) ? head["machines"] : [];
-  const unknown = named.map(String).find((machine) => !machines.includes(machine));
+  const unknown = machinesOfSnapshot(firstPart).find((machine) => !machines.includes(machine));
   return unknown === undefined ? null : `receive a snapshot of the machine "${unknown}"`;
 }
 
