@@ -10,11 +10,12 @@ import { renderTrialReport } from "../report/trial-html.ts";
 import type { Shell } from "../shell.ts";
 import { registerHistory } from "../workload/registers.ts";
 import { keepFolder, originOf } from "./keep.ts";
-import { jsonText, type KeptRun, readFrom, runFiles, writeLines } from "./run-folder.ts";
+import { checkFormat, jsonText, type KeptRun, readFrom, runFiles, writeLines } from "./run-folder.ts";
 
 /** The content of `run.json` for a trial. */
 export type TrialRecord = {
-  readonly format: 1;
+  /** The [label](../../docs/reference/formats.md): 4 for the stage `hostile`, and for a schedule with `cas`. */
+  readonly format: 1 | 4;
   readonly kind: "program";
   readonly workload: string;
   /** The program's command or file, and the options of `adrift test` (no options for an experiment file). */
@@ -49,8 +50,9 @@ export function keepTrial(
   shell: Shell,
 ): string | null {
   const { result, seed, realTime } = finished;
+  const { stage, schedule = "" } = result.stage?.stageCase ?? {};
   const record: TrialRecord = {
-    format: 1,
+    format: stage === "hostile" || /\bcas\b/.test(schedule) ? 4 : 1,
     kind: "program",
     workload,
     words,
@@ -90,6 +92,7 @@ export function readTrial(path: string): StoredTrial | null {
   const text = existsSync(join(path, runFiles.record)) ? read("record") : "";
   if (!text.includes('"kind": "program"')) return null;
   const record: TrialRecord = JSON.parse(text);
+  checkFormat(record.format, path);
   const readIfAny = (name: "experiment" | "bench"): TextFile | null =>
     existsSync(join(path, runFiles[name]))
       ? { name: join(path, runFiles[name]), text: read(name), isStored: true }

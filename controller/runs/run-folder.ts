@@ -281,10 +281,18 @@ export const noOutcome = {
   lateUsMax: 0,
 } satisfies Partial<RealRecord>;
 
+/** Checks the label in a run's record. Formats 1 to 3 all have the label 1. @throws {UserError} */
+export function checkFormat(format: unknown, path: string): void {
+  if (format !== 1 && format !== 4) throw rejection(path, `has the format ${JSON.stringify(format)}, not 1 or 4`);
+}
+
+function rejection(path: string, why: string): UserError {
+  return new UserError(`${join(path, runFiles.record)} ${why}. Was it written by another version of Adrift?`);
+}
+
 /** Checks the fields that a repetition needs. */
 function parseRecord(text: string, path: string): RunRecord {
-  const reject = (why: string): UserError =>
-    new UserError(`${join(path, runFiles.record)} ${why}. Was it written by another version of Adrift?`);
+  const reject = (why: string): UserError => rejection(path, why);
   let json: unknown;
   try {
     json = JSON.parse(text);
@@ -298,9 +306,7 @@ function parseRecord(text: string, path: string): RunRecord {
       `${path} is a run of your own nodes. Its report.html shows it, and "${adrift} replay" repeats it.`,
     );
   }
-  // Formats 1 to 3 all have the label 1.
-  const { format } = record;
-  if (format !== 1 && format !== 4) throw reject(`has the format ${JSON.stringify(format)}, not 1 or 4`);
+  checkFormat(record["format"], path);
   if (!Number.isSafeInteger(record["seed"])) throw reject("has no valid seed");
   const { replication = "push" } = record;
   if (replication !== "push" && replication !== "pull") throw reject("has no valid replication");
