@@ -216,12 +216,21 @@ describe("several machines", () => {
     expect(newer.host.query("list", null)).toEqual({ ok: true, value: [] });
   });
 
-  it("given an unknown machine, when a command addresses it, then it is refused before the log, and never skipped in it", () => {
+  it("given an unknown machine, when a command addresses it, then it is refused with the reason", () => {
     const board = bench();
     const session = board.register();
-    expect(() => board.add(session, 1, { machine: "lock" })).toThrow('Entry 2 is for the machine "lock"');
+    expect(board.add(session, 1, { machine: "lock" }).outcome).toEqual({
+      kind: "refused",
+      error: 'There is no machine "lock" here, only kv.',
+    });
     expect(board.host.check("lock", null)).toMatch(/no machine "lock"/);
     expect(board.host.query("lock", null)).toMatchObject({ ok: false });
+  });
+
+  it("given a board's host, when the log has an entry for a machine that it lacks, then it does not skip it", () => {
+    const host = createMachineHost({ machines: () => [], isComplete: true });
+    const data = encodeCommand({ kind: "upkeep", machine: "lock", command: null, timeMs: 0 });
+    expect(() => host.apply(1, data)).toThrow('Entry 1 is for the machine "lock"');
   });
 
   it("given a command, when it is checked before it enters the log, then its machine returns the reason", () => {

@@ -65,6 +65,8 @@ export class UnknownMachine extends Error {
 export type MachineHostOptions = {
   /** Creates the empty machines, with unique names. Must be the same on every board. */
   readonly machines: () => readonly Machine[];
+  /** Whether it must apply every entry, as a board's does. An observer's has only some machines, and skips the others. */
+  readonly isComplete?: boolean;
   /** Default: `sessionRules`. */
   readonly sessionRules?: SessionRules;
   /** Overrides of `sessionLimits`. Must be the same on every board. */
@@ -81,7 +83,7 @@ export type RestorePart = (part: StatePart) => void;
 export type MachineHost = {
   /**
    * Applies the committed command entry at `index`. Invalid `data` does not throw. Throws if `index` is not greater
-   * than the last applied one, and `UnknownMachine` if this host lacks the entry's machine; the board must stop then.
+   * than the last applied one, and `UnknownMachine` if a complete host lacks the entry's machine; the board must stop then.
    */
   apply(index: number, data: string): Applied;
 
@@ -177,8 +179,9 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
       state.lastIndex = index;
       const entry = decodeCommand(data, index);
       if (entry === null) return undecodable;
-      if (entry.kind !== "register" && entry.machine !== refusalName && !state.machines.has(entry.machine)) {
-        throw new UnknownMachine(index, entry.machine);
+      const machine = entry.kind === "register" || entry.machine === refusalName ? null : entry.machine;
+      if (options.isComplete && machine !== null && !state.machines.has(machine)) {
+        throw new UnknownMachine(index, machine);
       }
       state.nowMs = Math.max(state.nowMs, entry.timeMs);
       state.sessions.expire(state.nowMs);

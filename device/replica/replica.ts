@@ -83,7 +83,7 @@ export class Replica {
   constructor(settings: ReplicaSettings) {
     this.#settings = settings;
     const { machines, options, sessionRules } = settings;
-    this.#machines = createMachineHost({ machines, limits: options.sessions, sessionRules });
+    this.#machines = createMachineHost({ machines, limits: options.sessions, sessionRules, isComplete: true });
   }
 
   /** Opens the disk, then joins the cluster. */
