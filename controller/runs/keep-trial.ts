@@ -14,7 +14,7 @@ import { checkFormat, jsonText, type KeptRun, readFrom, runFiles, writeLines } f
 
 /** The content of `run.json` for a trial. */
 export type TrialRecord = {
-  /** The [label](../../docs/reference/formats.md): 4 for the stage `hostile`, and for a schedule with `cas`. */
+  /** The [label](../../docs/reference/formats.md): 4 for the stage `hostile`, and for a schedule with `cas` or `swaps`. */
   readonly format: 1 | 4;
   readonly kind: "program";
   readonly workload: string;
@@ -52,7 +52,7 @@ export function keepTrial(
   const { result, seed, realTime } = finished;
   const { stage, schedule = "" } = result.stage?.stageCase ?? {};
   const record: TrialRecord = {
-    format: stage === "hostile" || /\bcas\b/.test(schedule) ? 4 : 1,
+    format: stage === "hostile" || /\b(?:cas|swaps)\b/.test(schedule) ? 4 : 1,
     kind: "program",
     workload,
     words,
