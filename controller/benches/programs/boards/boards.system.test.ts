@@ -15,11 +15,11 @@ const files = {
     "program: [python3, raft.py]\nduration: 6s\nfaults: [{ fault: cut, target: pi-1, at: 1s, for: 1s }]\n",
   "all-faults.yaml": `
 program: [python3, raft.py]
-duration: 6s
+duration: 9s
 faults:
-  - { fault: cut, target: pi-3, at: 1s, for: 2s }
-  - { fault: crash, target: [pi-1, pi-2], at: 3.5s, for: 500ms }
-  - { fault: power-cut, target: pi-4, at: 4.5s, for: 500ms }
+  - { fault: cut, target: pi-3, at: 1s, for: 5s }
+  - { fault: crash, target: [pi-1, pi-2], at: 6.5s, for: 500ms }
+  - { fault: power-cut, target: pi-4, at: 7.5s, for: 500ms }
 `,
   "stale.yaml":
     "program: cached.ts\nduration: 5s\nworkload: { operationsPerSecond: 60 }\nfaults: [{ fault: cut, target: pi-3, at: 1s, for: 3s }]\n",
@@ -145,9 +145,10 @@ describe.skipIf(lacks(...netnsRackParts, "script", "python3", "pgrep"))("a learn
       const { events } = latest(rack.hardware.folder);
       const [fromUs = 0, toUs = 0] = events.filter((event) => "cable" in event).map(({ atUs }) => atUs);
       const duringCut = events.filter(({ atUs }) => atUs > fromUs + 500_000 && atUs < toUs);
+      // Not its answers: a leader that is cut off gives none.
       expect(
         duringCut.filter(
-          (event) => event.kind === "message" && event.by === "pi-3" && /^c\d{7}$/.test(event.message.dest),
+          (event) => event.kind === "message" && event.message.dest === "pi-3" && /^c\d{7}$/.test(event.by),
         ),
       ).not.toEqual([]);
       for (const node of ["pi-1", "pi-4"]) {
