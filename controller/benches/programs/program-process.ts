@@ -39,7 +39,7 @@ const lastErrorsMax = 12;
 const lastErrorLengthMax = 1_000;
 /** How long a complete message may wait for its line break, which may come in a separate write. */
 const forLineBreak: Allowance = { computing: 3, working: 3, waiting: 3 };
-/** How long the pipes may stay open after the exit. A process that has left the group may hold them for ever. */
+/** How long the pipes may stay open after the exit. A process that has left the group may hold them forever. */
 const closeMsMax = 1_000;
 
 /** Runs a program in its own process group, so that everything that it starts ends with it. */

@@ -123,7 +123,7 @@ describe("a wrong program is invalid, with the reason", () => {
   });
 });
 
-test("a token may travel for ever", async () => {
+test("a token may travel forever", async () => {
   expect(await tryProgram("echo", bouncing(1), { durationUs: 6_000_000 })).toMatchObject({ verdict: "valid" });
 });
 
@@ -150,7 +150,7 @@ test("a run whose virtual time hardly passes is given up, without blame", async 
 
 const stageCase = { stage: "elect", seed: 1, nodeCount: 3, schedule: "cut:A,heal" } as const;
 
-test("a stage ends although the nodes double their election timeout for ever", () => {
+test("a stage ends although the nodes double their election timeout forever", () => {
   const doubling: Program = ({ id, send, after }) => {
     const campaign = (term: number) => {
       send("bench", { type: "raft_role", role: "candidate", term });

@@ -3,7 +3,7 @@
  *
  * Phrases are steps with signs for nodes. `L` is the leader, `F` the one before it, `?` any node but `L`, and `*` all
  * nodes. `<` is the largest minority with `L`, and `>` the smallest majority with it. `!` is the smallest majority without
- * it, and `^` such a one with `F`; after these two, `L` is the next leader. A phrase that is listed twice is drawn twice as often.
+ * it, and `^` one that includes `F`; after these two, `L` is the next leader. A phrase that is listed twice is drawn twice as often.
  */
 
 import { type Random, shuffled } from "../../../device/random.ts";

@@ -16,7 +16,7 @@ export type NodeView = {
 };
 
 const timeoutUsMin = 150_000;
-/** Otherwise nodes that double their timeout would put off every deadline for ever. */
+/** Otherwise nodes that double their timeout would put off every deadline forever. */
 const timeoutUsMax = 10_000_000;
 
 /** The state of all nodes. */
