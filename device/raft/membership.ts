@@ -1,5 +1,6 @@
 /** Membership changes, one at a time (§4). */
 
+import { hasCaughtUp } from "./catching-up.ts";
 import { isJoint, isQuorum, isVoter, leaveJoint, planChange, type Target } from "./configuration.ts";
 import { assertInvariant } from "./invariant.ts";
 import { syncProgress } from "./leadership.ts";
@@ -14,19 +15,19 @@ export function changeMembers(
   target: Target,
   autoLeave: boolean,
 ): { readonly ok: true; readonly index: LogIndex } | { readonly ok: false; readonly reason: string } {
-  const { log, rules } = state;
+  const { log } = state;
   if (!mayChange(state))
     return { ok: false, reason: "the last change, or this leader's first entry, is not committed yet" };
   const planned = planChange(log.configuration, target, autoLeave);
   if (!planned.ok) return planned;
   for (const voter of target.voters) {
     if (isVoter(log.configuration, voter)) continue;
-    const matchIndex = leadership.progress.get(voter)?.matchIndex;
-    if (matchIndex === undefined) {
+    const progress = leadership.progress.get(voter);
+    if (progress === undefined) {
       return { ok: false, reason: `${voter} must first be a learner and catch up` };
     }
-    if (!rules.isCaughtUp(matchIndex, log.lastIndex, state.options.promotionLagEntriesMax)) {
-      return { ok: false, reason: `${voter} still lacks ${log.lastIndex - matchIndex} entries` };
+    if (!hasCaughtUp(state, progress)) {
+      return { ok: false, reason: `${voter} still lacks ${log.lastIndex - progress.matchIndex} entries` };
     }
   }
   if (!isQuorumActiveIn(state, leadership, planned.configuration)) {

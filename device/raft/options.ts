@@ -47,7 +47,7 @@ export type RaftOptions = {
   readonly logBytesMax: number;
   /** The most bytes applied per drain, so that a long backlog does not delay heartbeats. */
   readonly applyBytesMax: number;
-  /** The most entries that a learner may lack to become a voter. */
+  /** The most entries that a learner may lack to become a voter, unless all are younger than an election timeout. */
   readonly promotionLagEntriesMax: number;
   /** Answer lease reads without a round to a majority (§6.4.1). Off by default, because it relies on clocks. */
   readonly leaseReads: boolean;

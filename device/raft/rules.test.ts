@@ -230,6 +230,11 @@ describe("membership", () => {
     expect(rules.isCaughtUp(35, 100, 64)).toBe(false);
   });
 
+  test("a learner that lacks many entries has caught up if all of them are recent", () => {
+    expect(rules.isCaughtUp(35, 9_000, 64, 600, 600)).toBe(true);
+    expect(rules.isCaughtUp(35, 9_000, 64, 601, 600)).toBe(false);
+  });
+
   test("a truncation takes back the configurations that it removes", () => {
     expect(rules.isConfigurationRemoved(4, 5)).toBe(false);
     expect(rules.isConfigurationRemoved(5, 5)).toBe(true);

@@ -73,14 +73,16 @@ export function answerJoin(
 
 /** Promotes the learners that have caught up to voters. The core refuses this during another change. */
 export function promoteLearners(raft: Raft, nowUs: number, activeWithinUs: number, rules: MemberRules): void {
-  const { configuration, commitIndex } = raft;
+  const { configuration } = raft;
   const candidates = configuration.learners.filter((learner) => rules.mayPromote(configuration, boardOf(learner)));
   if (candidates.length === 0 || isJoint(configuration)) return;
-  const hasCaughtUp = ({ matchIndex, sending, lastContactAt }: FollowerStatus): boolean =>
-    sending === "replicate" && matchIndex >= commitIndex && nowUs - lastContactAt < activeWithinUs;
+  const takesEntries = ({ sending, lastContactAt }: FollowerStatus): boolean =>
+    sending === "replicate" && nowUs - lastContactAt < activeWithinUs;
   const promoted = raft
     .followers()
-    .filter((follower) => candidates.includes(follower.member) && hasCaughtUp(follower))
+    .filter(
+      (follower) => candidates.includes(follower.member) && takesEntries(follower) && raft.hasCaughtUp(follower.member),
+    )
     .map(({ member }) => member);
   if (promoted.length === 0) return;
   const learners = configuration.learners.filter((learner) => !promoted.includes(learner));

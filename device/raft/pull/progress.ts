@@ -34,10 +34,11 @@ export type PullProgress = Omit<Progress, "sending"> & {
 
 /** Adds pull's fields to a new record. */
 export function track(progress: Progress): PullProgress {
-  const { member, matchIndex, isRecovering, advancedAt, lastContactAt, answeredRound } = progress;
+  const { member, matchIndex, lap, isRecovering, advancedAt, lastContactAt, answeredRound } = progress;
   return {
     member,
     matchIndex,
+    lap,
     isRecovering,
     advancedAt,
     lastContactAt,

@@ -60,10 +60,11 @@ export type PushProgress = Omit<Progress, "sending"> & {
 
 /** Adds push's fields to a new record. The leader probes from `nextIndex`. */
 export function track(progress: Progress, nextIndex: LogIndex): PushProgress {
-  const { member, matchIndex, isRecovering, advancedAt, lastContactAt, answeredRound } = progress;
+  const { member, matchIndex, lap, isRecovering, advancedAt, lastContactAt, answeredRound } = progress;
   return {
     member,
     matchIndex,
+    lap,
     isRecovering,
     advancedAt,
     lastContactAt,
