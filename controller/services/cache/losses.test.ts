@@ -56,6 +56,8 @@ describe("best effort", () => {
     ["faults of a majority", [fault("pause", ["pi-2", "pi-3"]), fault("disk-stall", ["pi-4"])], "kept"],
     ["a pause that has just ended", [fault("pause", ["pi-1"], 17, 20)], "kept"],
     ["a cut of a follower", [fault("cut", ["pi-3"])], "undecided"],
+    ["a jump of the leader's clock", [fault("clock-jump", ["pi-1"], 20, 20)], "broken"],
+    ["a leader's clock that drifts", [fault("clock-drift", ["pi-1"])], "kept"],
     ["a cut long before", [fault("cut", ["pi-1"], 2, 6)], "broken"],
     ["a cut after the change of the leader", [fault("cut", ["pi-1"], 21, 24)], "broken"],
     ["no fault", [], "broken"],

@@ -17,6 +17,8 @@ const reconnectUs = 2_000_000;
 export function lossesOf(epochs: readonly Epoch[], settings: CacheSettings, run: AnalysedRun): readonly CacheLoss[] {
   // A session can still expire this long after the end of its fault.
   const aftermathUs = 1_000 * ((settings.sessionMs ?? 1_000) + 4 * run.bench.timing.electionMaxMs) + reconnectUs;
+  // The cache does not use the wall clocks for its election, so a jump neither explains nor excuses a loss.
+  const faulty = { ...run, faults: run.faults.filter(({ fault }) => fault.kind !== "clock-jump") };
   return epochs.flatMap(({ first, next, lost }) => {
     if (lost.length === 0) return [];
     const timesUs = lost.map(({ completedAtUs }) => completedAtUs ?? 0).sort((one, other) => one - other);
@@ -26,7 +28,7 @@ export function lossesOf(epochs: readonly Epoch[], settings: CacheSettings, run:
       timesUs.at(-1),
       next?.completedAtUs ?? 0,
     ];
-    const why = causeOf(board, { fromUs: Math.min(fromUs, knownUs), toUs: knownUs }, aftermathUs, run);
+    const why = causeOf(board, { fromUs: Math.min(fromUs, knownUs), toUs: knownUs }, aftermathUs, faulty);
     return [{ board, fromUs, toUs, cause: why.kind === "fault" ? why.text : null, answers: lost, why, knownUs }];
   });
 }

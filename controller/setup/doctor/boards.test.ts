@@ -83,10 +83,14 @@ describe("a board", () => {
       });
     });
 
-    it("given clocks that differ by more than a session lives, then a remark names the boards", () => {
-      expect(clocksOf(withClocks(-dayMs, 600_000 - dayMs))).toMatchObject({
-        condition: "ok",
-        remarks: [expect.stringContaining("pi-2 is 10 min ahead of that of pi-1")],
+    it.each([
+      ["differ by minutes", [-dayMs, 600_000 - dayMs], "pi-2 is 10 min ahead of that of pi-1"],
+      ["are all ahead", [dayMs, dayMs + 9_000], "pi-2 is 24 h ahead of that of this machine"],
+    ])("given clocks that %s, then a warning names what that harms", (_, aheadMs, what) => {
+      expect(clocksOf(withClocks(...aheadMs))).toMatchObject({
+        condition: "warning",
+        what: expect.stringContaining(what),
+        advice: expect.stringContaining("absolute expiry times in the cache"),
       });
     });
 

@@ -29,6 +29,8 @@ export type ClockDifference = {
 
 /** A smaller difference is not reported. */
 const aheadMsMax = 1_000;
+/** From this difference on, clients notice wrong times. */
+const noticedMs = 60_000;
 /** A board that started less than this ago may be restarting repeatedly. */
 const youngMs = 30_000;
 /** From this share of the quota on, the cluster is nearly full. */
@@ -166,8 +168,9 @@ function restartFindings(board: string, { upMs }: ClockDifference, place: BoardP
 }
 
 /**
- * A board without a time server loses the time for which it is off. That is no fault: Raft and the times of a run use
- * monotonic clocks. Only the expiry of clients' sessions uses the wall clocks of the leaders.
+ * A board without a time server loses the time for which it is off. That is no fault: Raft, runs and times to live use
+ * monotonic clocks. But absolute times come from the wall clock of a leader, so they jump at a failover if the boards
+ * differ, and a key whose absolute expiry has passed on a clock that is ahead is gone at once.
  */
 function clockFindings(reports: readonly BoardReport[]): Finding[] {
   const clocks = reports.flatMap(({ board, clock }) => (clock === null ? [] : [{ board, ...clock }]));
@@ -177,11 +180,15 @@ function clockFindings(reports: readonly BoardReport[]): Finding[] {
   const furthest = latest.aheadMs > -earliest.aheadMs ? "ahead of" : "behind";
   const most = lengthOf(Math.max(latest.aheadMs, -earliest.aheadMs));
   const spreadMs = latest.aheadMs - earliest.aheadMs;
-  const remark =
-    `The clock of ${latest.board} is ${lengthOf(spreadMs)} ahead of that of ${earliest.board}. When it becomes the leader, ` +
-    "clients may have to open new sessions. To set a clock: ssh ADDRESS sudo date -s @$(date +%s)";
-  const remarks = spreadMs > sessionLimits.timeToLiveMs ? [remark] : [];
-  return [ok("clocks", `up to ${most} ${furthest} this machine's, which runs allow for`, remarks)];
+  const harm = "absolute expiry times in the cache (EXAT, EXPIREAT) and the timestamps that boards give to records";
+  if (Math.max(spreadMs, latest.aheadMs) < noticedMs) {
+    const shifted = -earliest.aheadMs < noticedMs ? "" : `; it shifts ${harm}`;
+    return [ok("clocks", `up to ${most} ${furthest} this machine's, which runs allow for${shifted}`)];
+  }
+  const [other, byMs] = spreadMs < noticedMs ? ["this machine", latest.aheadMs] : [earliest.board, spreadMs];
+  const sessions = spreadMs > sessionLimits.timeToLiveMs ? " After a failover, clients may need new sessions." : "";
+  const advice = `This shifts ${harm}, but no time to live (EX).${sessions} Set each clock: ssh ADDRESS sudo date -s @$(date +%s)`;
+  return [warning("clocks", `that of ${latest.board} is ${lengthOf(byMs)} ahead of that of ${other}`, advice)];
 }
 
 function lengthOf(ms: number): string {

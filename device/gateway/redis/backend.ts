@@ -66,7 +66,7 @@ export type CacheFigures = {
   readonly leader: Candidate | null;
   /** The other candidates, in the order in which they would take over. */
   readonly standbys: readonly Candidate[];
-  /** The cache's time. */
+  /** This board's wall clock, to which absolute expiry times refer. */
   readonly nowMs: number;
   /** The number of the last entry that this board has applied. */
   readonly entries: number;

@@ -223,11 +223,13 @@ describe("ONCE", () => {
     ]);
   });
 
-  test("a reply is forgotten after ten minutes", () => {
+  test("a reply is forgotten after ten minutes, and not when the clock jumps", () => {
     const { cluster, client } = started();
     client.call("ONCE id INCR k");
-    cluster.a.clockOffsetMs = 600_000;
-    cluster.pass(200);
+    cluster.a.clockOffsetMs = 86_400_000;
+    cluster.pass(599_000);
+    expect(client.call("ONCE id INCR k")).toBe(2);
+    cluster.pass(1_200);
     expect(client.call("ONCE id INCR k")).toBe(3);
   });
 

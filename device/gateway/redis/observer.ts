@@ -13,6 +13,8 @@ export type CacheObserver = {
   executed?(execution: Execution): void;
   /** The reply of an execution was passed to its connection. */
   released?(execution: Execution): void;
+  /** This board treats a key as expired, as the leader or in a stale read. `expiresAtMs` is in the cache's time. */
+  expired?(database: number, key: string, expiresAtMs: number): void;
   /** A batch takes no further changes. `copy` is what the machine must hold after it; read it during the call. */
   sealed?(token: number, batch: number, copy: Contents): void;
   /** An entry is sent for the first time. The batch takes effect with the entry that lacks `more`. */

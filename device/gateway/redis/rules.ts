@@ -46,6 +46,11 @@ export const redisRules = {
     return true;
   },
 
+  /** The cache's time does not skip to a wall clock that is ahead of it: keys would expire before their time. */
+  skippedMs(_wallAheadMs: number): number {
+    return 0;
+  },
+
   /** A reply that is ready waits for the earlier replies of its connection, since clients match them by their order. */
   waitsForEarlierReplies(earlierHeld: number): boolean {
     return earlierHeld > 0;

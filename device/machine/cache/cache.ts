@@ -89,6 +89,10 @@ export class CacheMachine implements Machine, Contents {
     return this.#answerBytes;
   }
 
+  get hasExpiringKeys(): boolean {
+    return this.#databases.some((database) => (database?.expiring.size ?? 0) > 0);
+  }
+
   get oldestAnswer(): Answer | undefined {
     return this.#answers.values().next().value;
   }

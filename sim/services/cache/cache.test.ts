@@ -4,6 +4,7 @@ import { worldSettings } from "../../cluster/harness-settings.ts";
 import type { HistoryEvent } from "../../cluster/history.ts";
 import { World } from "../../cluster/world.ts";
 import type { WorldEvent, WorldSettings } from "../../cluster/world-settings.ts";
+import { lawful } from "../../laws.ts";
 import { mutantNamed } from "../../mutants.ts";
 import { cacheLeader } from "./sim-cache.ts";
 import { type UseName, useNames } from "./uses.ts";
@@ -55,6 +56,20 @@ describe("given clients of the cache on a simulated bench", () => {
     const world = start(["fill"], { maxmemoryMegabytes: 0.002 }, { onEvent: (event) => events.push(event) });
     const leader = { board: world.services.boardOf(cacheLeader), token: expect.any(Number) };
     expect(events.filter(({ kind }) => kind === "cacheLeader")).toMatchObject([{ leader }]);
+  });
+
+  test.each([
+    ["the correct rules", null],
+    ["follows-the-wall-clock", { invariant: "no key expires before its time", detail: expect.stringMatching(/clock/) }],
+  ])("when boards with a later clock take over under %s, then the violation is %j", (name, violation) => {
+    const world = start(["fill", "expiry"], {}, { laws: mutantNamed(name)?.laws ?? lawful });
+    for (const { name: board } of world.boards) {
+      if (board !== world.services.boardOf(cacheLeader)) world.jumpClock(board, 604_800_000_000);
+    }
+    cutLeader(world);
+    expect(world.violation && { invariant: world.violation.invariant, detail: world.violation.detail }).toEqual(
+      violation,
+    );
   });
 
   test.each([

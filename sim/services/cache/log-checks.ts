@@ -28,23 +28,31 @@ type Logged = {
   readonly copies: Map<number, Items>;
 };
 
+/** A reply to `ONCE` in the log. `atMs` is the cache's time, and `loggedUs` the true one. */
+type Saved = { readonly reply: string; readonly atMs: number; readonly index: number; readonly loggedUs: number };
+
+/** A saved reply is kept this long in true time, even by the fastest clock and after a late commit. */
+const answerLifeUsMin = (1_000 * answerLifeMs) / 2;
+
 /** The cache as the log has it. */
 export class LogChecks {
   /** The oldest node of the election; `null` if there is none. */
   leader: CacheLeaderEvent["leader"] = null;
   readonly #report: ServiceWorld["report"];
+  readonly #queue: ServiceWorld["queue"];
   /** The entry from which each token was the oldest, and the keys at that entry. */
   readonly #beginnings = new Map<number, { readonly index: number; readonly items: Items }>();
   readonly #tokens = new Map<number, Logged>();
   #items: Items = new Map();
   /** The saved replies of each id, the latest last. An id has another only after its first is too old. */
-  readonly #answers = new Map<string, { readonly reply: string; readonly atMs: number; readonly index: number }[]>();
+  readonly #answers = new Map<string, Saved[]>();
   #increments = 0;
   /** The changes of the batch that is not complete yet. Empty when the leader changes. */
   #draft: CacheEntry["changes"] = [];
 
-  constructor(report: ServiceWorld["report"]) {
+  constructor({ report, queue }: ServiceWorld) {
     this.#report = report;
+    this.#queue = queue;
   }
 
   /** Another node is the oldest from this entry on. */
@@ -133,8 +141,11 @@ export class LogChecks {
       if (change[0] !== "answer") continue;
       const [id, reply, atMs] = [decodeBytes(change[1]), decodeBytes(change[2]), change[3]];
       const earlier = this.#answers.get(id) ?? [];
+      const loggedUs = this.#queue.nowUs;
       if (earlier.some((each) => atMs - each.atMs < answerLifeMs)) wrong(`${id} was executed twice`);
-      this.#answers.set(id, [...earlier, { reply, atMs, index }]);
+      else if (earlier.some((each) => loggedUs - each.loggedUs < answerLifeUsMin))
+        wrong(`${id} was executed twice, because the cache's clock has skipped the life of its reply`);
+      this.#answers.set(id, [...earlier, { reply, atMs, index, loggedUs }]);
       if (reply.startsWith(":")) this.#increments += 1;
     }
     // The counter starts again after an eviction, so it may be lower.

@@ -64,6 +64,13 @@ export const cacheMutants: readonly Mutant[] = [
     laws: broken({ logsExpiry: () => false }),
   },
   {
+    name: "follows-the-wall-clock",
+    section: "cache",
+    consequence: "Keys expire early under a leader whose clock is ahead, and a repeated `ONCE` counts twice.",
+    decision: "advanced the cache's time by {0} ms, because its wall clock was that far ahead",
+    laws: broken({ skippedMs: (wallAheadMs) => Math.max(0, wallAheadMs) }),
+  },
+  {
     name: "snapshots-without-once-replies",
     section: "cache",
     consequence: "A repeated `ONCE` counts twice under a leader that started from a snapshot.",

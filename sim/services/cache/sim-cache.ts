@@ -13,8 +13,9 @@ import { Tree } from "../../../device/machine/tree/index.ts";
 import type { NodeName } from "../../../hardware/model.ts";
 import type { ServiceGateway } from "../../cluster/board-ports.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
-import type { ServicePart, ServiceWorld } from "../service.ts";
+import type { BoardFault, ServicePart, ServiceWorld } from "../service.ts";
 import type { CacheEvent } from "./events.ts";
+import { ExpiryChecks, type Leading } from "./expiry-checks.ts";
 import { LeaderChecks } from "./leader-checks.ts";
 import { LogChecks } from "./log-checks.ts";
 import type { CacheServiceRules } from "./rules.ts";
@@ -29,6 +30,7 @@ export class SimCache implements ServicePart {
   readonly #world: ServiceWorld<CacheEvent>;
   readonly #settings: CacheSettings;
   readonly #rules: CacheServiceRules;
+  readonly #expiry: ExpiryChecks;
   /** The checks of the latest token of each board, while its gateway believes that it leads. */
   readonly #leaders = new Map<NodeName, LeaderChecks>();
   /** The batch of each `SET` of the key `safe`, by its value. */
@@ -42,7 +44,8 @@ export class SimCache implements ServicePart {
     this.#world = world;
     this.#settings = settings;
     this.#rules = rules;
-    this.log = new LogChecks(world.report);
+    this.log = new LogChecks(world);
+    this.#expiry = new ExpiryChecks(world);
     this.gateway = {
       protocol: redis.name,
       create: (host) => createGateway(host, settings, { rules: rules.gateway, observer: this.#observerOf(host) }),
@@ -74,6 +77,10 @@ export class SimCache implements ServicePart {
     emit?.({ atUs: queue.nowUs, kind: "cacheLeader", index, leader });
   }
 
+  faulted(_board: SimBoard, fault: BoardFault): void {
+    if (fault.kind === "drift") this.#expiry.drifted(fault.driftPpm);
+  }
+
   boardOf(target: string): NodeName | null {
     return target === cacheLeader ? this.#latestLeader : null;
   }
@@ -87,19 +94,23 @@ export class SimCache implements ServicePart {
   /** Called at each start of a board. */
   #observerOf({ board }: GatewayHost): CacheObserver {
     const wrong = (invariant: string, detail: string): void => this.#world.report(invariant, board, detail);
+    const simBoard = this.#world.boards.find(({ name }) => name === board);
+    let leading: Leading | undefined;
     this.#leaders.delete(board);
     return {
       elected: (token, copy) => {
         this.#leaders.set(board, new LeaderChecks(token, this.#settings, this.log, wrong));
-        const index = this.#world.boards.find(({ name }) => name === board)?.replica?.raft?.appliedIndex ?? 0;
-        this.log.elected(board, token, index, copy);
+        this.log.elected(board, token, simBoard?.replica?.raft?.appliedIndex ?? 0, copy);
+        leading = simBoard && { board: simBoard, copy, sinceUs: this.#world.queue.nowUs };
       },
       deposed: () => this.#leaders.delete(board),
       executed: (execution) => {
         const [name, key, value = ""] = execution.requests[0] ?? [];
         if (name === "SET" && key === "safe" && execution.batch > 0) this.#safeWrites.set(value, execution);
         this.#leaders.get(board)?.executed(execution);
+        if (leading !== undefined) this.#expiry.executed(leading, execution);
       },
+      expired: (database, key, expiresAtMs) => simBoard && this.#expiry.expired(simBoard, database, key, expiresAtMs),
       released: (execution) => this.#leaders.get(board)?.released(execution),
       sealed: (token, batch, copy) => this.log.sealed(token, batch, copy),
       sent: (entry, batch) => this.log.sent(entry, batch),

@@ -115,8 +115,13 @@ function* hash(user: User): Steps {
 
 function* expiry({ random, fresh }: User): Steps {
   const key = `session${random.between(0, 4)}`;
-  const lifeMs = String(random.pick([1, random.between(2, 100), random.between(100, 2_000)]));
-  const change = random.pick([command("SET", key, fresh(), "PX", lifeMs), command("PEXPIRE", key, lifeMs)]);
+  const lifeMs = random.pick([1, random.between(2, 100), random.between(100, 2_000), random.between(2_000, 20_000)]);
+  if (random.chance(1, 8)) {
+    const [time] = yield [command("TIME")];
+    if (Array.isArray(time)) yield [command("SET", key, fresh(), "PXAT", String(1_000 * Number(time[0]) + lifeMs))];
+    return;
+  }
+  const change = random.pick([command("SET", key, fresh(), "PX", `${lifeMs}`), command("PEXPIRE", key, `${lifeMs}`)]);
   yield [...(random.chance(1, 2) ? [change] : []), command("GET", key)];
 }
 

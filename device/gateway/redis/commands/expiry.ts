@@ -20,7 +20,7 @@ export function isTimeUnit(option: string): option is TimeUnit {
   return Object.hasOwn(units, option);
 }
 
-/** Parses the time of `SET` and its relatives, which must be positive, into milliseconds since 1970. */
+/** Parses the time of `SET` and its relatives, which must be positive, into the cache's time. */
 export function parseExpiry(keyspace: Keyspace, request: Request, unit: TimeUnit, text: string): number | ErrorReply {
   const atMs = parseTime(keyspace, request, unit, text);
   return isError(atMs) || Number(text) > 0 ? atMs : invalidTime(request);
@@ -62,7 +62,8 @@ export function report(unit: TimeUnit): Command["run"] {
     const atMs = keyspace.expiresAtMs(key);
     if (atMs === undefined) return -2;
     if (atMs === null) return -1;
-    return Math.round(Math.max(isRelative ? atMs - keyspace.nowMs() : atMs, 0) / ms);
+    const reportedMs = isRelative ? atMs - keyspace.nowMs() : atMs + keyspace.wallAheadMs();
+    return Math.round(Math.min(Math.max(reportedMs, 0), Number.MAX_SAFE_INTEGER) / ms);
   };
 }
 
@@ -78,12 +79,12 @@ function parseTime(keyspace: Keyspace, request: Request, unit: TimeUnit, text: s
   const count = parseInteger(text);
   if (count === null) return notAnInteger;
   const { ms, isRelative } = units[unit];
-  const baseMs = isRelative ? keyspace.nowMs() : 0;
+  const baseMs = isRelative ? keyspace.nowMs() + keyspace.wallAheadMs() : 0;
   if (typeof count === "bigint") {
     const spanMs = count * BigInt(ms);
     if (!fitsInteger(spanMs) || !fitsInteger(spanMs + BigInt(baseMs))) return invalidTime(request);
   }
-  return Math.min(Number(count) * ms + baseMs, Number.MAX_SAFE_INTEGER);
+  return Math.min(Number(count) * ms + baseMs - keyspace.wallAheadMs(), Number.MAX_SAFE_INTEGER);
 }
 
 function invalidTime(request: Request): ErrorReply {

@@ -44,6 +44,10 @@ export class MemoryKeyspace implements Keyspace {
     return this.clock.nowMs;
   }
 
+  wallAheadMs(): number {
+    return 0;
+  }
+
   randomBelow(count: number): number {
     return this.#random.between(0, count);
   }

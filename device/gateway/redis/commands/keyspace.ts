@@ -11,8 +11,10 @@ export interface Keyspace {
   readonly index: number;
   /** Returns the database with that number. */
   database(index: number): Keyspace;
-  /** Whole milliseconds since 1970. Constant during a command or a transaction. */
+  /** The cache's time in whole milliseconds, in which keys expire. Constant during a command or a transaction. */
   nowMs(): number;
+  /** How far the wall clock, to which the absolute times of clients refer, is ahead of `nowMs`. Constant as that is. */
+  wallAheadMs(): number;
   /** Returns a random whole number from 0 to below `count`. */
   randomBelow(count: number): number;
 

@@ -6,6 +6,7 @@ import { isSteps } from "../commands/index.ts";
 import { stringAt } from "../commands/values.ts";
 import { type ErrorReply, error, type Reply, type Request } from "../resp/index.ts";
 import type { CacheCaller, Executor } from "./caller.ts";
+import type { Clock } from "./clock.ts";
 import { type Context, machineOf } from "./context.ts";
 import { Copy } from "./copy.ts";
 import { Jobs } from "./jobs.ts";
@@ -18,19 +19,25 @@ const tryAgain = error("TRYAGAIN this board reaches no leader of the cache; try 
 export class Between implements Executor {
   readonly jobs: Jobs;
   readonly #context: Context;
+  readonly #clock: Clock;
   readonly #works: Works;
 
-  constructor(context: Context, startGet: StartGet) {
+  constructor(context: Context, clock: Clock, startGet: StartGet) {
     this.#context = context;
+    this.#clock = clock;
     this.jobs = new Jobs(context.host.hasTime, () => true);
     this.#works = new Works(context, 0, startGet);
   }
 
-  /** This board's own state. It hides expired keys by this board's clock. */
+  /** This board's own state. It hides expired keys. */
   view(): Copy {
-    const { host } = this.#context;
-    const copy = new Copy(machineOf(this.#context), { random: host.random, deletesExpired: false });
-    copy.begin(Math.max(host.wallMs(), copy.machine.nowMs));
+    const { host, observer } = this.#context;
+    const copy = new Copy(machineOf(this.#context), {
+      random: host.random,
+      deletesExpired: false,
+      onExpired: observer?.expired,
+    });
+    copy.begin(this.#clock);
     return copy;
   }
 

@@ -8,6 +8,7 @@ import type { Backend, CacheFigures, Caller, Candidate } from "../backend.ts";
 import { maxmemoryBytesOf } from "../settings.ts";
 import { Between } from "./between.ts";
 import { CacheCaller, type Executor } from "./caller.ts";
+import { Clock } from "./clock.ts";
 import { type Context, machineOf, sessionUsOf } from "./context.ts";
 import type { Copy } from "./copy.ts";
 import { Election } from "./election.ts";
@@ -29,6 +30,8 @@ export class Cache implements Backend {
   readonly #links: LeaderLinks;
   readonly #election: Election;
   readonly #between: Between;
+  /** Follows the log, also while this board leads. A leader has its own. */
+  readonly #clock: Clock;
   #leader: Leader | null = null;
   /** The copy of this board's last leadership. The correct rules keep none. */
   #formerCopy: Copy | null = null;
@@ -61,7 +64,8 @@ export class Cache implements Backend {
       },
     };
     this.#election = new Election(context, this.#links.queries);
-    this.#between = new Between(context, this.#links.startGet);
+    this.#clock = new Clock(context);
+    this.#between = new Between(context, this.#clock, this.#links.startGet);
   }
 
   /** The leader that should get this board's clients; `null` if there is none. */
@@ -88,7 +92,7 @@ export class Cache implements Backend {
       isLeader: this.#isServing,
       leader,
       standbys,
-      nowMs: this.#leader?.clock.nowMs ?? copy.nowMs,
+      nowMs: Math.floor(this.#context.host.wallMs()),
       entries: machine.numberOf(machine.token),
       unlogged: copy.changes - copy.loggedChanges,
       usedBytes: copy.usedBytes,
@@ -111,6 +115,7 @@ export class Cache implements Backend {
   /** Sets the time. Call before commands are executed. */
   setTime(nowUs: number): void {
     this.#nowUs = nowUs;
+    this.#clock.follow(machineOf(this.#context), nowUs);
     this.#leader?.clock.advance(nowUs);
   }
 
@@ -196,7 +201,8 @@ export class Cache implements Backend {
     this.#isServing && this.#leader !== null ? this.#leader.executor : this.#between;
 
   #takeOver(node: Candidate, nowUs: number): void {
-    this.#leader = new Leader(this.#context, this.#links, node, nowUs);
+    this.setTime(nowUs);
+    this.#leader = new Leader(this.#context, this.#links, node, this.#clock.lead(machineOf(this.#context)));
     if (this.#formerCopy !== null) this.#leader.copy.adopt(this.#formerCopy);
     this.#context.observer?.elected?.(node.token, this.#leader.copy);
   }

@@ -1,32 +1,73 @@
-/** The cache's time. It follows the leader's wall clock, but never falls below a time that the log or a client has seen. */
+/**
+ * The cache's time, by which keys and saved replies expire. It continues from the log's last entry, and only monotonic
+ * clocks advance it. So it never runs ahead of the time that has passed, whatever the boards' wall clocks show.
+ */
 
-import { countMax, jumpMaxMs } from "../../../machine/cache/index.ts";
+import { type CacheMachine, countMax, jumpMaxMs } from "../../../machine/cache/index.ts";
+import type { Context } from "./context.ts";
 
-/** While it is ahead of the wall clock, it runs at this rate: keys still expire, and the wall clock catches up. */
-const rateWhenAhead = 0.99;
+/** The time of a command. */
+export type Moment = {
+  /** The cache's time in whole milliseconds. */
+  readonly nowMs: number;
+  /** How far the wall clock is ahead of it. Converts the absolute times of clients, as in `EXPIREAT`. */
+  readonly wallAheadMs: number;
+};
 
-/** The time of one leader. */
-export class Clock {
+/** `wallAheadMs` ignores smaller changes, so that `PEXPIRETIME` returns exactly what `PEXPIREAT` has set. */
+export const wallToleranceMs = 250;
+
+/** The cache's time on one board. */
+export class Clock implements Moment {
   /** The board's monotonic time at the last `advance`. */
-  nowUs: number;
-  /** Whole milliseconds since 1970. */
+  nowUs = 0;
   nowMs = 0;
-  #exactMs: number;
-  readonly #wallMs: () => number;
+  wallAheadMs = 0;
+  readonly #context: Context;
+  /** The cache's time was at least `ms` at the monotonic time `us`. */
+  #origin = { ms: 0, us: 0 };
+  /** The entry that `follow` has last seen. */
+  #entry = { token: -1, number: 0 };
 
-  /** `loggedMs`: the latest time in the log. */
-  constructor(wallMs: () => number, loggedMs: number, nowUs: number) {
-    this.#wallMs = wallMs;
-    this.#exactMs = loggedMs;
-    this.nowUs = nowUs;
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /**
+   * Counts from the machine's last entry, as a standby does. A new entry may set the time back: a leader that has
+   * restarted lacks the time since the entry before, and has measured its keys' lives from there.
+   */
+  follow(machine: CacheMachine, nowUs: number): void {
+    const { token } = machine;
+    const number = machine.numberOf(token);
+    if (token !== this.#entry.token || number !== this.#entry.number) {
+      this.#entry = { token, number };
+      this.#origin = { ms: machine.nowMs, us: nowUs };
+    }
     this.advance(nowUs);
   }
 
+  /** Returns the clock of a new leader. While nothing can expire, it may skip to the wall clock, which older releases use. */
+  lead(machine: CacheMachine): Clock {
+    const clock = new Clock(this.#context);
+    const canSkip = !machine.hasExpiringKeys && machine.oldestAnswer === undefined;
+    clock.#origin = canSkip ? { ms: Math.max(this.nowMs, this.#wallMs()), us: this.nowUs } : this.#origin;
+    clock.advance(this.nowUs);
+    return clock;
+  }
+
   advance(nowUs: number): void {
-    const elapsedMs = Math.max(0, nowUs - this.nowUs) / 1_000;
-    const wallMs = Math.min(this.#wallMs(), jumpMaxMs);
-    this.#exactMs = Math.min(Math.max(wallMs, this.#exactMs + rateWhenAhead * elapsedMs), countMax);
-    this.nowMs = Math.floor(this.#exactMs);
-    this.nowUs = nowUs;
+    this.nowUs = Math.max(nowUs, this.nowUs);
+    this.nowMs = Math.min(this.#origin.ms + Math.floor((this.nowUs - this.#origin.us) / 1_000), countMax);
+    const aheadMs = this.#wallMs() - this.nowMs;
+    if (Math.abs(aheadMs - this.wallAheadMs) <= wallToleranceMs) return;
+    const skippedMs = this.#context.rules.skippedMs(aheadMs);
+    this.#origin = { ms: this.#origin.ms + skippedMs, us: this.#origin.us };
+    this.nowMs += skippedMs;
+    this.wallAheadMs = aheadMs - skippedMs;
+  }
+
+  #wallMs(): number {
+    return Math.min(Math.floor(this.#context.host.wallMs()), jumpMaxMs);
   }
 }

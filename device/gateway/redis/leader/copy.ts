@@ -12,6 +12,7 @@ import {
   type Item,
 } from "../../../machine/cache/index.ts";
 import { Batch, type Change } from "./batch.ts";
+import type { Moment } from "./clock.ts";
 import { type CopySettings, Layer, type Shared } from "./layer.ts";
 
 /** A batch of this size takes no further commands, so that it usually fits into one entry. */
@@ -25,6 +26,7 @@ export class Copy implements Contents, Shared {
   readonly settings: CopySettings;
   machine: CacheMachine;
   nowMs = 0;
+  wallAheadMs = 0;
   isReading = false;
   /** The last batch whose changes the current command has made or seen. */
   shown = 0;
@@ -85,8 +87,9 @@ export class Copy implements Contents, Shared {
   }
 
   /** Starts a command or a transaction. */
-  begin(nowMs: number): void {
+  begin({ nowMs, wallAheadMs }: Moment): void {
     this.nowMs = nowMs;
+    this.wallAheadMs = wallAheadMs;
     this.shown = 0;
     this.#changesBefore = this.changes;
   }

@@ -68,7 +68,7 @@ export class LeaderExecutor implements Executor {
         if (!jobs.isIdle || (needsRoom && !memory.fits(this.#growthOf(caller, call)))) {
           return jobs.run(caller, this.#runWithRoom(caller, call, request));
         }
-        copy.begin(clock.nowMs);
+        copy.begin(clock);
         const result = this.#run(caller, call);
         return isSteps(result)
           ? jobs.run(caller, this.#complete(caller, request, result))
@@ -83,7 +83,7 @@ export class LeaderExecutor implements Executor {
 
   watch(caller: CacheCaller, keys: readonly string[]): void {
     const { copy, clock, jobs, watches } = this.#parts;
-    if (!jobs.isRunning) copy.begin(clock.nowMs);
+    if (!jobs.isRunning) copy.begin(clock);
     for (const key of keys) {
       // A key that has expired before the watch must not count as changed.
       if (!jobs.isRunning) copy.database(caller.database).find(key);
@@ -115,7 +115,7 @@ export class LeaderExecutor implements Executor {
 
   *#runWithRoom(caller: CacheCaller, call: CommandCall, request: Request): Job {
     const { copy, clock, finish } = this.#parts;
-    copy.begin(clock.nowMs);
+    copy.begin(clock);
     return finish(caller, [request], yield* this.#runIfRoom(caller, call, this.#growthOf(caller, call)));
   }
 
@@ -139,7 +139,7 @@ export class LeaderExecutor implements Executor {
 
   *#transact(caller: CacheCaller, steps: readonly TransactionStep[]): Job {
     const { copy, clock, watches, finish } = this.#parts;
-    copy.begin(clock.nowMs);
+    copy.begin(clock);
     const calls: (Call | ErrorReply | (() => Reply))[] = [];
     const growth = { bytes: 0, keys: 0 };
     for (const step of steps) {
@@ -193,7 +193,7 @@ export class LeaderExecutor implements Executor {
 
   *#fetch(caller: CacheCaller, key: string, request: Request): Job {
     const { copy, clock, works, finish } = this.#parts;
-    copy.begin(clock.nowMs);
+    copy.begin(clock);
     copy.isReading = true;
     const layer = copy.database(caller.database);
     const expiry = fetchExpiryOf(layer, request);
@@ -210,13 +210,13 @@ export class LeaderExecutor implements Executor {
     const { copy, clock, works, finish } = this.#parts;
     const { database, key, waiting } = work;
     const layer = copy.database(database);
-    copy.begin(clock.nowMs);
+    copy.begin(clock);
     const isValue = typeof result === "string";
     const hasRoom = isValue && (yield* this.#makeRoom({ bytes: overheadBytes + key.length + result.length, keys: 1 }));
     works.end(work);
     copy.isReading = false;
     for (const { pending, request } of waiting) {
-      copy.begin(clock.nowMs);
+      copy.begin(clock);
       const present = stringAt(layer, key);
       const expiry = fetchExpiryOf(layer, request);
       if (present === null && hasRoom && !isError(expiry)) layer.set(key, result, expiry);

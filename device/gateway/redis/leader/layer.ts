@@ -13,6 +13,8 @@ export type CopySettings = {
   readonly deletesExpired: boolean;
   /** Called before a key changes, or with `null` all keys of a database. */
   readonly onChange?: (database: number, key: string | null) => void;
+  /** Called when a key is found to have expired. */
+  readonly onExpired: ((database: number, key: string, expiresAtMs: number) => void) | undefined;
   readonly onSealed?: (batch: number) => void;
 };
 
@@ -22,6 +24,7 @@ export interface Shared {
   readonly machine: CacheMachine;
   /** The time of the current command, and whether it only reads, so that its hits and misses count. */
   readonly nowMs: number;
+  readonly wallAheadMs: number;
   readonly isReading: boolean;
   /** The batch that collects changes, and the number of the last one that the machine has. */
   readonly open: Batch;
@@ -70,6 +73,10 @@ export class Layer implements Keyspace {
 
   nowMs(): number {
     return this.#copy.nowMs;
+  }
+
+  wallAheadMs(): number {
+    return this.#copy.wallAheadMs;
   }
 
   randomBelow(count: number): number {
@@ -178,6 +185,7 @@ export class Layer implements Keyspace {
   /** Returns whether the key, which holds `item`, has expired. */
   removeIfExpired(key: string, { expiresAtMs }: Item): boolean {
     if (expiresAtMs === null || expiresAtMs >= this.#copy.nowMs) return false;
+    this.#copy.settings.onExpired?.(this.index, key, expiresAtMs);
     if (this.#copy.settings.deletesExpired) this.remove(key, "expired");
     return true;
   }

@@ -7,7 +7,7 @@ import type { Candidate, Pending, TransactionStep } from "../backend.ts";
 import type { Execution } from "../observer.ts";
 import type { Reply } from "../resp/index.ts";
 import type { CacheCaller } from "./caller.ts";
-import { Clock } from "./clock.ts";
+import type { Clock } from "./clock.ts";
 import { type Context, machineOf, sessionUsOf } from "./context.ts";
 import { Copy } from "./copy.ts";
 import { LeaderExecutor } from "./executor.ts";
@@ -30,6 +30,9 @@ const entryEveryUs = 4_000;
 
 const expireEveryUs = 100_000;
 
+/** An idle leader logs its time after this share of its idle time, within these limits. */
+const timeEntries = { share: 0.25, everyUsMin: 1_000_000, everyUsMax: 60_000_000 };
+
 /** A leader that has no answer from the cluster for this many session timeouts has probably been replaced. */
 const sessionsOfPatience = 2;
 
@@ -50,8 +53,10 @@ export class Leader {
   #expireAtUs: number;
   /** Whether the last sample had many expired keys. */
   #hasManyExpired = false;
+  /** The number of changes by clients, and about when it last grew. */
+  #changed: { readonly changes: number; readonly atUs: number };
 
-  constructor(context: Context, links: LeaderLinks, node: Candidate, nowUs: number) {
+  constructor(context: Context, links: LeaderLinks, node: Candidate, clock: Clock) {
     const { host, rules, observer } = context;
     const { token } = node;
     const watches = new Watches();
@@ -59,11 +64,12 @@ export class Leader {
       random: host.random,
       deletesExpired: rules.logsExpiry(),
       onChange: (database, key) => watches.changing(copy, database, key),
+      onExpired: observer?.expired,
       onSealed: (batch) => observer?.sealed?.(token, batch, copy),
     });
     this.node = node;
     this.copy = copy;
-    this.clock = new Clock(host.wallMs, copy.machine.nowMs, nowUs);
+    this.clock = clock;
     this.#context = context;
     this.#writer = new Writer(context, links.entries, node, copy);
     this.#held = new HeldReplies(context, links.queries, node, copy);
@@ -71,11 +77,12 @@ export class Leader {
     this.#memory = new Memory(context, copy);
     this.#waits = new Waits(context, token, copy);
     this.#patienceUs = sessionsOfPatience * sessionUsOf(context);
-    this.#expireAtUs = nowUs;
+    this.#expireAtUs = clock.nowUs;
+    this.#changed = { changes: 0, atUs: clock.nowUs };
     this.executor = new LeaderExecutor({
       context,
       copy,
-      clock: this.clock,
+      clock,
       jobs: this.#jobs,
       memory: this.#memory,
       watches,
@@ -140,7 +147,7 @@ export class Leader {
     this.copy.sweep();
     this.#jobs.continue();
     if (!this.#jobs.isRunning) {
-      this.copy.begin(this.clock.nowMs);
+      this.copy.begin(this.clock);
       if (nowUs >= this.#expireAtUs) this.#expire(nowUs);
       if (this.#writer.isIdle && this.copy.open.bytes > 0 && (nowUs >= this.#sealAtUs || this.#isUrgent())) {
         this.copy.seal();
@@ -169,8 +176,17 @@ export class Leader {
       if (!this.#hasManyExpired || !this.#context.host.hasTime()) break;
     }
     this.#expireAtUs = nowUs + (this.#hasManyExpired ? entryEveryUs : expireEveryUs);
-    // The machine removes old replies by the time in the entries.
-    if (copy.nowMs - (copy.machine.oldestAnswer?.atMs ?? copy.nowMs) > answerLifeMs) copy.requireEntry();
+    if (copy.changes > this.#changed.changes) this.#changed = { changes: copy.changes, atUs: nowUs };
+    if (this.#writer.isIdle && this.#isTimeDue(nowUs)) copy.requireEntry();
+  }
+
+  /** Whether the log needs the time: the machine removes old replies by it, and a restarted board continues from it. */
+  #isTimeDue(nowUs: number): boolean {
+    const { machine, nowMs } = this.copy;
+    if (nowMs - (machine.oldestAnswer?.atMs ?? nowMs) > answerLifeMs) return true;
+    const { share, everyUsMin, everyUsMax } = timeEntries;
+    const everyUs = Math.min(Math.max(share * (nowUs - this.#changed.atUs), everyUsMin), everyUsMax);
+    return machine.hasExpiringKeys && nowUs - this.#sealAtUs >= everyUs;
   }
 
   #finish(caller: CacheCaller, steps: readonly TransactionStep[], reply: Reply): Reply | Pending {

@@ -13,7 +13,7 @@ test("no turn of a board goes through all keys of a full cache, so that heartbea
   const client = cluster.connect();
   client.call("GET k");
   for (let first = 0; first < keyCount; first += 1_000) {
-    client.call(...Array.from({ length: 1_000 }, (_, at) => `SET k${first + at} 1 EX 60`));
+    client.call(...Array.from({ length: 1_000 }, (_, at) => `SET k${first + at} 1 EX 10`));
   }
   cluster.stepsPerTurn = 8;
   const mostKeysIn = watchKeys(cluster);
@@ -27,7 +27,7 @@ test("no turn of a board goes through all keys of a full cache, so that heartbea
       expect(cluster.connect(cluster.b).call("DBSIZE")).toBeGreaterThan(2 * keysPerTurnMax);
     }),
     expiry: mostKeysIn(() => {
-      cluster.b.clockOffsetMs = 60_000;
+      cluster.pass(8_000);
       for (let ms = 0; ms < 20_000 && cluster.cache.database(0)?.items.size !== 1; ms += 10) cluster.pass(10);
       expect(cluster.cache.database(0)?.items.size).toBe(1);
     }),

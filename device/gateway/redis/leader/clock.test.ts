@@ -1,0 +1,116 @@
+import { describe, expect, test } from "vitest";
+import { type TestBoard, TestCluster } from "../cluster.fixture.ts";
+import { ok } from "../resp/index.ts";
+
+const weekMs = 604_800_000;
+
+function wallMsOf({ nowUs }: TestCluster, { clockOffsetMs }: TestBoard): number {
+  return 1_700_000_000_000 + Math.floor(nowUs / 1_000) + clockOffsetMs;
+}
+
+function failOver(cluster: TestCluster): void {
+  cluster.changeTree({ op: "delete", path: cluster.candidates[0]?.path ?? "", version: -1 });
+}
+
+function restartAll(cluster: TestCluster, clockOffsetMs: number): void {
+  for (const board of [cluster.a, cluster.b, cluster.c]) {
+    board.clockOffsetMs = clockOffsetMs;
+    cluster.restart(board);
+  }
+}
+
+/** Lets time pass until the log has deleted the key `k`, and returns the seconds since `fromUs`. */
+function secondsUntilGone(cluster: TestCluster, fromUs: number, eachSecond = (): void => undefined): number {
+  for (let count = 0; count < 100 && cluster.cache.item(0, "k") !== undefined; count += 1) {
+    eachSecond();
+    cluster.pass(1_000);
+  }
+  return Math.floor((cluster.nowUs - fromUs) / 1_000_000);
+}
+
+describe.each([weekMs, -weekMs])("given clocks that differ by %i ms, a key lives for its duration", (offsetMs) => {
+  function started() {
+    const cluster = new TestCluster({ between: "stale" });
+    cluster.connect().call("SET k 1 PX 20500");
+    const fromUs = cluster.nowUs;
+    cluster.pass(10_000);
+    return { cluster, fromUs };
+  }
+
+  test("when the leader's clock jumps", () => {
+    const { cluster, fromUs } = started();
+    cluster.a.clockOffsetMs = offsetMs;
+    expect(secondsUntilGone(cluster, fromUs)).toBe(21);
+  });
+
+  test("when the leader changes every second", () => {
+    const { cluster, fromUs } = started();
+    cluster.b.clockOffsetMs = offsetMs;
+    expect(secondsUntilGone(cluster, fromUs, () => failOver(cluster))).toBe(21);
+  });
+
+  test("when all boards restart, plus at most a quarter of the idle time before", () => {
+    const { cluster, fromUs } = started();
+    restartAll(cluster, offsetMs);
+    expect(secondsUntilGone(cluster, fromUs)).toBeOneOf([21, 22, 23]);
+  });
+
+  test("in the stale reads of a board that is cut off", () => {
+    const { cluster } = started();
+    Object.assign(cluster.c, { clockOffsetMs: offsetMs, isCut: true });
+    const client = cluster.connect(cluster.c);
+    expect(client.call("GET k")).toBe("1");
+    cluster.pass(11_000);
+    expect(client.call("GET k")).toBeNull();
+  });
+});
+
+test("a standby does not count the time that a restarted leader has missed against that leader's keys", () => {
+  const cluster = new TestCluster();
+  cluster.connect().call("ONCE id INCR n");
+  cluster.pass(30_000);
+  cluster.restart(cluster.b);
+  cluster.pass(10);
+  // The node of c moves behind that of b.
+  cluster.changeTree({ op: "delete", path: cluster.candidates[1]?.path ?? "", version: -1 });
+  cluster.pass(300);
+  failOver(cluster);
+  cluster.connect(cluster.b).call("SET k 1 EX 10");
+  failOver(cluster);
+  expect([cluster.candidates[0]?.board, cluster.connect(cluster.c).call("TTL k")]).toEqual(["c", 10]);
+});
+
+test("an idle leader logs its time ever more rarely, and only while a key can expire", () => {
+  const cluster = new TestCluster();
+  cluster.connect().call("SET k 1 EX 100");
+  const entriesWithin = (ms: number): number => {
+    const { length } = cluster.log;
+    cluster.pass(ms);
+    return cluster.log.length - length;
+  };
+  expect([entriesWithin(50_000), entriesWithin(51_000), entriesWithin(70_000)]).toEqual([12, 4, 0]);
+});
+
+describe("absolute times refer to the leader's wall clock", () => {
+  test.each([weekMs, -weekMs])("after a clock that was wrong by %i ms has been corrected", (offsetMs) => {
+    const cluster = new TestCluster();
+    cluster.a.clockOffsetMs = offsetMs;
+    cluster.connect().call("SET earlier 1 EX 600");
+    restartAll(cluster, 0);
+    cluster.pass(10);
+    const client = cluster.connect();
+    const now = Math.floor(wallMsOf(cluster, cluster.a) / 1_000);
+    client.call(`SET k 1 EXAT ${now + 3_600}`, "TTL k", "EXPIRETIME k", "EXPIRETIME earlier", "TIME");
+    client.call(`EXPIREAT k ${now - 1}`, "EXISTS k");
+    expect(client.replies).toEqual([ok, 3_600, now + 3_600, now + 600, [String(now), expect.any(String)], 1, 0]);
+  });
+
+  test("PEXPIRETIME returns exactly what was set, also under a successor whose clock differs a little", () => {
+    const cluster = new TestCluster();
+    cluster.b.clockOffsetMs = 30;
+    const atMs = wallMsOf(cluster, cluster.a) + 5_000;
+    expect(cluster.connect().call(`SET k 1 PXAT ${atMs}`, "PEXPIRETIME k")).toBe(atMs);
+    failOver(cluster);
+    expect(cluster.connect().call("PEXPIRETIME k")).toBe(atMs);
+  });
+});
