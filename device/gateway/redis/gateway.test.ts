@@ -269,6 +269,61 @@ describe("FETCH", () => {
   });
 
   test.each([
+    [["DEL page"]],
+    [["UNLINK other page"]],
+    [["GETDEL page"]],
+    [["DELEX page IFEQ old"]],
+    [["FLUSHDB"]],
+    [["SELECT 1", "FLUSHALL"]],
+    [["SET page new XX"]],
+    [["SET page new EXAT 1"]],
+    [["SET page new PX 1"]],
+    [["EXPIRE page 0"]],
+    [["PEXPIRE page 1"]],
+    [["GETEX page PXAT 1"]],
+    [["RENAME page other"]],
+    [["RENAME k page", "RENAME page k"]],
+    [["SELECT 1", "SET k 1 PX 1", "COPY k page DB 0"]],
+    [["MULTI", "ONCE id DEL page", "EXEC"]],
+  ])("after %j, the running work is not kept, and a later FETCH asks again", (commands) => {
+    const { cluster, client } = started({ origin });
+    const writer = cluster.connect(cluster.b);
+    client.send("FETCH page");
+    writer.send(...commands, "SELECT 0");
+    cluster.pass(10);
+    writer.send("FETCH page");
+    cluster.answerGet("old");
+    expect([client.replies.at(-1), client.call("GET page")]).toEqual(["old", null]);
+    client.send("FETCH page");
+    cluster.answerGet("fresh");
+    cluster.pass(10);
+    expect([writer.replies.at(-1), client.replies.at(-1), cluster.gets]).toEqual(["fresh", "fresh", []]);
+  });
+
+  test.each([
+    [["GET page", "GETEX page", "PERSIST page", "DEL other", "SELECT 1", "DEL page", "FLUSHDB"], 600],
+    [["EXPIRE page 60"], 60],
+    [["GETEX page EX 6000"], 600],
+  ])("after %j, the result is kept for %i s", (commands, seconds) => {
+    const { cluster, client } = started({ origin });
+    client.send("FETCH page EX 600");
+    cluster.connect().call(...commands);
+    cluster.answerGet("text");
+    expect(client.call("TTL page")).toBe(seconds);
+  });
+
+  test("the work of a deposed leader is not kept, even if its board leads again", () => {
+    const { cluster, client } = started({ origin, mode: "best-effort" });
+    client.send("FETCH page");
+    for (const _ of [cluster.a, cluster.b, cluster.c]) {
+      cluster.changeTree({ op: "delete", path: cluster.candidates[0]?.path ?? "", version: -1 });
+      cluster.pass(300);
+    }
+    cluster.answerGet("old");
+    expect([boardsOf(cluster), cluster.connect().call("GET page")]).toEqual(["a b c", null]);
+  });
+
+  test.each([
     ["missing", null],
     ["failed", { kind: "error", text: "ERR the origin failed: no answer" }],
   ] as const)("a result that is %s is not kept", (result, reply) => {

@@ -51,6 +51,11 @@ export const redisRules = {
     return 0;
   },
 
+  /** A write of a key outdates the work of `FETCH` that is running for it: the origin may have answered before. */
+  outdatesWork(): boolean {
+    return true;
+  },
+
   /** A reply that is ready waits for the earlier replies of its connection, since clients match them by their order. */
   waitsForEarlierReplies(earlierHeld: number): boolean {
     return earlierHeld > 0;

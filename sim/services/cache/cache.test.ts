@@ -77,10 +77,11 @@ describe("given clients of the cache on a simulated bench", () => {
     ["overtakes-held-answers", "majority", "the replies on a connection are in order"],
     ["expires-keys-by-its-own-clock", "majority", "an expired key stays gone"],
     ["leads-too-early", "majority", "a new leader has all changes of its predecessors"],
+    ["keeps-outdated-work", "best-effort", "FETCH keeps no result from before a write"],
     ["has-no-lag-limit", "best-effort", "a leader loses at most lagMax changes"],
   ] as const)("when the boards run %s, then a check fails", (name, mode, invariant) => {
     const { laws } = mutantNamed(name) ?? expect.unreachable();
-    const world = start(["counter", "expiry"], { mode, lagMax: 3 }, { laws });
+    const world = start(["counter", name === "keeps-outdated-work" ? "work" : "expiry"], { mode, lagMax: 3 }, { laws });
     if (world.violation === null) cutLeader(world);
     expect(world.violation).toMatchObject({ invariant });
   });

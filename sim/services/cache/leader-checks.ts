@@ -1,6 +1,7 @@
 /** Checks what one leader of the cache replies, and when, against the log. */
 
 import type { Execution } from "../../../device/gateway/redis/observer.ts";
+import { isError } from "../../../device/gateway/redis/resp/index.ts";
 import type { CacheSettings } from "../../../device/gateway/redis/settings.ts";
 import type { Item } from "../../../device/machine/cache/index.ts";
 import type { LogChecks } from "./log-checks.ts";
@@ -22,6 +23,8 @@ export class LeaderChecks {
   readonly token: number;
   /** The keys for which its work is running. */
   readonly #working = new Set<string>();
+  /** For each key of database 0: the number of the origin's last result that a `DEL` or `SET` has outdated. */
+  readonly #outdated = new Map<string, number>();
   readonly #settings: CacheSettings;
   readonly #log: LogChecks;
   readonly #wrong: Wrong;
@@ -39,10 +42,16 @@ export class LeaderChecks {
     this.#wrong = wrong;
   }
 
-  executed(execution: Execution): void {
+  /** `works`: the number of requests that the origin has received, which it appends to each result. */
+  executed(execution: Execution, works: number): void {
     const { database, requests, reply, batch, ownChanges } = execution;
     const [name, key = ""] = database === 0 && requests.length === 1 ? (requests[0] ?? []) : [];
     if (ownChanges > 0 && (name === "SET" || name === "INCR")) this.#writes.set(key, batch);
+    if ((name === "DEL" || name === "SET") && !isError(reply)) this.#outdated.set(key, works);
+    const stored = name === "FETCH" && ownChanges > 0 ? Number(String(reply).split(" ")[1]) : Number.NaN;
+    if (stored <= (this.#outdated.get(key) ?? 0)) {
+      this.#wrong("FETCH keeps no result from before a write", `it has stored "${reply}"`);
+    }
     this.#executed.set(execution, {
       isLeader: this.#log.leader?.token === this.token,
       batch: Math.max(batch, name === "GET" ? (this.#writes.get(key) ?? 0) : 0),

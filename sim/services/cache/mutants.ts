@@ -71,6 +71,13 @@ export const cacheMutants: readonly Mutant[] = [
     laws: broken({ skippedMs: (wallAheadMs) => Math.max(0, wallAheadMs) }),
   },
   {
+    name: "keeps-outdated-work",
+    section: "cache",
+    consequence: "A `FETCH` stores an old value after the `DEL` that should have removed it.",
+    decision: "let the work of FETCH for a key stay valid, although a client had written that key",
+    laws: broken({ outdatesWork: () => false }),
+  },
+  {
     name: "snapshots-without-once-replies",
     section: "cache",
     consequence: "A repeated `ONCE` counts twice under a leader that started from a snapshot.",

@@ -107,7 +107,7 @@ export class SimCache implements ServicePart {
       executed: (execution) => {
         const [name, key, value = ""] = execution.requests[0] ?? [];
         if (name === "SET" && key === "safe" && execution.batch > 0) this.#safeWrites.set(value, execution);
-        this.#leaders.get(board)?.executed(execution);
+        this.#leaders.get(board)?.executed(execution, this.#works);
         if (leading !== undefined) this.#expiry.executed(leading, execution);
       },
       expired: (database, key, expiresAtMs) => simBoard && this.#expiry.expired(simBoard, database, key, expiresAtMs),

@@ -150,7 +150,8 @@ function* large({ random, fresh, stall, report }: User): Steps {
 
 function* work({ random, report }: User): Steps {
   const key = `work${random.between(0, 2)}`;
-  const [reply] = yield [random.chance(1, 4) ? command("DEL", key) : command("FETCH", key, "EX", "1")];
+  const write = random.pick([command("DEL", key), command("SET", key, `${key} 0`, "PX", "1")]);
+  const [reply] = yield [random.chance(1, 3) ? write : command("FETCH", key, "EX", "1")];
   if (typeof reply !== "string" || reply.startsWith(`${key} `)) return;
   report("FETCH returns the work for its key", `${key} is "${reply}"`);
 }

@@ -45,7 +45,8 @@ export class Between implements Executor {
     const { between } = this.#context.settings;
     const call = parseCall(request);
     if (call.kind === "error") return call;
-    if (call.kind === "fetch" && between === "work") return this.#works.join(caller, call.key, request);
+    if (call.kind === "fetch" && between === "work")
+      return this.#works.join(caller, call.key, request, this.#clock.nowMs);
     if (between !== "stale" || call.kind === "wait") return this.#refusal();
     const layer = this.view().database(caller.database);
     if (call.kind === "fetch") return stringAt(layer, call.key) ?? this.#refusal();

@@ -14,7 +14,7 @@ import type { Copy } from "./copy.ts";
 import type { Job, Jobs } from "./jobs.ts";
 import type { Growth, Memory } from "./memory.ts";
 import { once } from "./once.ts";
-import { type Call, dependsOnKeys, fetchExpiryOf, growthOf, parseCall } from "./requests.ts";
+import { type Call, dependsOnKeys, fetchExpiryOf, growthOf, outdatesAtMsOf, parseCall } from "./requests.ts";
 import type { Waits } from "./waits.ts";
 import type { Watches } from "./watches.ts";
 import { replyOf, type Work, type Works } from "./works.ts";
@@ -101,9 +101,10 @@ export class LeaderExecutor implements Executor {
   }
 
   #run(caller: CacheCaller, { command, request, id }: CommandCall): Reply | Steps {
-    const { copy, memory } = this.#parts;
+    const { copy, memory, works } = this.#parts;
     const layer = copy.database(caller.database);
     copy.isReading = command.access === "reads";
+    if (!works.isIdle) works.outdate(layer.index, request[1] ?? "", outdatesAtMsOf(command, request, layer));
     return id === null
       ? command.run(layer, request)
       : once(copy, memory, id, command, () => command.run(layer, request));
@@ -202,25 +203,28 @@ export class LeaderExecutor implements Executor {
     // Work whose result cannot be kept would be repeated for every request.
     if (!(yield* this.#makeRoom({ bytes: overheadBytes + key.length, keys: 1 })))
       return finish(caller, [request], outOfMemory);
-    return works.join(caller, key, request);
+    return works.join(caller, key, request, copy.nowMs);
   }
 
-  /** Stores the result of a work and replies with it, unless a client has set the key meanwhile. */
+  /** Stores the result of a work unless it is outdated, and replies with it unless a client has set the key meanwhile. */
   *#keep(work: Work, result: string | null | ErrorReply): Job {
     const { copy, clock, works, finish } = this.#parts;
     const { database, key, waiting } = work;
     const layer = copy.database(database);
     copy.begin(clock);
-    const isValue = typeof result === "string";
-    const hasRoom = isValue && (yield* this.#makeRoom({ bytes: overheadBytes + key.length + result.length, keys: 1 }));
+    const keeps = typeof result === "string" && work.outdatedAtMs > copy.nowMs;
+    const hasRoom = keeps && (yield* this.#makeRoom({ bytes: overheadBytes + key.length + result.length, keys: 1 }));
     works.end(work);
     copy.isReading = false;
     for (const { pending, request } of waiting) {
       copy.begin(clock);
       const present = stringAt(layer, key);
       const expiry = fetchExpiryOf(layer, request);
-      if (present === null && hasRoom && !isError(expiry)) layer.set(key, result, expiry);
-      pending.settle(finish(pending.caller, [request], present ?? (isValue && !hasRoom ? outOfMemory : result)));
+      if (present === null && hasRoom && !isError(expiry)) {
+        const atMs = Math.min(expiry ?? Number.POSITIVE_INFINITY, work.outdatedAtMs);
+        layer.set(key, result, Number.isFinite(atMs) ? atMs : null);
+      }
+      pending.settle(finish(pending.caller, [request], present ?? (keeps && !hasRoom ? outOfMemory : result)));
     }
     return null;
   }

@@ -13,6 +13,8 @@ export type CopySettings = {
   readonly deletesExpired: boolean;
   /** Called before a key changes, or with `null` all keys of a database. */
   readonly onChange?: (database: number, key: string | null) => void;
+  /** Called in the same way, and also for a deletion or a flush that finds nothing. */
+  readonly onWrite?: (database: number, key: string | null) => void;
   /** Called when a key is found to have expired. */
   readonly onExpired: ((database: number, key: string, expiresAtMs: number) => void) | undefined;
   readonly onSealed?: (batch: number) => void;
@@ -132,6 +134,7 @@ export class Layer implements Keyspace {
   }
 
   delete(key: string): boolean {
+    this.#copy.settings.onWrite?.(this.index, key);
     if (this.find(key) === undefined) return false;
     this.put(key, undefined);
     this.#copy.changes += 1;
@@ -149,6 +152,7 @@ export class Layer implements Keyspace {
   flush(): void {
     const copy = this.#copy;
     copy.showAll();
+    copy.settings.onWrite?.(this.index, null);
     if (this.keyCount === 0) return;
     copy.settings.onChange?.(this.index, null);
     copy.keyCount -= this.keyCount;
@@ -267,6 +271,7 @@ export class Layer implements Keyspace {
   #change(key: string, item: Item | undefined, isWhole: boolean): Change {
     const copy = this.#copy;
     copy.settings.onChange?.(this.index, key);
+    copy.settings.onWrite?.(this.index, key);
     const latest = this.#changeOf(key);
     const before = latest === undefined ? this.#stored?.items.get(key) : latest.item;
     const keys = Number(item !== undefined) - Number(before !== undefined);

@@ -60,10 +60,12 @@ export class Leader {
     const { host, rules, observer } = context;
     const { token } = node;
     const watches = new Watches();
+    const works = new Works(context, token, links.startGet);
     const copy: Copy = new Copy(machineOf(context), {
       random: host.random,
       deletesExpired: rules.logsExpiry(),
       onChange: (database, key) => watches.changing(copy, database, key),
+      onWrite: (database, key) => works.outdate(database, key),
       onExpired: observer?.expired,
       onSealed: (batch) => observer?.sealed?.(token, batch, copy),
     });
@@ -87,7 +89,7 @@ export class Leader {
       memory: this.#memory,
       watches,
       waits: this.#waits,
-      works: new Works(context, token, links.startGet),
+      works,
       finish: (caller, steps, reply) => this.#finish(caller, steps, reply),
     });
     // The first entry marks the cache as used, and discards a predecessor's incomplete batch.

@@ -3,7 +3,7 @@
 import { bytesOf, overheadBytes } from "../../../machine/cache/index.ts";
 import { leaderCommands } from "../backend.ts";
 import { optionAt } from "../commands/arguments.ts";
-import { parseExpiry } from "../commands/expiry.ts";
+import { isTimeUnit, parseExpiry } from "../commands/expiry.ts";
 import {
   type Command,
   commands,
@@ -54,6 +54,26 @@ export function parseCall(request: Request): Call | ErrorReply {
 /** When the result of a `FETCH` would expire. */
 export function fetchExpiryOf(layer: Layer, request: Request): number | null | ErrorReply {
   return request[3] === undefined ? null : parseExpiry(layer, request, "ex", request[3]);
+}
+
+const unitsOfExpire = new Map([
+  ["expire", "ex"],
+  ["pexpire", "px"],
+  ["expireat", "exat"],
+  ["pexpireat", "pxat"],
+]);
+
+/**
+ * When a command outdates the work for its first key, which is absent meanwhile. One that only sets an expiry does so at
+ * that time: clients that renew it with each read would otherwise keep every result from being stored.
+ */
+export function outdatesAtMsOf({ name, access, keys }: Command, request: Request, layer: Layer): number {
+  const never = Number.POSITIVE_INFINITY;
+  if (access === "reads" || keys.first === 0 || name === "persist" || name === "copy") return never;
+  const [unit, time = ""] = name === "getex" ? [optionAt(request, 2), request[3]] : [unitsOfExpire.get(name), request[2]];
+  if (unit === undefined) return 0;
+  const atMs = isTimeUnit(unit) ? parseExpiry(layer, request, unit, time) : never;
+  return isError(atMs) ? 0 : atMs;
 }
 
 /** Whether a command's growth depends on what its key holds, which an earlier command of a transaction may change. */
