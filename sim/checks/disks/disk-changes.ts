@@ -4,6 +4,7 @@ import type { Random } from "../../../device/random.ts";
 import { asciiBytes } from "../../../device/storage/ascii.ts";
 import { declareIncomplete } from "../../../device/storage/index.ts";
 import { encodeRecord, headerBytes } from "../../../device/storage/record.ts";
+import { bootLabels } from "../../../device/storage/sealed-text.ts";
 import { snapshotPartsFile } from "../../../device/storage/snapshot-file.ts";
 import { kindOf } from "../../kernel/disk-damage.ts";
 import type { Contents, DiskCopy, Start } from "./disk-copy.ts";
@@ -53,7 +54,7 @@ function changeOwner({ files }: DiskCopy, random: Random): string {
 function labelAsUnknown({ files }: DiskCopy, random: Random): string {
   const file = random.pick(sealedFilesOf(files));
   const text = textOf(files, file);
-  const later = text.replace(" 1\n", ` ${random.between(2, 20)}\n`);
+  const later = text.replace(" 1\n", ` ${Math.max(...bootLabels) + random.between(1, 19)}\n`);
   // A later format may have another kind of checksum.
   const withOtherChecksum = asciiBytes(`checksum${later.slice(8)}`);
   files.set(file, random.pick([sealAgain(later), withOtherChecksum, sealAgain(text.replace("adrift-", "$&next-"))]));
