@@ -85,10 +85,8 @@ export function drawFault(
       const driftPpm = random.chance(1, 2) ? random.between(-draw.driftPpmMax, draw.driftPpmMax + 1) : edge;
       return [once({ kind, target, driftPpm }, beginUs, lastsUs + 3_000_000)];
     }
-    case "clock-jump": {
-      const byUs = random.pick([-1, 1]) * drawWithEnds(random, 1_000_000, 3_600_000_000);
-      return [once({ kind, target, byUs }, beginUs, null)];
-    }
+    case "clock-jump":
+      return [once({ kind, target, byUs: drawJumpUs(random) }, beginUs, null)];
     case "bit-rot":
       // Bit rot is detected when the data are read, at the next start.
       return [once({ kind, target }, beginUs, null), once({ kind: "crash", target }, beginUs + 1, lastsUs)];
@@ -118,6 +116,11 @@ export function drawFault(
 /** A fault that happens once. `lastsUs` is `null` for a momentary fault. */
 export function once(fault: Fault, atUs: number, lastsUs: number | null): ScheduledFault {
   return { fault, schedule: { kind: "once", atUs }, lastsUs, line: 0 };
+}
+
+/** Draws a jump of a wall clock in either direction, from a second to five weeks. */
+export function drawJumpUs(random: Random): number {
+  return random.pick([-1, 1]) * drawWithEnds(random, 1_000, 35 * 86_400_000) * 1_000;
 }
 
 /** Makes all boards members again. */

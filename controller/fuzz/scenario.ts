@@ -14,6 +14,7 @@ import { type ListedService, simServices } from "../../sim/services/services.ts"
 import type { Experiment, ScheduledFault } from "../experiment/model.ts";
 import { isRoleName } from "../services/services.ts";
 import { campaignBench } from "./benches.ts";
+import { drawWrongClocks } from "./clocks.ts";
 import { dataStories } from "./data-story.ts";
 import { drawDifferences } from "./differences.ts";
 import { drawLeaderFaults } from "./leader-story.ts";
@@ -57,6 +58,7 @@ export function drawScenario(seed: number, replication: Replication = "push"): S
   const faults = [
     ...(isCalm ? [] : common),
     ...(service === null ? [] : drawSessionFaults(random.fork("sessions"), draw, durationUs, service)),
+    ...(service === null ? [] : drawWrongClocks(random.fork("clocks"), bench, durationUs)),
   ];
   const experiment: Experiment = {
     name: `seed-${seed}`,
