@@ -8,7 +8,7 @@ import { build } from "esbuild";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const boardEntry = "device/board/main.ts";
 /** Shows `adrift deploy` the highest label of a data folder that the program opens. */
-const labelMark = "// adrift-label-max 3\n";
+const labelMark = "// adrift-label-max 4\n";
 
 /**
  * Writes `board.mjs` and `broker.mjs` into a folder.

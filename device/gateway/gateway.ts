@@ -131,6 +131,8 @@ export type GatewayHost = {
   readonly machine: (name: string) => Machine | undefined;
   /** Why the leader would accept no command for a machine now: a member must be updated first. Otherwise `null`. */
   readonly whyNotUsable?: (machine: string) => string | null;
+  /** The newest format that all members read: see `Machine.formatOf`. Absent if they all have this version. */
+  readonly membersFormat?: () => number;
   readonly standing: () => Standing;
   /** What this board knows of the cluster. Call it only while the board has its machines. */
   readonly cluster: () => ClusterFigures;

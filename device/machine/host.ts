@@ -8,7 +8,7 @@
  * each item of the session table and of each machine, such as `["kv",{"key":"x","version":12,"value":1}]`.
  */
 
-import { isCount, isList, isObject, type Json, parseJson, toAsciiJson } from "../json.ts";
+import { isCount, isList, isObject, type Json, type JsonObject, parseJson, toAsciiJson } from "../json.ts";
 import { checkFence, refusedByFence } from "./fence.ts";
 import { acceptingFormat1 } from "./format-1.ts";
 import { decodeCommand, type LogCommand, type SessionCommand } from "./log-command.ts";
@@ -231,7 +231,9 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
         const items = alwaysNamed.includes(name) ? machine.snapshot() : unlessEmpty(machine.snapshot());
         if (items !== null) views.set(name, items);
       }
-      const head = toAsciiJson({ index: lastIndex, timeMs: nowMs, machines: [...views.keys()] });
+      const format = Math.max(...[...machines.values()].map((machine) => machine.stateFormat?.() ?? 1));
+      const content: JsonObject = format > formatByMachinesMax ? { format } : {};
+      const head = toAsciiJson({ index: lastIndex, timeMs: nowMs, machines: [...views.keys()], ...content });
       const ofMachines = [...views].map(([name, items]) => {
         return { name, items, itemsPerPartMax: machines.get(name)?.itemsPerPartMax };
       });
@@ -273,6 +275,9 @@ const sessionsName = "sessions";
  * they have items: until a new machine is used, boards can be updated one by one, and go back.
  */
 const alwaysNamed: readonly string[] = ["kv", "tree"];
+
+/** Up to this format, the names of its machines show the format of a snapshot. A later one is named in the first line. */
+const formatByMachinesMax = 3;
 
 /** The same items, of which only the first is read now; `null` if there are none. */
 function unlessEmpty(items: Iterable<Json>): Iterable<Json> | null {

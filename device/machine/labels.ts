@@ -1,25 +1,49 @@
-/** The label that a data folder needs for the content of machines: see `docs/reference/formats.md`. */
+/** The formats of machines' content, which are also the labels of a data folder: see `docs/reference/formats.md`. */
 
-import { isList, isObject, parseJson } from "../json.ts";
-import { machineOfCommand } from "./log-command.ts";
+import { isCount, isList, isObject, type Json, parseJson } from "../json.ts";
+import { decodeCommand, machineOfCommand } from "./log-command.ts";
+import { createMachines } from "./machines.ts";
 
-/** The machines that came after format 2, with their formats. Versions with the label 1 may skip their entries. */
-const formats: ReadonlyMap<string, number> = new Map([
+/** The newest format that this version reads and writes. */
+export const formatMax = 4;
+
+/** The machines that came after format 2, with their first formats. Versions with the label 1 may skip their entries. */
+const firstFormats: ReadonlyMap<string, number> = new Map([
   ["cache", 3],
   ["topics", 3],
   ["groups", 3],
 ]);
 
+/** Empty machines, for what does not depend on their state. */
+const machines = new Map(createMachines().map((machine) => [machine.name, machine]));
+
 /** The labels for commands in the log, and for snapshots by their first part. */
 export const contentLabels = {
-  max: Math.max(...formats.values()),
-  ofCommand: (data: string): number => formats.get(machineOfCommand(data) ?? "") ?? 1,
-  ofSnapshot: (firstPart: string): number =>
-    Math.max(1, ...machinesOfSnapshot(firstPart).map((machine) => formats.get(machine) ?? 1)),
+  max: formatMax,
+  ofCommand(data: string, index?: number): number {
+    const machine = machineOfCommand(data) ?? "";
+    const entry = machines.get(machine)?.formatOf === undefined ? null : decodeCommand(data, index);
+    return entry === null || entry.kind === "register" ? firstFormatOf(machine) : formatOf(machine, entry.command);
+  },
+  ofSnapshot: (firstPart: string): number => contentOfSnapshot(firstPart).format,
 } as const;
 
-/** The machines that the first line of a snapshot names. */
-export function machinesOfSnapshot(firstPart: string): readonly string[] {
+/** The format of a command; 1 for all before format 3. */
+export function formatOf(machine: string, command: Json): number {
+  return Math.max(firstFormatOf(machine), machines.get(machine)?.formatOf?.(command) ?? 1);
+}
+
+/** The machines that the first line of a snapshot names, and the format of their state. */
+export function contentOfSnapshot(firstPart: string): {
+  readonly machines: readonly string[];
+  readonly format: number;
+} {
   const head = parseJson(firstPart.split("\n", 1)[0] ?? "");
-  return isObject(head) && isList(head["machines"]) ? head["machines"].map(String) : [];
+  const { machines: listed, format } = isObject(head) ? head : {};
+  const names = isList(listed) ? listed.map(String) : [];
+  return { machines: names, format: Math.max(isCount(format) ? format : 1, ...names.map(firstFormatOf)) };
+}
+
+function firstFormatOf(machine: string): number {
+  return firstFormats.get(machine) ?? 1;
 }

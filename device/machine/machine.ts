@@ -47,6 +47,15 @@ export interface Machine {
   /** Returns why this command must not enter the log, such as its size, or `null`. Independent of the state. */
   check(command: Json): string | null;
 
+  /**
+   * The format of a command that the machine's first version would refuse or apply differently; otherwise any lower
+   * number. Independent of the state. Such a command raises the label of the data folder, and waits for all members' updates.
+   */
+  formatOf?(command: Json): number;
+
+  /** The same for a snapshot of the current state. */
+  stateFormat?(): number;
+
   /** What the machine needs from the leader as time passes. Left out: nothing. */
   readonly upkeep?: Upkeep;
 

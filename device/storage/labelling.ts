@@ -16,7 +16,8 @@ export function raiseLabel(disk: Disk, boot: BootRecord, label: number, done: Do
 export function labelFor(entries: readonly Entry[], labels: ContentLabels, label: number): number {
   let highest = label;
   for (const entry of entries) {
-    if (highest < labels.max && entry.kind === "command") highest = Math.max(highest, labels.ofCommand(entry.data));
+    if (highest === labels.max || entry.kind !== "command") continue;
+    highest = Math.max(highest, labels.ofCommand(entry.data, entry.index));
   }
   return highest;
 }

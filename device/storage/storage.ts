@@ -21,7 +21,7 @@ export type StorageOptions = {
 /** The label that a disk needs before it holds a command, or a snapshot with this first part. At most `max`. */
 export type ContentLabels = {
   readonly max: number;
-  ofCommand(data: string): number;
+  ofCommand(data: string, index: number): number;
   ofSnapshot(firstPart: string): number;
 };
 

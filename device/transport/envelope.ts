@@ -71,6 +71,8 @@ export type StatusEnvelope = Origin & {
   readonly ownBroker?: boolean;
   /** The names of the board's state machines. Omitted by versions that have at most `kv` and `tree`. */
   readonly machines?: readonly string[];
+  /** The newest format of stored content that the board reads. Omitted up to format 3. */
+  readonly formatMax?: number;
   /** The board's status; `null` in the will and when the board disconnects. */
   readonly status: BoardStatus | null;
 };

@@ -25,10 +25,22 @@ export const roles: readonly BoardStatus["role"][] = [
 
 /** Encodes a payload. */
 export function encodeStatus(envelope: StatusEnvelope): string {
-  const { from, boot, connection, seq, online, ownBroker, machines, status } = envelope;
+  const { from, boot, connection, seq, online, ownBroker, machines, formatMax, status } = envelope;
   const abilities: JsonObject = machines === undefined ? {} : { machines };
+  const format: JsonObject = formatMax === undefined ? {} : { formatMax };
   const place: { readonly [name: string]: boolean } = ownBroker === undefined ? {} : { ownBroker };
-  return toAsciiJson({ v: wireVersion, from, boot, connection, seq, online, ...place, ...abilities, status });
+  return toAsciiJson({
+    v: wireVersion,
+    from,
+    boot,
+    connection,
+    seq,
+    online,
+    ...place,
+    ...abilities,
+    ...format,
+    status,
+  });
 }
 
 /** Decodes a payload from the status topic of `expected.board`. */
@@ -48,6 +60,7 @@ export function decodeStatus(text: string, expected: { readonly board: string })
     ...(fields.has("machines")
       ? { machines: fields.allMatching("machines", machineNamePattern, "a list of names") }
       : {}),
+    ...(fields.has("formatMax") ? { formatMax: fields.whole("formatMax") } : {}),
     status: fields.isNull("status") ? null : readStatus(fields.object("status")),
   });
 }

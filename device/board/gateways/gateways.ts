@@ -139,6 +139,10 @@ export class Gateways {
         const members = replica().raft?.configuration;
         return members === undefined ? null : links.olderBoards.whyNotApplicable({ machine, command: null }, members);
       },
+      membersFormat: () => {
+        const members = replica().raft?.configuration;
+        return members === undefined ? 1 : links.olderBoards.formatOf(members);
+      },
       standing: () => standingOf(replica()),
       cluster: () => replica().cluster,
       memoryBytes: memoryBytesHere(),

@@ -1,6 +1,7 @@
 /** A board's connections to all brokers of the bench. */
 
 import type { AddressedMessage } from "../../gateway/gateway.ts";
+import { formatMax } from "../../machine/labels.ts";
 import { type BrokerConnection, Connection, type ConnectionHandlers, type Published } from "../../mqtt/connection.ts";
 import type { Keys } from "../../mqtt/keys.ts";
 import type { ReplicationKind } from "../../raft/options.ts";
@@ -300,8 +301,8 @@ export class Links {
 
   #statusPayload(connection: number, status: BoardStatus | null, isOwnBroker = false): string {
     const broker = isOwnBroker ? { ownBroker: true } : {};
-    const { machines } = this.#settings;
-    return encodeStatus({ ...this.#origin(), connection, online: status !== null, ...broker, machines, status });
+    const abilities = { machines: this.#settings.machines, formatMax };
+    return encodeStatus({ ...this.#origin(), connection, online: status !== null, ...broker, ...abilities, status });
   }
 
   #origin(): { readonly from: BoardId; readonly boot: number; readonly seq: number } {

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { createFirstMachines } from "../../machine/first-machines.ts";
 import { createMachineHost } from "../../machine/host.ts";
 import { createKeyValue } from "../../machine/key-value.ts";
+import { contentLabels } from "../../machine/labels.ts";
 import { encodeCommand } from "../../machine/log-command.ts";
 import { simpleConfiguration } from "../../raft/index.ts";
 import type { PeerMessage } from "../../transport/protocol.ts";
@@ -18,7 +19,8 @@ function cluster(): { older: OlderBoards; statuses: Map<string, Abilities>; repo
     ["format-1", { format: 1 }],
     ["unlisted", {}],
     ["listed", { machines: ["kv", "tree"] }],
-    ["current", { machines }],
+    ["third", { machines }],
+    ["current", { machines, formatMax: 4 }],
   ]);
   const reports: string[] = [];
   const report = (board: string): number => reports.push(board);
@@ -55,8 +57,8 @@ test("an entry goes only to boards that are known to have its machine", () => {
     const entries = [{ kind: "command", index: 1, term: 1, data }] as const;
     return { type: "append", ...header, prevIndex: 0, prevTerm: 0, commit: 0, entries };
   };
-  expect(receiversOf(appendFor("tree"))).toEqual(["unlisted", "listed", "current", "off"]);
-  expect(receiversOf(appendFor("newer"))).toEqual(["current"]);
+  expect(receiversOf(appendFor("tree"))).toEqual(["unlisted", "listed", "third", "current", "off"]);
+  expect(receiversOf(appendFor("newer"))).toEqual(["third", "current"]);
 });
 
 test("a snapshot goes to boards without a machine only as long as that machine is unused", () => {
@@ -69,8 +71,21 @@ test("a snapshot goes to boards without a machine only as long as that machine i
     const place = { snapshotIndex: 2, snapshotTerm: 1, part: 0, offset: 0, isLast: true };
     return { type: "snapshot", ...header, ...place, configuration, data };
   };
-  expect(receiversOf(snapshot())).toEqual(["unlisted", "listed", "current", "off"]);
+  expect(receiversOf(snapshot())).toEqual(["unlisted", "listed", "third", "current", "off"]);
   host.apply(1, encodeCommand({ kind: "register", ...numbers }));
   host.apply(2, encodeCommand({ kind: "command", ...numbers, ...commandFor("newer") }));
-  expect(receiversOf(snapshot())).toEqual(["current"]);
+  expect(receiversOf(snapshot())).toEqual(["third", "current"]);
+});
+
+test("a snapshot of a later format goes only to boards that read it", () => {
+  const host = createMachineHost({ machines: () => [{ ...createKeyValue(), stateFormat: () => 4 }] });
+  const { data } = host.snapshot(1_000).next().value;
+  expect(receiversOf({ type: "snapshot", ...header, part: 0, data })).toEqual(["current"]);
+  expect(contentLabels.ofSnapshot(data)).toBe(4);
+});
+
+test("the members' format is that of the oldest one with a status", () => {
+  const { older } = cluster();
+  expect(older.formatOf(simpleConfiguration(["current", "off"]))).toBe(4);
+  expect(older.formatOf({ ...simpleConfiguration(["current"]), learners: ["third.07"] })).toBe(3);
 });

@@ -1,11 +1,11 @@
 /**
  * What a board may send to boards of older versions, during an update. A board that lacks a machine would refuse its
  * commands and keep a different state, and would stop at a snapshot that names it. Boards of format 1 have only the
- * machine `kv`, without fences.
+ * machine `kv`, without fences. A board that has a machine may still lack its later formats.
  */
 
 import { isObject, type Json } from "../../json.ts";
-import { machinesOfSnapshot } from "../../machine/labels.ts";
+import { contentOfSnapshot, formatMax, formatOf } from "../../machine/labels.ts";
 import { decodeCommand } from "../../machine/log-command.ts";
 import { refusalName } from "../../machine/refusal.ts";
 import type { Configuration, Entry } from "../../raft/index.ts";
@@ -18,7 +18,7 @@ import { needsUpdate, type PeerMessage } from "../../transport/protocol.ts";
 type Command = { readonly machine: string; readonly command: Json };
 
 /** What a board's status shows of its version. */
-export type Abilities = Pick<StatusEnvelope, "format" | "machines">;
+export type Abilities = Pick<StatusEnvelope, "format" | "machines" | "formatMax">;
 
 /** Settings of `OlderBoards`. */
 export type OlderBoardsSettings = {
@@ -45,7 +45,8 @@ export class OlderBoards {
   /** The message as this board understands it; `null` if it must not be sent. */
   adapt(board: BoardId, message: PeerMessage): PeerMessage | null {
     const abilities = this.#settings.abilitiesOf(board);
-    if (this.#settings.machines.every((machine) => abilities?.machines?.includes(machine))) return message;
+    const hasMachines = this.#settings.machines.every((machine) => abilities?.machines?.includes(machine));
+    if (hasMachines && formatReadBy(abilities) >= formatMax) return message;
     // A board that has just connected may be an older one. Its status follows, and Raft repeats the message.
     const task = impossibleTask(message, abilities ?? {});
     if (task === null)
@@ -60,15 +61,21 @@ export class OlderBoards {
   }
 
   /** Why one of these members could not apply a command; otherwise `null`. A member without a status is no obstacle. */
-  whyNotApplicable(command: Command, { voters, votersOutgoing, learners }: Configuration): string | null {
+  whyNotApplicable(command: Command, members: Configuration): string | null {
     // Every version has it, or this board refuses the command itself.
     if (isOfFormat1(command) || !this.#settings.machines.includes(command.machine)) return null;
-    for (const board of [...voters, ...votersOutgoing, ...learners].map(boardOf)) {
+    for (const board of boardsOf(members)) {
       const abilities = this.#settings.abilitiesOf(board);
       const task = abilities === undefined ? null : impossibleCommand(command, abilities);
       if (task !== null) return this.#explain(board, task);
     }
     return null;
+  }
+
+  /** The newest format of a machine that all these members read. A member without a status is no obstacle. */
+  formatOf(members: Configuration): number {
+    const known = boardsOf(members).flatMap((board) => this.#settings.abilitiesOf(board) ?? []);
+    return Math.min(formatMax, ...known.map(formatReadBy));
   }
 
   #explain(board: BoardId, task: string): string {
@@ -77,6 +84,15 @@ export class OlderBoards {
     this.#reported.add(reason);
     return reason;
   }
+}
+
+function boardsOf({ voters, votersOutgoing, learners }: Configuration): readonly BoardId[] {
+  return [...voters, ...votersOutgoing, ...learners].map(boardOf);
+}
+
+/** The newest format of its machines that a board reads. Up to format 3, each machine has only one. */
+function formatReadBy(abilities: Abilities | undefined): number {
+  return abilities?.formatMax ?? 3;
 }
 
 /** What a board would have to do for this message and cannot; otherwise `null`. */
@@ -104,15 +120,20 @@ function impossibleEntry(entry: Entry, abilities: Abilities): string | null {
   return command === null || command.kind === "register" ? null : impossibleCommand(command, abilities);
 }
 
-function impossibleCommand(command: Command, { format, machines = unlistedMachines }: Abilities): string | null {
+function impossibleCommand(command: Command, abilities: Abilities): string | null {
+  const { format, machines = unlistedMachines } = abilities;
   if (isOfFormat1(command)) return null;
   if (!machines.includes(command.machine)) return `apply commands for the machine "${command.machine}"`;
-  return format === 1 ? "apply commands for the tree or with a fence" : null;
+  if (format === 1) return "apply commands for the tree or with a fence";
+  const needed = formatOf(command.machine, command.command);
+  return needed > formatReadBy(abilities) ? `apply commands of format ${needed}` : null;
 }
 
-function impossibleSnapshot(firstPart: string, { machines = unlistedMachines }: Abilities): string | null {
-  const unknown = machinesOfSnapshot(firstPart).find((machine) => !machines.includes(machine));
-  return unknown === undefined ? null : `receive a snapshot of the machine "${unknown}"`;
+function impossibleSnapshot(firstPart: string, abilities: Abilities): string | null {
+  const { machines, format } = contentOfSnapshot(firstPart);
+  const unknown = machines.find((machine) => !(abilities.machines ?? unlistedMachines).includes(machine));
+  if (unknown !== undefined) return `receive a snapshot of the machine "${unknown}"`;
+  return format > formatReadBy(abilities) ? `receive a snapshot of format ${format}` : null;
 }
 
 function isOfFormat1({ machine, command }: Command): boolean {
