@@ -48,6 +48,8 @@ export class TestCluster {
   stepsPerTurn = Number.POSITIVE_INFINITY;
   /** Why the cache cannot be used: a member must be updated. */
   obstacle: string | null = null;
+  /** The newest format that all members read. */
+  membersFormat = 4;
   /** Sees each request to the cluster, and returns `false` to lose it. */
   intercept: (request: Request) => boolean = () => true;
   /** Called before each turn of any board. */
@@ -245,6 +247,7 @@ export class TestCluster {
       board: name,
       machine: (machine) => machines.machines.get(machine),
       whyNotUsable: () => this.obstacle,
+      membersFormat: () => this.membersFormat,
       standing: () => "follower",
       cluster: () => ({
         voters: 3,

@@ -97,6 +97,8 @@ describe("entries", () => {
     ["text that is not printable ASCII", entry(1, [set("k", "\u20ac")])],
     ["invalid base64", entry(1, [["delete", 0, { base64: "a=b=" }]])],
     ["a value that is not in pieces", entry(1, [set("k", "x".repeat(15_001))])],
+    ["ranges that overlap", entry(1, [["patch", [0, 2, 1, 3], "abcd"]])],
+    ["a range beyond any value", entry(1, [["patch", [2e9, 2e9 + 1], "a"]])],
     ["too many pieces", entry(1, new Array(5_000).fill(["piece", 1, "x"]))],
   ])("a command with %s is refused and changes nothing", (_, command) => {
     const machine = new CacheMachine();
@@ -143,6 +145,8 @@ describe("snapshots", () => {
       fc.tuple(fc.constant("delete"), database, name),
       fc.tuple(fc.constant("set"), database, name, name, expiry, fc.nat()),
       fc.tuple(fc.constantFrom("hash", "touch"), database, name, expiry, fc.nat()),
+      fc.tuple(fc.constant("copy"), database, name, database, name, expiry, fc.nat()),
+      fc.tuple(fc.constant("patch"), fc.constantFrom([0, 1], [1, 2, 900, 901]), name),
       fc.tuple(fc.constant("field"), name, fc.option(name)),
       fc.tuple(fc.constant("answer"), name, name, fc.nat(2_000)),
       fc.tuple(fc.constant("piece"), fc.constantFrom(0, 1), name),
@@ -179,6 +183,15 @@ test("without room, a batch fits only if it frees as much as it adds", () => {
   expect([fits(set("a", "12345")), fits(["delete", 0, "a"], ["delete", 0, "a"], set("b", "1"), set("c", "1"))]).toEqual(
     [false, false],
   );
+});
+
+test("a copy and the gap before a patch count for the quota, and a rename does not", () => {
+  const machine = new CacheMachine();
+  machine.apply(entry(1, [set("a", "x".repeat(5_000))]));
+  const fits = (...changes: Operation[]): boolean => machine.footprint.fit(entry(2, changes), 4_000) !== null;
+  const copy: Operation = ["copy", 0, "b", 0, "a", null, 2];
+  const gap = fits(["touch", 0, "a", null, 2], ["patch", [9_500, 9_501], "x"]);
+  expect([fits(copy), gap, fits(copy, ["delete", 0, "a"])]).toEqual([false, false, true]);
 });
 
 test("without room, a batch of many entries can still replace all keys, but cannot grow without limit", () => {

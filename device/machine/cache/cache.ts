@@ -7,7 +7,7 @@ import { isCount, isList, isObject, type Json, toAsciiJson } from "../../json.ts
 import { bucketCount } from "../copy-on-write-map.ts";
 import type { Fitted, Footprint, Machine, MachineResult } from "../machine.ts";
 import { type Databases, Draft, growthBytesMaxOf } from "./draft.ts";
-import { type CacheEntry, checkEntry, isOperation, jumpMaxMs, type Operation } from "./entry.ts";
+import { type CacheEntry, checkEntry, formatOfEntry, isOperation, jumpMaxMs, type Operation } from "./entry.ts";
 import { type Answer, bytesOf, type Database, heapBytesPerKey, type Item, overheadBytes } from "./item.ts";
 import { answerOperations, itemOperations, pack } from "./operations.ts";
 import { type CacheRules, cacheRules } from "./rules.ts";
@@ -52,6 +52,8 @@ const keysPerItemMax = 64;
 export class CacheMachine implements Machine, Contents {
   readonly name = "cache";
   readonly itemsPerPartMax = 24;
+  /** A snapshot has whole values, so the state stays in format 3. */
+  readonly formatOf = formatOfEntry;
   readonly footprint: Footprint = {
     sizeBytes: () => this.heapBytes,
     fit: (command, roomBytes) => this.#fit(command as CacheEntry, roomBytes),
@@ -234,7 +236,8 @@ export class CacheMachine implements Machine, Contents {
       const fits = growthBytesMax <= roomBytes + draftBytesFree + draftStatesFree * this.heapBytes;
       return fits ? { command, growthBytes: 0 } : null;
     }
-    if (growthBytesMax <= roomBytes) return { command, growthBytes: growthBytesMax };
+    const copies = command.changes.some((change) => change[0] === "copy");
+    if (growthBytesMax <= roomBytes && !copies) return { command, growthBytes: growthBytesMax };
     if (this.#whyRefused(command) !== null) return { command, growthBytes: 0 };
     const draft = before.fork();
     draft.add(command.changes);

@@ -3,7 +3,7 @@
 import { type Bytes, decodeBytes, encodeBytes } from "./bytes.ts";
 import { lengthOf, type Operation } from "./entry.ts";
 import { Hash, overheadBytes } from "./hash.ts";
-import { type Answer, Database, heapBytesPerKey, Item } from "./item.ts";
+import { type Answer, bytesOf, Database, heapBytesPerKey, Item } from "./item.ts";
 import { answerOperations, itemOperations } from "./operations.ts";
 
 /** A key and what it will hold; `undefined`: nothing. */
@@ -61,7 +61,7 @@ export class Draft {
   /** Does ahead of time most of what `commit` must do for a large batch, without changing `databases`. */
   prepare(databases: Databases): void {
     if (this.puts.length <= putsAtOnceMax) return;
-    // The next entry may still add fields to the last key.
+    // The next entry may still change the last key.
     this.#store(() => databases.map((database) => database && new Database(database)), this.puts.length - 1);
   }
 
@@ -120,9 +120,27 @@ export class Draft {
         this.puts.push({ database, key, item: value === undefined ? value : new Item(value, expiresAtMs, write) });
         return;
       }
-      case "field":
-        this.#setField(this.#take(0, operation[1]), operation[2] === null ? null : this.#take(1, operation[2]));
+      case "copy": {
+        const [, database, name, from, fromName, expiresAtMs, write] = operation;
+        const source = this.#lookup(from, this.#take(1, fromName));
+        this.growthBytesMax += bytesOf("", source);
+        this.puts.push({
+          database,
+          key: this.#take(0, name),
+          item: source && new Item(source.value, expiresAtMs, write),
+        });
         return;
+      }
+      case "patch": {
+        const bytes = this.#take(1, operation[2]);
+        this.#changeLast((value) => (typeof value === "string" ? patched(value, operation[1], bytes) : value));
+        return;
+      }
+      case "field": {
+        const [field, text] = [this.#take(0, operation[1]), operation[2] === null ? null : this.#take(1, operation[2])];
+        this.#changeLast((value) => (typeof value === "string" ? value : value.with(field, text)));
+        return;
+      }
       case "answer":
         this.answers.push({ id: this.#take(0, operation[1]), reply: this.#take(1, operation[2]), atMs: operation[3] });
         return;
@@ -131,11 +149,11 @@ export class Draft {
     }
   }
 
-  /** Does nothing unless the key that was named last holds a hash. */
-  #setField(field: string, value: string | null): void {
+  /** Changes the value of the key that was named last, if that exists. */
+  #changeLast(change: (value: Item["value"]) => Item["value"]): void {
     const last = this.puts.at(-1);
-    if (last?.item === undefined || typeof last.item.value === "string") return;
-    const item = new Item(last.item.value.with(field, value), last.item.expiresAtMs, last.item.write);
+    if (last?.item === undefined) return;
+    const item = new Item(change(last.item.value), last.item.expiresAtMs, last.item.write);
     this.puts[this.puts.length - 1] = { database: last.database, key: last.key, item };
   }
 
@@ -145,11 +163,27 @@ export class Draft {
   }
 }
 
-/** At least as much as these operations add to the heap. */
+/** At least as much as these operations add to the heap, apart from the values that they copy. */
 export function growthBytesMaxOf(operations: readonly Operation[]): number {
   let bytes = 0;
   for (const operation of operations) {
     bytes += lengthOf(operation) + overheadBytes + (operation[0] === "field" ? 0 : heapBytesPerKey);
+    if (operation[0] === "patch") bytes += operation[1].at(-1) ?? 0;
   }
   return bytes;
+}
+
+/** Fills the ranges with the consecutive parts of `bytes`, and a gap before a range with zero bytes. */
+function patched(value: string, bounds: readonly number[], bytes: string): string {
+  const parts: string[] = [];
+  let [end, used] = [0, 0];
+  for (let at = 0; at < bounds.length; at += 2) {
+    const start = bounds[at] ?? 0;
+    parts.push(value.slice(end, start).padEnd(start - end, "\0"));
+    end = bounds[at + 1] ?? 0;
+    parts.push(bytes.slice(used, used + end - start));
+    used += end - start;
+  }
+  // Joining copies the parts. Slices would keep every earlier value in memory.
+  return [...parts, value.slice(end)].join("");
 }

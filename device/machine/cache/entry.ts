@@ -24,6 +24,18 @@ export type Operation =
   | readonly ["set", database: number, key: Bytes, value: Bytes, expiresAtMs: number | null, write: number]
   /** `hash` replaces the key with a hash without fields. `touch` keeps its value. */
   | readonly ["hash" | "touch", database: number, key: Bytes, expiresAtMs: number | null, write: number]
+  /** Gives a key the value that another had before the batch. Format 4. */
+  | readonly [
+      "copy",
+      database: number,
+      key: Bytes,
+      from: number,
+      fromKey: Bytes,
+      expiresAtMs: number | null,
+      write: number,
+    ]
+  /** Overwrites ranges of the string that was named last. `bounds` has each start and end, in order. Format 4. */
+  | readonly ["patch", bounds: readonly number[], bytes: Bytes]
   /** Sets or deletes a field of the key that was named last. */
   | readonly ["field", field: Bytes, value: Bytes | null]
   /** Saves the reply to a `ONCE`, in RESP3. */
@@ -39,6 +51,18 @@ export const countMax = 281_474_976_710_656;
 
 /** The cache's time jumps at most to 2⁴³ ms, in the year 2248. At `countMax` it would stand still, and no key expire. */
 export const jumpMaxMs = 8_796_093_022_208;
+
+/** The most ranges of one `patch`. */
+export const rangesMax = 4_096;
+
+/** No range of a `patch` ends later. */
+const boundMax = 16_777_216;
+
+/** The format of a command, which need not be valid. */
+export function formatOfEntry(command: Json): number {
+  const changes = isObject(command) ? command["changes"] : null;
+  return isList(changes) && changes.some((each) => isList(each) && (each[0] === "copy" || each[0] === "patch")) ? 4 : 3;
+}
 
 /** Returns what is wrong with a command, or `null`. */
 export function checkEntry(command: Json): string | null {
@@ -65,6 +89,10 @@ export function isOperation(value: Json): value is Operation {
     case "hash":
     case "touch":
       return length === 5 && namesKey(value) && isExpiry(value[3]) && isBounded(value[4]);
+    case "copy":
+      return length === 7 && namesKey(value) && namesKey(value.slice(2)) && isExpiry(value[5]) && isBounded(value[6]);
+    case "patch":
+      return length === 3 && areBounds(value[1]) && isBytes(value[2]);
     case "field":
       return length === 3 && isBytes(value[1]) && (value[2] === null || isBytes(value[2]));
     case "answer":
@@ -81,7 +109,8 @@ export function lengthOf(operation: Operation): number {
   let length = 0;
   for (const part of operation) {
     if (typeof part === "string") length += part.length + 3;
-    else length += typeof part === "object" && part !== null ? part.base64.length + 14 : 9;
+    else if (typeof part === "number" || part === null) length += 9;
+    else length += "base64" in part ? part.base64.length + 14 : 9 * part.length;
   }
   return length;
 }
@@ -92,6 +121,11 @@ function namesKey(operation: readonly Json[]): boolean {
 
 function isDatabase(value: Json | undefined): boolean {
   return isCount(value) && value < databaseCount;
+}
+
+function areBounds(value: Json | undefined): boolean {
+  if (!isList(value) || value.length % 2 === 1 || value.length > 2 * rangesMax || !value.every(isCount)) return false;
+  return value.every((bound, at) => bound <= (value[at + 1] ?? boundMax));
 }
 
 function isExpiry(value: Json | undefined): boolean {

@@ -7,6 +7,12 @@ import type { Answer, Item } from "./item.ts";
 /** The operations of one entry, or of one item of a snapshot. */
 export type Part = { readonly changes: readonly Operation[]; readonly more?: true };
 
+/** A key in any database. */
+export type Place = { readonly database: number; readonly key: string };
+
+/** The bytes of a string from `start` to before `end`. */
+export type Range = readonly [start: number, end: number];
+
 /** A board applies an entry in one step, whose time depends on the number of operations more than on their length. */
 const operationsMax = 1_024;
 
@@ -38,6 +44,23 @@ export function itemOperations(database: number, key: string, item: Item | undef
 /** The operations that give a key the times of `item`, and keep its value. */
 export function* touchOperations(database: number, key: string, item: Item): Generator<Operation> {
   yield ["touch", database, yield* piecesOf(0, key), item.expiresAtMs, item.write];
+}
+
+/** The operations that give a key the times of `item`, and the value that `from` had before the batch. */
+export function* copyOperations(database: number, key: string, item: Item, from: Place): Generator<Operation> {
+  const [name, fromName] = [yield* piecesOf(0, key), yield* piecesOf(1, from.key)];
+  yield ["copy", database, name, from.database, fromName, item.expiresAtMs, item.write];
+}
+
+/** The operations that give the key that was named last these ranges of `value`. The ranges may overlap. */
+export function* patchOperations(value: string, ranges: readonly Range[]): Generator<Operation> {
+  const merged: [start: number, end: number][] = [];
+  for (const [start, end] of ranges.toSorted(([one], [other]) => one - other)) {
+    const last = merged.at(-1);
+    if (last !== undefined && start <= last[1]) last[1] = Math.max(last[1], end);
+    else merged.push([start, end]);
+  }
+  yield ["patch", merged.flat(), yield* piecesOf(1, merged.map(([start, end]) => value.slice(start, end)).join(""))];
 }
 
 /** The operations that set or delete a field of the key that was named last. */

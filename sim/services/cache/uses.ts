@@ -171,7 +171,8 @@ function* scratch({ random, fresh }: User): Steps {
     random.pick([
       command("SET", key(), fresh(), ...random.pick([[], ["KEEPTTL"], ["PX", "200"]])),
       command("APPEND", key(), "\0"),
-      command("HSET", key(), field(), fresh(), field(), fresh()),
+      command("SETRANGE", key(), String(random.between(0, 2_000)), fresh()),
+      command("HSET", key(), field(), fresh(), field(), fresh().padEnd(random.pick([0, 1_100]), ".")),
       command("HINCRBY", key(), "n", "1"),
       command("HDEL", key(), field(), field()),
       command("RENAME", key(), key()),

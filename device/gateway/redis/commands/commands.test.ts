@@ -144,7 +144,7 @@ describe("long commands", () => {
     return keyspace;
   };
 
-  test.each(["KEYS *", "SCAN 0 COUNT 9999", "HGETALL hash", "RENAME hash new", "MGET …", "MSET …", "DEL …"])(
+  test.each(["KEYS *", "SCAN 0 COUNT 9999", "HGETALL hash", "MGET …", "MSET …", "DEL …"])(
     "%s works in steps",
     (line) => {
       const { reply, steps } = filled().execute(line.split(" ").flatMap((word) => (word === "…" ? names : word)));

@@ -19,10 +19,7 @@ export function fieldAt(keyspace: Keyspace, key: string, field: string): string 
 }
 
 /** Calls `visit` for every field, in short steps. */
-export function* eachField(
-  hash: Hash,
-  visit: (field: string, value: string) => void,
-): Generator<undefined, void, undefined> {
+function* eachField(hash: Hash, visit: (field: string, value: string) => void): Generator<undefined, void, undefined> {
   for (let page = hash.scan(0); ; page = hash.scan(page.next)) {
     for (const field of page.names) visit(field, hash.get(field) ?? "");
     if (page.next === 0) return;

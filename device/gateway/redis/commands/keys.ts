@@ -3,7 +3,6 @@
 import { databaseCount } from "../../../machine/cache/index.ts";
 import { error, isError, ok, type Reply, type Request, status } from "../resp/index.ts";
 import { eachArgument, notAnInteger, optionAt, parseInteger, syntaxError } from "./arguments.ts";
-import { eachField } from "./hashes.ts";
 import type { Keyspace, Steps } from "./keyspace.ts";
 
 const noSuchKey = error("ERR no such key");
@@ -29,24 +28,24 @@ export function type(keyspace: Keyspace, [, key = ""]: Request): Reply {
 }
 
 /** `RENAME key newKey` */
-export function* rename(keyspace: Keyspace, [, key = "", newKey = ""]: Request): Steps {
+export function rename(keyspace: Keyspace, [, key = "", newKey = ""]: Request): Reply {
   if (keyspace.typeOf(key) === undefined) return noSuchKey;
   if (newKey === key) return ok;
-  yield* copyKey(keyspace, key, keyspace, newKey);
+  keyspace.copy(key, keyspace.index, newKey);
   keyspace.delete(key);
   return ok;
 }
 
 /** `RENAMENX key newKey` */
-export function* renameIfAbsent(keyspace: Keyspace, request: Request): Steps {
+export function renameIfAbsent(keyspace: Keyspace, request: Request): Reply {
   const [, key = "", newKey = ""] = request;
   if (keyspace.typeOf(key) !== undefined && keyspace.typeOf(newKey) !== undefined) return 0;
-  const reply = yield* rename(keyspace, request);
+  const reply = rename(keyspace, request);
   return isError(reply) ? reply : 1;
 }
 
 /** `COPY key newKey [DB index] [REPLACE]` */
-export function* copy(keyspace: Keyspace, request: Request): Steps {
+export function copy(keyspace: Keyspace, request: Request): Reply {
   const [, key = "", newKey = ""] = request;
   let target = keyspace;
   let mayReplace = false;
@@ -64,7 +63,7 @@ export function* copy(keyspace: Keyspace, request: Request): Steps {
   if (target.index === keyspace.index && newKey === key)
     return error("ERR source and destination objects are the same");
   if (!mayReplace && target.typeOf(newKey) !== undefined) return 0;
-  return yield* copyKey(keyspace, key, target, newKey);
+  return Number(keyspace.copy(key, target.index, newKey));
 }
 
 /** `FLUSHDB [ASYNC | SYNC]` */
@@ -81,20 +80,6 @@ export function flushAll(keyspace: Keyspace, request: Request): Reply {
     if (isError(reply)) return reply;
   }
   return ok;
-}
-
-/** Returns 1, or 0 if the key is absent. */
-function* copyKey(source: Keyspace, key: string, target: Keyspace, newKey: string): Steps {
-  const value = source.get(key);
-  if (value === undefined) return 0;
-  const expiresAtMs = source.expiresAtMs(key) ?? null;
-  if (typeof value === "string") target.set(newKey, value, expiresAtMs);
-  else {
-    target.delete(newKey);
-    yield* eachField(value, (field, text) => target.setField(newKey, field, text));
-    if (expiresAtMs !== null) target.expire(newKey, expiresAtMs);
-  }
-  return 1;
 }
 
 function* count(request: Request, counts: (key: string) => boolean): Steps {

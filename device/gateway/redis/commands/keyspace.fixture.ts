@@ -79,6 +79,18 @@ export class MemoryKeyspace implements Keyspace {
     this.#entries.set(key, { value, expiresAtMs });
   }
 
+  patch(key: string, value: string): void {
+    this.set(key, value, this.expiresAtMs(key) ?? null);
+  }
+
+  copy(key: string, database: number, newKey: string): boolean {
+    const entry = this.#entry(key);
+    if (entry === undefined) return false;
+    const value = typeof entry.value === "string" ? entry.value : new Fields(entry.value);
+    this.database(database).#entries.set(newKey, { ...entry, value });
+    return true;
+  }
+
   expire(key: string, expiresAtMs: number | null): void {
     const entry = this.#entry(key);
     if (entry === undefined) throw new Error(`The key ${key} does not exist.`);

@@ -31,6 +31,13 @@ export interface Keyspace {
 
   /** Replaces whatever the key holds. `expiresAtMs` is a safe integer, and not before `nowMs`. */
   set(key: string, value: string, expiresAtMs: number | null): void;
+  /**
+   * Sets a key's string and keeps its expiry. `value` differs from the former string, or from the empty one, only from
+   * `start` to before `end`, and by zero bytes that fill a gap before `start`.
+   */
+  patch(key: string, value: string, start: number, end: number): void;
+  /** Replaces another key, in any database, with this key's value and expiry. Returns `false` if this key is absent. */
+  copy(key: string, database: number, newKey: string): boolean;
   /** Changes when an existing key expires. */
   expire(key: string, expiresAtMs: number | null): void;
   /** Returns whether the key existed. */

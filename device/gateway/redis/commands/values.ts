@@ -150,7 +150,7 @@ export function append(keyspace: Keyspace, [, key = "", addition = ""]: Request)
   const old = stringAt(keyspace, key) ?? "";
   if (isError(old)) return old;
   if (old.length + addition.length > valueBytesMax) return tooLong;
-  replace(keyspace, key, old + addition);
+  keyspace.patch(key, old + addition, old.length, old.length + addition.length);
   return old.length + addition.length;
 }
 
@@ -184,7 +184,7 @@ export function setRange(keyspace: Keyspace, [, key = "", offsetText = "", part 
   if (offset + part.length > valueBytesMax) return tooLong;
   // Joining copies the parts. Slices would keep every earlier value in memory.
   const value = [old.slice(0, offset).padEnd(offset, "\0"), part, old.slice(offset + part.length)].join("");
-  replace(keyspace, key, value);
+  keyspace.patch(key, value, offset, offset + part.length);
   return value.length;
 }
 

@@ -3,10 +3,14 @@
 import {
   type Answer,
   answerOperations,
+  copyOperations,
   fieldOperations,
-  type Item,
+  Item,
   itemOperations,
   type Operation,
+  type Place,
+  patchOperations,
+  type Range,
   touchOperations,
 } from "../../../machine/cache/index.ts";
 import type { CopyOnWriteMap } from "../../../machine/copy-on-write-map.ts";
@@ -20,8 +24,12 @@ export type Change = {
   readonly owner: CopyOnWriteMap<Change>;
   /** What the key holds afterwards. */
   item: Item | undefined;
-  /** Whether the log needs the whole item. Otherwise it needs the item's times, and `fields`. */
+  /** Whether the log needs the whole item. Otherwise it needs the item's times, and how its value differs from `base`. */
   isWhole: boolean;
+  /** The key that had the former value before the batch, or the empty string. */
+  base: Place | "same key" | "empty";
+  /** The overwritten ranges of a string. */
+  ranges: Range[] | null;
   /** The changed fields, and whether each was deleted at some point. A created field moves to the end. */
   fields: Map<string, boolean> | null;
   /** Its estimated share of the batch's bytes. */
@@ -48,12 +56,15 @@ export class Batch {
 
   *operations(): Generator<Operation> {
     for (const database of this.flushes) yield ["flush", database];
-    for (const { database, key, item, isWhole, fields } of this.changes) {
+    for (const { database, key, item, isWhole, base, ranges, fields } of this.changes) {
       if (isWhole || item === undefined) {
         yield* itemOperations(database, key, item);
         continue;
       }
-      yield* touchOperations(database, key, item);
+      if (base === "same key") yield* touchOperations(database, key, item);
+      else if (base === "empty") yield* itemOperations(database, key, new Item("", item.expiresAtMs, item.write));
+      else yield* copyOperations(database, key, item, base);
+      if (ranges !== null && typeof item.value === "string") yield* patchOperations(item.value, ranges);
       for (const [field, wasDeleted] of fields ?? []) {
         const value = typeof item.value === "string" ? undefined : item.value.get(field);
         if (wasDeleted) yield* fieldOperations(field, null);

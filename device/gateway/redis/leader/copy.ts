@@ -6,6 +6,7 @@
 import { Queue } from "../../../client/queue.ts";
 import {
   type Answer,
+  bytesOf,
   type CacheMachine,
   type Contents,
   databaseCount,
@@ -134,6 +135,9 @@ export class Copy implements Contents, Shared {
     const { open } = this;
     if (open.flushes.size > 0)
       open.changes = open.changes.filter((change) => this.database(change.database).has(change));
+    // A patch is short in the log, but each waiting batch keeps its own version of the value in memory.
+    if (this.sealed.size > 0)
+      for (const { ranges, key, item } of open.changes) if (ranges !== null) open.bytes += bytesOf(key, item);
     open.nowMs = this.nowMs;
     open.clientChanges = this.changes;
     this.sealed.add(open);

@@ -1,6 +1,6 @@
 /** One database of the leader's copy, as the commands use it. */
 
-import { bytesOf, type CacheMachine, countMax, Hash, Item } from "../../../machine/cache/index.ts";
+import { bytesOf, type CacheMachine, countMax, Hash, Item, rangesMax } from "../../../machine/cache/index.ts";
 import { bucketCount, CopyOnWriteMap } from "../../../machine/copy-on-write-map.ts";
 import type { Random } from "../../../random.ts";
 import type { Keyspace, Page } from "../commands/index.ts";
@@ -11,6 +11,8 @@ export type CopySettings = {
   readonly random: Random;
   /** Whether an expired key is deleted when it is found. Otherwise it is only hidden. */
   readonly deletesExpired: boolean;
+  /** Whether all members can apply `copy` and `patch`. Otherwise the log gets whole values. */
+  readonly logsDifferences?: () => boolean;
   /** Called before a key changes, or with `null` all keys of a database. */
   readonly onChange?: (database: number, key: string | null) => void;
   /** Called in the same way, and also for a deletion or a flush that finds nothing. */
@@ -38,7 +40,7 @@ export interface Shared {
   keyCount: number;
   usedBytes: number;
   readonly counts: { hits: number; misses: number; expired: number; evicted: number };
-  database(index: number): Keyspace;
+  database(index: number): Layer;
   /** Notes that the current command has made or seen changes of a batch. */
   show(batch: number): void;
   /** Notes that the current command's reply depends on all keys. */
@@ -49,6 +51,9 @@ export interface Shared {
 
 /** The estimated size of an operation in the log, without its strings. */
 const operationBytes = 32;
+
+/** A difference that saves less is not worth a format that older releases cannot read. */
+const savedBytesMin = 1_024;
 
 /** The unlogged changes of one database, over the machine's keys. */
 export class Layer implements Keyspace {
@@ -124,6 +129,38 @@ export class Layer implements Keyspace {
   set(key: string, value: string, expiresAtMs: number | null): void {
     this.put(key, new Item(value, expiresAtMs, this.#nextUse()));
     this.#copy.changes += 1;
+  }
+
+  patch(key: string, value: string, start: number, end: number): void {
+    const before = this.find(key);
+    const isWorthIt = this.#isWorthDifference(value.length - (end - start));
+    const item = new Item(value, before?.expiresAtMs ?? null, this.#nextUse());
+    const change = this.#change(key, item, !isWorthIt);
+    this.#copy.changes += 1;
+    if (isWorthIt && before === undefined) this.#rebase(change, "empty");
+    if (change.isWhole) return;
+    change.ranges ??= [];
+    if (change.ranges.push([start, end]) > rangesMax) this.put(key, item);
+    else this.#resize(change, change.bytes + operationBytes + end - start);
+  }
+
+  copy(key: string, database: number, newKey: string): boolean {
+    const source = this.find(key);
+    if (source === undefined) return false;
+    source.use = this.#nextUse();
+    const latest = this.#changeOf(key);
+    const open = latest?.batch === this.#copy.open.number ? latest : undefined;
+    const target = this.#copy.database(database);
+    const change = target.#change(newKey, new Item(source.value, source.expiresAtMs, this.#nextUse()), true);
+    this.#copy.changes += 1;
+    if (open?.isWhole === true || !this.#isWorthDifference(bytesOf("", source) - key.length)) return true;
+    // The machine copies the source as it was before the batch, so its changes in this batch must be repeated.
+    const { base = "same key", ranges = null, fields = null, bytes = key.length } = open ?? {};
+    this.#rebase(change, base === "same key" ? { database: this.index, key } : base);
+    change.ranges = ranges && [...ranges];
+    change.fields = fields && new Map(fields);
+    this.#resize(change, change.bytes + bytes);
+    return true;
   }
 
   expire(key: string, expiresAtMs: number | null): void {
@@ -297,6 +334,8 @@ export class Layer implements Keyspace {
       owner: this.#changes,
       item: undefined,
       isWhole: false,
+      base: "same key",
+      ranges: null,
       fields: null,
       bytes: 0,
       isReplaced: false,
@@ -306,6 +345,19 @@ export class Layer implements Keyspace {
     open.changes.push(change);
     this.#resize(change, operationBytes + key.length);
     return change;
+  }
+
+  #isWorthDifference(savedBytes: number): boolean {
+    return savedBytes >= savedBytesMin && this.#copy.settings.logsDifferences?.() === true;
+  }
+
+  /** Makes a change start again from another value. */
+  #rebase(change: Change, base: Change["base"]): void {
+    change.isWhole = false;
+    change.base = base;
+    change.ranges = null;
+    change.fields = null;
+    this.#resize(change, operationBytes + change.key.length);
   }
 
   #resize(change: Change, bytes: number): void {

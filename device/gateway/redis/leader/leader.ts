@@ -64,6 +64,7 @@ export class Leader {
     const copy: Copy = new Copy(machineOf(context), {
       random: host.random,
       deletesExpired: rules.logsExpiry(),
+      logsDifferences: () => (host.membersFormat?.() ?? 4) >= 4,
       onChange: (database, key) => watches.changing(copy, database, key),
       onWrite: (database, key) => works.outdate(database, key),
       onExpired: observer?.expired,
