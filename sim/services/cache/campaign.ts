@@ -37,7 +37,7 @@ export function drawCampaign(random: Random, hasQuota: boolean, sessionMs: numbe
   };
   // The checks of most rules need these two.
   const writers = Array.from({ length: 5 }, () => [...shuffled(names, random, 3), "once", "expiry"] as const);
-  return { cache, clients: [...writers, ["reads"], ["reads"]], hasQuota };
+  return { cache, clients: [...writers, ["reads"], ["reads"], ["work"], ["work"]], hasQuota };
 }
 
 /** The clients of a campaign. */
