@@ -64,7 +64,8 @@ export class Successors {
     if (target.step.role === "setter" && !this.#isWaitedFor(from)) return found;
     for (const { step, slot } of this.#open.changers) {
       if (slot === target.slot || isDone(from, slot)) continue;
-      this.#add(found, from, step.action, withBit(from.done, slot), from.spent, now, !step.hideable);
+      const isWanted = !step.hideable || this.#plan.avoids;
+      this.#add(found, from, step.action, withBit(from.done, slot), from.spent, now, isWanted);
     }
     for (const groups of this.#changerGroups(from.state)) {
       for (const group of groups) {
