@@ -7,6 +7,7 @@ import { historyOf, type Operation } from "../history/operations.ts";
 import { type RandomHistoryOptions, randomHistory } from "../random-history.fixture.ts";
 import { isLinearizable } from "./brute-force.fixture.ts";
 import { Budget, checkLimits } from "./budget.ts";
+import { denseHistory } from "./dense.fixture.ts";
 import { linearize } from "./linearize.ts";
 
 function verdictOn(operations: readonly Operation[], doubted: ReadonlySet<Operation> = new Set()): string {
@@ -47,6 +48,11 @@ describe("classic histories of one key", () => {
     ["a swap to itself that failed", "a: |write 1|; b:             |cas 1 1 = false|", "invalid"],
     ["a lost append", 'a: |append "a"||append "b"|; b:                          |read "b"|', "invalid"],
     ["appends whose order shows later", 'a: |append "a"|; b: |append "b"|; c:                    |read "ba"|', "valid"],
+    [
+      "appends whose order fails a swap",
+      'a: |append "a"|; b: |append "b"|; c:              |cas "ab" "" = false|',
+      "valid",
+    ],
     ["an append with a result", 'a: |append "a" = "a"|; b: |append "b" = "ba"|', "invalid"],
     ["an empty append makes a text of an absent key", 'a: |append ""||read ""|', "valid"],
     ["an empty append that left the key absent", 'a: |append ""||read null|', "invalid"],
@@ -337,6 +343,15 @@ describe("compared with the brute-force checker", () => {
       }),
       { numRuns: factor * 600 },
     );
+  });
+
+  it("given tiny histories with arbitrary results, then both checkers agree, after little work", () => {
+    const random = createRandom("dense");
+    for (let count = 0; count < factor * 10_000; count += 1) {
+      const operations = denseHistory(random);
+      const { verdict } = linearize(operations, new Budget({ ...checkLimits, configurationsMax: 10_000 }, null));
+      if (verdict !== (isLinearizable(operations) ? "valid" : "invalid")) expect.fail(JSON.stringify(operations));
+    }
   });
 
   it("given later operations that are impossible from any state, then the whole history is invalid", () => {

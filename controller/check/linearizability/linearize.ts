@@ -65,6 +65,9 @@ export function linearize(
   }
   // If no order explains the history even when each indefinite operation may take effect repeatedly, none does.
   if (plan.groups.length > 0) {
+    // Repeated adds give countless states, also in a small history that a complete search decides at once.
+    const small = search({ width: Math.min(smallWidth, widthMax), enough: smallWidth, spends: true });
+    if (small.verdict !== "unknown" || budget.isSpent) return small;
     const lenient = search({ width: widthMax, enough: widthMax, spends: false });
     if (lenient.verdict === "invalid") return lenient;
   }
@@ -72,6 +75,7 @@ export function linearize(
 }
 
 const narrowWidths = [8, 32, 128];
+const smallWidth = 32;
 
 /** How much one search considers. */
 type Extent = {
