@@ -26,6 +26,8 @@ export interface Caller {
    * Ends all watches.
    */
   transact(steps: readonly TransactionStep[]): Reply | Pending;
+  /** Delivers a message when this connection's changes so far may be shown, with all those of a running transaction. */
+  publish(message: Message): void;
   /** `WATCH`, in the selected database. */
   watch(keys: readonly string[]): void;
   unwatch(): void;
@@ -35,6 +37,9 @@ export interface Caller {
 
 /** A request for `execute`, or a command of the connection itself, such as `SELECT`, which is called in its turn. */
 export type TransactionStep = Request | (() => Reply);
+
+/** A published message of that size. `deliver` is called at most once, and calls no `Caller`. */
+export type Message = { readonly bytes: number; deliver(): void };
 
 /** A reply that comes later, or never if the gateway closes the connection first. */
 export class Pending {

@@ -34,6 +34,8 @@ export type TestClient = {
   send(...commands: readonly (string | readonly string[])[]): void;
   /** Shuts down the sending side. */
   end(): void;
+  /** Resets the connection. */
+  reset(): void;
   /** Sends commands, lets time pass until all are answered, and returns the last reply. */
   call(...commands: readonly (string | readonly string[])[]): Reply | undefined;
 };
@@ -101,6 +103,7 @@ export class TestCluster {
         this.settle();
       },
       end: () => board.gateway.ended?.(id),
+      reset: () => board.gateway.disconnected(id),
       call: (...commands) => {
         const wanted = client.replies.length + commands.length;
         client.send(...commands);

@@ -208,6 +208,84 @@ describe("best effort", () => {
   });
 });
 
+describe("WAIT on a new connection", () => {
+  test("it does not confirm a write that was lost with the former leader, until the client has repeated that", () => {
+    const { cluster, client } = started({ mode: "best-effort" });
+    cluster.a.isCut = true;
+    client.send("SET k lost", "WAIT 1 0");
+    const next = cluster.connect(cluster.b);
+    next.call("SELECT 0", "WAIT 1 0", "WAIT 0 0", "MULTI", "WAIT 1 0", "EXEC");
+    expect(next.replies).toMatchObject([ok, { text: expect.stringMatching(/^ERR WAIT cannot/) }, 0, ok, {}, [0]]);
+    expect(next.call("SET k again", "WAIT 1 0")).toBe(1);
+  });
+});
+
+describe("PUBLISH", () => {
+  /** The log takes no entries of the cache until `resume`. */
+  function withSubscriber(settings: Partial<CacheSettings> = {}) {
+    const { cluster, client } = started(settings);
+    const subscriber = cluster.connect();
+    subscriber.call("SUBSCRIBE news");
+    cluster.intercept = (request) => !isEntry(request);
+    const resume = (): void => {
+      cluster.intercept = () => true;
+      cluster.pass(500);
+    };
+    const texts = () => subscriber.replies.slice(1).map((reply) => (Array.isArray(reply) ? reply[2] : reply));
+    return { cluster, client, subscriber, resume, texts };
+  }
+
+  const orders = ["MULTI;INCR k;PUBLISH news a;EXEC", "MULTI;PUBLISH news a;INCR k;EXEC", "INCR k;PUBLISH news a"];
+
+  test.each(orders)("after %s, its messages wait for the log in their order, and those of others do not", (order) => {
+    const { cluster, client, resume, texts } = withSubscriber();
+    client.send(...order.split(";"), "PUBLISH news b");
+    expect([cluster.connect().call("PUBLISH news other"), texts()]).toEqual([1, ["other"]]);
+    resume();
+    expect([client.replies.at(-1), texts()]).toEqual([1, ["other", "a", "b"]]);
+  });
+
+  test.each(orders)("after %s, the message is lost with the change", (order) => {
+    const { cluster, client, resume, texts } = withSubscriber();
+    cluster.a.isCut = true;
+    client.send(...order.split(";"));
+    resume();
+    expect([cluster.connect(cluster.b).call("GET k"), texts()]).toEqual(["1", []]);
+  });
+
+  test("a held message outlives its publisher's connection", () => {
+    const { client, resume, texts } = withSubscriber();
+    client.send("INCR k", "PUBLISH news a");
+    client.reset();
+    resume();
+    expect(texts()).toEqual(["a"]);
+  });
+
+  test("a held message does not outlive its subscription", () => {
+    const { client, subscriber, resume } = withSubscriber();
+    client.send("INCR k", "PUBLISH news a");
+    subscriber.call("UNSUBSCRIBE");
+    resume();
+    expect(subscriber.replies.at(-1)).toEqual(["unsubscribe", "news", 0]);
+  });
+
+  test("further commands wait while a connection's held messages are large", () => {
+    const { cluster, client, resume, texts } = withSubscriber();
+    client.send("INCR k", ["PUBLISH", "news", "x".repeat(1_100_000)], "SET later 1");
+    expect(cluster.connect().call("GET later")).toBeNull();
+    resume();
+    expect([client.replies.at(-1), texts().length]).toEqual([ok, 1]);
+  });
+
+  test("in best effort, a message waits only beyond lagMax", () => {
+    const { client, resume, texts } = withSubscriber({ mode: "best-effort", lagMax: 1 });
+    client.send("INCR k", "PUBLISH news a", "INCR k", "PUBLISH news b");
+    expect(texts()).toEqual(["a"]);
+    resume();
+    expect(texts()).toEqual(["a", "b"]);
+  });
+});
+
 describe("ONCE", () => {
   test("a repeated id gets the first reply, also from a successor that has restored a snapshot", () => {
     const { cluster, client } = started();

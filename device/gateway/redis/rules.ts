@@ -23,6 +23,16 @@ export const redisRules = {
     return lagMax === "none" || change - logged <= lagMax;
   },
 
+  /** A published message waits for its publisher's changes as a reply does. */
+  holdsMessages(): boolean {
+    return true;
+  },
+
+  /** `WAIT` confirms nothing before a command on keys: a library repeats it on a new connection, after a failover. */
+  mayConfirm(hasUsedKeys: boolean): boolean {
+    return hasUsedKeys;
+  },
+
   /** An entry takes effect only while its leader's node exists. The machine insists on this with `hasToken`. */
   fenceOf(node: Fence): Fence {
     return node;

@@ -74,6 +74,7 @@ export class TestBoard implements Backend {
       },
       transact: (steps) =>
         steps.map((step) => (typeof step === "function" ? step() : this.#run(caller.database, step))),
+      publish: (message) => message.deliver(),
       watch: (keys) => this.calls.push(`watch ${keys[0]}`),
       unwatch: () => this.calls.push("unwatch"),
       close: () => this.calls.push("close"),

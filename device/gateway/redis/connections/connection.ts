@@ -57,6 +57,8 @@ export class Connection {
   countedBytes = 0;
   /** The size of the request or transaction that the backend keeps while its reply blocks. */
   blockingBytes = 0;
+  /** The size of its published messages that the backend holds. */
+  publishedBytes = 0;
   /** The last reply that blocks the next request while it has not settled. */
   #blocking: Pending | null = null;
 
@@ -84,13 +86,14 @@ export class Connection {
   get storedBytes(): number {
     const requestBytes = (this.requests?.storedBytes ?? 0) + (this.transaction?.bytes ?? 0);
     const registeredBytes = this.watchedBytes + watchBytes * this.watched.size + this.subscribed.bytes;
-    const waitingBytes = this.#isBlocked ? this.blockingBytes : 0;
+    const waitingBytes = (this.#isBlocked ? this.blockingBytes : 0) + this.publishedBytes;
     return requestBytes + registeredBytes + waitingBytes + listedBytes * this.replies.writer.listedItems;
   }
 
   /** Whether it has bytes to handle, and need not wait for earlier replies or for its client. */
   get hasWork(): boolean {
     if (this.requests === null || this.requests.unreadBytes === 0 || this.#isBlocked) return false;
+    if (this.publishedBytes >= limits.publishedBytes) return false;
     return this.replies.heldCount < limits.heldReplies && this.replies.writer.waitingBytes < limits.unsentBytes;
   }
 

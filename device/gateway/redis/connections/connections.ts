@@ -48,15 +48,16 @@ export class Connections {
       subscriptions: new Subscriptions((subscriber, message, bytes) => this.#deliver(subscriber, message, bytes)),
       counts: { connections: 0, commands: 0 },
       nowUs: 0,
+      touch: (connection) => {
+        if (this.#byId.get(connection.id) === connection) this.#withOutput.add(connection);
+      },
       drop: (connection) => this.#drop(connection),
     };
   }
 
   connected(id: number, peer: Peer, nowUs: number): void {
     const { backend, rules } = this.#settings;
-    const caller = backend.open(() => {
-      if (this.#byId.get(id) === connection) this.#withOutput.add(connection);
-    });
+    const caller = backend.open(() => this.#server.touch(connection));
     this.#server.counts.connections += 1;
     const clientId = this.#server.counts.connections;
     const connection: Connection = new Connection({ id, clientId, peer, caller, rules, nowUs });

@@ -20,6 +20,8 @@ export const limits = {
   /** Further requests wait while so many replies are held, or so many bytes are unsent. */
   heldReplies: 1_024,
   unsentBytes: 65_536,
+  /** Also while so many bytes of its messages wait for the log. */
+  publishedBytes: mebibyte,
   /** Reading stops at so many unhandled bytes. */
   unreadBytes: 65_536,
   /** The same, while the client does not read: some libraries send a whole pipeline before they read its first reply. */

@@ -3,7 +3,7 @@
 import { Glob } from "../commands/index.ts";
 import { error, isError, push, type Reply, type Request } from "../resp/index.ts";
 import type { Connection } from "./connection.ts";
-import { limits, sizeOf } from "./limits.ts";
+import { limits, listedBytes, sizeOf } from "./limits.ts";
 import type { Server, ServerCommand, ServerCommands } from "./server.ts";
 import type { SubscriptionKind } from "./subscriptions.ts";
 
@@ -16,12 +16,7 @@ export const notificationCommands: ServerCommands = {
   psubscribe: subscribing("pattern", "psubscribe"),
   unsubscribe: unsubscribing("channel", "unsubscribe"),
   punsubscribe: unsubscribing("pattern", "punsubscribe"),
-  publish: {
-    arity: 3,
-    isUnlimited: true,
-    run: (_, [, channel = "", text = ""], { subscriptions }) =>
-      channel.length > limits.channelBytes ? tooLong : subscriptions.publish(channel, text),
-  },
+  publish: { arity: 3, isUnlimited: true, run: publish },
   "pubsub|channels": { arity: -2, run: channels },
   "pubsub|numpat": { arity: 2, run: (_, _request, { subscriptions }) => subscriptions.subscribers.pattern.size },
   "pubsub|numsub": {
@@ -30,6 +25,23 @@ export const notificationCommands: ServerCommands = {
       request.slice(2).flatMap((name) => [name, subscriptions.subscribers.channel.get(name)?.size ?? 0]),
   },
 };
+
+/** The subscriptions are counted now. The backend decides when they get the message. */
+function publish(connection: Connection, request: Request, server: Server): Reply {
+  const [, channel = "", text = ""] = request;
+  if (channel.length > limits.channelBytes) return tooLong;
+  const audience = server.subscriptions.matching(channel);
+  if (audience.length === 0) return 0;
+  const bytes = sizeOf(request) + listedBytes * audience.length;
+  connection.publishedBytes += bytes;
+  const deliver = (): void => {
+    connection.publishedBytes -= bytes;
+    server.touch(connection);
+    for (const subscription of audience) server.subscriptions.send(subscription, channel, text);
+  };
+  connection.caller.publish({ bytes, deliver });
+  return audience.length;
+}
 
 function subscribing(kind: SubscriptionKind, word: string): ServerCommand {
   const run = (connection: Connection, request: Request, server: Server): Reply | undefined => {

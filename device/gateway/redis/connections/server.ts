@@ -19,6 +19,8 @@ export type Server = {
   readonly counts: { connections: number; commands: number };
   /** The time of the current input, on the board's monotonic clock. */
   nowUs: number;
+  /** Gives a connection a turn: it may have output or work. */
+  touch(connection: Connection): void;
   /** Closes a connection without its unsent output. */
   drop(connection: Connection): void;
 };

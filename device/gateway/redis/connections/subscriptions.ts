@@ -8,6 +8,9 @@ import { overheadBytes, sizeOf } from "./limits.ts";
 /** `SUBSCRIBE` names channels, and `PSUBSCRIBE` patterns of channels. */
 export type SubscriptionKind = "channel" | "pattern";
 
+/** A connection's subscription to a channel or a pattern. */
+export type Subscription = { readonly subscriber: Connection; readonly kind: SubscriptionKind; readonly name: string };
+
 /** Passes a message of that size to a subscriber. */
 export type Deliver = (subscriber: Connection, message: Reply, bytes: number) => void;
 
@@ -55,21 +58,22 @@ export class Subscriptions {
     for (const name of connection.subscribed.pattern) this.remove(connection, "pattern", name);
   }
 
-  /** Returns the number of subscriptions that match. */
-  publish(channel: string, text: string): number {
-    let count = this.#send(this.subscribers.channel.get(channel), ["message", channel, text]);
-    for (const [pattern, glob] of this.#globs) {
-      if (!glob.matches(channel)) continue;
-      count += this.#send(this.subscribers.pattern.get(pattern), ["pmessage", pattern, channel, text]);
-    }
-    return count;
+  /** The subscriptions that get the messages of a channel. */
+  matching(channel: string): readonly Subscription[] {
+    const found: Subscription[] = [];
+    const add = (kind: SubscriptionKind, name: string): void => {
+      for (const subscriber of this.subscribers[kind].get(name) ?? []) found.push({ subscriber, kind, name });
+    };
+    add("channel", channel);
+    for (const [pattern, glob] of this.#globs) if (glob.matches(channel)) add("pattern", pattern);
+    return found;
   }
 
-  #send(subscribers: ReadonlySet<Connection> | undefined, items: readonly string[]): number {
-    if (subscribers === undefined) return 0;
-    const [message, bytes] = [push(items), sizeOf(items)];
-    for (const subscriber of subscribers) this.#deliver(subscriber, message, bytes);
-    return subscribers.size;
+  /** Sends a message, unless the subscription has ended meanwhile. */
+  send({ subscriber, kind, name }: Subscription, channel: string, text: string): void {
+    if (!subscriber.subscribed[kind].has(name)) return;
+    const items = kind === "channel" ? ["message", channel, text] : ["pmessage", name, channel, text];
+    this.#deliver(subscriber, push(items), sizeOf(items));
   }
 }
 

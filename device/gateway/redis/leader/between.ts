@@ -1,7 +1,7 @@
 /** Answers the clients of a board that no leader answers, as `between` says. The relay has already held their commands. */
 
 import type { HttpResult } from "../../gateway.ts";
-import type { Pending } from "../backend.ts";
+import type { Message, Pending } from "../backend.ts";
 import { isSteps } from "../commands/index.ts";
 import { stringAt } from "../commands/values.ts";
 import { type ErrorReply, error, type Reply, type Request } from "../resp/index.ts";
@@ -58,6 +58,10 @@ export class Between implements Executor {
   transact(caller: CacheCaller): Reply {
     caller.isDirty = false;
     return this.#refusal();
+  }
+
+  publish(_: CacheCaller, message: Message): void {
+    message.deliver();
   }
 
   /** No change can be seen here, so the transaction must fail even if this board leads by then. */

@@ -1,12 +1,13 @@
 /** A connection's state in the backend, and its replies that come later. */
 
-import { type Caller, Pending, type TransactionStep } from "../backend.ts";
+import { type Caller, type Message, Pending, type TransactionStep } from "../backend.ts";
 import type { Reply, Request } from "../resp/index.ts";
 
 /** What answers a board's callers: its leader, or else the rules for the time between two leaders. */
 export interface Executor {
   execute(caller: CacheCaller, request: Request): Reply | Pending;
   transact(caller: CacheCaller, steps: readonly TransactionStep[]): Reply | Pending;
+  publish(caller: CacheCaller, message: Message): void;
   watch(caller: CacheCaller, keys: readonly string[]): void;
   unwatch(caller: CacheCaller): void;
 }
@@ -17,8 +18,13 @@ export class CacheCaller implements Caller {
   isClosed = false;
   /** Whether a watched key has changed, so that the next `EXEC` fails. */
   isDirty = false;
-  /** The last batch that its commands have made or seen, for `WAIT`. */
+  /** Whether a leader has executed one of its commands on keys. */
+  hasUsedKeys = false;
+  /** The last batch that its commands have made or seen, and the number of all changes up to its last command. */
   batch = 0;
+  changes = 0;
+  /** The messages of its running transaction; `null` outside of one. */
+  messages: Message[] | null = null;
   /** The jobs to which it last added a command. */
   queuedAt: { cancel(caller: CacheCaller): void } | null = null;
   readonly onSettled: () => void;
@@ -37,6 +43,11 @@ export class CacheCaller implements Caller {
 
   transact(steps: readonly TransactionStep[]): Reply | Pending {
     return this.#executor().transact(this, steps);
+  }
+
+  publish(message: Message): void {
+    if (this.messages === null) this.#executor().publish(this, message);
+    else this.messages.push(message);
   }
 
   watch(keys: readonly string[]): void {

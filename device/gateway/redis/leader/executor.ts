@@ -2,7 +2,7 @@
 
 import { overheadBytes } from "../../../machine/cache/index.ts";
 import type { HttpResult } from "../../gateway.ts";
-import type { Pending, TransactionStep } from "../backend.ts";
+import type { Message, Pending, TransactionStep } from "../backend.ts";
 import { isSteps, type Steps } from "../commands/index.ts";
 import { stringAt } from "../commands/values.ts";
 import { type ErrorReply, error, isError, lengthOf, nullArray, type Reply, type Request } from "../resp/index.ts";
@@ -13,6 +13,7 @@ import type { Context } from "./context.ts";
 import type { Copy } from "./copy.ts";
 import type { Job, Jobs } from "./jobs.ts";
 import type { Growth, Memory } from "./memory.ts";
+import type { HeldMessages } from "./messages.ts";
 import { once } from "./once.ts";
 import { type Call, dependsOnKeys, fetchExpiryOf, growthOf, outdatesAtMsOf, parseCall } from "./requests.ts";
 import type { Waits } from "./waits.ts";
@@ -26,6 +27,7 @@ export type ExecutionParts = {
   readonly clock: Clock;
   readonly jobs: Jobs;
   readonly memory: Memory;
+  readonly messages: HeldMessages;
   readonly watches: Watches;
   readonly waits: Waits;
   readonly works: Works;
@@ -79,6 +81,10 @@ export class LeaderExecutor implements Executor {
 
   transact(caller: CacheCaller, steps: readonly TransactionStep[]): Reply | Pending {
     return this.#parts.jobs.run(caller, this.#transact(caller, steps));
+  }
+
+  publish(caller: CacheCaller, message: Message): void {
+    this.#parts.messages.pass(caller, message);
   }
 
   watch(caller: CacheCaller, keys: readonly string[]): void {
@@ -159,6 +165,8 @@ export class LeaderExecutor implements Executor {
     if (!isClean) return finish(caller, steps, nullArray);
     const replies: Reply[] = [];
     let replyBytes = 0;
+    const messages: Message[] = [];
+    caller.messages = messages;
     for (const call of calls) {
       const result = typeof call === "function" ? call() : this.#runWithin(caller, call);
       const reply = isSteps(result) ? yield* result : result;
@@ -168,7 +176,10 @@ export class LeaderExecutor implements Executor {
       replies.push(fits ? reply : replyTooLarge);
       yield;
     }
-    return finish(caller, steps, replies);
+    caller.messages = null;
+    const result = finish(caller, steps, replies);
+    for (const message of messages) this.publish(caller, message);
+    return result;
   }
 
   /** Runs a command of a transaction, which cannot wait. */

@@ -14,6 +14,7 @@ import { LeaderExecutor } from "./executor.ts";
 import { HeldReplies } from "./held.ts";
 import { Jobs } from "./jobs.ts";
 import { Memory } from "./memory.ts";
+import { HeldMessages } from "./messages.ts";
 import { Waits } from "./waits.ts";
 import { Watches } from "./watches.ts";
 import { type StartGet, Works } from "./works.ts";
@@ -45,6 +46,7 @@ export class Leader {
   readonly #context: Context;
   readonly #writer: Writer;
   readonly #held: HeldReplies;
+  readonly #messages: HeldMessages;
   readonly #jobs: Jobs;
   readonly #memory: Memory;
   readonly #waits: Waits;
@@ -76,6 +78,7 @@ export class Leader {
     this.#context = context;
     this.#writer = new Writer(context, links.entries, node, copy);
     this.#held = new HeldReplies(context, links.queries, node, copy);
+    this.#messages = new HeldMessages(context, copy);
     this.#jobs = new Jobs(host.hasTime, () => copy.sealedBytes < sealedBytesMax);
     this.#memory = new Memory(context, copy);
     this.#waits = new Waits(context, token, copy);
@@ -88,6 +91,7 @@ export class Leader {
       clock,
       jobs: this.#jobs,
       memory: this.#memory,
+      messages: this.#messages,
       watches,
       waits: this.#waits,
       works,
@@ -126,7 +130,9 @@ export class Leader {
     copy.rebase(machineOf(this.#context));
     if (!this.#writer.applied()) return false;
     this.#memory.measure();
-    if (copy.logged > logged) this.#held.logged();
+    if (copy.logged === logged) return true;
+    this.#messages.logged();
+    this.#held.logged();
     return true;
   }
 
@@ -195,6 +201,8 @@ export class Leader {
   #finish(caller: CacheCaller, steps: readonly TransactionStep[], reply: Reply): Reply | Pending {
     const { copy } = this;
     caller.batch = Math.max(caller.batch, copy.shown);
+    caller.changes = copy.changes;
+    caller.hasUsedKeys = true;
     const execution = this.#context.observer === undefined ? null : this.#observe(caller, steps, reply);
     copy.sealIfLarge();
     return this.#held.pass(caller, reply, this.#writer.firstUnsent, execution);

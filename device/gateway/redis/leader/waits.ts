@@ -7,6 +7,7 @@ import { isCount, isObject } from "../../../json.ts";
 import type { CacheMachine } from "../../../machine/cache/index.ts";
 import type { AddressedMessage, GatewayMessage } from "../../gateway.ts";
 import type { Candidate, Pending } from "../backend.ts";
+import { error, type Reply } from "../resp/index.ts";
 import { type CacheCaller, Deferred } from "./caller.ts";
 import type { Context } from "./context.ts";
 import type { Copy } from "./copy.ts";
@@ -15,6 +16,10 @@ type Wait = { readonly pending: Deferred; readonly replicas: number; readonly de
 
 const askEveryUs = 20_000;
 const noBody = new Uint8Array(0);
+
+const nothingToConfirm = error(
+  "ERR WAIT cannot confirm the writes of another connection, and this one has used no key; repeat the write, then WAIT",
+);
 
 /** A standby's answer to the leader's question whether it has an entry; `null` for any other message, or if it has not. */
 export function confirmEntry(machine: CacheMachine, to: string, { header }: GatewayMessage): AddressedMessage | null {
@@ -52,16 +57,17 @@ export class Waits {
     return nextUs;
   }
 
-  count({ batch }: CacheCaller): number {
-    if (batch > this.#copy.logged) return 0;
+  count({ batch, hasUsedKeys }: CacheCaller): number {
+    if (batch > this.#copy.logged || !this.#context.rules.mayConfirm(hasUsedKeys)) return 0;
     const confirmed = [...this.#confirmed.values()].filter((has) => has >= batch);
     return Math.max(Math.floor(this.#context.host.cluster().voters / 2), confirmed.length);
   }
 
   /** A timeout of 0 waits indefinitely. */
-  add(caller: CacheCaller, replicas: number, timeoutMs: number, nowUs: number): number | Pending {
+  add(caller: CacheCaller, replicas: number, timeoutMs: number, nowUs: number): Reply | Pending {
     const count = this.count(caller);
     if (count >= replicas) return count;
+    if (!this.#context.rules.mayConfirm(caller.hasUsedKeys)) return nothingToConfirm;
     const pending = new Deferred(caller, true);
     this.#waits.add({
       pending,
