@@ -39,7 +39,7 @@ export interface Gateway {
   /** Handles bytes from a client. */
   receive(id: number, bytes: Uint8Array, nowUs: number): void;
   /** A client has shut down its sending side, and may still read. Without this method, the port closes the connection. */
-  ended?(id: number): void;
+  ended?(id: number, nowUs: number): void;
   disconnected(id: number): void;
 
   /** Handles the leader's reply to one of this gateway's requests. */

@@ -132,7 +132,7 @@ export class GatewayPort {
       socket.allowHalfOpen = true;
       socket.on("end", () => {
         socket.setTimeout(halfOpenMs, () => socket.destroy());
-        gateway.ended?.(id);
+        gateway.ended?.(id, nowUs());
         this.#settings.onInput();
       });
     }

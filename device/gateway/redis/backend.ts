@@ -60,6 +60,14 @@ export const leaderCommands = [
   { name: "fetch", arity: -2 },
 ] as const;
 
+/** How a connection has reached the board that serves it. */
+export type Arrival = {
+  /** The standby that relays it. */
+  readonly via?: string;
+  /** The number of its first requests that another board has answered. They are executed again, without a reply. */
+  readonly answered?: number;
+};
+
 /** A board whose node waits in the election. The token is the czxid of that node, at `path`. */
 export type Candidate = { readonly board: string; readonly token: number; readonly path: string };
 

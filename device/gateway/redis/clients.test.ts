@@ -44,6 +44,21 @@ test.each(["a", "c"] as const)("a client of %s that stops sending between two le
   expect([client.replies, client.isClosed]).toEqual([[2], true]);
 });
 
+describe.for(["a", "c"] as const)("given that %s holds a command between two leaders", (name) => {
+  test.for(["reset", "end"] as const)("when its client gives up with %s, then no leader executes it", (how) => {
+    const cluster = new TestCluster();
+    cluster.connect(cluster.b).call("SET k 1");
+    cluster.pass(10);
+    cluster.b.isCut = true;
+    const client = cluster.connect(cluster[name]);
+    client.send("INCR k");
+    cluster.pass(200);
+    client[how]();
+    cluster.pass(3_000);
+    expect(cluster.connect(cluster[name]).call("GET k")).toBe("1");
+  });
+});
+
 test("the limit on connections follows the memory, up to Redis's default", () => {
   expect([512e6, 1e9, 64e9].map((bytes) => clientsMaxFor(bytes))).toEqual([400, 781, 10_000]);
 });

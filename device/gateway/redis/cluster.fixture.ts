@@ -40,6 +40,8 @@ export type TestClient = {
   call(...commands: readonly (string | readonly string[])[]): Reply | undefined;
 };
 
+const addresses = ["a", "b", "c"].map((board) => ({ board, host: `${board}.test`, port: 6_379 }));
+
 /** The boards `a`, `b` and `c`. */
 export class TestCluster {
   nowUs = 1_000_000;
@@ -102,7 +104,7 @@ export class TestCluster {
         }
         this.settle();
       },
-      end: () => board.gateway.ended?.(id),
+      end: () => board.gateway.ended?.(id, this.nowUs),
       reset: () => board.gateway.disconnected(id),
       call: (...commands) => {
         const wanted = client.replies.length + commands.length;
@@ -114,7 +116,7 @@ export class TestCluster {
       },
     };
     this.#clients.set(id, client);
-    board.gateway.connected(id, { address: "127.0.0.1", port: 40_000 + id }, this.nowUs);
+    board.gateway.connected(id, { address: "127.0.0.1", port: 40_000 + id, boards: addresses }, this.nowUs);
     return client;
   }
 

@@ -8,7 +8,7 @@ import type { Gateway, GatewayEffects, GatewayMessage, HttpResult, Peer } from "
 import { Connections } from "./connections/index.ts";
 import { Cache } from "./leader/cache.ts";
 import type { Context } from "./leader/context.ts";
-import { Relay } from "./relay/relay.ts";
+import { type Leader, Relay } from "./relay/relay.ts";
 
 /** How long `between: wait` holds a connection's commands. */
 const holdUs = 5_000_000;
@@ -18,6 +18,8 @@ export class RedisGateway implements Gateway {
   readonly #cache: Cache;
   readonly #connections: Connections;
   readonly #relay: Relay;
+  /** The latest leader that this board has followed. */
+  #leader: Leader | null = null;
 
   constructor(context: Context) {
     const { host, settings, rules } = context;
@@ -32,6 +34,7 @@ export class RedisGateway implements Gateway {
     this.#relay = new Relay({
       ...host,
       server: this.#connections,
+      rules,
       holdUs: () => {
         // The very first election is no time between two leaders. It does not begin while a board needs an update.
         if (!this.#cache.hasHadLeader) return (host.whyNotUsable?.("cache") ?? null) === null ? holdUs : 0;
@@ -55,8 +58,8 @@ export class RedisGateway implements Gateway {
     this.#relay.receive(id, bytes, nowUs);
   }
 
-  ended(id: number): void {
-    this.#relay.ended(id);
+  ended(id: number, nowUs: number): void {
+    this.#relay.ended(id, nowUs);
   }
 
   disconnected(id: number): void {
@@ -113,6 +116,10 @@ export class RedisGateway implements Gateway {
   /** Call before commands can run: a deposed leader must close its connections first. */
   #follow(nowUs: number): void {
     this.#cache.setTime(nowUs);
-    this.#relay.follow(this.#cache.route, nowUs);
+    const { route } = this.#cache;
+    this.#relay.follow(route, nowUs);
+    if (route === null || route.token === this.#leader?.token) return;
+    if (this.#leader !== null) this.#connections.announce(this.#leader.board, route.board);
+    this.#leader = route;
   }
 }

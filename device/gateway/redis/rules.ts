@@ -33,6 +33,11 @@ export const redisRules = {
     return hasUsedKeys;
   },
 
+  /** The requests of a client that has left go to no leader: it may already have repeated them. */
+  dropsAbandoned(): boolean {
+    return true;
+  },
+
   /** An entry takes effect only while its leader's node exists. The machine insists on this with `hasToken`. */
   fenceOf(node: Fence): Fence {
     return node;

@@ -1,7 +1,7 @@
 /** The state of one client's connection. */
 
 import type { Peer } from "../../gateway.ts";
-import { type Caller, Pending, type TransactionStep } from "../backend.ts";
+import { type Arrival, type Caller, Pending, type TransactionStep } from "../backend.ts";
 import type { Reply, RespVersion } from "../resp/index.ts";
 import type { RedisRules } from "../rules.ts";
 import { limits, listedBytes, watchBytes } from "./limits.ts";
@@ -17,7 +17,7 @@ export type Transaction = {
 };
 
 /** What a connection is created with. */
-export type ConnectionSettings = {
+export type ConnectionSettings = Arrival & {
   readonly id: number;
   readonly clientId: number;
   readonly peer: Peer;
@@ -33,6 +33,8 @@ export class Connection {
   /** The reply to `CLIENT ID`. */
   readonly clientId: number;
   readonly peer: Peer;
+  /** The standby that relays it; `null` if its client has dialled this board. */
+  readonly via: string | null;
   readonly caller: Caller;
   readonly replies: Replies;
   readonly connectedUs: number;
@@ -61,11 +63,15 @@ export class Connection {
   publishedBytes = 0;
   /** The last reply that blocks the next request while it has not settled. */
   #blocking: Pending | null = null;
+  /** How many of the next replies the client already has from another board. */
+  #answered: number;
 
-  constructor({ id, clientId, peer, caller, rules, nowUs }: ConnectionSettings) {
+  constructor({ id, clientId, peer, via, answered = 0, caller, rules, nowUs }: ConnectionSettings) {
     this.id = id;
     this.clientId = clientId;
     this.peer = peer;
+    this.via = via ?? null;
+    this.#answered = answered;
     this.caller = caller;
     this.replies = new Replies(rules);
     this.connectedUs = nowUs;
@@ -100,7 +106,8 @@ export class Connection {
   /** Adds a reply, in the version of the protocol that applies now. */
   reply(reply: Reply | Pending): void {
     this.#blocking = reply instanceof Pending && reply.blocks ? reply : null;
-    this.replies.add(reply, this.version);
+    if (this.#answered > 0) this.#answered -= 1;
+    else this.replies.add(reply, this.version);
   }
 
   get #isBlocked(): boolean {

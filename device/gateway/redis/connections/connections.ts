@@ -1,7 +1,7 @@
 /** Serves the connections of one board in turns, and sends their replies as fast as each client reads. */
 
 import type { GatewayHost, Peer, PortEffects } from "../../gateway.ts";
-import type { Backend } from "../backend.ts";
+import type { Arrival, Backend } from "../backend.ts";
 import { clientsMaxFor, tooManyClients } from "../clients-max.ts";
 import { error, type Reply } from "../resp/index.ts";
 import type { RedisRules } from "../rules.ts";
@@ -9,6 +9,7 @@ import type { CacheSettings } from "../settings.ts";
 import { Connection } from "./connection.ts";
 import { dispatch } from "./dispatch.ts";
 import { limits } from "./limits.ts";
+import { announceSwitch } from "./sentinel.ts";
 import type { Server } from "./server.ts";
 import { Subscriptions } from "./subscriptions.ts";
 import { endTransaction } from "./transactions.ts";
@@ -55,12 +56,12 @@ export class Connections {
     };
   }
 
-  connected(id: number, peer: Peer, nowUs: number): void {
+  connected(id: number, peer: Peer, nowUs: number, arrival: Arrival = {}): void {
     const { backend, rules } = this.#settings;
     const caller = backend.open(() => this.#server.touch(connection));
     this.#server.counts.connections += 1;
     const clientId = this.#server.counts.connections;
-    const connection: Connection = new Connection({ id, clientId, peer, caller, rules, nowUs });
+    const connection: Connection = new Connection({ id, clientId, peer, caller, rules, nowUs, ...arrival });
     this.#byId.set(id, connection);
     if (this.#byId.size > clientsMaxFor(this.#settings.memoryBytes)) this.#refuse(connection, error(tooManyClients));
   }
@@ -100,6 +101,11 @@ export class Connections {
     this.#server.subscriptions.removeAll(connection);
     this.#totalBytes -= connection.countedBytes;
     connection.caller.close();
+  }
+
+  /** Publishes Sentinel's events for a change of the leader. */
+  announce(former: string, next: string): void {
+    announceSwitch(this.#server.subscriptions, former, next);
   }
 
   /** Now, if `wake` or `drain` has something to do; otherwise never. */

@@ -1,13 +1,11 @@
-/**
- * Sentinel's queries, with which a client finds the leader's own address. No `+switch-master` is published: a change of
- * the leader closes the connections of all subscribers, and their libraries then ask again.
- */
+/** Sentinel's queries, with which a client finds the leader's own address, and the events that make it ask again. */
 
 import type { BoardAddress } from "../../gateway.ts";
 import type { CacheFigures } from "../backend.ts";
 import { error, map, nullArray, type Reply } from "../resp/index.ts";
 import type { Connection } from "./connection.ts";
 import type { ServerCommand, ServerCommands } from "./server.ts";
+import type { Subscriptions } from "./subscriptions.ts";
 
 /** The name under which clients ask for the cache: the one in Sentinel's own examples. */
 const masterName = "mymaster";
@@ -22,7 +20,7 @@ export const sentinelCommands: ServerCommands = {
     arity: 3,
     run(connection, [, , name], { backend }) {
       const figures = backend.figures();
-      const address = name === masterName && figures.isLeader ? leaderFor(connection, figures) : undefined;
+      const address = name === masterName && isUp(connection, figures) ? leaderFor(connection, figures) : undefined;
       return address === undefined ? nullArray : [address.host, String(address.port)];
     },
   },
@@ -33,15 +31,40 @@ export const sentinelCommands: ServerCommands = {
   "sentinel|sentinels": query(({ peer }) => (peer.boards ?? []).map((address) => map(fieldsOf(address, "sentinel")))),
 };
 
-/** The address at which a client reaches the cache's leader, if there is one; failing that, a board that relays to it. */
-export function leaderFor({ peer }: Connection, { leader }: CacheFigures): BoardAddress | undefined {
-  if (leader === null) return undefined;
-  return peer.boards?.find(({ board }) => board === leader.board) ?? peer.boards?.[0];
+/** Publishes what Sentinel does after a failover. node-redis reacts only to `+slave`, most others to `+switch-master`. */
+export function announceSwitch(subscriptions: Subscriptions, former: string, next: string): void {
+  for (const channel of ["+switch-master", "+slave"]) {
+    for (const subscription of subscriptions.matching(channel)) {
+      const [from, to] = [former, next].map((board) => addressFor(subscription.subscriber, board));
+      if (from === undefined || to === undefined) continue;
+      const [old, current] = [`${from.host} ${from.port}`, `${to.host} ${to.port}`];
+      const text =
+        channel === "+slave"
+          ? `slave ${from.host}:${from.port} ${old} @ ${masterName} ${current}`
+          : `${masterName} ${old} ${current}`;
+      subscriptions.send(subscription, channel, text);
+    }
+  }
+}
+
+/** The address at which a client reaches the cache's leader, if there is one. */
+export function leaderFor(connection: Connection, { leader }: CacheFigures): BoardAddress | undefined {
+  return leader === null ? undefined : addressFor(connection, leader.board);
 }
 
 /** The addresses at which a client reaches the standbys. */
 export function standbysFor({ peer }: Connection, { standbys }: CacheFigures): readonly BoardAddress[] {
   return (peer.boards ?? []).filter((address) => standbys.some(({ board }) => board === address.board));
+}
+
+/** If a board's address is unknown, one that relays to it. */
+function addressFor({ peer }: Connection, name: string): BoardAddress | undefined {
+  return peer.boards?.find(({ board }) => board === name) ?? peer.boards?.[0];
+}
+
+/** A board that does not lead answers only if it reaches no leader, except to its listeners, which it never relays. */
+function isUp(connection: Connection, { isLeader }: CacheFigures): boolean {
+  return isLeader || connection.subscriptionCount > 0;
 }
 
 function query(answer: (connection: Connection, figures: CacheFigures) => Reply): ServerCommand {
@@ -52,10 +75,9 @@ function query(answer: (connection: Connection, figures: CacheFigures) => Reply)
   };
 }
 
-/** A board that answers although it does not lead has no leader in reach, so it reports the master as down. */
 function master(connection: Connection, figures: CacheFigures): Reply {
   const address = leaderFor(connection, figures);
-  const flags = figures.isLeader && address !== undefined ? "master" : "master,s_down,disconnected";
+  const flags = isUp(connection, figures) && address !== undefined ? "master" : "master,s_down,disconnected";
   const boards = connection.peer.boards?.length ?? 1;
   const counts = {
     "config-epoch": figures.leader?.token ?? 0,

@@ -129,6 +129,8 @@ export class Link {
       if (stream === undefined) continue;
       stream.isClosedThere = true;
       stream.take(stream.outgoingBytes);
+      // A client still gets its last replies, but the leader does not execute the requests of one that has left.
+      if (this.#token === null) stream.incoming.length = 0;
     }
     return true;
   }

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AddressedMessage, PortEffects } from "../../gateway.ts";
+import { redisRules } from "../rules.ts";
 import { overdueUs } from "./link.ts";
 import { type Leader, Relay } from "./relay.ts";
 import { windowBytes } from "./stream.ts";
@@ -19,6 +20,7 @@ class Board {
   readonly notReading = new Set<number>();
   readonly output: { send: PortEffects["send"][number][]; close: number[] } = { send: [], close: [] };
   executed = "";
+  mayRead = true;
 
   constructor(board: string) {
     this.relay = new Relay({
@@ -26,10 +28,11 @@ class Board {
       board,
       isCongested: (id) => this.notReading.has(id),
       hasTime: () => true,
+      rules: redisRules,
       holdUs: () => 5_000_000,
       server: {
         connected: (id) => this.served.add(id),
-        mayRead: (id) => !this.relay.isCongested(id, 0),
+        mayRead: (id) => this.mayRead && !this.relay.isCongested(id, 0),
         receive: (connection, bytes) => {
           this.executed += textOf(bytes);
           this.output.send.push({ connection, bytes });
@@ -215,14 +218,27 @@ test("given large requests of many clients and no acknowledgement, then less tha
   expect(bench.sent.reduce((sum, { body }) => sum + body.length, 0)).toBeLessThan(400_000);
 });
 
-test("when either side closes, then its last bytes arrive first, and the idle link ends", () => {
+test("when a client resets its connection, then the leader drops the requests that it has not read", () => {
   const bench = new Bench();
   const { a, b } = bench.boards;
-  bench.connect(1, "last words ");
+  bench.connect(1);
+  bench.run(10);
+  a.mayRead = false;
+  bench.write(1, "late");
+  bench.run(10);
   b.relay.disconnected(1);
+  bench.run(10);
+  a.mayRead = true;
+  bench.run(10);
+  expect([a.executed, a.served.size]).toEqual(["", 0]);
+});
+
+test("when the server closes a connection, then its last bytes arrive first, and the idle link ends", () => {
+  const bench = new Bench();
+  const { a, b } = bench.boards;
   bench.connect(2, "quit");
   bench.run(3_000);
-  expect([a.executed, b.replies.get(2), b.closed.has(2), a.served.size]).toEqual(["last words quit", "quit", true, 0]);
+  expect([a.executed, b.replies.get(2), b.closed.has(2), a.served.size]).toEqual(["quit", "quit", true, 0]);
   expect([a.relay.nextWakeUs(), b.relay.nextWakeUs()]).toEqual([Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]);
 });
 

@@ -4,12 +4,16 @@
  *
  * A connection is *held* until a leader has accepted it, and survives changes of the leader meanwhile. After that it is
  * closed when the leader changes or a message is lost, since its commands may or may not have been executed.
+ * A *listener* for Sentinel's events is served by its own board, and outlasts all leaders.
  */
 
 import type { AddressedMessage, Gateway, GatewayHost, GatewayMessage, Peer, PortEffects } from "../../gateway.ts";
 import { waitingBytesLimit, waitingBytesMax } from "../../port-limits.ts";
+import type { Arrival } from "../backend.ts";
 import { clientsMaxFor, tooManyClients } from "../clients-max.ts";
 import { bytesOf } from "../resp/index.ts";
+import type { RedisRules } from "../rules.ts";
+import { Greeting } from "./greeting.ts";
 import { emptyMessage, endNumber, headerOf } from "./header.ts";
 import { type Endpoint, Link } from "./link.ts";
 import { Stream } from "./stream.ts";
@@ -20,7 +24,10 @@ export type Leader = { readonly board: string; readonly token: number };
 /** Settings of a relay. */
 export type RelaySettings = Pick<GatewayHost, "name" | "board" | "isCongested" | "hasTime" | "memoryBytes"> & {
   /** Handles connections on this board. It must ask the relay's `isCongested`, not the port's. */
-  readonly server: Pick<Gateway, "connected" | "mayRead" | "receive" | "ended" | "disconnected">;
+  readonly server: Pick<Gateway, "mayRead" | "receive" | "ended" | "disconnected"> & {
+    connected(id: number, peer: Peer, nowUs: number, arrival?: Arrival): void;
+  };
+  readonly rules: Pick<RedisRules, "dropsAbandoned">;
   /**
    * How long a held connection's first request waits for a leader. Then the server gets the connection although this
    * board does not lead, and should answer at once. The connection is closed when another board's leader is in reach.
@@ -40,12 +47,22 @@ const retryUs = 10_000;
 /** A known leader has at least this long to accept a connection, whatever `holdUs` returns. */
 const acceptUs = 300_000;
 
+/**
+ * TCP does not show whether a client has closed its connection or only its sending side. One that still reads, as `nc -N`
+ * does, sends its end right behind its requests. One that has waited this long has run into its timeout.
+ */
+const abandonedUs = 100_000;
+
 /** The routes of one board's connections. */
 export class Relay {
   readonly #settings: RelaySettings;
   #leader: Leader | null = null;
   /** The connections of the port that the server has. */
   readonly #local = new Set<number>();
+  /** Those of them that only listen for Sentinel's events. */
+  readonly #listeners = new Set<number>();
+  /** The connections of the port that are listeners, or may become one. */
+  readonly #greetings = new Map<number, Greeting>();
   /** All other connections of the port: held, or accepted by the leader. */
   readonly #clients = new Map<number, Stream>();
   /** The held connections. */
@@ -81,6 +98,7 @@ export class Relay {
   }
 
   connected(id: number, peer: Peer, nowUs: number): void {
+    this.#greetings.set(id, new Greeting());
     if (this.#leads()) {
       this.#local.add(id);
       this.#settings.server.connected(id, peer, nowUs);
@@ -104,32 +122,39 @@ export class Relay {
 
   receive(id: number, bytes: Uint8Array, nowUs: number): void {
     const stream = this.#clients.get(id);
+    if (stream === undefined && !this.#local.has(id)) return;
+    const greeting = this.#greetings.get(id);
+    const purpose = greeting?.add(bytes);
+    if (purpose === "listener") this.#listeners.add(id);
+    if (purpose === "other") this.#endGreeting(id);
     if (stream === undefined) {
-      if (this.#local.has(id)) this.#settings.server.receive(id, bytes, nowUs);
-      return;
+      this.#settings.server.receive(id, bytes, nowUs);
+    } else if (greeting !== undefined && purpose === "listener") {
+      this.#serveHere(stream, nowUs, greeting);
+    } else {
+      if (this.#held.has(stream) && !this.#waitingSinceUs.has(stream)) this.#waitingSinceUs.set(stream, nowUs);
+      stream.add(bytes);
+      this.#uplink?.changed(stream);
     }
-    if (this.#held.has(stream) && !this.#waitingSinceUs.has(stream)) this.#waitingSinceUs.set(stream, nowUs);
-    stream.add(bytes);
-    this.#uplink?.changed(stream);
   }
 
-  ended(id: number): void {
-    if (this.#local.has(id)) this.#settings.server.ended?.(id);
+  /** A held connection that seems abandoned is answered here, so that no later leader executes its commands. */
+  ended(id: number, nowUs: number): void {
+    if (this.#local.has(id)) this.#settings.server.ended?.(id, nowUs);
     const stream = this.#clients.get(id);
     if (stream === undefined) return;
     stream.isEnding = true;
     if (this.#held.has(stream) && stream.outgoingBytes === 0) this.#port.close(stream);
+    else if (nowUs - (this.#waitingSinceUs.get(stream) ?? nowUs) >= abandonedUs) this.#serveHere(stream, nowUs);
     else this.#uplink?.changed(stream);
   }
 
-  /** A client's last commands are still passed on. */
+  /** Drops the bytes that were not sent yet. */
   disconnected(id: number): void {
+    this.#endGreeting(id);
     if (this.#local.delete(id)) this.#settings.server.disconnected(id);
     const stream = this.#clients.get(id);
-    if (stream === undefined) return;
-    stream.isClosedHere = true;
-    if (stream.outgoingBytes === 0) this.#forget(stream);
-    else this.#uplink?.changed(stream);
+    if (stream !== undefined && (this.#settings.rules.dropsAbandoned() || !this.#held.has(stream))) this.#forget(stream);
   }
 
   /** Whether a connection of the server would have too much unsent output with `furtherBytes` more. */
@@ -208,9 +233,9 @@ export class Relay {
     return Math.max(this.#settings.holdUs(), this.#leader === null ? 0 : acceptUs);
   }
 
-  /** A standby that serves connections itself needs the link too, to notice that the leader is in reach. */
+  /** A standby that serves other connections than listeners needs the link too, to notice that the leader is in reach. */
   #needsUplink(): boolean {
-    return this.#leader !== null && !this.#leads() && this.#held.size + this.#local.size > 0;
+    return this.#leader !== null && !this.#leads() && this.#held.size + this.#local.size > this.#listeners.size;
   }
 
   #openUplink(): void {
@@ -225,8 +250,12 @@ export class Relay {
     open: () => null,
     accepted: (stream) => this.#release(stream),
     mayTake: ({ connection }) => !this.#settings.isCongested(connection, 0),
-    take: ({ connection }, bytes) => this.#send.push({ connection, bytes }),
+    take: ({ connection }, bytes) => {
+      if (this.#greetings.get(connection)?.replied(bytes) === false) this.#endGreeting(connection);
+      this.#send.push({ connection, bytes });
+    },
     close: (stream) => {
+      this.#endGreeting(stream.connection);
       this.#close.push(stream.connection);
       this.#forget(stream);
     },
@@ -242,13 +271,13 @@ export class Relay {
         const stream = new Stream(streamId, this.#nextRemoteId, peer);
         this.#nextRemoteId += 1;
         this.#remote.set(stream.connection, { stream, link });
-        server.connected(stream.connection, peer, atUs);
+        server.connected(stream.connection, peer, atUs, { via: board });
         return stream;
       },
       accepted: () => undefined,
       mayTake: ({ connection }) => server.mayRead(connection),
       take: ({ connection }, bytes, atUs) => {
-        if (bytes.length === 0) server.ended?.(connection);
+        if (bytes.length === 0) server.ended?.(connection, atUs);
         else server.receive(connection, bytes, atUs);
       },
       close: (stream) => this.#closeRemote(stream),
@@ -284,19 +313,25 @@ export class Relay {
     this.#messages.push({ to, ...emptyMessage(link, endNumber, 0) });
   }
 
-  #serveHere(stream: Stream, nowUs: number): void {
+  /** Gives the server a held connection, or a listener whose greeting a leader may have answered. */
+  #serveHere(stream: Stream, nowUs: number, greeting?: Greeting): void {
     const { connection, peer } = stream;
     const { server } = this.#settings;
     this.#forget(stream);
     this.#local.add(connection);
-    server.connected(connection, peer, nowUs);
-    for (const bytes of stream.take(stream.outgoingBytes)) server.receive(connection, bytes, nowUs);
-    if (stream.isEnding) server.ended?.(connection);
-    if (stream.isClosedHere) this.disconnected(connection);
+    server.connected(connection, peer, nowUs, { answered: greeting?.answered ?? 0 });
+    for (const bytes of greeting?.chunks ?? stream.take(stream.outgoingBytes)) server.receive(connection, bytes, nowUs);
+    if (stream.isEnding) server.ended?.(connection, nowUs);
+  }
+
+  #endGreeting(id: number): void {
+    this.#greetings.delete(id);
+    this.#listeners.delete(id);
   }
 
   #closeLocal(): void {
     for (const id of this.#local) {
+      if (this.#listeners.has(id)) continue;
       this.#close.push(id);
       this.disconnected(id);
     }
