@@ -71,6 +71,9 @@ export type Arrival = {
 /** A board whose node waits in the election. The token is the czxid of that node, at `path`. */
 export type Candidate = { readonly board: string; readonly token: number; readonly path: string };
 
+/** Another candidate, by its last report: the number of the last entry that it had applied, and the report's age. */
+export type Standby = { readonly board: string; readonly entries: number; readonly silentUs: number };
+
 /** The figures for `INFO`, `ROLE` and Sentinel's queries. Counters start again with each leader. */
 export type CacheFigures = {
   /** Whether this board leads. If not, it answers only because no leader answers it. */
@@ -78,7 +81,7 @@ export type CacheFigures = {
   /** By this board's tree. */
   readonly leader: Candidate | null;
   /** The other candidates, in the order in which they would take over. */
-  readonly standbys: readonly Candidate[];
+  readonly standbys: readonly Standby[];
   /** This board's wall clock, to which absolute expiry times refer. */
   readonly nowMs: number;
   /** The number of the last entry that this board has applied. */

@@ -78,3 +78,23 @@ test("a listener that goes on to use the cache is closed, so that its client rea
   cluster.pass(50);
   expect(client.isClosed).toBe(true);
 });
+
+test("the boards that Sentinel names have its roles, and a standby that is cut off falls behind", () => {
+  const cluster = started();
+  const [leader, standby] = [cluster.connect(), cluster.connect(cluster.b)];
+  cluster.pass(1_000);
+  const before = cluster.cache.numberOf(cluster.cache.token);
+  cluster.c.isCut = true;
+  leader.call("INCR k");
+  cluster.pass(3_500);
+  expect(standby.call("ROLE")).toEqual(["slave", "a.test", 6_379, "connected", before + 1]);
+  expect(leader.call("ROLE")).toEqual([
+    "master",
+    before + 1,
+    [
+      ["b.test", "6379", `${before + 1}`],
+      ["c.test", "6379", `${before}`],
+    ],
+  ]);
+  expect(leader.call("INFO replication")).toMatch(`slave1:ip=c.test,port=6379,state=online,offset=${before},lag=3\r`);
+});

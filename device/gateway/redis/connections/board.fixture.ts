@@ -30,6 +30,8 @@ export class TestBoard implements Backend {
 
   constructor(rules: RedisRules = redisRules) {
     this.connections = new Connections({
+      board: "pi-2",
+      createSecret: () => "5eed",
       backend: this,
       settings: cacheDefaults,
       rules,
@@ -86,12 +88,12 @@ export class TestBoard implements Backend {
     return {
       isLeader: this.isLeader,
       leader: { board: "pi-2", token: 7, path: "/a" },
-      standbys: [{ board: "pi-1", token: 9, path: "/b" }],
+      standbys: [{ board: "pi-1", entries: 11, silentUs: 0 }],
       nowMs: 1_800_000_000_250,
       entries: 12,
       unlogged: 0,
       usedBytes: 66,
-      maxmemoryBytes: 1_000,
+      maxmemoryBytes: 2_000,
       databases: [{ index: 1, keys: 3, expires: 2 }],
       hits: 0,
       misses: 0,

@@ -88,17 +88,22 @@ export class Connection {
     return this.version === 2 && this.subscriptionCount > 0;
   }
 
+  /** Whether its next request waits for a command that has not finished, such as `WAIT`. */
+  get isBlocked(): boolean {
+    return this.#blocking !== null && this.#blocking.reply === undefined;
+  }
+
   /** What counts for `limits.totalBytes`. The values in replies do not: they are usually shared with the cache. */
   get storedBytes(): number {
     const requestBytes = (this.requests?.storedBytes ?? 0) + (this.transaction?.bytes ?? 0);
     const registeredBytes = this.watchedBytes + watchBytes * this.watched.size + this.subscribed.bytes;
-    const waitingBytes = (this.#isBlocked ? this.blockingBytes : 0) + this.publishedBytes;
+    const waitingBytes = (this.isBlocked ? this.blockingBytes : 0) + this.publishedBytes;
     return requestBytes + registeredBytes + waitingBytes + listedBytes * this.replies.writer.listedItems;
   }
 
   /** Whether it has bytes to handle, and need not wait for earlier replies or for its client. */
   get hasWork(): boolean {
-    if (this.requests === null || this.requests.unreadBytes === 0 || this.#isBlocked) return false;
+    if (this.requests === null || this.requests.unreadBytes === 0 || this.isBlocked) return false;
     if (this.publishedBytes >= limits.publishedBytes) return false;
     return this.replies.heldCount < limits.heldReplies && this.replies.writer.waitingBytes < limits.unsentBytes;
   }
@@ -108,9 +113,5 @@ export class Connection {
     this.#blocking = reply instanceof Pending && reply.blocks ? reply : null;
     if (this.#answered > 0) this.#answered -= 1;
     else this.replies.add(reply, this.version);
-  }
-
-  get #isBlocked(): boolean {
-    return this.#blocking !== null && this.#blocking.reply === undefined;
   }
 }

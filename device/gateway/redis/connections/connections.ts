@@ -15,7 +15,10 @@ import { Subscriptions } from "./subscriptions.ts";
 import { endTransaction } from "./transactions.ts";
 
 /** What the connections need. */
-export type ConnectionsSettings = Pick<GatewayHost, "isCongested" | "hasTime" | "warn" | "memoryBytes"> & {
+export type ConnectionsSettings = Pick<
+  GatewayHost,
+  "board" | "createSecret" | "isCongested" | "hasTime" | "warn" | "memoryBytes"
+> & {
   readonly backend: Backend;
   readonly settings: CacheSettings;
   readonly rules: RedisRules;
@@ -43,11 +46,14 @@ export class Connections {
   constructor(settings: ConnectionsSettings) {
     this.#settings = settings;
     this.#server = {
+      board: settings.board,
+      runId: settings.createSecret().padStart(40, "0"),
+      clientsMax: clientsMaxFor(settings.memoryBytes),
       backend: settings.backend,
       settings: settings.settings,
       connections: this.#byId,
       subscriptions: new Subscriptions((subscriber, message, bytes) => this.#deliver(subscriber, message, bytes)),
-      counts: { connections: 0, commands: 0 },
+      counts: { connections: 0, rejected: 0, commands: 0 },
       nowUs: 0,
       touch: (connection) => {
         if (this.#byId.get(connection.id) === connection) this.#withOutput.add(connection);
@@ -63,7 +69,9 @@ export class Connections {
     const clientId = this.#server.counts.connections;
     const connection: Connection = new Connection({ id, clientId, peer, caller, rules, nowUs, ...arrival });
     this.#byId.set(id, connection);
-    if (this.#byId.size > clientsMaxFor(this.#settings.memoryBytes)) this.#refuse(connection, error(tooManyClients));
+    if (this.#byId.size <= this.#server.clientsMax) return;
+    this.#server.counts.rejected += 1;
+    this.#refuse(connection, error(tooManyClients));
   }
 
   mayRead(id: number): boolean {

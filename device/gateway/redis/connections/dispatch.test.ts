@@ -16,7 +16,7 @@ test.each([
     "-ERR DB index is out of range|-ERR unknown command 'client|id', with args beginning with: |",
   ],
   ["CLIENT SETNAME a;HELLO 4;CLIENT GETNAME", "+OK|-NOPROTO unsupported protocol version|$1|a|"],
-  ["CONFIG GET maxmemory* SAVE", "*6|$9|maxmemory|$4|1000|$16|maxmemory-policy|$12|volatile-lru|$4|save|$0||"],
+  ["CONFIG GET maxmemory* SAVE", "*6|$9|maxmemory|$4|2000|$16|maxmemory-policy|$12|volatile-lru|$4|save|$0||"],
   ["CONFIG SET a b", "-ERR unknown subcommand 'SET'. This cache has CONFIG GET.|"],
   ["TIME;INFO keyspace", "*2|$10|1800000000|$6|250000|$44|# Keyspace|db1:keys=3,expires=2,avg_ttl=0||"],
   ["COMMAND INFO get x", "*2|*10|$3|get|:2|*1|+readonly|:1|:1|:1|*0|*0|*0|*0|$-1|"],
@@ -48,6 +48,15 @@ test("a client lists and closes another", () => {
   other.ask("CLIENT SETNAME other", "SELECT 3");
   expect(one.ask("CLIENT LIST ID 2")).toMatch(/^\$\d+\|id=2 addr=10.0.0.7:5001 name=other .* db=3 .*\n\|$/);
   expect([one.ask("CLIENT KILL TYPE normal"), one.isClosed, other.isClosed]).toEqual([":1|", false, true]);
+});
+
+test("INFO counts blocked clients, and has the port of its board and sizes for people", () => {
+  const board = new TestBoard();
+  board.holds = { WAIT: true };
+  board.connect().ask("WAIT 2 0");
+  const lines = board.connect().ask("INFO").split("|");
+  const wanted = ["connected_clients:2", "blocked_clients:1", "tcp_port:7002", "used_memory_human:66B"];
+  expect(lines).toEqual(expect.arrayContaining([...wanted, "maxmemory_human:1.95K"]));
 });
 
 test("Sentinel's queries name the leader's address, unless no leader is in reach", () => {

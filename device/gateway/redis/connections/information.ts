@@ -29,6 +29,7 @@ function info(connection: Connection, request: Request, server: Server): Reply {
 
 function sectionsOf(connection: Connection, server: Server): Readonly<Record<string, Fields>> {
   const { backend, settings, connections, subscriptions, counts, nowUs } = server;
+  const all = [...connections.values()];
   const figures = backend.figures();
   const databases = figures.databases.map(({ index, keys, expires }) => [
     `db${index}`,
@@ -40,14 +41,30 @@ function sectionsOf(connection: Connection, server: Server): Readonly<Record<str
       server_name: "adrift",
       redis_mode: "standalone",
       arch_bits: 64,
+      run_id: server.runId,
+      tcp_port: connection.peer.boards?.find(({ board }) => board === server.board)?.port ?? 0,
       uptime_in_seconds: Math.floor(nowUs / 1_000_000),
+      uptime_in_days: Math.floor(nowUs / 86_400_000_000),
     },
-    Clients: { connected_clients: connections.size },
-    Memory: { used_memory: figures.usedBytes, maxmemory: figures.maxmemoryBytes, maxmemory_policy: settings.eviction },
-    Persistence: { loading: 0 },
+    Clients: {
+      connected_clients: all.length,
+      maxclients: server.clientsMax,
+      blocked_clients: all.filter(({ isBlocked }) => isBlocked).length,
+      pubsub_clients: all.filter(({ subscriptionCount }) => subscriptionCount > 0).length,
+    },
+    Memory: {
+      used_memory: figures.usedBytes,
+      used_memory_human: humanBytes(figures.usedBytes),
+      maxmemory: figures.maxmemoryBytes,
+      maxmemory_human: humanBytes(figures.maxmemoryBytes),
+      maxmemory_policy: settings.eviction,
+    },
+    // The cache has none of Redis's own files.
+    Persistence: { loading: 0, rdb_bgsave_in_progress: 0, aof_enabled: 0, aof_rewrite_in_progress: 0 },
     Stats: {
       total_connections_received: counts.connections,
       total_commands_processed: counts.commands,
+      rejected_connections: counts.rejected,
       expired_keys: figures.expiredKeys,
       evicted_keys: figures.evictedKeys,
       keyspace_hits: figures.hits,
@@ -69,10 +86,20 @@ function sectionsOf(connection: Connection, server: Server): Readonly<Record<str
 }
 
 function replicationOf(connection: Connection, figures: CacheFigures): Fields {
-  if (!figures.isLeader) return { role: "slave", master_link_status: "down", connected_slaves: 0 };
-  const standbys = standbysFor(connection, figures).map(({ host, port }, at) => [
+  if (!figures.isLeader) {
+    const leader = leaderFor(connection, figures);
+    return {
+      role: "slave",
+      master_host: leader?.host ?? "",
+      master_port: leader?.port ?? 0,
+      master_link_status: "down",
+      slave_repl_offset: figures.entries,
+      connected_slaves: 0,
+    };
+  }
+  const standbys = standbysFor(connection, figures).map(({ host, port, entries, silentUs }, at) => [
     `slave${at}`,
-    `ip=${host},port=${port},state=online`,
+    `ip=${host},port=${port},state=online,offset=${entries},lag=${Math.floor(silentUs / 1_000_000)}`,
   ]);
   return {
     role: "master",
@@ -82,15 +109,24 @@ function replicationOf(connection: Connection, figures: CacheFigures): Fields {
   };
 }
 
-/** The leader does not know how far each standby has applied the log, so their offsets are 0. */
+/** A size as Redis writes it, such as `1.50K`. */
+function humanBytes(bytes: number): string {
+  let [size, unit] = [bytes, 0];
+  for (; size >= 1_024 && unit < 4; unit += 1) size /= 1_024;
+  return unit === 0 ? `${size}B` : `${size.toFixed(2)}${"BKMGT"[unit]}`;
+}
+
+/** Describes the board that the client has dialled: libraries compare its role with what Sentinel has named. */
 function role(connection: Connection, _: Request, { backend }: Server): Reply {
   const figures = backend.figures();
-  if (figures.isLeader) {
-    const standbys = standbysFor(connection, figures).map(({ host, port }) => [host, String(port), "0"]);
+  if (figures.isLeader && connection.via === null) {
+    const standbys = standbysFor(connection, figures).map(({ host, port, entries }) => [host, `${port}`, `${entries}`]);
     return ["master", figures.entries, standbys];
   }
   const leader = leaderFor(connection, figures);
-  return ["slave", leader?.host ?? "", leader?.port ?? 0, "connect", figures.entries];
+  const relayed = figures.standbys.find(({ board }) => board === connection.via)?.entries ?? 0;
+  const link = figures.isLeader ? ["connected", relayed] : ["connect", figures.entries];
+  return ["slave", leader?.host ?? "", leader?.port ?? 0, ...link];
 }
 
 function time(_: Connection, _request: Request, { backend }: Server): Reply {

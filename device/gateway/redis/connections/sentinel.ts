@@ -1,7 +1,7 @@
 /** Sentinel's queries, with which a client finds the leader's own address, and the events that make it ask again. */
 
 import type { BoardAddress } from "../../gateway.ts";
-import type { CacheFigures } from "../backend.ts";
+import type { CacheFigures, Standby } from "../backend.ts";
 import { error, map, nullArray, type Reply } from "../resp/index.ts";
 import type { Connection } from "./connection.ts";
 import type { ServerCommand, ServerCommands } from "./server.ts";
@@ -52,9 +52,11 @@ export function leaderFor(connection: Connection, { leader }: CacheFigures): Boa
   return leader === null ? undefined : addressFor(connection, leader.board);
 }
 
-/** The addresses at which a client reaches the standbys. */
-export function standbysFor({ peer }: Connection, { standbys }: CacheFigures): readonly BoardAddress[] {
-  return (peer.boards ?? []).filter((address) => standbys.some(({ board }) => board === address.board));
+/** The standbys whose addresses are known, with those at which a client reaches them. */
+export function standbysFor({ peer }: Connection, { standbys }: CacheFigures): readonly (Standby & BoardAddress)[] {
+  return (peer.boards ?? []).flatMap((address) =>
+    standbys.filter(({ board }) => board === address.board).map((standby) => ({ ...standby, ...address })),
+  );
 }
 
 /** If a board's address is unknown, one that relays to it. */

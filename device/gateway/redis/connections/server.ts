@@ -11,12 +11,16 @@ export const redisVersion = "7.2.0";
 
 /** The board, as the commands of a connection see it. */
 export type Server = {
+  readonly board: string;
+  /** Identifies this start of the board: 40 hexadecimal digits. */
+  readonly runId: string;
+  readonly clientsMax: number;
   readonly backend: Backend;
   readonly settings: CacheSettings;
   readonly connections: ReadonlyMap<number, Connection>;
   readonly subscriptions: Subscriptions;
   /** Since the board's start. */
-  readonly counts: { connections: number; commands: number };
+  readonly counts: { connections: number; rejected: number; commands: number };
   /** The time of the current input, on the board's monotonic clock. */
   nowUs: number;
   /** Gives a connection a turn: it may have output or work. */

@@ -13,6 +13,7 @@ import { type Context, machineOf, sessionUsOf } from "./context.ts";
 import type { Copy } from "./copy.ts";
 import { Election } from "./election.ts";
 import { Leader, type LeaderLinks } from "./leader.ts";
+import { Offsets } from "./offsets.ts";
 import { confirmEntry } from "./waits.ts";
 
 /** What the cache needs from its board. */
@@ -30,6 +31,7 @@ export class Cache implements Backend {
   readonly #links: LeaderLinks;
   readonly #election: Election;
   readonly #between: Between;
+  readonly #offsets: Offsets;
   /** Follows the log, also while this board leads. A leader has its own. */
   readonly #clock: Clock;
   #leader: Leader | null = null;
@@ -66,6 +68,7 @@ export class Cache implements Backend {
     this.#election = new Election(context, this.#links.queries);
     this.#clock = new Clock(context);
     this.#between = new Between(context, this.#clock, this.#links.startGet);
+    this.#offsets = new Offsets(context);
   }
 
   /** The leader that should get this board's clients; `null` if there is none. */
@@ -91,7 +94,7 @@ export class Cache implements Backend {
     return {
       isLeader: this.#isServing,
       leader,
-      standbys,
+      standbys: standbys.map((standby) => this.#offsets.describe(standby, this.#nowUs)),
       nowMs: Math.floor(this.#context.host.wallMs()),
       entries: machine.numberOf(machine.token),
       unlogged: copy.changes - copy.loggedChanges,
@@ -139,6 +142,7 @@ export class Cache implements Backend {
 
   message(from: string, message: GatewayMessage): void {
     this.#leader?.message(from, message);
+    this.#offsets.message(from, message, this.#nowUs);
     const answer = confirmEntry(machineOf(this.#context), from, message);
     if (answer !== null) this.#effects.messages.push(answer);
   }
@@ -153,6 +157,7 @@ export class Cache implements Backend {
     return Math.min(
       this.#between.jobs.canContinue ? this.#nowUs : this.#election.nextWakeUs,
       this.#leader?.nextWakeUs ?? Number.POSITIVE_INFINITY,
+      this.#offsets.nextWakeUs,
       entries.nextDeadlineUs() ?? Number.POSITIVE_INFINITY,
       queries.nextDeadlineUs() ?? Number.POSITIVE_INFINITY,
     );
@@ -191,6 +196,7 @@ export class Cache implements Backend {
   drain(nowUs: number): CacheEffects {
     this.#between.jobs.continue();
     this.#leader?.drain(this.#election.candidates, nowUs, this.#effects.messages);
+    this.#offsets.drain(this.#election.candidates[0], nowUs, this.#effects.messages);
     this.#takeClientEffects(nowUs);
     const effects = this.#effects;
     this.#effects = { requests: [], messages: [], gets: [] };
