@@ -43,6 +43,8 @@ export type Port = {
 export class Stream {
   readonly id: number;
   readonly board: SimBoard;
+  /** When the board's port saw that the client had closed the connection; infinite until then. */
+  endSeenUs = Number.POSITIVE_INFINITY;
   readonly #network: StreamNetwork;
   readonly #portOf: (board: SimBoard) => Port | null;
   readonly #client: ClientEnd;
@@ -117,8 +119,12 @@ export class Stream {
       this.reply(null);
       return;
     }
-    if (bytes === null) port.disconnected(this);
-    else port.received(this, bytes);
+    if (bytes === null) {
+      this.endSeenUs = this.#network.queue.nowUs;
+      port.disconnected(this);
+    } else {
+      port.received(this, bytes);
+    }
     board.arm();
   }
 

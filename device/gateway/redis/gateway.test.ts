@@ -286,6 +286,16 @@ describe("PUBLISH", () => {
   });
 });
 
+test("MEMORY USAGE gives each key's share of the used memory", () => {
+  const { client } = started();
+  client.call("HSET h field value", "MEMORY USAGE k", "MEMORY USAGE h SAMPLES 0", "MEMORY USAGE none");
+  expect(client.replies.slice(2)).toEqual([66, 139, null]);
+  expect(client.call("INFO memory")).toContain("used_memory:205\r");
+  for (const wrong of ["STATS", "USAGE", "USAGE k SAMPLES", "USAGE k SAMPLES x"]) {
+    expect(client.call(`MEMORY ${wrong}`)).toMatchObject({ kind: "error" });
+  }
+});
+
 describe("ONCE", () => {
   test("a repeated id gets the first reply, also from a successor that has restored a snapshot", () => {
     const { cluster, client } = started();

@@ -85,4 +85,18 @@ describe("given clients of the cache on a simulated bench", () => {
     if (world.violation === null) cutLeader(world);
     expect(world.violation).toMatchObject({ invariant });
   });
+
+  test.each([
+    ["relays-abandoned-commands", "majority", "once", "an abandoned request reaches no later leader"],
+    ["confirms-for-a-new-connection", "best-effort", "wait", "a write that WAIT confirms is committed"],
+    ["publishes-before-the-log", "majority", "news", "no message precedes the commit of its change"],
+  ] as const)("when the boards run %s and lose their leaders, then a check fails", (name, mode, use, invariant) => {
+    const { laws } = mutantNamed(name) ?? expect.unreachable();
+    const world = start([use], { mode }, { laws });
+    for (let cuts = 0; cuts < 10 && world.violation === null; cuts += 1) {
+      cutLeader(world);
+      world.runFor(1_000_000);
+    }
+    expect(world.violation).toMatchObject({ invariant });
+  });
 });

@@ -1,6 +1,6 @@
 /** A client of a campaign: it sends the pipelines of its uses to any board, and records them in the history. */
 
-import { isError, type Reply } from "../../../device/gateway/redis/resp/index.ts";
+import { isError, type Reply, type Request } from "../../../device/gateway/redis/resp/index.ts";
 import type { NodeName } from "../../../hardware/model.ts";
 import type { ClientEnd, Stream } from "../../network/streams.ts";
 import { boardsFrom } from "../client.ts";
@@ -15,9 +15,14 @@ export type CampaignClientSettings = Pick<User, "random" | "settings" | "loggedR
   readonly place: NodeName;
   readonly first: NodeName;
   readonly uses: readonly UseName[];
+  /** Called for each request that it sends. */
+  readonly onSent: (request: Request, stream: Stream) => void;
 };
 
 const thinkUsMax = 400_000;
+
+/** A pipeline with one of these is not repeated: its commands depend on each other, or on the connection's state. */
+const unrepeatable: ReadonlySet<string | undefined> = new Set(["WATCH", "MULTI", "SELECT", "PUBLISH"]);
 
 /** One client. It has one pipeline open at a time. */
 export class CampaignClient {
@@ -29,6 +34,8 @@ export class CampaignClient {
   readonly #world: ServiceWorld;
   readonly #exchanges: Exchanges;
   readonly #user: User;
+  /** How often it sends the unanswered commands of a pipeline again on a new connection, as ioredis does. */
+  readonly #repeatsMax: number;
   /** One for each position in a pipeline. */
   readonly #recorders: OperationRecorder[] = [];
   /** The use that is running, and what continues it on a new connection. `null` between two uses. */
@@ -53,6 +60,7 @@ export class CampaignClient {
       random.pick([400_000, 1_500_000, 3_000_000]),
       () => this.#onConnected?.(),
     );
+    this.#repeatsMax = random.pick([0, 3, 3]);
     this.#user = {
       ...settings,
       seen: new Map(),
@@ -112,14 +120,25 @@ export class CampaignClient {
     this.#exchanges.connect();
   }
 
-  /** Ends each pipeline with `ECHO`, whose reply is ready at once and must still come last. */
-  #send(commands: readonly Command[]): void {
+  /**
+   * Sends the commands after those with `earlier` replies. Ends each pipeline with `ECHO`, whose reply is ready at once
+   * and must still come last.
+   */
+  #send(commands: readonly Command[], earlier: readonly Reply[] = [], repeats = 0): void {
     const mark = `mark ${this.#user.fresh()}`;
-    for (const [at, { operation }] of commands.entries()) {
+    const open = commands.slice(earlier.length);
+    for (const [at, { request, operation }] of open.entries()) {
       if (operation !== undefined && this.#isChecked(operation.op)) this.#recorder(at).begin(operation);
+      if (this.#stream !== null) this.#settings.onSent(request, this.#stream);
     }
-    this.#onConnected = () => this.#finish(commands, []);
-    this.#exchanges.ask([...commands.map(({ request }) => request), ["ECHO", mark]], (replies) => {
+    this.#onConnected = () => {
+      const replies = this.#exchanges.replies;
+      this.#record(open, replies);
+      const mayRepeat = repeats < this.#repeatsMax && !commands.some(({ request }) => unrepeatable.has(request[0]));
+      if (mayRepeat) this.#send(commands, [...earlier, ...replies], repeats + 1);
+      else this.#continue([]);
+    };
+    this.#exchanges.ask([...open.map(({ request }) => request), ["ECHO", mark]], (replies) => {
       if (replies.at(-1) !== mark) {
         const detail = `reply ${replies.indexOf(mark) + 1} answers request ${replies.length}`;
         this.#user.report("the replies on a connection are in order", detail);
@@ -127,18 +146,19 @@ export class CampaignClient {
       // A board that is cut off from the others would refuse this client indefinitely.
       if (replies.some((reply) => isError(reply) && reply.text.startsWith("TRYAGAIN"))) this.#exchanges.close();
       else this.#exchanges.succeeded();
-      this.#finish(commands, replies.slice(0, -1));
+      this.#record(open, replies);
+      this.#continue([...earlier, ...replies.slice(0, -1)]);
     });
   }
 
-  #finish(commands: readonly Command[], replies: readonly Reply[]): void {
+  /** Ends the operations of one attempt. A repeated command is a further operation, since both may take effect. */
+  #record(commands: readonly Command[], replies: readonly Reply[]): void {
     for (const [at, { operation, resultOf = (reply: Reply) => reply }] of commands.entries()) {
       const reply = replies[at];
       const result = reply === undefined || isError(reply) ? undefined : resultOf(reply);
       const type = reply === undefined && operation?.op !== "read" ? "info" : "fail";
       this.#recorders[at]?.end(result === undefined ? { type, error: "No result." } : { type: "ok", result });
     }
-    this.#continue(replies);
   }
 
   /** Whether the settings promise that an operation is linearizable. */

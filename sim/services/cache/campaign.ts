@@ -9,6 +9,7 @@ import { boardOfClient } from "../client.ts";
 import type { RunUntil, ServicePart, ServiceWorld } from "../service.ts";
 import { CampaignClient } from "./campaign-client.ts";
 import type { SimCache } from "./sim-cache.ts";
+import { Subscriber } from "./subscriber.ts";
 import { type UseName, useNames } from "./uses.ts";
 
 /** The cache of a campaign's world. Plain data. */
@@ -35,14 +36,16 @@ export function drawCampaign(random: Random, hasQuota: boolean, sessionMs: numbe
     eviction: random.pick(["volatile-lru", "volatile-lru", "volatile-lru", "allkeys-lru", "noeviction"] as const),
     origin: "http://origin",
   };
-  // The checks of most rules need these two.
-  const writers = Array.from({ length: 5 }, () => [...shuffled(names, random, 3), "once", "expiry"] as const);
-  return { cache, clients: [...writers, ["reads"], ["reads"], ["work"], ["work"]], hasQuota };
+  // The checks of most rules need the first two. The third shows a fault only in its mode.
+  const always = ["once", "expiry", cache.mode === "majority" ? "news" : "wait"] as const;
+  const writers = Array.from({ length: 5 }, () => [...shuffled(names, random, 3), ...always]);
+  return { cache, clients: [...writers, ["reads"], ["reads"]], hasQuota };
 }
 
 /** The clients of a campaign. */
 export class Campaign implements ServicePart {
   readonly #clients: readonly CampaignClient[];
+  readonly #subscribers: readonly Subscriber[];
   readonly #cache: SimCache;
   readonly #hasQuota: boolean;
 
@@ -63,12 +66,21 @@ export class Campaign implements ServicePart {
         place: random.chance(4, 5) ? first : controllerNode,
         loggedReplies: (id) => cache.log.replies(id),
         isLogged: (value) => cache.isLogged(value),
+        onSent: (request, stream) => cache.attempts.sent(request, stream),
       });
     });
+    const boards = clients.flat().includes("news") ? world.boards.slice(0, 3) : [];
+    this.#subscribers = boards.map(
+      ({ name }) =>
+        new Subscriber(world, name, (value) => {
+          if (settings.mode !== "majority" || !cache.isUnlogged(value)) return;
+          world.report("no message precedes the commit of its change", name, `the log lacks ${value}`);
+        }),
+    );
   }
 
   poweredOn(): void {
-    for (const client of this.#clients) client.start();
+    for (const client of [...this.#clients, ...this.#subscribers]) client.start();
   }
 
   healed(): void {
@@ -80,7 +92,7 @@ export class Campaign implements ServicePart {
     const places = [controllerNode, ...healed.map(({ name }) => name)];
     const waiting = () => this.#clients.filter(({ place, isServed }) => places.includes(place) && !isServed);
     runUntil(() => waiting().length === 0, servedWithinUs);
-    for (const client of this.#clients) client.stop();
+    for (const client of [...this.#clients, ...this.#subscribers]) client.stop();
     const left = waiting().map(({ name }) => name);
     if (left.length === 0 || (this.#hasQuota && this.#cache.log.leader === null)) return null;
     return {

@@ -17,6 +17,7 @@ export class Exchanges {
   #connection: ClientConnection | null = null;
   /** Receives the replies of the open pipeline; `null` if there is none. */
   #receive: ((reply: Reply) => void) | null = null;
+  #replies: Reply[] = [];
   /** The connections since the last success. Selects the board, so that a client tries its own first. */
   #attempts = 0;
   /** How long to wait for replies. Grows while there are none, and follows the latest wait for some. */
@@ -36,6 +37,11 @@ export class Exchanges {
 
   get isWaiting(): boolean {
     return this.#receive !== null;
+  }
+
+  /** The replies that the last pipeline has got, also after its connection has ended. */
+  get replies(): readonly Reply[] {
+    return this.#replies;
   }
 
   connect(): void {
@@ -60,6 +66,7 @@ export class Exchanges {
     const { queue } = this.#place;
     const sentUs = queue.nowUs;
     const replies: Reply[] = [];
+    this.#replies = replies;
     this.#receive = (reply) => {
       if (replies.push(reply) < requests.length) return;
       queue.cancel(this.#timer);

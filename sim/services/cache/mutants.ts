@@ -99,4 +99,25 @@ export const cacheMutants: readonly Mutant[] = [
       "answered the cache's change {0} while the log had only those up to {1}, although at most {2} may be missing",
     laws: broken({ isWithinLag: () => true }),
   },
+  {
+    name: "relays-abandoned-commands",
+    section: "cache",
+    consequence: "A command runs under the next leader, long after its client has given up and repeated it.",
+    decision: "kept the commands of a client that had closed its connection",
+    laws: broken({ dropsAbandoned: () => false }),
+  },
+  {
+    name: "confirms-for-a-new-connection",
+    section: "cache",
+    consequence: "A `WAIT` that a library repeats after a failover confirms a write that is lost.",
+    decision: "answered WAIT on a connection that had used no key",
+    laws: broken({ mayConfirm: () => true }),
+  },
+  {
+    name: "publishes-before-the-log",
+    section: "cache",
+    consequence: "Subscribers act on a change that is then lost with its leader.",
+    decision: "did not let a message wait until the log had its publisher's changes",
+    laws: broken({ holdsMessages: () => false }),
+  },
 ];

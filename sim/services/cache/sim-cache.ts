@@ -7,6 +7,7 @@ import { createGateway, redis } from "../../../device/gateway/redis/protocol.ts"
 import { bytesOf } from "../../../device/gateway/redis/resp/index.ts";
 import type { CacheSettings } from "../../../device/gateway/redis/settings.ts";
 import type { Json } from "../../../device/json.ts";
+import { appendTo } from "../../../device/lists.ts";
 import { type CacheEntry, CacheMachine } from "../../../device/machine/cache/index.ts";
 import type { ApplyContext, MachineResult } from "../../../device/machine/machine.ts";
 import { Tree } from "../../../device/machine/tree/index.ts";
@@ -14,6 +15,7 @@ import type { NodeName } from "../../../hardware/model.ts";
 import type { ServiceGateway } from "../../cluster/board-ports.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
 import type { BoardFault, ServicePart, ServiceWorld } from "../service.ts";
+import { AttemptChecks } from "./attempt-checks.ts";
 import type { CacheEvent } from "./events.ts";
 import { ExpiryChecks, type Leading } from "./expiry-checks.ts";
 import { LeaderChecks } from "./leader-checks.ts";
@@ -27,14 +29,15 @@ export const cacheLeader = "cache-leader";
 export class SimCache implements ServicePart {
   readonly gateway: ServiceGateway;
   readonly log: LogChecks;
+  readonly attempts = new AttemptChecks();
   readonly #world: ServiceWorld<CacheEvent>;
   readonly #settings: CacheSettings;
   readonly #rules: CacheServiceRules;
   readonly #expiry: ExpiryChecks;
   /** The checks of the latest token of each board, while its gateway believes that it leads. */
   readonly #leaders = new Map<NodeName, LeaderChecks>();
-  /** The batch of each `SET` of the key `safe`, by its value. */
-  readonly #safeWrites = new Map<string, { readonly token: number; readonly batch: number }>();
+  /** The batch of each `SET` of the key `safe`, by its value. A repeated one may have several. */
+  readonly #safeWrites = new Map<string, { readonly token: number; readonly batch: number }[]>();
   /** The last entry that any board has applied. */
   #index = 0;
   #latestLeader: NodeName | null = null;
@@ -87,8 +90,12 @@ export class SimCache implements ServicePart {
 
   /** Whether the log has the `SET` of the key `safe` with this value. */
   isLogged(value: string): boolean {
-    const write = this.#safeWrites.get(value);
-    return write !== undefined && write.batch <= this.log.batchOf(write.token);
+    return this.#safeWrites.get(value)?.some(({ token, batch }) => batch <= this.log.batchOf(token)) ?? false;
+  }
+
+  /** Whether a leader has executed that `SET`, and the log lacks it. */
+  isUnlogged(value: string): boolean {
+    return this.#safeWrites.has(value) && !this.isLogged(value);
   }
 
   /** Called at each start of a board. */
@@ -105,8 +112,12 @@ export class SimCache implements ServicePart {
       },
       deposed: () => this.#leaders.delete(board),
       executed: (execution) => {
-        const [name, key, value = ""] = execution.requests[0] ?? [];
-        if (name === "SET" && key === "safe" && execution.batch > 0) this.#safeWrites.set(value, execution);
+        const { token, batch, requests } = execution;
+        for (const request of requests) {
+          const [name, key, value = ""] = request;
+          if (name === "SET" && key === "safe" && batch > 0) appendTo(this.#safeWrites, value, { token, batch });
+          this.attempts.executed(request, { token, sinceUs: leading?.sinceUs ?? 0 }, wrong);
+        }
         this.#leaders.get(board)?.executed(execution, this.#works);
         if (leading !== undefined) this.#expiry.executed(leading, execution);
       },

@@ -36,8 +36,11 @@ export type User = {
   isLogged(value: string): boolean;
 };
 
+/** The channel on which `news` announces its writes. */
+export const newsChannel = "news";
+
 /** All uses. */
-export const uses = { reads, counter, once, swap, transaction, hash, expiry, fill, large, work, wait, scratch };
+export const uses = { reads, counter, once, swap, transaction, hash, expiry, fill, large, work, wait, news, scratch };
 
 /** The name of a use. */
 export type UseName = keyof typeof uses;
@@ -156,11 +159,22 @@ function* work({ random, report }: User): Steps {
   report("FETCH returns the work for its key", `${key} is "${reply}"`);
 }
 
-function* wait({ fresh, isLogged, report }: User): Steps {
+function* wait({ random, fresh, isLogged, report }: User): Steps {
   const value = fresh();
-  const [written, copies] = yield [command("SET", "safe", value), command("WAIT", "1", "300")];
+  const [written, copies] = yield [command("SET", "safe", value), command("WAIT", "1", random.pick(["300", "5000"]))];
   if (isError(written) || typeof copies !== "number" || copies === 0 || isLogged(value)) return;
   report("a write that WAIT confirms is committed", `the log lacks ${value}`);
+}
+
+/** Writes a value and publishes it. The subscribers check it. */
+function* news({ random, fresh }: User): Steps {
+  const value = fresh();
+  const [write, publish] = [command("SET", "safe", value), command("PUBLISH", newsChannel, value)];
+  yield random.pick([
+    [write, publish],
+    [command("MULTI"), write, publish, command("EXEC")],
+    [command("MULTI"), publish, write, command("EXEC")],
+  ]);
 }
 
 /** Any changes of a few keys in another database. Only the comparison of the boards with the leader checks them. */

@@ -2,8 +2,9 @@
 
 import { databaseCount } from "../../../machine/cache/index.ts";
 import { error, isError, ok, type Reply, type Request, status } from "../resp/index.ts";
-import { eachArgument, notAnInteger, optionAt, parseInteger, syntaxError } from "./arguments.ts";
+import { eachArgument, notAnInteger, optionAt, parseInteger, syntaxError, wrongArity } from "./arguments.ts";
 import type { Keyspace, Steps } from "./keyspace.ts";
+import { quotable } from "./unknown.ts";
 
 const noSuchKey = error("ERR no such key");
 
@@ -25,6 +26,18 @@ export function touch(keyspace: Keyspace, request: Request): Steps {
 /** `TYPE key` */
 export function type(keyspace: Keyspace, [, key = ""]: Request): Reply {
   return status(keyspace.typeOf(key) ?? "none");
+}
+
+/** `MEMORY USAGE key [SAMPLES count]`. The size is exact, so the count has no effect. */
+export function memory(keyspace: Keyspace, request: Request): Reply {
+  const [, word = "", key, , samples] = request;
+  if (optionAt(request, 1) !== "usage") {
+    return error(`ERR unknown subcommand '${quotable(word)}'. This cache has MEMORY USAGE.`);
+  }
+  if (key === undefined) return wrongArity("memory|usage");
+  if (request.length > 3 && (request.length !== 5 || optionAt(request, 3) !== "samples")) return syntaxError;
+  if (samples !== undefined && parseInteger(samples) === null) return notAnInteger;
+  return keyspace.bytesOf(key) ?? null;
 }
 
 /** `RENAME key newKey` */

@@ -1,5 +1,6 @@
 /** A keyspace in memory, for tests of the commands. */
 
+import { overheadBytes } from "../../../machine/cache/index.ts";
 import { createRandom } from "../../../random.ts";
 import type { Reply, Request } from "../resp/index.ts";
 import { wrongArity } from "./arguments.ts";
@@ -64,6 +65,13 @@ export class MemoryKeyspace implements Keyspace {
     const value = this.get(key);
     if (value === undefined) return undefined;
     return typeof value === "string" ? "string" : "hash";
+  }
+
+  bytesOf(key: string): number | undefined {
+    const value = this.get(key);
+    if (value === undefined) return undefined;
+    const entries = typeof value === "string" ? [[key, value]] : [[key], ...value];
+    return entries.reduce((sum, texts) => sum + overheadBytes + texts.join("").length, 0);
   }
 
   size(): number {

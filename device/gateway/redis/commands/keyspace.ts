@@ -24,6 +24,8 @@ export interface Keyspace {
   expiresAtMs(key: string): number | null | undefined;
   /** The key's type, or `undefined` if it is absent. Does not count as a use. */
   typeOf(key: string): "string" | "hash" | undefined;
+  /** What the key counts for the memory limit, or `undefined` if it is absent. Does not count as a use. */
+  bytesOf(key: string): number | undefined;
   /** The number of keys. As in Redis, it may include expired keys that are not deleted yet. */
   size(): number;
   /** The keys at a cursor. */

@@ -53,6 +53,7 @@ const rows: readonly Row[] = [
   ["exists", -2, allKeys, "reads", keys.exists],
   ["touch", -2, allKeys, "reads", keys.touch],
   ["type", 2, oneKey, "reads", keys.type],
+  ["memory", -2, { first: 2, last: 2, step: 1 }, "reads", keys.memory],
   ["rename", 3, twoKeys, "writes", keys.rename],
   ["renamenx", 3, twoKeys, "writes", keys.renameIfAbsent],
   ["copy", -3, twoKeys, "grows", keys.copy],

@@ -28,7 +28,7 @@ const lacking: Readonly<Record<string, string>> = {
   "files or replication of Redis's kind": `bgrewriteaof bgsave dump failover lastsave migrate psync replconf replicaof
     restore save slaveof sync waitaof`,
   users: "acl",
-  "such command": `commandlog debug digest hgetdel hotkeys hrandfield increx latency lcs lolwut memory module monitor move
+  "such command": `commandlog debug digest hgetdel hotkeys hrandfield increx latency lcs lolwut module monitor move
     msetex object shutdown slowlog substr swapdb`,
 };
 

@@ -112,6 +112,11 @@ export class Layer implements Keyspace {
     return typeof item.value === "string" ? "string" : "hash";
   }
 
+  bytesOf(key: string): number | undefined {
+    const item = this.find(key);
+    return item === undefined ? undefined : bytesOf(key, item);
+  }
+
   size(): number {
     this.#copy.showAll();
     return this.keyCount;
