@@ -85,6 +85,24 @@ async function useIoredis(client: Redis): Promise<void> {
   expect((await client.scanStream().toArray()).flat().sort()).toEqual(["bytes", "h", "n"]);
 }
 
+describe.skipIf(lacks("redis-cli"))("the modes of redis-cli, at a standby", () => {
+  const run = (...words: readonly string[]) => linesOf("redis-cli", ["-p", `${portAt(1)}`, "-n", "9", ...words]);
+  beforeAll(() => run("SET", "k", "hello"));
+
+  test.for([
+    ["--scan", /^k$/],
+    ["--bigkeys", /^1 strings with 5 bytes/],
+    ["--memkeys", /^1 strings with 70 bytes/],
+    ["--json ROLE", /^\["slave","127.0.0.1",\d+,"connected",\d+\]$/],
+  ] as const)("%s works", async ([words, line]) => {
+    expect(await run(...words.split(" "))).toContainEqual(expect.stringMatching(line));
+  });
+
+  test.for(["--hotkeys", "--replica", "--rdb -"])("%s ends with what the cache lacks", async (words) => {
+    await expect(run(...words.split(" "))).rejects.toThrow(/Redis has it, but Adrift's cache has no /);
+  });
+});
+
 test("a value of 8 MiB, written through one standby and read through the other", async () => {
   const [writer, reader] = [connectIoredis({ host, port: portAt(1) }), connectIoredis({ host, port: portAt(2) })];
   const value = randomBytes(8 * 1_024 * 1_024);
@@ -124,6 +142,12 @@ describe.for([2, 3] as const)("Sentinel in RESP%i, asked at a standby", (version
     const client = connectIoredis({ sentinels: [{ host, port: portAt(1) }], name: "mymaster", protocol: version });
     await useIoredis(client);
     expect(client.stream.remotePort).toBe(portAt(0));
+  });
+
+  test("ioredis finds a standby", async () => {
+    const options = { name: "mymaster", role: "slave", enableReadyCheck: false, protocol: version } as const;
+    const client = connectIoredis({ sentinels: [{ host, port: portAt(1) }], ...options });
+    expect([await client.get("none"), (await client.role())[0]]).toEqual([null, "slave"]);
   });
 
   test("node-redis finds the leader", async () => {

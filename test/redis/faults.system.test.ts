@@ -1,9 +1,13 @@
+import { spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
 import type { Redis } from "ioredis";
 import { createClient, createSentinel } from "redis";
 import { expect, onTestFinished, test } from "vitest";
+import { lacks } from "../parts.fixture.ts";
 import { benchWith, connectIoredis, leaderAt, startCache } from "./bench.fixture.ts";
 
-test("given stock clients in `majority`, when leaders are cut off and killed, then no acknowledged write is lost", async () => {
+test("given stock clients in `majority`, when leaders are cut off, paused and killed, then no acknowledged write is lost", async () => {
   const { local, addresses } = await startCache(benchWith("true"));
   onTestFinished(async () => void (await local.close()));
   const first = await leaderAt(addresses);
@@ -17,20 +21,28 @@ test("given stock clients in `majority`, when leaders are cut off and killed, th
     writers.set(`${board} ioredis`, new Writer((...words) => io.call(...words)));
     writers.set(`${board} node-redis`, new Writer((...words) => node.sendCommand(words)));
   }
+  // The options are those of the reference. The first sentinel is the leader, so both fail at once.
+  const sentinels = addresses
+    .toSorted((one, other) => Number(other.board === first) - Number(one.board === first))
+    .map(({ host, port }) => ({ host, port }));
   const sentinel = connectIoredis({
-    sentinels: addresses.map(({ host, port }) => ({ host, port })),
+    sentinels,
     name: "mymaster",
+    failoverDetector: true,
+    sentinelCommandTimeout: 2_000,
     ...options,
   });
   writers.set("Sentinel ioredis", new Writer((...words) => sentinel.call(...words)));
   const nodeSentinel = createSentinel({
     name: "mymaster",
-    sentinelRootNodes: [...addresses],
+    sentinelRootNodes: sentinels,
+    sentinelClientOptions: { pingInterval: 500, socket: { socketTimeout: 2_000 } },
     nodeClientOptions: { database: 1 },
   });
   await nodeSentinel.on("error", () => undefined).connect();
   onTestFinished(() => nodeSentinel.destroy());
   writers.set("Sentinel node-redis", new Writer((...words) => nodeSentinel.sendCommand(false, words)));
+  if (!lacks("/usr/lib/python3/dist-packages/redis")) writers.set("Sentinel redis-py", new Writer(python(sentinels)));
   const running = [...writers].map(([name, writer]) => writer.run(name));
   onTestFinished(() => {
     for (const writer of writers.values()) writer.isAbandoned = true;
@@ -47,14 +59,19 @@ test("given stock clients in `majority`, when leaders are cut off and killed, th
 
   await progress();
   local.cabling.cut(first, "both", null);
-  await progress(first, "Sentinel");
+  await progress(first);
   const second = await leaderAt(addresses.filter(({ board }) => board !== first));
   expect(second).not.toBe(first);
   local.cabling.heal(first);
   await progress();
-  await local.machines.kill(second);
+  await local.machines.pause(second);
   await progress(second);
-  await local.machines.start(second);
+  await local.machines.resume(second);
+  await progress();
+  const third = await leaderAt(addresses);
+  await local.machines.kill(third);
+  await progress(third);
+  await local.machines.start(third);
   await progress();
   await Promise.all(addresses.map(({ board }) => local.machines.kill(board)));
   await local.machines.start(first);
@@ -68,6 +85,22 @@ test("given stock clients in `majority`, when leaders are cut off and killed, th
 
   await expectAllWrites(early, [...writers.values()]);
 });
+
+/** Starts redis-py until the end of the test. Returns a function that sends one command at a time through it. */
+function python(sentinels: readonly { readonly port: number }[]): (...words: string[]) => Promise<unknown> {
+  const script = fileURLToPath(new URL("clients/through_sentinel.py", import.meta.url));
+  const ports = sentinels.map(({ port }) => String(port));
+  const child = spawn("/usr/bin/python3", [script, ...ports], { stdio: ["pipe", "pipe", "inherit"] });
+  onTestFinished(() => void child.kill());
+  child.stdin.on("error", () => undefined);
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+  return async (...words) => {
+    child.stdin.write(`${JSON.stringify(words)}\n`);
+    const { reply, error } = JSON.parse((await lines.next()).value);
+    if (error !== undefined) throw new Error(error);
+    return reply;
+  };
+}
 
 /** Writes a new key and increments a shared counter, again and again. Repeats a command that fails. */
 class Writer {

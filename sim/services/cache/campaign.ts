@@ -36,10 +36,12 @@ export function drawCampaign(random: Random, hasQuota: boolean, sessionMs: numbe
     eviction: random.pick(["volatile-lru", "volatile-lru", "volatile-lru", "allkeys-lru", "noeviction"] as const),
     origin: "http://origin",
   };
-  // The checks of most rules need the first two. The third shows a fault only in its mode.
-  const always = ["once", "expiry", cache.mode === "majority" ? "news" : "wait"] as const;
+  const isSafe = cache.mode === "majority";
+  // The checks of most rules need the first two. What the others show depends on the mode.
+  const always = ["once", "expiry", isSafe ? "news" : "wait"] as const;
+  const only = [isSafe ? "reads" : "wait"] as const;
   const writers = Array.from({ length: 5 }, () => [...shuffled(names, random, 3), ...always]);
-  return { cache, clients: [...writers, ["reads"], ["reads"]], hasQuota };
+  return { cache, clients: [...writers, only, only], hasQuota };
 }
 
 /** The clients of a campaign. */
