@@ -161,7 +161,10 @@ function* work({ random, report }: User): Steps {
 
 function* wait({ random, fresh, isLogged, report }: User): Steps {
   const value = fresh();
-  const [written, copies] = yield [command("SET", "safe", value), command("WAIT", "1", random.chance(1, 4) ? "300" : "0")];
+  const [written, copies] = yield [
+    command("SET", "safe", value),
+    command("WAIT", "1", random.chance(1, 4) ? "300" : "0"),
+  ];
   if (isError(written) || typeof copies !== "number" || copies === 0 || isLogged(value)) return;
   report("a write that WAIT confirms is committed", `the log lacks ${value}`);
 }

@@ -154,7 +154,8 @@ export class Relay {
     this.#endGreeting(id);
     if (this.#local.delete(id)) this.#settings.server.disconnected(id);
     const stream = this.#clients.get(id);
-    if (stream !== undefined && (this.#settings.rules.dropsAbandoned() || !this.#held.has(stream))) this.#forget(stream);
+    if (stream !== undefined && (this.#settings.rules.dropsAbandoned() || !this.#held.has(stream)))
+      this.#forget(stream);
   }
 
   /** Whether a connection of the server would have too much unsent output with `furtherBytes` more. */
