@@ -60,7 +60,7 @@ export class CampaignClient {
       random.pick([400_000, 1_500_000, 3_000_000]),
       () => this.#onConnected?.(),
     );
-    this.#repeatsMax = random.pick([0, 20, 20]);
+    this.#repeatsMax = random.chance(1, 5) ? 0 : 20;
     this.#user = {
       ...settings,
       seen: new Map(),

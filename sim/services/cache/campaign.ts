@@ -41,7 +41,7 @@ export function drawCampaign(random: Random, hasQuota: boolean, sessionMs: numbe
   const always = ["once", "expiry", isSafe ? "news" : "wait"] as const;
   const only = [isSafe ? "reads" : "wait"] as const;
   const writers = Array.from({ length: 5 }, () => [...shuffled(names, random, 3), ...always]);
-  return { cache, clients: [...writers, only, only], hasQuota };
+  return { cache, clients: [...writers, only, only, ["work"], ["work"]], hasQuota };
 }
 
 /** The clients of a campaign. */

@@ -163,7 +163,7 @@ function* wait({ random, fresh, isLogged, report }: User): Steps {
   const value = fresh();
   const [written, copies] = yield [
     command("SET", "safe", value),
-    command("WAIT", "1", random.chance(1, 4) ? "300" : "0"),
+    command("WAIT", "1", random.chance(1, 8) ? "300" : "0"),
   ];
   if (isError(written) || typeof copies !== "number" || copies === 0 || isLogged(value)) return;
   report("a write that WAIT confirms is committed", `the log lacks ${value}`);
