@@ -34,7 +34,7 @@ test("the event log's reference has the limits and times of the source", () => {
     [topicsLimits.topics, topicsLimits.nameLength],
     [topicsLimits.partitions, topicsLimits.replicas],
     [topicsLimits.boards],
-    [defaultTopicSettings.batchBytesMax, expandedBytesMax],
+    [defaultTopicSettings.batchBytesMax, limits.expandedBytes, limits.expandedAtOnceBytes, expandedBytesMax],
     [segmentBytesMax],
     [limits.frameBytes, itemsMax, limits.adminItems],
     [limits.fetchBytes],

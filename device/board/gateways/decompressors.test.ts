@@ -26,7 +26,7 @@ function expand(kind: keyof typeof decompressors, compressed: Uint8Array, bytesM
     const bytes = decompressors[kind](compressed, bytesMax);
     return bytes === null ? null : Buffer.from(bytes).toString("latin1");
   } catch {
-    return null;
+    return "damaged";
   }
 }
 
@@ -34,7 +34,7 @@ test.each(samples)(
   "%s (%s) is expanded up to the limit, and refused beyond it or without its end",
   (kind, _, bytes) => {
     expect([2_000, 1_999].map((bytesMax) => expand(kind, bytes, bytesMax))).toEqual([text, null]);
-    expect(expand(kind, bytes.subarray(0, -1), 2_000)).toBeNull();
+    expect(expand(kind, bytes.subarray(0, -1), 200_000)).toBe("damaged");
   },
 );
 
@@ -50,4 +50,26 @@ test.each(samples)("%s (%s) with a wrong byte keeps the limit, and does not affe
 
 test("a block that LZ4 has stored without compression is copied", () => {
   expect(expand("lz4", hex("04224d186440a70300008061626300000000ff53d132"), 3)).toBe("abc");
+});
+
+test.each([
+  ["its header", `04224d186440a8${block}000000005d856511`],
+  ["a block", `04224d187c40d00700000000000018${block}911cea52000000005d856511`],
+  ["its content", `04224d186440a7${block}000000005d856512`],
+])("LZ4 with a wrong checksum of %s is damaged", (_, digits) => {
+  expect(expand("lz4", hex(digits), 2_000)).toBe("damaged");
+});
+
+test("Snappy that ends before its declared length is damaged", () => {
+  expect(["0308616263", "0408616263"].map((digits) => expand("snappy", hex(digits), 9))).toEqual(["abc", "damaged"]);
+});
+
+test("Snappy expands whatever another library has compressed", () => {
+  const runs = fc.array(fc.tuple(fc.string({ maxLength: 400, size: "max" }), fc.nat(40)));
+  fc.assert(
+    fc.property(runs, (parts) => {
+      const original = parts.map(([part, count]) => part.repeat(count)).join("");
+      expect(expand("snappy", compress(Buffer.from(original)), original.length)).toBe(original);
+    }),
+  );
 });

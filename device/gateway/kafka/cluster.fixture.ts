@@ -1,5 +1,6 @@
 /** Three boards with the event log's gateway in virtual time: one log without consensus, and cables that a test can cut. */
 
+import type { Decompressor } from "../../decompressors.ts";
 import { GroupsMachine } from "../../machine/groups/index.ts";
 import { createMachineHost, type MachineHost } from "../../machine/host.ts";
 import { encodeCommand, type LogCommand } from "../../machine/log-command.ts";
@@ -98,6 +99,7 @@ export class TestCluster {
   /** How many steps a board may take in one turn. */
   stepsPerTurn = Number.POSITIVE_INFINITY;
   addresses: readonly BoardAddress[] = ["a", "b", "c"].map((board) => ({ board, host: board, port: 9_092 }));
+  readonly decompressors: { gzip?: Decompressor } = {};
   readonly log: string[] = [];
   readonly warnings: string[] = [];
   readonly a: TestBoard;
@@ -272,7 +274,7 @@ export class TestCluster {
       warn: (message, { reason }) => this.warnings.push(reason ?? message),
       disk,
       diskId: () => name,
-      decompressors: {},
+      decompressors: this.decompressors,
       leader,
       members: () => ["a", "b", "c"],
       progress: () => ({ applied: board().applied, committed: board().isCut ? board().applied : this.log.length }),

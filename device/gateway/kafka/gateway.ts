@@ -11,7 +11,15 @@ import { Calls, laneRequests } from "./calls.ts";
 import { Connections } from "./connections/index.ts";
 import { Coordinator, type CoordinatorOptions } from "./groups/index.ts";
 import type { KafkaHost } from "./host.ts";
-import { type Context, createHandlers, Fetches, FirstBatches, leaderFor, topicsOf } from "./requests/index.ts";
+import {
+  type Context,
+  createHandlers,
+  Fetches,
+  FirstBatches,
+  leaderFor,
+  RecordChecks,
+  topicsOf,
+} from "./requests/index.ts";
 import type { KafkaSettings } from "./settings.ts";
 import { Waits } from "./waits.ts";
 
@@ -53,6 +61,7 @@ export class KafkaGateway implements Gateway {
       calls,
       waits: new Waits(),
       firstBatches: new FirstBatches(),
+      recordChecks: new RecordChecks(host.decompressors),
       partitions: null,
       nowUs: 0,
       usedUs: null,
@@ -134,11 +143,12 @@ export class KafkaGateway implements Gateway {
   }
 
   nextWakeUs(): number {
-    const { calls, waits, partitions, nowUs } = this.#context;
+    const { calls, waits, recordChecks, partitions, nowUs } = this.#context;
     const nextUs = Math.min(
       partitions === null && this.#diskId() !== null ? this.#openUs : Number.POSITIVE_INFINITY,
       calls.nextWakeUs(),
       waits.nextWakeUs(),
+      recordChecks.nextWakeUs(),
       partitions?.nextWakeUs() ?? Number.POSITIVE_INFINITY,
       this.#ownCalls.nextWakeUs(),
       this.#connections.nextWakeUs(),
@@ -156,13 +166,14 @@ export class KafkaGateway implements Gateway {
 
   /** Each part comes after those that give it work, so that most requests need only one turn. */
   drain(nowUs: number): GatewayEffects {
-    const { host, calls, waits } = this.#context;
+    const { host, calls, waits, recordChecks } = this.#context;
     this.#context.nowUs = nowUs;
     this.#start(nowUs);
     calls.deliver(nowUs);
     this.#ownCalls.deliver(nowUs);
     waits.run(nowUs, host.hasTime);
     this.#connections.serve(nowUs);
+    recordChecks.run(nowUs);
     const requests: Request[] = [];
     const messages = this.#drainPartitions(requests, nowUs);
     this.#fetches.run();

@@ -6,6 +6,9 @@ const mebibyte = 1_024 * 1_024;
 export const limits = {
   /** One request. A longer one closes its connection. */
   frameBytes: 8 * mebibyte,
+  /** The records of a producer's batch after decompression, and the most that is checked without a pause. */
+  expandedBytes: 16 * mebibyte,
+  expandedAtOnceBytes: mebibyte,
   /** The topics or resources of a request that administers them: all topics and boards of a cluster. */
   adminItems: 320,
   /** What a frame and a decoded item count beside their bytes. */

@@ -9,13 +9,16 @@ import {
   batchBytesMax,
   batchesIn,
   batchHeaderBytes,
+  type CheckedRecords,
   checkBatch,
+  checkRecords,
   type Decompressors,
   hasValidChecksum,
   readBatchHeader,
   readRecords,
   rewriteBatch,
   stampBatch,
+  stampTime,
   writeBatch,
 } from "./index.ts";
 
@@ -31,7 +34,7 @@ const three = writeBatch(
   producer,
 );
 const plainRecords = three.subarray(batchHeaderBytes);
-const gzip: Decompressors = { gzip: (bytes, maxOutputLength) => gunzipSync(bytes, { maxOutputLength }) };
+const gzip: Decompressors = { gzip: (bytes) => gunzipSync(bytes) };
 
 describe("writing and reading", () => {
   test("a written batch is accepted, and has its records at the stamped offsets", () => {
@@ -89,6 +92,8 @@ describe("writing and reading", () => {
 });
 
 describe("the checks of a producer's batch", () => {
+  const overlong = Uint8Array.of((plainRecords[0] ?? 0) | 0x80, 0x80, 0x80, 0x80, 0x80, 0, ...plainRecords.subarray(1));
+
   test.each([
     ["no batch", new Uint8Array(0), "invalidRecord"],
     ["two batches", joinBytes([three, three]), "invalidRecord"],
@@ -105,9 +110,33 @@ describe("the checks of a producer's batch", () => {
     ["a record too few", withAttributes(0, plainRecords.subarray(0, (plainRecords.length / 3) * 2)), "invalidRecord"],
     ["bytes after the records", withAttributes(0, Uint8Array.of(...plainRecords, 0)), "invalidRecord"],
     ["two records at one offset", withAttributes(0, plainRecords.with(3, 2)), "invalidRecord"],
+    ["a varint that is too long", withAttributes(0, overlong), "invalidRecord"],
+    ["half of a gzip stream", withAttributes(1, gzipSync(plainRecords).subarray(0, 30)), "invalidRecord"],
+    ["compressed bytes that are no records", withAttributes(1, gzipSync("text")), "invalidRecord"],
+    [
+      "a compressed record too many",
+      withAttributes(1, gzipSync(Buffer.concat([plainRecords, plainRecords]))),
+      "invalidRecord",
+    ],
+    ["two compressed records at one offset", withAttributes(1, gzipSync(plainRecords.with(3, 2))), "invalidRecord"],
+    ["records that expand too far", withAttributes(1, gzipSync(new Uint8Array(1_001))), "messageTooLarge"],
   ])("rejects %s", (_, bytes, error) => {
-    expect(checkBatch(bytes, batchBytesMax)).toMatchObject({ kind: "rejected", error });
+    expect(checkAll(bytes)).toMatchObject({ kind: "rejected", error });
   });
+
+  test.each([0, 0x08, 0x40, 1])(
+    "with the attributes %i, the highest timestamp is that of the records",
+    (attributes) => {
+      const honest = attributes === 1 ? withAttributes(1, gzipSync(plainRecords)) : three;
+      const bytes = changed((view) => {
+        view.setInt16(fieldAt.attributes, attributes);
+        view.setInt32(fieldAt.maxTimestamp, 7);
+      }, honest);
+      expect(checkAll(bytes)).toEqual({ kind: "accepted", maxTimestamp: 50, hasAllKeys: true });
+      stampTime(bytes, 50, false);
+      expect(bytes).toEqual(honest);
+    },
+  );
 
   test("rejects a base offset whose rounding would hide a gap", () => {
     const bytes = changed((view) => view.setInt32(fieldAt.recordCount, 1), withAttributes(1));
@@ -130,9 +159,9 @@ describe("the checks of a producer's batch", () => {
         const bytes = changed((view) => {
           for (const [at, byte] of damage) view.setUint8(at, byte);
         });
-        const checked = checkBatch(bytes, batchBytesMax);
+        const checked = checkAll(bytes);
         const [records] = Array.from(batchesIn(bytes), (batch) => readRecords(batch, gzip));
-        if (checked.kind === "accepted" && checked.header.compression === "none") {
+        if (checked.kind === "accepted") {
           expect(records).toEqual([expect.anything(), expect.anything(), expect.anything()]);
         }
       }),
@@ -152,7 +181,7 @@ describe("compression", () => {
 
   test("records are expanded up to the limit, by the decompressor of their kind", () => {
     expect(readRecords(zipped, gzip, plainRecords.length)).toHaveLength(3);
-    expect(readRecords(zipped, gzip, plainRecords.length - 1)).toBe("undecompressable");
+    expect(readRecords(zipped, gzip, plainRecords.length - 1)).toBe("tooLarge");
     expect(readRecords(zipped, reversing)).toBe("noDecompressor");
     expect(readRecords(batchOf(withAttributes(1)), gzip)).toBe("undecompressable");
   });
@@ -162,7 +191,7 @@ describe("compression", () => {
     for (const compressed of [plainRecords.toReversed(), blocks]) {
       const batch = batchOf(withAttributes(2, compressed));
       expect(readRecords(batch, reversing, plainRecords.length)).toEqual(recordsOf(three));
-      expect(readRecords(batch, reversing, plainRecords.length - 1)).toBe("undecompressable");
+      expect(readRecords(batch, reversing, plainRecords.length - 1)).toBe("tooLarge");
     }
     expect(readRecords(batchOf(withAttributes(2, blocks.subarray(0, -1))), reversing)).toBe("undecompressable");
   });
@@ -187,6 +216,13 @@ describe("compression", () => {
     },
   );
 });
+
+function checkAll(bytes: Uint8Array): CheckedRecords {
+  const checked = checkBatch(bytes, batchBytesMax);
+  if (checked.kind === "rejected") return checked;
+  const steps = checkRecords({ header: checked.header, bytes }, gzip, 1_000);
+  for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
+}
 
 function batchOf(bytes: Uint8Array): Batch {
   return { header: readBatchHeader(bytes) ?? expect.unreachable(), bytes };

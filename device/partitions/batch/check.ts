@@ -1,7 +1,8 @@
 /** The checks of a batch that a producer has sent. */
 
-import { type BatchHeader, batchFormat, fieldAt, hasValidChecksum, readBatchHeader } from "./header.ts";
-import { hasValidRecords } from "./records.ts";
+import type { Decompressors } from "../../decompressors.ts";
+import { type Batch, type BatchHeader, batchFormat, fieldAt, hasValidChecksum, readBatchHeader } from "./header.ts";
+import { type RecordsProblem, type RecordsSummary, summarize } from "./records.ts";
 
 /** The default limit for the size of a batch: Kafka's `max.message.bytes`. */
 export const batchBytesMax = 1_048_588;
@@ -16,9 +17,12 @@ export type BatchRejection = {
 /** The result of `checkBatch`. */
 export type CheckedBatch = { readonly kind: "accepted"; readonly header: BatchHeader } | BatchRejection;
 
+/** The result of `checkRecords`. */
+export type CheckedRecords = ({ readonly kind: "accepted" } & RecordsSummary) | BatchRejection;
+
 /**
- * Checks what a Produce request has for one partition, which must be exactly one batch. Compressed records are not
- * checked, since expanding them would take too long. Never throws.
+ * Checks what a Produce request has for one partition, which must be exactly one batch. It reads only the header and the
+ * checksum, so `checkRecords` must follow. Never throws.
  */
 export function checkBatch(bytes: Uint8Array, bytesMax: number): CheckedBatch {
   if (bytes.length === 0) return rejected("invalidRecord", "The request has no batch for this partition");
@@ -37,11 +41,27 @@ export function checkBatch(bytes: Uint8Array, bytesMax: number): CheckedBatch {
   if (header.compression === null) return rejected("unsupportedCompressionType", "The compression is unknown");
   const problem = headerProblem(header);
   if (problem !== null) return rejected("invalidRecord", problem);
-  // A stored batch that cannot be parsed would stop every consumer of the partition.
-  if (header.compression === "none" && !hasValidRecords({ header, bytes })) {
-    return rejected("invalidRecord", "The records of the batch are malformed");
-  }
   return { kind: "accepted", header };
+}
+
+/**
+ * Checks that a batch has exactly the records that its header declares, within `bytesMax` after decompression. A stored
+ * batch that cannot be read would stop every consumer of its partition. It yields where a caller can pause.
+ */
+export function* checkRecords(
+  batch: Batch,
+  decompressors: Decompressors,
+  bytesMax: number,
+): Generator<void, CheckedRecords> {
+  const summary = yield* summarize(batch, decompressors, bytesMax);
+  if (typeof summary !== "string") return { kind: "accepted", ...summary };
+  const rejections: Record<RecordsProblem, BatchRejection> = {
+    noDecompressor: rejected("unsupportedCompressionType", "This board lacks the compression of the batch"),
+    undecompressable: rejected("invalidRecord", "The compressed records of the batch are damaged"),
+    tooLarge: rejected("messageTooLarge", `The batch expands to more than ${bytesMax} bytes`),
+    malformed: rejected("invalidRecord", "The records of the batch are malformed"),
+  };
+  return rejections[summary];
 }
 
 function headerProblem(header: BatchHeader): string | null {

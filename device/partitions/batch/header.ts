@@ -36,6 +36,9 @@ export const compressionBits = 0x07;
 
 const logAppendTimeBit = 0x08;
 
+/** The highest int64 that a number can hold. */
+export const timestampMax = 9_223_372_036_854_775_000;
+
 /** How the records of a batch are compressed, as a whole. */
 export type Compression = (typeof compressions)[number];
 
@@ -125,11 +128,17 @@ export function checksumOf(batch: Uint8Array): number {
   return crc32c(batch, fieldAt.attributes, batch.length);
 }
 
-/** Writes the highest timestamp and a new checksum into a batch, in place. `isOfAll`: it replaces those of all records. */
+/**
+ * Writes the highest timestamp into a producer's batch, in place, and clears the attributes that only a leader may set.
+ * `isOfAll`: the timestamp replaces those of all records. The checksum is computed again only after a change.
+ */
 export function stampTime(batch: Uint8Array, timestampMs: number, isOfAll: boolean): void {
   const view = viewOf(batch);
-  if (isOfAll) view.setInt16(fieldAt.attributes, view.getInt16(fieldAt.attributes) | logAppendTimeBit);
-  setInt64(view, fieldAt.maxTimestamp, timestampMs);
+  const before = view.getInt16(fieldAt.attributes);
+  const attributes = (before & compressionBits) | (isOfAll ? logAppendTimeBit : 0);
+  if (attributes === before && timestampMs === int64At(view, fieldAt.maxTimestamp)) return;
+  view.setInt16(fieldAt.attributes, attributes);
+  setInt64(view, fieldAt.maxTimestamp, Math.min(timestampMs, timestampMax));
   view.setUint32(fieldAt.checksum, checksumOf(batch));
 }
 

@@ -1,7 +1,14 @@
 /** Record batches in Kafka's format 2: headers, checks, records, and writing. */
 
 export type { Decompressor, Decompressors } from "../../decompressors.ts";
-export { type BatchRejection, batchBytesMax, type CheckedBatch, checkBatch } from "./check.ts";
+export {
+  type BatchRejection,
+  batchBytesMax,
+  type CheckedBatch,
+  type CheckedRecords,
+  checkBatch,
+  checkRecords,
+} from "./check.ts";
 export { expandedBytesMax } from "./decompression.ts";
 export {
   type Batch,
@@ -14,6 +21,7 @@ export {
   sequenceAfter,
   stampBatch,
   stampTime,
+  timestampMax,
 } from "./header.ts";
 export { type BatchRecord, type RecordsProblem, readRecords, recordsIn } from "./records.ts";
 export { type NewRecord, type ProducerStamp, rewriteBatch, writeBatch } from "./write.ts";

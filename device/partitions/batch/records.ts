@@ -2,7 +2,7 @@
 
 import { ByteReader } from "../../byte-reader.ts";
 import type { Decompressors } from "../../decompressors.ts";
-import { expand, expandedBytesMax } from "./decompression.ts";
+import { type ExpansionProblem, expand, expandedBytesMax } from "./decompression.ts";
 import { type Batch, type BatchHeader, batchHeaderBytes } from "./header.ts";
 
 /** A record. Its arrays are views into the batch, or into the expanded bytes. */
@@ -16,8 +16,14 @@ export type BatchRecord = {
   readonly encoded: Uint8Array;
 };
 
-/** Why the records of a batch cannot be read. `undecompressable`: damaged, or larger than the limit. */
-export type RecordsProblem = "noDecompressor" | "undecompressable" | "malformed";
+/** Why the records of a batch cannot be read. */
+export type RecordsProblem = ExpansionProblem | "malformed";
+
+/** What follows from all records of a batch. `maxTimestamp` is that of their own times, whatever the header declares. */
+export type RecordsSummary = { readonly maxTimestamp: number; readonly hasAllKeys: boolean };
+
+/** `summarize` pauses after so many bytes of records. */
+const stepBytes = 262_144;
 
 /**
  * Yields the records of a batch, then returns `null`, or a problem as soon as it finds one. A caller can pause between
@@ -49,11 +55,25 @@ export function readRecords(
   }
 }
 
-/** Whether a batch without compression has the records that its header declares. Allocates nothing for them. */
-export function hasValidRecords({ header, bytes }: Batch): boolean {
-  const cursor = new RecordCursor(bytes.subarray(batchHeaderBytes), header);
-  while (cursor.advance());
-  return !cursor.isMalformed;
+/** Reads all records of a batch, and allocates nothing for them. It yields where a caller can pause. Never throws. */
+export function* summarize(
+  { header, bytes }: Batch,
+  decompressors: Decompressors,
+  bytesMax: number,
+): Generator<void, RecordsSummary | RecordsProblem> {
+  const expanded = expand(header.compression, bytes.subarray(batchHeaderBytes), decompressors, bytesMax);
+  if (typeof expanded === "string") return expanded;
+  const cursor = new RecordCursor(expanded, header);
+  let maxTimestamp = -1;
+  let hasAllKeys = true;
+  for (let pauseAt = 0; cursor.advance(); ) {
+    maxTimestamp = Math.max(maxTimestamp, cursor.ownTimestamp);
+    hasAllKeys &&= cursor.hasKey;
+    if (cursor.position < pauseAt) continue;
+    pauseAt = cursor.position + stepBytes;
+    yield;
+  }
+  return cursor.isMalformed ? "malformed" : { maxTimestamp, hasAllKeys };
 }
 
 /** Steps through records without compression. Its fields describe the record at which it stands. */
@@ -76,6 +96,14 @@ class RecordCursor extends ByteReader {
     this.#header = header;
   }
 
+  get ownTimestamp(): number {
+    return this.#header.firstTimestamp + this.#timestampDelta;
+  }
+
+  get hasKey(): boolean {
+    return this.#keyLength !== -1;
+  }
+
   /** Moves to the next record. Returns `false` after the last, or at a malformed one. */
   advance(): boolean {
     const { recordCount, baseOffset, lastOffset } = this.#header;
@@ -86,7 +114,7 @@ class RecordCursor extends ByteReader {
     this.#count += 1;
     this.#start = this.position;
     const previousDelta = this.#offsetDelta;
-    const length = this.varint();
+    const length = this.#shortVarint();
     const end = this.position + length;
     this.#readFields();
     const isInOrder = this.#offsetDelta > previousDelta && baseOffset + this.#offsetDelta <= lastOffset;
@@ -95,10 +123,10 @@ class RecordCursor extends ByteReader {
   }
 
   record(): BatchRecord {
-    const { baseOffset, hasLogAppendTime, firstTimestamp, maxTimestamp } = this.#header;
+    const { baseOffset, hasLogAppendTime, maxTimestamp } = this.#header;
     return {
       offset: baseOffset + this.#offsetDelta,
-      timestamp: hasLogAppendTime ? maxTimestamp : firstTimestamp + this.#timestampDelta,
+      timestamp: hasLogAppendTime ? maxTimestamp : this.ownTimestamp,
       key: this.#endingAt(this.#keyEnd, this.#keyLength),
       value: this.#endingAt(this.#valueEnd, this.#valueLength),
       encoded: this.#all.subarray(this.#start, this.position),
@@ -109,22 +137,30 @@ class RecordCursor extends ByteReader {
     const attributesBytes = 1;
     this.discard(attributesBytes);
     this.#timestampDelta = this.varint();
-    this.#offsetDelta = this.varint();
+    this.#offsetDelta = this.#shortVarint();
     this.#keyLength = this.#skipNullable();
     this.#keyEnd = this.position;
     this.#valueLength = this.#skipNullable();
     this.#valueEnd = this.position;
-    const headerCount = this.varint();
+    const headerCount = this.#shortVarint();
     if (headerCount < 0) this.fail();
     for (let count = 0; count < headerCount && !this.isMalformed; count += 1) {
-      this.discard(this.varint());
+      this.discard(this.#shortVarint());
       this.#skipNullable();
     }
   }
 
+  /** Java's consumers stop at a varint of an int32 that has more than five bytes. */
+  #shortVarint(): number {
+    const start = this.position;
+    const value = this.varint();
+    if (this.position - start > 5) this.fail();
+    return value;
+  }
+
   /** Skips a length and its bytes, and returns the length. */
   #skipNullable(): number {
-    const length = this.varint();
+    const length = this.#shortVarint();
     if (length !== -1) this.discard(length);
     return length;
   }

@@ -7,8 +7,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { pidsOf } from "../../../controller/benches/speed/adrift-cluster.ts";
 import { MemoryWatch } from "../../../controller/benches/speed/memory.ts";
 import type { BoardAddress } from "../../../device/gateway/gateway.ts";
-import { batchOf, fetchOf } from "../../../device/gateway/kafka/cluster.fixture.ts";
-import { encodeRequest } from "../../../device/gateway/kafka/codec/index.ts";
+import { batchOf, fetchOf, produceOf } from "../../../device/gateway/kafka/cluster.fixture.ts";
+import { encodeRequest, errors } from "../../../device/gateway/kafka/codec/index.ts";
 import { batchHeaderBytes, checksumOf, compressions, fieldAt } from "../../../device/partitions/batch/header.ts";
 import { type Compression, writeBatch } from "../../../device/partitions/batch/index.ts";
 import { lacks } from "../../parts.fixture.ts";
@@ -48,7 +48,7 @@ async function sendNonsense(leader: BoardAddress): Promise<void> {
   await Promise.all(sockets.map((socket) => once(socket.resume(), "close")));
 }
 
-/** A board keeps batches that it cannot expand, finds their start by time, and compacts the others. */
+/** A board refuses batches that expand too far. It finds a large one by time, and compacts it. */
 async function sendBombs(boards: Boards): Promise<void> {
   const leader = await boards.create("bombs", {
     "cleanup.policy": "compact",
@@ -57,19 +57,21 @@ async function sendBombs(boards: Boards): Promise<void> {
   });
   const batchAt = (timestamp: number, bytes = 1) =>
     writeBatch([{ timestamp, key: Uint8Array.of(1), value: new Uint8Array(bytes) }]);
-  const large = batchAt(bombs.length, 4_000_000);
-  const batches = bombs.map(([compression, records], at) => compressed(batchAt(at), compression, records));
-  batches.push(compressed(large, "gzip", gzipSync(large.subarray(batchHeaderBytes))));
-  for (const batch of batches) await store(leader, "bombs", batch);
-  const times = Array.from({ length: 20 }, (_, at) => at % batches.length);
-  const found = times.map(async (timestamp) => {
-    const body = { topics: [{ name: "bombs", partitions: [{ partition: 0, timestamp }] }] };
+  const refused = [...bombs, ...bombs, ...bombs].map(async ([compression, records]) => {
+    const body = produceOf("bombs", compressed(batchAt(0), compression, records));
+    return (await ask(leader, "produce", body)).topics[0]?.partitions[0]?.error;
+  });
+  for (const error of await Promise.all(refused)) expect([errors.messageTooLarge, errors.invalidRecord]).toContain(error);
+  const large = batchAt(1, 4_000_000);
+  await store(leader, "bombs", compressed(large, "gzip", gzipSync(large.subarray(batchHeaderBytes))));
+  const found = Array.from({ length: 20 }, async () => {
+    const body = { topics: [{ name: "bombs", partitions: [{ partition: 0, timestamp: 1 }] }] };
     return (await ask(leader, "listOffsets", body)).topics[0]?.partitions[0]?.offset;
   });
-  expect(await Promise.all(found)).toEqual(times);
+  expect(new Set(await Promise.all(found))).toEqual(new Set([0]));
   await store(leader, "bombs", batchAt(9));
   const sizeOfLarge = async (): Promise<number | undefined> => {
-    const body = fetchOf("bombs", { fetchOffset: bombs.length, maxBytes: 1 });
+    const body = fetchOf("bombs", { maxBytes: 1 });
     return (await ask(leader, "fetch", body, 12)).topics[0]?.partitions[0]?.records.length;
   };
   await expect.poll(sizeOfLarge, patience).toBeLessThan(100);

@@ -9,6 +9,7 @@ import { limits } from "../limits.ts";
 import type { KafkaSettings } from "../settings.ts";
 import type { Waits } from "../waits.ts";
 import type { FirstBatches } from "./first-batches.ts";
+import type { RecordChecks } from "./record-checks.ts";
 
 /** The state of one gateway that handlers use. */
 export type Context = {
@@ -18,6 +19,7 @@ export type Context = {
   readonly calls: Calls;
   readonly waits: Waits;
   readonly firstBatches: FirstBatches;
+  readonly recordChecks: RecordChecks;
   /** `null` until the logs on the disk are open. */
   partitions: Partitions | null;
   /** The time of the latest input. */

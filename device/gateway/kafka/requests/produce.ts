@@ -1,7 +1,6 @@
 /** Produce and InitProducerId. */
 
-import type { TopicSettings } from "../../../machine/topics/index.ts";
-import { type Batch, type CheckedBatch, checkBatch, recordsIn, stampTime } from "../../../partitions/batch/index.ts";
+import { type BatchRejection, type CheckedRecords, checkBatch, stampTime } from "../../../partitions/batch/index.ts";
 import type { PartitionError } from "../../../partitions/index.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
 import type { OpenRequest } from "../connections/index.ts";
@@ -13,7 +12,12 @@ import { gatherPartitions, locate, partitionCodes } from "./partitions.ts";
 type Request = OpenRequest<"produce">;
 type Item = RequestBody<"produce">["topics"][number]["partitions"][number];
 type Answer = ResponseInput<"produce">["topics"][number]["partitions"][number];
-type Job = Item & { readonly name: string; readonly done: (answer: Answer) => void };
+type Job = Item & {
+  readonly name: string;
+  readonly done: (answer: Answer) => void;
+  /** The result of a check that took several turns. */
+  checked?: CheckedRecords;
+};
 
 /** Appends the batches in their order. The connection's next request begins only after the last, so it cannot overtake. */
 export function produce(context: Context, request: Request): void {
@@ -51,7 +55,7 @@ export function produce(context: Context, request: Request): void {
         context.waits.until(() => !isBusy(next), deadlineUs, resume);
         return;
       }
-      append(context, request, next, deadlineUs);
+      if (!append(context, request, next, deadlineUs, () => proceed(at, false))) return;
     }
     request.release();
   };
@@ -71,58 +75,55 @@ export function initProducerId(context: Context, { body, connection, respond }: 
   });
 }
 
-function append(context: Context, request: Request, job: Job, deadlineUs: number): void {
-  const { name, partition, records: batch, done } = job;
+/** Returns `false` if the check of the records takes longer. It then calls `retry`, since the partition may have changed. */
+function append(context: Context, request: Request, job: Job, deadlineUs: number, retry: () => void): boolean {
+  const { name, partition, records: bytes } = job;
   const { acks, transactionalId } = request.body;
   const client = request.connection.peer.address;
-  const fail = (error: ErrorCode): void => done({ partition, error, baseOffset: -1 });
-  const failAt = (error: PartitionError): void => {
+  const fail = (error: ErrorCode): true => {
+    job.done({ partition, error, baseOffset: -1 });
+    return true;
+  };
+  const failAt = (error: PartitionError): true => {
     context.firstBatches.refused(job, error, context.nowUs);
-    fail(partitionCodes[error]);
+    return fail(partitionCodes[error]);
+  };
+  const reject = ({ error, message }: Omit<BatchRejection, "kind">): true => {
+    // The offered versions have no field for a message.
+    context.host.warn("rejected a batch of a Kafka client", { client, topic: name, reason: message });
+    return fail(errors[error]);
   };
   const found = locate(context, topicsOf(context).topicNamed(name), partition);
-  if (request.version < 3) fail(errors.unsupportedVersion);
-  else if (transactionalId !== null) fail(refuseTransaction(context, client));
-  else if (acks !== 0 && acks !== 1 && acks !== -1) fail(errors.invalidRequiredAcks);
-  else if (found.error !== null) failAt(found.error);
-  else if (context.firstBatches.wouldOvertake(job, context.nowUs)) fail(errors.notLeaderOrFollower);
-  else {
-    const checked = checkFor(found.settings, batch);
-    if (checked.kind === "rejected") {
-      // The offered versions have no field for a message.
-      context.host.warn("rejected a batch of a Kafka client", { client, topic: name, reason: checked.message });
-      fail(errors[checked.error]);
-      return;
-    }
-    const logAppendTimeMs = setTime(context, found.settings, { header: checked.header, bytes: batch });
-    const timeoutMs = Math.max(0, Math.ceil((deadlineUs - context.nowUs) / 1_000));
-    found.partitions.produce({ topic: found.at.topic, partition, batch, acks, timeoutMs }, context.nowUs, (result) => {
-      if (result.error !== null) failAt(result.error);
-      else {
-        const { baseOffset, startOffset: logStartOffset } = result;
-        done({ partition, error: errors.none, baseOffset, logAppendTimeMs, logStartOffset });
-      }
+  if (request.version < 3) return fail(errors.unsupportedVersion);
+  if (transactionalId !== null) return fail(refuseTransaction(context, client));
+  if (acks !== 0 && acks !== 1 && acks !== -1) return fail(errors.invalidRequiredAcks);
+  if (found.error !== null) return failAt(found.error);
+  if (context.firstBatches.wouldOvertake(job, context.nowUs)) return fail(errors.notLeaderOrFollower);
+  const { batchBytesMax, cleanup, logAppendTime } = found.settings;
+  const batch = checkBatch(bytes, batchBytesMax);
+  if (batch.kind === "rejected") return reject(batch);
+  const checked =
+    job.checked ??
+    context.recordChecks.check({ header: batch.header, bytes }, request.connection, (result) => {
+      job.checked = result;
+      retry();
     });
+  if (checked === null) return false;
+  if (checked.kind === "rejected") return reject(checked);
+  if (cleanup !== "delete" && !checked.hasAllKeys) {
+    return reject({ error: "invalidRecord", message: "A compacted topic needs keys" });
   }
-}
-
-/** Compressed records are not expanded here, so those without a key are accepted. Compaction keeps them. */
-function checkFor({ batchBytesMax, cleanup }: TopicSettings, bytes: Uint8Array): CheckedBatch {
-  const checked = checkBatch(bytes, batchBytesMax);
-  if (checked.kind === "rejected" || cleanup === "delete") return checked;
-  for (const { key } of recordsIn({ header: checked.header, bytes }, {})) {
-    if (key === null) return { kind: "rejected", error: "invalidRecord", message: "A compacted topic needs keys" };
-  }
-  return checked;
-}
-
-/** Returns the time that all records have now, or -1 if they keep their own. */
-function setTime({ host }: Context, { logAppendTime }: TopicSettings, { header, bytes }: Batch): number {
-  // Sarama leaves the highest timestamp to the broker. Searches by time and retention only need an upper bound.
-  if (!logAppendTime && (header.maxTimestamp >= 0 || header.firstTimestamp < 0)) return -1;
-  const nowMs = Math.floor(host.wallMs());
-  stampTime(bytes, logAppendTime ? nowMs : Math.max(nowMs, header.firstTimestamp), logAppendTime);
-  return logAppendTime ? nowMs : -1;
+  const logAppendTimeMs = logAppendTime ? Math.floor(context.host.wallMs()) : -1;
+  stampTime(bytes, logAppendTime ? logAppendTimeMs : checked.maxTimestamp, logAppendTime);
+  const timeoutMs = Math.max(0, Math.ceil((deadlineUs - context.nowUs) / 1_000));
+  found.partitions.produce({ ...found.at, batch: bytes, acks, timeoutMs }, context.nowUs, (result) => {
+    if (result.error !== null) failAt(result.error);
+    else {
+      const { baseOffset, startOffset: logStartOffset } = result;
+      job.done({ partition, error: errors.none, baseOffset, logAppendTimeMs, logStartOffset });
+    }
+  });
+  return true;
 }
 
 /** Clients treat this code as fatal, and their message names the transactional id. They would retry most others. */
