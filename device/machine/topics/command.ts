@@ -2,7 +2,7 @@
 
 import { isCount, isList, isObject, isText, type Json } from "../../json.ts";
 import { checkSettings, type TopicSettings } from "./settings.ts";
-import { type BoardNumber, type TopicId, topicsLimits } from "./state.ts";
+import { type BoardNumber, declaredLimits, type TopicId, topicsLimits } from "./state.ts";
 
 /** A command. Gateways send an `AdminCommand` for their clients; the others come from `device/partitions`. */
 export type TopicsCommand =
@@ -20,6 +20,7 @@ export type AdminCommand =
       readonly partitions: number;
       readonly replicas: number;
       readonly settings: Partial<TopicSettings>;
+      readonly declared?: DeclaredChanges;
       readonly assignment?: Assignment;
     }
   | { readonly op: "delete"; readonly topic: TopicId }
@@ -30,11 +31,25 @@ export type AdminCommand =
       readonly partitions: number;
       readonly assignment?: Assignment;
     }
-  /** Replaces all settings: those that are left out return to their defaults. */
-  | { readonly op: "configure"; readonly topic: TopicId; readonly settings: Partial<TopicSettings> }
-  /** Changes only the given settings. */
-  | { readonly op: "amend"; readonly topic: TopicId; readonly settings: Partial<TopicSettings> }
+  /** `configure` returns the settings that are left out to their defaults. `amend` keeps them. */
+  | {
+      readonly op: "configure" | "amend";
+      readonly topic: TopicId;
+      readonly settings: Partial<TopicSettings>;
+      readonly declared?: DeclaredChanges;
+    }
+  /** Holds the elections that are needed and possible: see `electOnRequest`. */
+  | { readonly op: "elect"; readonly kind: ElectionKind; readonly partitions: readonly PartitionPair[] }
   | { readonly op: "producerId" };
+
+/** See `Declared`. `null` takes a declaration back. */
+export type DeclaredChanges = Readonly<Record<string, string | null>>;
+
+/** `preferred` moves the leadership to the first replica. `unclean` gives it to any replica if there is no leader. */
+export type ElectionKind = "preferred" | "unclean";
+
+/** A partition of a topic. */
+export type PartitionPair = readonly [topic: TopicId, partition: number];
 
 /** The replicas of each new partition, if the client chooses them. */
 export type Assignment = readonly (readonly BoardNumber[])[];
@@ -52,9 +67,11 @@ export type Register = {
   readonly disk: string;
   readonly timeoutMs: number;
   /** The replicas that have lost durable records. */
-  readonly damaged: readonly (readonly [topic: TopicId, partition: number])[];
+  readonly damaged: readonly PartitionPair[];
   /** The cluster's boards. Unknown ones are added as fenced, so that a topic can be created while one is down. */
   readonly members: readonly string[];
+  /** A proposal for `Identity.cluster`. Only the first registration in a cluster decides. */
+  readonly cluster?: number;
 };
 
 /**
@@ -116,6 +133,20 @@ export const isShortText: Test = (value) => isText(value) && value.length <= 255
 /** Tests a list of a partition's replicas. */
 export const isReplicaList = listOf(isCount, topicsLimits.replicas);
 
+/** Tests `Identity.cluster`. */
+export const isClusterNumber: Test = (value) => isCount(value) && value <= 0xf_ffff_ffff_ffff;
+
+/** A test for declared settings, which may be missing. */
+export function declaredOf(allowsNull: boolean): Test {
+  const { count, nameLength, valueLength } = declaredLimits;
+  const isValue: Test = (value) => (value === null ? allowsNull : isText(value) && value.length <= valueLength);
+  return (value) => {
+    if (!isObject(value)) return value === undefined;
+    const entries = Object.entries(value);
+    return entries.length <= count && entries.every(([name, text]) => name.length <= nameLength && isValue(text));
+  };
+}
+
 const isPair: Test = (value) => isList(value) && value.length === 2 && value.every(isCount);
 const isAssignment: Test = (value) => value === undefined || listOf(isReplicaList, topicsLimits.partitions)(value);
 const isIsrChange = objectOf({
@@ -132,12 +163,17 @@ const fieldsByOp: ReadonlyMap<Json | undefined, Readonly<Record<string, Test>>> 
       partitions: Number.isSafeInteger,
       replicas: Number.isSafeInteger,
       settings: isObject,
+      declared: declaredOf(true),
       assignment: isAssignment,
     },
     delete: { topic: isCount },
     addPartitions: { topic: isCount, partitions: Number.isSafeInteger, assignment: isAssignment },
-    configure: { topic: isCount, settings: isObject },
-    amend: { topic: isCount, settings: isObject },
+    configure: { topic: isCount, settings: isObject, declared: declaredOf(true) },
+    amend: { topic: isCount, settings: isObject, declared: declaredOf(true) },
+    elect: {
+      kind: (value) => value === "preferred" || value === "unclean",
+      partitions: listOf(isPair, topicsLimits.partitions),
+    },
     producerId: {},
     register: {
       board: isShortText,
@@ -147,6 +183,7 @@ const fieldsByOp: ReadonlyMap<Json | undefined, Readonly<Record<string, Test>>> 
       timeoutMs: (value) => isCount(value) && value >= 300 && value <= boardTimeoutMsMax,
       damaged: listOf(isPair, topicsLimits.partitions),
       members: listOf(isShortText, topicsLimits.boards),
+      cluster: (value) => value === undefined || isClusterNumber(value),
     },
     remove: { boards: listOf(isCount, topicsLimits.boards) },
     changeIsr: { changes: listOf(isIsrChange, topicsLimits.partitions) },
@@ -163,4 +200,9 @@ export function checkCommand(command: Json): string | null {
   if (!objectOf(fields)(given)) return `"${op}" has only these fields: ${["op", ...Object.keys(fields)].join(", ")}.`;
   const { settings = {} } = given;
   return checkSettings(settings);
+}
+
+/** See `Machine.formatOf`. */
+export function formatOf(command: Json): number {
+  return isObject(command) && (command["op"] === "elect" || "declared" in command || "cluster" in command) ? 4 : 3;
 }

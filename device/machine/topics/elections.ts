@@ -1,5 +1,6 @@
 /** How a partition's ISR, ELR and leader change: pure functions from a partition to the next. */
 
+import type { ElectionKind } from "./command.ts";
 import type { TopicsRules } from "./rules.ts";
 import type { TopicSettings } from "./settings.ts";
 import { type BoardNumber, minIsrOf, type Partition } from "./state.ts";
@@ -58,4 +59,24 @@ export function elect(
   const before = isr.includes(leader) || elr.includes(leader) ? partition : { ...partition, isr: [], elr: [] };
   const next = withIsr(before, [...before.isr, leader], settings);
   return { ...next, leader, lastLeader: leader, leaderEpoch: leaderEpoch + 1 };
+}
+
+/** The partition after an election that an operator has asked for, or why there is none. */
+export function electOnRequest(
+  partition: Partition,
+  kind: ElectionKind,
+  settings: TopicSettings,
+  isLive: (board: BoardNumber) => boolean,
+  rules: TopicsRules,
+): Partition | "notNeeded" | "notAvailable" {
+  const { replicas, isr, leaderEpoch } = partition;
+  if (kind === "unclean") {
+    if (partition.leader !== null) return "notNeeded";
+    const next = elect(partition, { ...settings, uncleanElections: true }, isLive, rules);
+    return next === partition ? "notAvailable" : next;
+  }
+  const [leader] = replicas;
+  if (leader === partition.leader) return "notNeeded";
+  if (leader === undefined || !isr.includes(leader)) return "notAvailable";
+  return { ...withIsr(partition, isr, settings), leader, lastLeader: leader, leaderEpoch: leaderEpoch + 1 };
 }

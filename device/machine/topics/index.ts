@@ -4,6 +4,8 @@ export {
   type AdminCommand,
   type Assignment,
   boardTimeoutMsMax,
+  type DeclaredChanges,
+  type ElectionKind,
   type Heartbeat,
   type IsrChange,
   isTopicName,
@@ -17,6 +19,7 @@ export { checkSettings, defaultTopicSettings, type TopicSettings } from "./setti
 export {
   type Board,
   type BoardNumber,
+  declaredLimits,
   minIsrOf,
   type Partition,
   type Topic,

@@ -1,17 +1,22 @@
-/** The items of a snapshot: all boards, then each topic followed by its partitions. */
+/** The items of a snapshot: the cluster's identity, all boards, then each topic followed by its partitions. */
 
 import { isCount, isObject, type Json, toAsciiJson } from "../../json.ts";
-import { isReplicaList, isShortText, listOf, objectOf, type Test } from "./command.ts";
+import { declaredOf, isClusterNumber, isReplicaList, isShortText, listOf, objectOf, type Test } from "./command.ts";
 import { checkSettings, defaultTopicSettings } from "./settings.ts";
-import { type Board, type Partition, type Topic, topicsLimits } from "./state.ts";
+import { type Board, type Identity, type Partition, type Topic, topicsLimits } from "./state.ts";
 
 /** An item. A topic with many partitions takes several, each with the next partitions. */
-export type Item = { readonly boards: readonly Board[] } | Topic;
+export type Item = Identity | { readonly boards: readonly Board[] } | Topic;
 
 const partitionsPerItem = 256;
 
 /** The items of a state. */
-export function* itemsOf(boards: readonly Board[], topics: readonly Topic[]): Generator<Item> {
+export function* itemsOf(
+  identity: Identity | null,
+  boards: readonly Board[],
+  topics: readonly Topic[],
+): Generator<Item> {
+  if (identity !== null) yield identity;
   if (boards.length > 0) yield { boards };
   for (const topic of topics) {
     for (let first = 0; first < topic.partitions.length; first += partitionsPerItem)
@@ -42,6 +47,8 @@ const isPartition = objectOf({
   lastLeader: isBoardOrNull,
 } satisfies Record<keyof Partition, Test>);
 
+const isIdentity = objectOf({ cluster: isClusterNumber, lastDeletion: isCount } satisfies Record<keyof Identity, Test>);
+
 const isBoards = objectOf({ boards: listOf(isBoard, topicsLimits.boards) });
 
 const isTopic = objectOf({
@@ -49,11 +56,12 @@ const isTopic = objectOf({
   name: isShortText,
   settings: (value) =>
     isObject(value) && checkSettings(value) === null && Object.keys(defaultTopicSettings).every((key) => key in value),
+  declared: declaredOf(false),
   partitions: listOf(isPartition, partitionsPerItem),
 } satisfies Record<keyof Topic, Test>);
 
 /** Checks an item, and throws if it is invalid. */
 export function parseItem(item: Json): Item {
-  if (isBoards(item) || isTopic(item)) return item as Item;
+  if (isIdentity(item) || isBoards(item) || isTopic(item)) return item as Item;
   throw new Error(`This is not an item of the topics' state: ${toAsciiJson(item).slice(0, 80)}.`);
 }

@@ -31,7 +31,20 @@ export type Topic = {
   readonly id: TopicId;
   readonly name: string;
   readonly settings: TopicSettings;
+  /** The settings that clients have set. Absent if there are none. */
+  readonly declared?: Declared;
   readonly partitions: readonly Partition[];
+};
+
+/** Settings as clients wrote them, under Kafka's names. They are only read back: `TopicSettings` has their effect. */
+export type Declared = Readonly<Record<string, string>>;
+
+/** What distinguishes a cluster from all others. One that began with format 3 has none. */
+export type Identity = {
+  /** A random number below 2^52. */
+  readonly cluster: number;
+  /** The index of the entry that last deleted a topic; 0 if none has. */
+  readonly lastDeletion: number;
 };
 
 /** The replicas of a partition, and their roles. */
@@ -68,6 +81,9 @@ export interface TopicsView {
 
 /** The limits of one cluster. `partitions` counts those of all topics together. */
 export const topicsLimits = { boards: 64, topics: 256, partitions: 1_024, replicas: 7, nameLength: 249 } as const;
+
+/** The limits of a topic's declared settings. */
+export const declaredLimits = { count: 48, nameLength: 64, valueLength: 1_000 } as const;
 
 /** The smallest ISR with which the high watermark advances. As in Kafka, it is at most the number of replicas. */
 export function minIsrOf({ minIsr }: TopicSettings, { replicas }: Partition): number {

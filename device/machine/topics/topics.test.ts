@@ -234,3 +234,22 @@ describe("elections", () => {
     expect(partition()).toMatchObject({ leader: 3, isr: [3], elr: [1, 2] });
   });
 });
+
+test("the cluster's number and declared settings are format 4, survive a snapshot, and stay out of `describe`", () => {
+  const { machine, register, apply, create, id } = given([]);
+  register("a", { cluster: 7 });
+  register("b", { cluster: 8 });
+  const deletion = apply({ op: "delete", topic: Number(create("gone", 1, 1)) });
+  create("t", 1, 1);
+  const amend: TopicsCommand = { op: "amend", topic: id(), settings: {}, declared: { "flush.ms": "5" } };
+  apply(amend);
+  const copy = new TopicsMachine();
+  for (const item of machine.snapshot()) copy.restore(item);
+  expect([copy.identity, copy.topicNamed("t")?.declared]).toEqual([
+    { cluster: 7, lastDeletion: deletion },
+    amend.declared,
+  ]);
+  expect(copy.footprint.sizeBytes()).toBe(machine.footprint.sizeBytes());
+  expect([machine.formatOf(amend), machine.formatOf({ op: "producerId" }), copy.stateFormat()]).toEqual([4, 3, 4]);
+  expect(toAsciiJson(machine.query({ op: "describe" }))).not.toMatch(/cluster|declared/);
+});

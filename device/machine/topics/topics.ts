@@ -5,13 +5,17 @@ import type { ApplyContext, Footprint, Machine, MachineResult, Upkeep } from "..
 import {
   type AdminCommand,
   checkCommand,
+  type DeclaredChanges,
+  type ElectionKind,
+  formatOf,
   type IsrChange,
   isTopicName,
+  type PartitionPair,
   type Register,
   type TopicsCommand,
   type TopicsRefusal,
 } from "./command.ts";
-import { elect, type Loss, newPartition, withIsr, without } from "./elections.ts";
+import { elect, electOnRequest, type Loss, newPartition, withIsr, without } from "./elections.ts";
 import { place, type Wanted, whyNotPlaced, withoutRemoved } from "./placement.ts";
 import { type TopicsRules, topicsRules } from "./rules.ts";
 import { defaultTopicSettings } from "./settings.ts";
@@ -19,6 +23,8 @@ import { itemsOf, parseItem } from "./snapshot.ts";
 import {
   type Board,
   type BoardNumber,
+  declaredLimits,
+  type Identity,
   type Partition,
   type Topic,
   type TopicId,
@@ -26,7 +32,7 @@ import {
   topicsLimits,
 } from "./state.ts";
 
-const heapBytesPer = { board: 400, topic: 700, partition: 500 };
+const heapBytesPer = { board: 400, topic: 700, partition: 500, declared: 100 };
 
 /** The metadata on one board. */
 export class TopicsMachine implements Machine, TopicsView {
@@ -37,7 +43,8 @@ export class TopicsMachine implements Machine, TopicsView {
     sizeBytes: () =>
       this.#boards.length * heapBytesPer.board +
       this.#topics.size * heapBytesPer.topic +
-      this.#partitionCount * heapBytesPer.partition,
+      this.#partitionCount * heapBytesPer.partition +
+      this.#declaredBytes,
     fit: (command, roomBytes) => {
       const growthBytes = this.#growthOf(command as TopicsCommand);
       return growthBytes === 0 || growthBytes <= roomBytes ? { command, growthBytes } : null;
@@ -60,11 +67,14 @@ export class TopicsMachine implements Machine, TopicsView {
 
   readonly #rules: TopicsRules;
   #revision = 0;
+  /** Set by the first registration, or never. */
+  #identity: Identity | null = null;
   /** A board's place is its number minus one. Boards are never removed. */
   #boards: readonly Board[] = [];
   readonly #topics = new Map<TopicId, Topic>();
   readonly #ids = new Map<string, TopicId>();
   #partitionCount = 0;
+  #declaredBytes = 0;
 
   constructor(rules: TopicsRules = topicsRules) {
     this.#rules = rules;
@@ -72,6 +82,10 @@ export class TopicsMachine implements Machine, TopicsView {
 
   get revision(): number {
     return this.#revision;
+  }
+
+  get identity(): Identity | null {
+    return this.#identity;
   }
 
   get boards(): readonly Board[] {
@@ -102,6 +116,21 @@ export class TopicsMachine implements Machine, TopicsView {
     return checkCommand(command);
   }
 
+  formatOf(command: Json): number {
+    return formatOf(command);
+  }
+
+  stateFormat(): number {
+    return this.#identity !== null || this.#declaredBytes > 0 ? 4 : 3;
+  }
+
+  /** What the command `elect` would make of a partition now; `undefined` if that does not exist. */
+  election(kind: ElectionKind, [id, number]: PartitionPair): ReturnType<typeof electOnRequest> | undefined {
+    const topic = this.topic(id);
+    const partition = topic?.partitions[number];
+    return topic && partition && electOnRequest(partition, kind, topic.settings, this.#isLive, this.#rules);
+  }
+
   /** Why a command that has passed `check` would be refused now; otherwise `null`. Serves Kafka's `validate_only`. */
   whyRefused(command: TopicsCommand): TopicsRefusal | null {
     if (command.op === "register") return this.#whyNotRegistered(command);
@@ -128,13 +157,17 @@ export class TopicsMachine implements Machine, TopicsView {
     if (command.op === "register") this.#register(command, index);
     else if (command.op === "remove") this.#remove(command.boards);
     else if (command.op === "changeIsr") for (const change of command.changes) this.#changeIsr(change);
+    else if (command.op === "elect") for (const pair of command.partitions) this.#elect(command.kind, pair);
     else if (command.op !== "producerId") this.#administer(command, index);
     return { ok: true, value: { id: index } };
   }
 
-  /** `{"op": "describe"}` returns the items of a snapshot, for `adrift topics`. The other query is a `Heartbeat`. */
+  /** `{"op": "describe"}` returns the items of a snapshot in format 3, for `adrift topics`. The other query is a `Heartbeat`. */
   query(question: Json): MachineResult {
-    if (isObject(question) && question["op"] === "describe") return { ok: true, value: [...this.snapshot()] };
+    if (isObject(question) && question["op"] === "describe") {
+      const topics = Array.from(this.topics(), (topic) => withDeclared(topic, {}));
+      return { ok: true, value: [...itemsOf(null, this.#boards, topics)] };
+    }
     const epoch = epochOfHeartbeat(question);
     if (epoch === null)
       return { ok: false, error: 'A query of "topics" is {"op": "describe"} or {"op": "heartbeat", "epoch": N}.' };
@@ -142,16 +175,17 @@ export class TopicsMachine implements Machine, TopicsView {
   }
 
   snapshot(): Iterable<Json> {
-    return itemsOf(this.#boards, [...this.#topics.values()]);
+    return itemsOf(this.#identity, this.#boards, [...this.#topics.values()]);
   }
 
   restore(json: Json): void {
     const item = parseItem(json);
-    if ("boards" in item) this.#setBoards(item.boards);
+    if ("cluster" in item) this.#identity = item;
+    else if ("boards" in item) this.#setBoards(item.boards);
     else this.#put({ ...item, partitions: [...(this.topic(item.id)?.partitions ?? []), ...item.partitions] });
   }
 
-  #administer(command: Exclude<AdminCommand, { op: "producerId" }>, index: number): void {
+  #administer(command: Exclude<AdminCommand, { op: "producerId" | "elect" }>, index: number): void {
     const topic =
       command.op === "create"
         ? { id: index, name: command.name, settings: { ...defaultTopicSettings, ...command.settings }, partitions: [] }
@@ -161,19 +195,33 @@ export class TopicsMachine implements Machine, TopicsView {
       this.#topics.delete(topic.id);
       this.#ids.delete(topic.name);
       this.#partitionCount -= topic.partitions.length;
+      this.#declaredBytes -= declaredBytesOf(topic);
+      this.#identity &&= { ...this.#identity, lastDeletion: index };
       this.#revision += 1;
-    } else if (command.op === "configure" || command.op === "amend") {
+    } else if (command.op !== "create" && command.op !== "addPartitions") {
       const settings = { ...(command.op === "amend" ? topic.settings : defaultTopicSettings), ...command.settings };
-      this.#change({ ...topic, settings }, (partition) => withIsr(partition, partition.isr, settings));
+      const declared = { ...(command.op === "amend" ? topic.declared : {}), ...command.declared };
+      this.#change(withDeclared({ ...topic, settings }, declared), (partition) =>
+        withIsr(partition, partition.isr, settings),
+      );
     } else {
       const added = place(this.#wantedBy(command), this.#boards).map((replicas) =>
         newPartition(replicas, topic.settings, this.#isLive),
       );
-      this.#put({ ...topic, partitions: [...topic.partitions, ...added] });
+      const extended = { ...topic, partitions: [...topic.partitions, ...added] };
+      this.#put(command.op === "create" ? withDeclared(extended, command.declared ?? {}) : extended);
     }
   }
 
-  #register({ board: name, boot, disk, timeoutMs, damaged, members }: Register, epoch: number): void {
+  #elect(kind: ElectionKind, pair: PartitionPair): void {
+    const topic = this.topic(pair[0]);
+    const next = this.election(kind, pair);
+    if (topic === undefined || typeof next !== "object") return;
+    this.#put({ ...topic, partitions: topic.partitions.map((each, number) => (number === pair[1] ? next : each)) });
+  }
+
+  #register({ board: name, boot, disk, timeoutMs, damaged, members, cluster }: Register, epoch: number): void {
+    if (this.#boards.length === 0 && cluster !== undefined) this.#identity = { cluster, lastDeletion: 0 };
     const boards = [...this.#boards];
     for (const member of [...members, name]) {
       if (boards.some((board) => board.name === member)) continue;
@@ -241,6 +289,7 @@ export class TopicsMachine implements Machine, TopicsView {
 
   #put(topic: Topic): void {
     this.#partitionCount += topic.partitions.length - (this.topic(topic.id)?.partitions.length ?? 0);
+    this.#declaredBytes += declaredBytesOf(topic) - declaredBytesOf(this.topic(topic.id));
     this.#topics.set(topic.id, topic);
     this.#ids.set(topic.name, topic.id);
     this.#revision += 1;
@@ -288,12 +337,25 @@ export class TopicsMachine implements Machine, TopicsView {
     };
   }
 
-  /** Boards count as no growth: they are few, and failover must work in a full cluster. */
+  /** Boards and changed settings count as no growth: a full cluster needs failover, and a shorter retention. */
   #growthOf(command: TopicsCommand): number {
     if (command.op !== "create" && command.op !== "addPartitions") return 0;
     const count = Math.min(Math.max(0, this.#wantedBy(command).count), topicsLimits.partitions);
-    return count * heapBytesPer.partition + (command.op === "create" ? heapBytesPer.topic : 0);
+    return (
+      count * heapBytesPer.partition + (command.op === "create" ? heapBytesPer.topic + declaredBytesOf(command) : 0)
+    );
   }
+}
+
+/** The topic with exactly these declarations, without those that are `null` or beyond the limit. */
+function withDeclared({ declared: _, ...topic }: Topic, declared: DeclaredChanges): Topic {
+  const entries = Object.entries(declared).flatMap(([name, text]) => (text === null ? [] : [[name, text] as const]));
+  if (entries.length === 0) return topic;
+  return { ...topic, declared: Object.fromEntries(entries.slice(0, declaredLimits.count)) };
+}
+
+function declaredBytesOf({ declared }: { readonly declared?: DeclaredChanges } = {}): number {
+  return Object.values(declared ?? {}).reduce((sum, text) => sum + heapBytesPer.declared + (text?.length ?? 0), 0);
 }
 
 function epochOfHeartbeat(question: Json): number | null {
