@@ -22,6 +22,8 @@ export interface Partitions {
   read(at: PartitionId, offset: number, bytesMax: number, done: (result: Outcome<Batches>) => void): void;
   /** Finds the first record below the high watermark with at least this timestamp. */
   findTime(at: PartitionId, timestampMs: number, done: (result: Outcome<Found>) => void): void;
+  /** See `Log.endOfEpoch`. */
+  endOfEpoch(at: PartitionId, epoch: number): Outcome<{ readonly epoch: number; readonly endOffset: number }>;
   /** Raises the start of the log on all in-sync replicas. The offset -1 is the high watermark. */
   deleteRecords(
     request: DeleteRecords,
@@ -83,6 +85,8 @@ export type PartitionId = { readonly topic: TopicId; readonly partition: number;
 export type Produce = PartitionId & {
   readonly batch: Uint8Array;
   readonly acks: 0 | 1 | -1;
+  /** See `Log.checkSequence`. */
+  readonly isFromZero?: boolean;
   readonly timeoutMs: number;
 };
 

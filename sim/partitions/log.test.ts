@@ -154,6 +154,18 @@ describe("producers", () => {
     expect(kinds(from(99))).toBe("next");
   });
 
+  test("given a log that may have dropped a producer, then an unknown one may begin at any number", () => {
+    const kindIn = (bench: LogBench) => bench.log.checkSequence(from(5, 0, 8), true).kind;
+    const [expired, restarted] = [new LogBench(), new LogBench({ segmentBytes: 100 })];
+    for (const bench of [expired, restarted]) bench.write([0, 1, 2].map((sequence) => from(sequence)));
+    expired.cutPower();
+    expect([expired, restarted].map(kindIn)).toEqual(["out-of-order", "out-of-order"]);
+    expired.maintain(0);
+    expired.maintain(dayMs);
+    restarted.cutPower();
+    expect([expired, restarted].map(kindIn)).toEqual(["next", "next"]);
+  });
+
   test("given the highest sequence number, then 0 follows", () => {
     const bench = new LogBench();
     bench.write([from(0x7fff_ffff)]);

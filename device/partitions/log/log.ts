@@ -44,8 +44,11 @@ export interface Log {
    * Without, it keeps both, which must not be lower than `lastEpoch` and `endOffset`.
    */
   append(batch: Uint8Array, leaderEpoch?: number): Refusal | null;
-  /** Decides whether a leader may append a batch. It is `next` unless the log remembers its producer. */
-  checkSequence(batch: Uint8Array): SequenceCheck;
+  /**
+   * Decides whether a leader may append a batch. An unknown producer may begin at any number, unless its numbers for this
+   * partition are known to start at 0 (`isFromZero`) and the log has certainly dropped no producer.
+   */
+  checkSequence(batch: Uint8Array, isFromZero?: boolean): SequenceCheck;
   /**
    * Reads whole batches, from the first that ends after `offset`, and none that ends after `boundOffset`. Returns at
    * most `bytesMax` and 1 MiB, or one larger batch. It may return fewer than there are.

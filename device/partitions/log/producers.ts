@@ -23,9 +23,12 @@ type Producer = { readonly batches: readonly ProducerBatch[]; idleSinceMs: numbe
 export class Producers {
   /** By id, in the order of their last batches. */
   readonly #producers = new Map<number, Producer>();
+  /** Whether these are certainly all that have ever written to the log. Never set again once one is dropped. */
+  isComplete: boolean;
 
-  constructor(batches: readonly ProducerBatch[] = []) {
+  constructor(batches: readonly ProducerBatch[] = [], isComplete = false) {
     for (const batch of batches) this.add(batch);
+    this.isComplete = isComplete && this.#producers.size < producersMax;
   }
 
   /** The batches from which the constructor builds the same state. */
@@ -42,15 +45,15 @@ export class Producers {
     this.#producers.set(batch.producerId, { batches: [...kept, batch], idleSinceMs: null });
     if (this.#producers.size <= producersMax) return;
     const [oldest = -1] = this.#producers.keys();
-    this.#producers.delete(oldest);
+    this.#drop(oldest);
   }
 
   /** See `Log.checkSequence`. */
-  check(batch: ProducerBatch): SequenceCheck {
+  check(batch: ProducerBatch, isFromZero: boolean): SequenceCheck {
     const batches = this.#batchesOf(batch);
     const last = batches.at(-1);
-    // An unknown producer may begin at any number, since its records may have been deleted.
-    if (last === undefined) return { kind: "next" };
+    const wouldOvertake = isFromZero && this.isComplete && batch.firstSequence > 0;
+    if (last === undefined) return { kind: wouldOvertake ? "out-of-order" : "next" };
     if (batch.producerEpoch < last.producerEpoch) return { kind: "old-epoch" };
     if (batch.producerEpoch > last.producerEpoch) return { kind: batch.firstSequence === 0 ? "next" : "out-of-order" };
     const same = batches.find(
@@ -72,8 +75,13 @@ export class Producers {
   expire(nowMs: number, countMax: number): void {
     for (const [id, producer] of this.#producers) {
       producer.idleSinceMs ??= nowMs;
-      if (nowMs - producer.idleSinceMs >= idleMsMax || this.#producers.size > countMax) this.#producers.delete(id);
+      if (nowMs - producer.idleSinceMs >= idleMsMax || this.#producers.size > countMax) this.#drop(id);
     }
+  }
+
+  #drop(id: number): void {
+    this.#producers.delete(id);
+    this.isComplete = false;
   }
 
   #batchesOf({ producerId }: ProducerBatch): readonly ProducerBatch[] {

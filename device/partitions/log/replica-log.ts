@@ -142,8 +142,8 @@ export class ReplicaLog implements Log {
     return null;
   }
 
-  checkSequence(batch: Uint8Array): SequenceCheck {
-    return this.#producers.check(headerOf(batch));
+  checkSequence(batch: Uint8Array, isFromZero = false): SequenceCheck {
+    return this.#producers.check(headerOf(batch), isFromZero);
   }
 
   endOfEpoch(epoch: number): { readonly epoch: number; readonly endOffset: number } {
@@ -354,7 +354,7 @@ export class ReplicaLog implements Log {
     this.endOffset = open.endOffset;
     this.#epochs = [];
     for (const { epochs } of [...closed, open]) for (const start of epochs) addEpoch(this.#epochs, start);
-    this.#producers = new Producers(producers.batches());
+    this.#producers = new Producers(producers.batches(), producers.isComplete);
     for (const { header } of this.tail.after(open.endOffset)) this.#add(header);
   }
 

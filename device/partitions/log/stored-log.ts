@@ -181,7 +181,8 @@ export class StoredLog {
   #adopt({ closed, open, producers, startOffset, damage }: Recovered): void {
     this.closed = [...closed];
     this.open = open;
-    this.producers = new Producers(producers);
+    // An index does not record whether producers had been dropped.
+    this.producers = new Producers(producers, open.baseOffset === 0);
     this.startOffset = startOffset;
     this.damage = damage;
     this.#unflushed = [];

@@ -102,6 +102,11 @@ export class BoardPartitions implements Partitions {
     });
   }
 
+  endOfEpoch(at: PartitionId, epoch: number): Outcome<{ readonly epoch: number; readonly endOffset: number }> {
+    const leader = this.#readableLeaderOf(at);
+    return leader instanceof Leader ? { error: null, ...leader.replica.log.endOfEpoch(epoch) } : { error: leader };
+  }
+
   deleteRecords(
     request: DeleteRecords,
     nowUs: number,

@@ -80,9 +80,13 @@ export class Leader {
   }
 
   /** Appends a batch, unless it repeats one, and calls `done` when `acks` is satisfied. */
-  produce({ batch, acks, timeoutMs }: Produce, nowUs: number, done: (result: Outcome<Produced>) => void): void {
+  produce(
+    { batch, acks, timeoutMs, isFromZero = false }: Produce,
+    nowUs: number,
+    done: (result: Outcome<Produced>) => void,
+  ): void {
     const { replica } = this;
-    const placed = this.#place(batch, acks);
+    const placed = this.#place(batch, acks, isFromZero);
     if (placed.error !== null) {
       done(placed);
       return;
@@ -231,6 +235,7 @@ export class Leader {
   #place(
     batch: Uint8Array,
     acks: Produce["acks"],
+    isFromZero: boolean,
   ): Outcome<{ readonly baseOffset: number; readonly awaitedOffset: number }> {
     const { log, settings } = this.replica;
     const { rules } = this.#host.settings;
@@ -238,7 +243,7 @@ export class Leader {
     if (batch.length > settings.batchBytesMax) return { error: "tooLarge" };
     if (this.isBusy) return { error: "busy" };
     if (acks === -1 && !this.#hasMinIsr) return { error: "notEnoughReplicas" };
-    const check = log.checkSequence(batch);
+    const check = log.checkSequence(batch, isFromZero);
     if (check.kind === "out-of-order") return { error: "outOfOrderSequence" };
     if (check.kind === "old-epoch") return { error: "invalidProducerEpoch" };
     if (check.kind === "duplicate" && rules.recognisesRepetition(check.endOffset, this.#epochStartOffset))
