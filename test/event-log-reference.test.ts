@@ -44,7 +44,7 @@ test("the event log's reference has the limits and times of the source", () => {
     [limits.totalBytes, limits.scarceBytes, limits.stalledUs / 1_000],
     [producersMax, allProducersMax],
     [groupLimits.groupsMax, groupLimits.membersMax, groupLimits.nameLengthMax, groupLimits.retentionHours],
-    [groupLimits.memberBytesMax, groupLimits.membersBytesMax, coordinatorLimits.allMembersBytesMax],
+    [groupLimits.membersBytesMax, coordinatorLimits.subscriptionsBytesMax, coordinatorLimits.allMembersBytesMax],
     [coordinatorLimits.sessionTimeoutMsMin, coordinatorLimits.sessionTimeoutMsMax],
     [groupLimits.offsetsBytesMax, groupLimits.stateBytesMax, groupLimits.offsetMetadataLengthMax],
   ]);

@@ -33,7 +33,8 @@ export interface Machine {
 
   /**
    * Takes a snapshot as a sequence of items, the same on every board that applied the same commands. The items are read
-   * while further commands are applied, and must not change with them. An item has up to about 64 kB as JSON.
+   * while further commands are applied, and must not change with them. An item should have up to 64 kB as JSON,
+   * and must not be larger than a request.
    * A machine that was never used must have no items, so that versions without it can read the snapshot.
    */
   snapshot(): Iterable<Json>;

@@ -96,6 +96,7 @@ const machines = () => [new TopicsMachine(), new GroupsMachine()];
 export class TestCluster {
   nowUs = 1_000_000;
   electionTimeoutMaxUs = 600_000;
+  membersFormat = 4;
   /** How many steps a board may take in one turn. */
   stepsPerTurn = Number.POSITIVE_INFINITY;
   addresses: readonly BoardAddress[] = ["a", "b", "c"].map((board) => ({ board, host: board, port: 9_092 }));
@@ -108,6 +109,7 @@ export class TestCluster {
   readonly boards: readonly TestBoard[];
   readonly #settings: KafkaSettings;
   readonly #options: KafkaOptions;
+  readonly #seed: string;
   /** The machines of Raft's leader. */
   readonly #machines = createMachineHost({ machines });
   readonly #clients = new Map<number, TestClient>();
@@ -115,7 +117,8 @@ export class TestCluster {
   #boots = 0;
   #steps = 0;
 
-  constructor(settings: Partial<KafkaSettings> = {}, options: KafkaOptions = {}) {
+  constructor(settings: Partial<KafkaSettings> = {}, options: KafkaOptions = {}, seed = "") {
+    this.#seed = seed;
     this.#options = options;
     this.#settings = { ...kafkaDefaults, ...settings };
     this.a = this.#createBoard("a");
@@ -145,6 +148,17 @@ export class TestCluster {
     this.#clients.set(client.id, client);
     const peer = { address: "127.0.0.1", port: 40_000 + client.id, boards: this.addresses };
     board.gateway.connected(client.id, peer, this.nowUs);
+    return client;
+  }
+
+  /** Creates the topic `t` with one partition on these boards, and connects to the first. */
+  createTopicOn(boards: readonly TestBoard[], settings: Readonly<Record<string, string>> = {}): TestClient {
+    const client = this.connect(boards[0]);
+    client.call("metadata", { topics: [] });
+    const replicas = boards.map(({ name }) => this.topics.boardNamed(name)?.number ?? 0);
+    const configs = Object.entries(settings).map(([name, value]) => ({ name, value }));
+    const topic = { name: "t", partitionCount: -1, replicationFactor: -1, assignments: [{ partition: 0, replicas }] };
+    client.call("createTopics", { topics: [{ ...topic, configs }], timeoutMs: 5_000 });
     return client;
   }
 
@@ -254,12 +268,13 @@ export class TestCluster {
   #hostOf(parts: Pick<TestBoard, "name" | "machines" | "disk">, board: () => TestBoard): KafkaHost {
     const { name, disk } = parts;
     this.#boots += 1;
-    const random = createRandom(`${name} ${this.#boots}`);
+    const random = createRandom(`${this.#seed}${name} ${this.#boots}`);
     const leader = () => (board().isCut ? null : (this.boards.find(({ isCut }) => !isCut)?.name ?? null));
     return {
       name: `${name}.kafka.${this.#boots}`,
       board: name,
       machine: (machine) => parts.machines.machines.get(machine),
+      membersFormat: () => this.membersFormat,
       standing: () => (leader() === null ? "none" : leader() === name ? "leader" : "follower"),
       cluster: () => ({ voters: 3, stateBytes: 0, quotaBytes: 1e9, electionTimeoutMaxUs: this.electionTimeoutMaxUs }),
       wallMs: () => 1_700_000_000_000 + Math.floor(this.nowUs / 1_000),

@@ -235,7 +235,7 @@ describe("administration", () => {
     const described = () => client.call("describeConfigs", { resources }).resources[0]?.configs.map((c) => c.value);
     const created = client.call("createTopics", { topics: [{ ...topic, configs }], timeoutMs: 0 });
     expect(created.topics).toMatchObject([{ error: 0, partitionCount: 1, replicationFactor: 3 }]);
-    expect(described()).toEqual(["compact,delete", "1"]);
+    expect(described()).toEqual(["delete,compact", "1"]);
     client.call("createPartitions", { topics: [{ name: "t", partitionCount: 4 }], timeoutMs: 0 });
     expect(client.call("metadata", { topics: null }).topics[0]?.partitions).toHaveLength(4);
     const weak = [{ name: "flush.messages", value: "9223372036854775807" }];

@@ -19,6 +19,7 @@ import {
   leaderFor,
   RecordChecks,
   topicsOf,
+  withCluster,
 } from "./requests/index.ts";
 import type { KafkaSettings } from "./settings.ts";
 import { Waits } from "./waits.ts";
@@ -47,8 +48,6 @@ export class KafkaGateway implements Gateway {
   readonly #groups: Coordinator;
   /** The calls of the partitions and the coordinator. */
   readonly #ownCalls: Calls;
-  /** `null` until they are recovered from the disk. */
-  #logs: Logs | null = null;
   /** When to open the logs: never while that is under way or done. */
   #openUs = 0;
   #heartbeats = 0;
@@ -62,6 +61,7 @@ export class KafkaGateway implements Gateway {
       waits: new Waits(),
       firstBatches: new FirstBatches(),
       recordChecks: new RecordChecks(host.decompressors),
+      logs: null,
       partitions: null,
       nowUs: 0,
       usedUs: null,
@@ -98,8 +98,8 @@ export class KafkaGateway implements Gateway {
 
   /** This board's replicas and their logs, for checks and displays. `null` while the board is starting. */
   get replicas(): { readonly partitions: Pick<Partitions, "describe">; readonly logs: Logs } | null {
-    const { partitions } = this.#context;
-    return partitions === null || this.#logs === null ? null : { partitions, logs: this.#logs };
+    const { partitions, logs } = this.#context;
+    return partitions === null || logs === null ? null : { partitions, logs };
   }
 
   connected(id: number, peer: Peer, nowUs: number): void {
@@ -186,14 +186,14 @@ export class KafkaGateway implements Gateway {
   /** Opens the logs once the identity of the board is known, and then starts the partitions. */
   #start(nowUs: number): void {
     if (this.#context.partitions !== null) return;
-    const { host } = this.#context;
+    const { host, logs } = this.#context;
     const disk = this.#diskId();
     if (disk === null) return;
-    if (this.#logs !== null) {
+    if (logs !== null) {
       const { board, name: boot, members, wallMs, warn } = host;
       const slowness = slownessOf(host.cluster().electionTimeoutMaxUs);
       const topics = () => (host.machine("topics") === undefined ? undefined : topicsOf(this.#context));
-      const partitionsHost = { board, boot, disk, logs: this.#logs, topics, members, slowness, wallMs, warn };
+      const partitionsHost = { board, boot, disk, logs, topics, members, slowness, wallMs, warn };
       this.#context.partitions =
         this.#options.createPartitions?.(partitionsHost) ?? new BoardPartitions(partitionsHost);
     } else if (nowUs >= this.#openUs) this.#openLogs();
@@ -212,7 +212,7 @@ export class KafkaGateway implements Gateway {
     this.#openUs = Number.POSITIVE_INFINITY;
     openLogs(disk, { ...this.#options.logs, decompressors, roomAfter, onError }, (result) => {
       if (result.ok) {
-        this.#logs = result.value;
+        this.#context.logs = result.value;
         return;
       }
       warn("could not open the partitions of the event log", { reason: result.error.message });
@@ -226,8 +226,10 @@ export class KafkaGateway implements Gateway {
     if (usedUs !== null) partitions.use();
     const { messages, commands, heartbeat, changed } = partitions.drain(nowUs);
     for (const at of changed) this.#fetches.changed(at);
-    for (const command of commands) {
+    for (const each of commands) {
       if (this.#ownCalls.client.load() >= ownCallsMax) break;
+      const command = each.op === "register" ? withCluster(this.#context, each) : each;
+      if (command === null) continue;
       this.#ownCalls.submit({ kind: "command", machine: "topics", command }, () => undefined, nowUs);
     }
     if (heartbeat !== null) {

@@ -16,10 +16,15 @@ export type Step =
   | { readonly op: "store"; readonly group: string; readonly membership: Membership }
   | Commit
   | { readonly op: "delete"; readonly group: string }
+  /** Removes single offsets of a group. */
+  | { readonly op: "forget"; readonly group: string; readonly partitions: readonly PartitionPair[] }
   /** Removes the offsets of a deleted topic from all groups. */
   | { readonly op: "dropTopic"; readonly topicId: number }
   /** Takes the place of a step that exceeds the quota. */
   | { readonly op: "full" };
+
+/** A partition of a topic. */
+export type PartitionPair = readonly [topicId: number, partition: number];
 
 /** Stores offsets. The generation is -1 for a client that is no member, such as a tool. */
 export type Commit = {
@@ -79,9 +84,22 @@ export function checkCommand(command: Json): string | null {
   return place < 0 ? null : `Step ${place + 1} is not a step of the groups, or exceeds a limit.`;
 }
 
+/** See `Machine.formatOf`. */
+export function formatOf(command: Json): number {
+  const steps = isObject(command) && isList(command["steps"]) ? command["steps"] : [];
+  const isLater = ({ op, membership }: JsonObject): boolean =>
+    op === "forget" || (isMembership(membership) && hasLargeMember(membership));
+  return steps.some((step) => isObject(step) && isLater(step)) ? 4 : 3;
+}
+
+/** Whether a membership needs format 4. */
+export function hasLargeMember({ members }: Membership): boolean {
+  return members.some((member) => memberBytesOf(member) > groupLimits.memberBytesMaxOfFormat3);
+}
+
 function isStep(step: Json): boolean {
   if (!isObject(step)) return false;
-  const { op, group, membership, generation, member, topics, topicId } = step;
+  const { op, group, membership, generation, member, topics, topicId, partitions } = step;
   switch (op) {
     case "store":
       return hasKeys(step, 3) && isName(group) && isMembership(membership);
@@ -89,6 +107,8 @@ function isStep(step: Json): boolean {
       return hasKeys(step, 5) && isName(group) && isInt32(generation) && isName(member) && isListOf(topics, isTopic);
     case "delete":
       return hasKeys(step, 2) && isName(group);
+    case "forget":
+      return hasKeys(step, 3) && isName(group) && isListOf(partitions, isPair);
     case "dropTopic":
       return hasKeys(step, 2) && isCount(topicId);
     default:
@@ -123,7 +143,7 @@ export function isMember(value: unknown): value is Member {
     protocols.length <= groupLimits.protocolsMax &&
     protocols.every((pair) => isList(pair) && pair.length === 2 && isName(pair[0]) && isBytes(pair[1])) &&
     isBytes(assignment) &&
-    memberBytesOf(value as Member) <= groupLimits.memberBytesMax
+    memberBytesOf(value as Member) <= groupLimits.membersBytesMax
   );
 }
 
@@ -142,6 +162,10 @@ function isOffset(value: unknown): value is Offset {
 /** Whether a value is a string that is short enough for an id or a name. */
 export function isName(value: unknown): value is string {
   return isText(value) && value.length <= groupLimits.nameLengthMax;
+}
+
+function isPair(value: unknown): value is PartitionPair {
+  return isList(value) && value.length === 2 && value.every(isCount);
 }
 
 function isInt32(value: unknown): boolean {
@@ -190,6 +214,7 @@ export function groupBytesOf(id: string, { protocolType, protocol, leader }: Mem
 /** The size of a step. */
 export function stepBytesOf(step: Step): number {
   if (step.op === "store") return groupBytesOf(step.group, step.membership) + membersBytesOf(step.membership.members);
+  if (step.op === "forget") return 100 + textBytesOf(step.group) + 40 * step.partitions.length;
   if (step.op !== "commit") return 100 + (step.op === "delete" ? textBytesOf(step.group) : 0);
   let bytes = 100 + textBytesOf(step.group + step.member);
   for (const { name, offsets } of step.topics) {

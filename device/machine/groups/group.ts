@@ -9,6 +9,7 @@ import {
   membersBytesOf,
   type Offset,
   offsetBytesOf,
+  type PartitionPair,
   topicBytesOf,
 } from "./command.ts";
 
@@ -79,4 +80,13 @@ export function withoutTopic(group: StoredGroup, topicId: number): StoredGroup {
   let offsetsBytes = group.offsetsBytes - topicBytesOf(topic.name);
   for (const offset of topic.offsets.values()) offsetsBytes -= offsetBytesOf(offset);
   return { ...group, topics, offsetsBytes };
+}
+
+/** The group without these offsets. */
+export function withoutOffsets(group: StoredGroup, partitions: readonly PartitionPair[]): StoredGroup {
+  const removed = new Set(partitions.map((pair) => pair.join()));
+  const kept = Array.from(group.topics, ([id, { name, offsets }]) => {
+    return { id, name, offsets: [...offsets.values()].filter(([partition]) => !removed.has(`${id},${partition}`)) };
+  }).filter(({ offsets }) => offsets.length > 0);
+  return withOffsets({ ...group, topics: new Map(), offsetsBytes: 0 }, kept, group.usedHour);
 }

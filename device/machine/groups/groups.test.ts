@@ -46,8 +46,12 @@ function restored(items: Iterable<Json>): GroupsMachine {
   return machine;
 }
 
+/** Lets an hour pass on the leader's monotonic clock. */
 function keepUp(machine: GroupsMachine, timeMs: number): void {
-  const command = machine.upkeep.commandFor([], timeMs);
+  const expired = [...machine.upkeep.timeouts()].flatMap(([session, timeoutMs]) =>
+    timeoutMs <= hourMs ? session : [],
+  );
+  const command = machine.upkeep.commandFor(expired, timeMs);
   // A leader repeats its command until it has applied one.
   if (command !== null) for (const _ of [1, 2]) machine.upkeep.apply(command, at(0));
 }
@@ -90,12 +94,27 @@ describe("the machine groups", () => {
   test("deletes an empty group after a week of running, however far a clock jumps", () => {
     const machine = claimed();
     write(machine, commit("idle", -1, ""), store("bare", 4), store("busy", 1, member("a")), commit("busy", 1, "a"));
-    const startMs = 500_000 * hourMs;
-    for (let half = 0; half < 2 * groupLimits.retentionHours; half += 1) keepUp(machine, startMs + (half * hourMs) / 2);
+    for (const timeMs of [500_000 * hourMs, 0]) expect(machine.upkeep.commandFor([], timeMs)).toBeNull();
+    for (let hour = 0; hour < groupLimits.retentionHours; hour += 1) keepUp(machine, 0);
     expect(machine.query({ op: "list" })).toEqual({ ok: true, value: ["idle", "busy"] });
-    keepUp(machine, startMs + groupLimits.retentionHours * hourMs);
+    keepUp(machine, 0);
     expect([[...machine.groups.keys()], machine.upkeep.isNeeded()]).toEqual([["busy"], false]);
     expect(machine.groupOrEmpty("bare").membership.generation).toBe(4);
+  });
+
+  test("needs format 4 only for a large member, and to delete single offsets", () => {
+    const machine = claimed();
+    const steps: Step[] = [
+      store("g", 1, member("a", "A".repeat(63_000))),
+      store("g", 2, member("a", "A".repeat(64_000))),
+      store("g", 3),
+      { op: "forget", group: "g", partitions: [] },
+    ];
+    const formats = steps.map((step) => {
+      write(machine, step);
+      return `${machine.formatOf({ op: "write", epoch: 1, steps: [step] })} ${restored(machine.snapshot()).stateFormat()}`;
+    });
+    expect(formats).toEqual(["3 3", "4 4", "3 3", "4 3"]);
   });
 
   test("limits its groups and a group's offsets, and still accepts new values", () => {
@@ -118,7 +137,7 @@ describe("the machine groups", () => {
     ["a long name", store("g".repeat(256), 1)],
     ["a member twice", store("g", 1, member("a"), member("a"))],
     ["broken base64", store("g", 1, member("a", "A*AA"))],
-    ["a large member", store("g", 1, member("a", "A".repeat(64_000)))],
+    ["a large member", store("g", 1, member("a", "A".repeat(400_000)))],
     ["a fraction", commit("g", 1, "a", [[0, 0.5, -1, ""]])],
     ["a negative partition", commit("g", 1, "a", [[-1, 0, -1, ""]])],
     ["no offsets", commit("g", 1, "a", [])],

@@ -8,7 +8,9 @@ import type { ApplyContext, Fitted, Footprint, Machine, MachineResult, Upkeep } 
 import {
   type Commit,
   checkCommand,
+  formatOf,
   type GroupsCommand,
+  hasLargeMember,
   isMember,
   isMembership,
   isName,
@@ -26,6 +28,7 @@ import {
   withMember,
   withMembership,
   withOffsets,
+  withoutOffsets,
   withoutTopic,
 } from "./group.ts";
 import { groupLimits } from "./limits.ts";
@@ -44,15 +47,14 @@ export class GroupsMachine implements Machine {
     fit: (command, roomBytes) => this.#fit(command as GroupsCommand, roomBytes),
   };
   /**
-   * Counts the hours in which the cluster runs with an empty group, one for each entry. A board's clock that jumps ahead
-   * thus expires no offsets, and neither does a cluster that was switched off.
+   * Counts the hours in which the cluster runs with an empty group, one for each entry. The current hour is a session that
+   * is never active, so the leader measures it on its monotonic clock, and a new leader begins it again.
    */
   readonly upkeep: Upkeep = {
     isNeeded: () => this.#emptyCount > 0,
-    timeouts: () => [],
+    timeouts: () => (this.#emptyCount > 0 ? [[this.#hour + 1, hourMs]] : []),
     activeIn: () => null,
-    commandFor: (_expired, timeMs) =>
-      this.#emptyCount > 0 && Math.abs(timeMs - this.#hourStartMs) >= hourMs ? { hour: this.#hour + 1, timeMs } : null,
+    commandFor: ([hour], timeMs) => (hour === undefined ? null : { hour, timeMs }),
     apply: (command) => this.#startHour(command),
   };
   readonly #rules: GroupsRules;
@@ -65,6 +67,7 @@ export class GroupsMachine implements Machine {
   /** The highest generation of any deleted group. New groups continue from it, so that no generation repeats. */
   #generationFloor = 0;
   #hour = 0;
+  /** Only a leader of format 3 counts by it. */
   #hourStartMs = 0;
 
   constructor(rules: GroupsRules = groupsRules) {
@@ -92,6 +95,14 @@ export class GroupsMachine implements Machine {
 
   check(command: Json): string | null {
     return checkCommand(command);
+  }
+
+  formatOf(command: Json): number {
+    return formatOf(command);
+  }
+
+  stateFormat(): number {
+    return [...this.#groups.values()].some(({ membership }) => hasLargeMember(membership)) ? 4 : 3;
   }
 
   apply(json: Json, { index, timeMs }: ApplyContext): MachineResult {
@@ -182,6 +193,12 @@ export class GroupsMachine implements Machine {
         if (group === undefined) return "notFound";
         if (!isEmpty(group)) return "notEmpty";
         this.#delete(group);
+        return "ok";
+      }
+      case "forget": {
+        const group = this.#groups.get(step.group);
+        if (group === undefined) return "notFound";
+        this.#put(group.id, withoutOffsets(group, step.partitions));
         return "ok";
       }
       case "dropTopic":

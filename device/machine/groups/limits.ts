@@ -8,8 +8,8 @@ export const groupLimits = {
   nameLengthMax: 255,
   /** The protocols that one member supports. */
   protocolsMax: 16,
-  /** One member with its metadata and its assignment, which is one item of a snapshot. */
-  memberBytesMax: 64_000,
+  /** One member with its metadata and its assignment, in format 3. From format 4 on, it may fill its group. */
+  memberBytesMaxOfFormat3: 64_000,
   /** All members of a group, which one command stores. */
   membersBytesMax: 400_000,
   /** The length of the text that a client may store with an offset, as in Kafka. */

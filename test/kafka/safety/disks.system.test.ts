@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { batchOf } from "../../../device/gateway/kafka/cluster.fixture.ts";
 import { errors } from "../../../device/gateway/kafka/codec/index.ts";
-import { topicIdOf } from "../../../device/gateway/kafka/requests/context.ts";
 import { lacks } from "../../parts.fixture.ts";
 import { ask, Boards, patience, produce, store } from "./boards.fixture.ts";
 
@@ -43,7 +42,8 @@ test.skipIf(lacks("kcat"))("after all boards are killed, no harm to a leader's f
   const prepared = names.map(async (name) => {
     const leader = await boards.create(name, { "segment.bytes": "1000" });
     for (const value of values) await store(leader, name, batchOf([value], undefined, Date.now()));
-    return { name, folder: folderOf(leader.board), log: `.${topicIdOf((await boards.describe(name)).topicId)}-0.` };
+    const id = Number.parseInt((await boards.describe(name)).topicId.slice(16), 16);
+    return { name, folder: folderOf(leader.board), log: `.${id}-0.` };
   });
   const expectAllRecords = async (): Promise<void> => {
     const read = await Promise.all(names.map(async (name) => [name, await boards.read(name)]));

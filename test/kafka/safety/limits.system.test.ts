@@ -61,7 +61,8 @@ async function sendBombs(boards: Boards): Promise<void> {
     const body = produceOf("bombs", compressed(batchAt(0), compression, records));
     return (await ask(leader, "produce", body)).topics[0]?.partitions[0]?.error;
   });
-  for (const error of await Promise.all(refused)) expect([errors.messageTooLarge, errors.invalidRecord]).toContain(error);
+  for (const error of await Promise.all(refused))
+    expect([errors.messageTooLarge, errors.invalidRecord]).toContain(error);
   const large = batchAt(1, 4_000_000);
   await store(leader, "bombs", compressed(large, "gzip", gzipSync(large.subarray(batchHeaderBytes))));
   const found = Array.from({ length: 20 }, async () => {

@@ -142,3 +142,35 @@ export const incrementalAlterConfigs = api(
   },
   { throttleMs, resources: structs({ error, message, ...resource }) },
 );
+
+/** `null` stands for all partitions. */
+const partitionsOrAll = nullableArray(struct({ name: string, partitions: array(int32) }));
+
+/** Returns the sizes of one board's replicas. */
+export const describeLogDirs = api(
+  { key: 35, first: 0, last: 3, flexibleFrom: 2 },
+  { topics: partitionsOrAll },
+  {
+    throttleMs,
+    error: error.from(3).or(0),
+    folders: structs({
+      error,
+      path: string,
+      topics: structs({
+        name: string,
+        partitions: structs({ partition: int32, sizeBytes: int64, offsetLag: int64, isFuture: boolean.or(false) }),
+      }),
+    }),
+  },
+);
+
+/** Elects the leaders of partitions. `kind` 0 is a preferred election, 1 an unclean one. */
+export const electLeaders = api(
+  { key: 43, first: 0, last: 2, flexibleFrom: 2 },
+  { kind: int8.from(1).or(0), topics: partitionsOrAll, timeoutMs: int32 },
+  {
+    throttleMs,
+    error: error.from(1).or(0),
+    topics: structs({ name: string, partitions: structs({ partition: int32, error, message }) }),
+  },
+);

@@ -135,9 +135,9 @@ export const fetch = api(
   },
 );
 
-/** Finds the offset for a timestamp; -1 asks for the end, -2 for the start. */
+/** Finds the offset for a timestamp; -1 asks for the end, -2 for the start, -3 for the highest timestamp. */
 export const listOffsets = api(
-  { key: 2, first: 1, last: 5, flexibleFrom: 6 },
+  { key: 2, first: 1, last: 7, flexibleFrom: 6 },
   {
     replicaId: int32.or(-1),
     isolationLevel: int8.from(2).or(0),
@@ -161,9 +161,28 @@ export const listOffsets = api(
   },
 );
 
+/** Finds where a leader epoch ends. A consumer that has read beyond that offset has read records that were replaced. */
+export const offsetForLeaderEpoch = api(
+  { key: 23, first: 0, last: 4, flexibleFrom: 4 },
+  {
+    replicaId: int32.from(3).or(-1),
+    topics: structs({
+      name: string,
+      partitions: structs({ partition: int32, currentLeaderEpoch: leaderEpoch.from(2), leaderEpoch: int32 }),
+    }),
+  },
+  {
+    throttleMs: throttleMs.from(2),
+    topics: structs({
+      name: string,
+      partitions: structs({ error, partition: int32, leaderEpoch: leaderEpoch.from(1), endOffset: int64 }),
+    }),
+  },
+);
+
 /** Assigns an id to an idempotent producer. */
 export const initProducerId = api(
-  { key: 22, first: 0, last: 3, flexibleFrom: 2 },
+  { key: 22, first: 0, last: 4, flexibleFrom: 2 },
   {
     transactionalId: nullableString.or(null),
     transactionTimeoutMs: int32.or(-1),

@@ -184,3 +184,10 @@ export const deleteGroups = api(
   { groupIds: array(string) },
   { throttleMs, groups: structs({ groupId: string, error }) },
 );
+
+/** Deletes single offsets of a group. */
+export const offsetDelete = api(
+  { key: 47, first: 0, last: 0, flexibleFrom: 1 },
+  { groupId: string, topics: structs({ name: string, partitions: array(int32) }) },
+  { error, throttleMs, topics: structs({ name: string, partitions: structs({ partition: int32, error }) }) },
+);

@@ -160,6 +160,22 @@ describe("administration", () => {
     expect([...described.groups, ...fetched.groups].map(({ error }) => error)).toEqual([0, 44, 0, 44]);
   });
 
+  test("single offsets are deleted, unless a member reads their topic", () => {
+    const { cluster, consumer } = oneMember();
+    const remove = (id = groupId) => {
+      const request = { groupId: id, topics: [{ name: "orders", partitions: [0, 9] }] };
+      const { error, topics } = cluster.ask("offsetDelete", request);
+      return error || topics[0]?.partitions.map((each) => each.error);
+    };
+    const offsets = () => answerOf(fetchOffsets(cluster, [0, 1])).topics[0]?.partitions.map(({ offset }) => offset);
+    for (const partition of [0, 1]) consumer.commit(3, {}, partition);
+    expect([remove(), offsets()].flat()).toEqual([errors.groupSubscribedToTopic, errors.unknownTopicOrPartition, 3, 3]);
+    consumer.leave();
+    expect([remove(), offsets()].flat()).toEqual([errors.none, errors.unknownTopicOrPartition, -1, 3]);
+    form(cluster, new Consumer(cluster, { protocolType: "connect" }));
+    expect([remove(), remove("unknown")]).toEqual([errors.nonEmptyGroup, errors.groupIdNotFound]);
+  });
+
   test("only an empty group is deleted, with its offsets, and its generations do not repeat", () => {
     const { cluster, consumer } = oneMember();
     const remove = () =>

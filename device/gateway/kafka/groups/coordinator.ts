@@ -9,7 +9,7 @@ import { deleteGroups, describeGroups, listGroups, noDescription } from "./admin
 import { Epoch } from "./epoch.ts";
 import { type Caller, type Context, type CoordinatorHost, machineOf } from "./host.ts";
 import { type CoordinatorLimits, coordinatorLimits } from "./limits.ts";
-import { commitOffsets, commitResponse, fetchOffsets, fetchRefusal } from "./offsets.ts";
+import { commitOffsets, commitResponse, deleteOffsets, fetchOffsets, fetchRefusal } from "./offsets.ts";
 import { joinRefusal, leaveResponse, syncRefusal } from "./refusals.ts";
 import { type CoordinatorRules, coordinatorRules } from "./rules.ts";
 import type { Identity } from "./seats.ts";
@@ -141,6 +141,15 @@ export class Coordinator {
       needsWriter: true,
       refuse: (error) => caller.respond(fetchRefusal(request, caller.version, error)),
       run: (epoch) => fetchOffsets(epoch, request, caller),
+    });
+  }
+
+  offsetDelete(request: RequestBody<"offsetDelete">, caller: From<"offsetDelete">, nowUs: number): void {
+    this.#serve(request, nowUs, {
+      connection: caller.connection,
+      needsWriter: true,
+      refuse: (error) => caller.respond({ error, topics: [] }),
+      run: (epoch) => deleteOffsets(epoch, request, caller),
     });
   }
 
@@ -280,5 +289,5 @@ function whyNoJoin(request: RequestBody<"joinGroup">, limits: CoordinatorLimits)
   const names = [instanceId ?? "", protocolType, ...protocols.map(({ name }) => name)];
   if (protocols.length > groupLimits.protocolsMax || !names.every(isName)) return errors.invalidRequest;
   const bytes = protocols.reduce((sum, { metadata }) => sum + metadata.length, 0);
-  return bytes > limits.subscriptionBytesMax ? errors.messageTooLarge : errors.none;
+  return bytes > limits.subscriptionsBytesMax ? errors.messageTooLarge : errors.none;
 }

@@ -6,8 +6,9 @@
  */
 
 import { decodeBase64, encodeBase64 } from "../../../base64.ts";
-import { groupLimits, type Member, type Membership } from "../../../machine/groups/index.ts";
+import { groupLimits, type Member, type Membership, membersBytesOf } from "../../../machine/groups/index.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
+import { hasFormat4 } from "../host.ts";
 import { type Caller, type Context, machineOf } from "./host.ts";
 import {
   chooseProtocol,
@@ -178,6 +179,10 @@ export class Group {
     return this.#state === "CompletingRebalance" && this.#unlogged === 0;
   }
 
+  get #memberBytesMax(): number {
+    return hasFormat4(this.#context.host) ? groupLimits.membersBytesMax : groupLimits.memberBytesMaxOfFormat3;
+  }
+
   #whyNoSeat(member: Member, protocolType: string, own: Seat | undefined): ErrorCode {
     const { limits, roomBytes } = this.#context;
     const { seats } = this;
@@ -185,11 +190,14 @@ export class Group {
     if (others.length > 0 && (protocolType !== this.#protocolType || chooseProtocol([member, ...others]) === null))
       return errors.inconsistentGroupProtocol;
     const bytes = subscriptionBytesOf(member);
-    if (bytes > limits.subscriptionBytesMax) return errors.messageTooLarge;
+    // A member keeps its assignment until it has the next.
+    const ownBytes = bytes + (own?.member.assignment.length ?? 0);
+    if (bytes > limits.subscriptionsBytesMax || ownBytes > this.#memberBytesMax) return errors.messageTooLarge;
     const hasPlace = own !== undefined || seats.promised.has(member.id);
     const isFull =
       (!hasPlace && seats.size + seats.promised.size >= groupLimits.membersMax) ||
       others.reduce((sum, other) => sum + subscriptionBytesOf(other), bytes) > limits.subscriptionsBytesMax ||
+      membersBytesOf(others) + ownBytes > groupLimits.membersBytesMax ||
       bytes - (own === undefined ? 0 : subscriptionBytesOf(own.member)) > roomBytes();
     return isFull ? errors.groupMaxSizeReached : errors.none;
   }
@@ -222,17 +230,12 @@ export class Group {
   }
 
   #assign(leader: Seat, { assignments }: RequestBody<"syncGroup">, nowUs: number): void {
-    const { limits, roomBytes } = this.#context;
     const given = new Map(assignments.map(({ memberId, assignment }) => [memberId, assignment]));
     const parts = this.seats.all.map((seat) => ({ seat, bytes: given.get(seat.member.id) ?? new Uint8Array(0) }));
-    const lengths = parts.map(({ bytes }) => 4 * Math.ceil(bytes.length / 3));
-    const total = lengths.reduce((sum, length) => sum + length, 0);
-    const growth = parts.reduce((sum, { seat }) => sum - seat.member.assignment.length, total);
-    if (
-      Math.max(...lengths) > limits.assignmentBytesMax ||
-      total > limits.assignmentsBytesMax ||
-      growth > roomBytes()
-    ) {
+    const sizes = parts.map(({ seat, bytes }) => subscriptionBytesOf(seat.member) + 4 * Math.ceil(bytes.length / 3));
+    const total = sizes.reduce((sum, size) => sum + size, 0);
+    const roomBytes = membersBytesOf(this.seats.members) + this.#context.roomBytes();
+    if (Math.max(...sizes) > this.#memberBytesMax || total > Math.min(groupLimits.membersBytesMax, roomBytes)) {
       leader.refuse(errors.messageTooLarge, nowUs);
       this.#prepare(nowUs);
       return;

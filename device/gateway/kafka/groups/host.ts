@@ -9,7 +9,7 @@ import type { CoordinatorRules } from "./rules.ts";
 /** The coordinator's view of its board. `machine("groups")` must be a `GroupsMachine`. */
 export type CoordinatorHost = Pick<
   GatewayHost,
-  "machine" | "standing" | "whyNotUsable" | "createSecret" | "hasTime" | "warn"
+  "machine" | "standing" | "whyNotUsable" | "membersFormat" | "createSecret" | "hasTime" | "warn"
 > & {
   /**
    * Passes a call to the gateway's `Client`. `done` must be called exactly once, and not before `submit` has returned.

@@ -11,11 +11,8 @@ export const coordinatorLimits = {
   initialDelayMs: 3_000,
   /** How long a client may take to join with the id that it was given. */
   promisedIdMs: 30_000,
-  /** The machine's sizes are divided, so that any subscription and any assignment fit together. */
-  subscriptionBytesMax: 0.75 * groupLimits.memberBytesMax,
-  assignmentBytesMax: 0.25 * groupLimits.memberBytesMax,
+  /** The subscriptions of a group. The rest of its size holds any assignment to one member. */
   subscriptionsBytesMax: 0.75 * groupLimits.membersBytesMax,
-  assignmentsBytesMax: 0.25 * groupLimits.membersBytesMax,
   /** The members of all groups. Each has at most one parked JoinGroup and one parked SyncGroup. */
   allMembersBytesMax: 8_000_000,
   /** The requests that wait for the log, and their size. Further ones get an error, and their clients retry. */

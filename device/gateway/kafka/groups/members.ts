@@ -1,7 +1,7 @@
 /** Members as the machine stores them: their bytes, their protocols and their sizes. */
 
 import { decodeBase64, encodeBase64 } from "../../../base64.ts";
-import { type Member, memberBytesOf } from "../../../machine/groups/index.ts";
+import { type Member, type Membership, memberBytesOf } from "../../../machine/groups/index.ts";
 import { type RequestBody, subscriptionPayload } from "../codec/index.ts";
 import type { Caller } from "./host.ts";
 
@@ -58,4 +58,13 @@ export function hasSameTopics(one: Member, other: Member, protocol: string): boo
     JSON.stringify([...(subscriptionPayload.decode(metadataOf(member, protocol))?.topics ?? [])].sort()),
   );
   return topics === otherTopics;
+}
+
+/** The topics that the members of a group read; `null` if any is no consumer, so that they are unknown. */
+export function subscribedTopics({ protocolType, members }: Membership): ReadonlySet<string> | null {
+  const subscriptions = members.map((member) => {
+    const metadata = metadataOf(member, member.protocols[0]?.[0] ?? "");
+    return protocolType === "consumer" ? subscriptionPayload.decode(metadata) : null;
+  });
+  return subscriptions.includes(null) ? null : new Set(subscriptions.flatMap((each) => each?.topics ?? []));
 }

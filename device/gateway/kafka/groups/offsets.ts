@@ -1,4 +1,4 @@
-/** OffsetCommit and OffsetFetch. */
+/** OffsetCommit, OffsetFetch and OffsetDelete. */
 
 import {
   type Commit,
@@ -9,8 +9,10 @@ import {
   stepBytesOf,
 } from "../../../machine/groups/index.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
+import { hasFormat4 } from "../host.ts";
 import type { Epoch } from "./epoch.ts";
 import { type Caller, type CoordinatorHost, machineOf } from "./host.ts";
+import { subscribedTopics } from "./members.ts";
 import { errorOf } from "./refusals.ts";
 import { requestBytesOf } from "./writer.ts";
 
@@ -64,6 +66,42 @@ export function commitResponse(
       };
     }),
   };
+}
+
+/** Deletes offsets, except those of topics that the group's members read. */
+export function deleteOffsets(
+  epoch: Epoch,
+  request: RequestBody<"offsetDelete">,
+  { respond }: Caller<ResponseInput<"offsetDelete">>,
+): void {
+  const { host } = epoch.context;
+  const { groupId: group } = request;
+  const membership = epoch.groups.get(group)?.membership;
+  const subscribed = membership === undefined ? new Set() : subscribedTopics(membership);
+  const refusal =
+    (isName(group) ? errors.none : errors.invalidGroupId) ||
+    (subscribed === null ? errors.nonEmptyGroup : errors.none) ||
+    (hasFormat4(host) ? errors.none : errors.unsupportedVersion);
+  if (refusal !== errors.none) {
+    respond({ error: refusal, topics: [] });
+    return;
+  }
+  const topics = request.topics.map(({ name, partitions }) => {
+    const { id = 0, partitionCount = 0 } = host.topic(name) ?? {};
+    const whyKept = (partition: number): ErrorCode => {
+      if (partition < 0 || partition >= partitionCount) return errors.unknownTopicOrPartition;
+      return subscribed?.has(name) === true ? errors.groupSubscribedToTopic : errors.none;
+    };
+    return { id, name, partitions: partitions.map((partition) => ({ partition, error: whyKept(partition) })) };
+  });
+  const partitions = topics.flatMap(({ id, partitions: all }) =>
+    all.filter(({ error }) => error === errors.none).map(({ partition }) => [id, partition] as const),
+  );
+  epoch.writer.add(
+    { op: "forget", group, partitions },
+    (result) => respond({ error: errorOf[result], topics: result === "ok" ? topics : [] }),
+    requestBytesOf(request),
+  );
 }
 
 /** Returns offsets that are at least as new as any commit that was acknowledged before the request. */

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { groupLimits } from "../../../machine/groups/index.ts";
-import { errors } from "../codec/index.ts";
+import { topicsLimits } from "../../../machine/topics/index.ts";
+import { assignmentPayload, errors } from "../codec/index.ts";
 import { answerOf, Cluster } from "./cluster.fixture.ts";
 import { Consumer, errorOf, form, groupId, protocolsOf } from "./consumer.fixture.ts";
 
@@ -239,7 +240,7 @@ describe("limits", () => {
     ["a long session", { sessionTimeoutMs: 1_800_001 }, errors.invalidSessionTimeout],
     ["no protocol", { protocols: [] }, errors.inconsistentGroupProtocol],
     ["17 protocols", { protocols: protocolsOf(many) }, errors.invalidRequest],
-    ["large metadata", { protocols: [{ name: "range", metadata: new Uint8Array(36_000) }] }, errors.messageTooLarge],
+    ["large metadata", { protocols: [{ name: "range", metadata: new Uint8Array(225_000) }] }, errors.messageTooLarge],
   ])("a join with %s is refused, and leaves no group", (_title, settings, error) => {
     const cluster = new Cluster();
     expect(new Consumer(cluster, settings).join().response?.error).toBe(error);
@@ -273,12 +274,32 @@ describe("limits", () => {
     expect(join("last").error).toBe(errors.memberIdRequired);
   });
 
+  test.each([
+    [4, topicsLimits.topics, topicsLimits.nameLength, errors.none],
+    [3, 200, 55, errors.none],
+    [3, 80, topicsLimits.nameLength, errors.messageTooLarge],
+  ])("in format %i, one member that owns %i topics with names of %i gets error %i", (format, count, length, error) => {
+    const cluster = new Cluster();
+    cluster.membersFormat = format;
+    const names = Array.from({ length: count }, (_, at) => String(at).padStart(length, "t"));
+    const consumer = new Consumer(cluster, { protocols: protocolsOf(["range", "roundrobin"], names) });
+    consumer.join();
+    cluster.advance(3_000);
+    const { memberId, generation } = answerOf(consumer.joining);
+    const assignment = assignmentPayload.encode(0, {
+      topics: names.map((name) => ({ name, partitions: [0, 1, 2, 3] })),
+    });
+    const request = { groupId, memberId, generation, assignments: [{ memberId, assignment }] };
+    expect(cluster.ask("syncGroup", request).error).toBe(error);
+    expect(Math.max(...cluster.log.map((command) => cluster.machine.formatOf(command)))).toBe(format);
+  });
+
   test("an assignment that is too large is refused, and the group joins again", () => {
     const { cluster, a, b } = stablePair();
     a.join();
     b.join();
     const waiting = b.sync();
-    const assignments = [{ memberId: b.memberId, assignment: new Uint8Array(12_001) }];
+    const assignments = [{ memberId: b.memberId, assignment: new Uint8Array(300_000) }];
     expect(cluster.ask("syncGroup", { ...a.identity, generation: 2, assignments }).error).toBe(errors.messageTooLarge);
     expect(waiting.response?.error).toBe(errors.rebalanceInProgress);
   });

@@ -5,17 +5,14 @@ import { errors, noTopicId, type RequestBody } from "../codec/index.ts";
 import type { OpenRequest } from "../connections/index.ts";
 import { limits } from "../limits.ts";
 import { gather } from "../waits.ts";
-import { defaultReplicas, execute, type Failure, type Result, unknownTopic, validate } from "./commands.ts";
+import { defaultReplicas, execute, type Failure, notCurrent, type Result, unknownTopic, validate } from "./commands.ts";
 import { boardConfigs, type Config, parseConfigs, topicConfigs } from "./configs.ts";
-import { type Context, topicIdOf, topicsOf, uuidOf, whenCurrent } from "./context.ts";
+import { type Context, topicsOf, whenCurrent } from "./context.ts";
+import { topicIdOf, uuidOf } from "./ids.ts";
 
 const topicResource = 2;
 const boardResource = 4;
 
-const notCurrent: Failure = {
-  error: errors.notController,
-  message: "This board has no leader, or is behind it. Try again, or use another board.",
-};
 const tooMany = invalid(`A request may name at most ${limits.adminItems} topics or resources.`);
 const otherResource = invalid("Only topics and brokers have settings.");
 
@@ -31,10 +28,10 @@ export function createTopics(context: Context, { body, respond }: OpenRequest<"c
       return {
         name,
         error,
-        topicId: result.id === null ? noTopicId : uuidOf(result.id),
+        topicId: result.id === null ? noTopicId : uuidOf(context, result.id),
         partitionCount: command.partitions,
         replicationFactor: command.replicas,
-        configs: topicConfigs({ ...defaultTopicSettings, ...command.settings }),
+        configs: topicConfigs({ ...defaultTopicSettings, ...command.settings }, command.declared),
       };
     },
     done: (topics) => respond({ topics }),
@@ -49,12 +46,12 @@ export function deleteTopics(context: Context, { body, respond }: OpenRequest<"d
     plan({ name, topicId }) {
       const topics = topicsOf(context);
       if (name !== null && topicId !== noTopicId) return invalid("Name a topic by its name or by its id, not by both.");
-      const topic = name === null ? topics.topic(topicIdOf(topicId)) : topics.topicNamed(name);
+      const topic = name === null ? topics.topic(topicIdOf(context, topicId)) : topics.topicNamed(name);
       if (topic !== undefined) return { op: "delete", topic: topic.id };
       return name === null ? { ...unknownTopic, error: errors.unknownTopicId } : unknownTopic;
     },
     answer: ({ name, topicId }, { error, message }, command) => {
-      return { name, topicId: command?.op === "delete" ? uuidOf(command.topic) : topicId, error, message };
+      return { name, topicId: command?.op === "delete" ? uuidOf(context, command.topic) : topicId, error, message };
     },
     done: (topics) => respond({ topics }),
   });
@@ -92,8 +89,8 @@ export function alterConfigs(
       if (type !== topicResource) return otherResource;
       const topic = topicsOf(context).topicNamed(name);
       if (topic === undefined) return unknownTopic;
-      const settings = parseConfigs(context, configs, topic.settings);
-      return "error" in settings ? settings : { op, topic: topic.id, settings };
+      const parsed = parseConfigs(context, configs, topic);
+      return "error" in parsed ? parsed : { op, topic: topic.id, ...parsed };
     },
     answer: ({ type, name }, { error, message }) => ({ type, name, error, message }),
     done: (resources) => respond({ resources }),
@@ -107,7 +104,7 @@ export function describeConfigs(context: Context, { body, respond }: OpenRequest
     if (type === boardResource) return boardConfigs(context.settings);
     if (type !== topicResource) return otherResource;
     const topic = topicsOf(context).topicNamed(name);
-    return topic === undefined ? unknownTopic : topicConfigs(topic.settings);
+    return topic === undefined ? unknownTopic : topicConfigs(topic.settings, topic.declared);
   };
   whenCurrent(context, (isCurrent) => {
     const resources = body.resources.map(({ type, name, keys }) => {
@@ -154,12 +151,12 @@ function administer<Item, Answer>(context: Context, request: Administration<Item
 
 function planTopic(context: Context, item: RequestBody<"createTopics">["topics"][number]): AdminCommand | Failure {
   const { name, partitionCount, replicationFactor, assignments } = item;
-  const settings = parseConfigs(context, item.configs, defaultTopicSettings);
-  if ("error" in settings) return settings;
+  const parsed = parseConfigs(context, item.configs, { settings: defaultTopicSettings });
+  if ("error" in parsed) return parsed;
   if (assignments.length === 0) {
     const partitions = partitionCount === -1 ? context.settings.partitions : partitionCount;
     const replicas = replicationFactor === -1 ? defaultReplicas(context) : replicationFactor;
-    return { op: "create", name, partitions, replicas, settings };
+    return { op: "create", name, partitions, replicas, ...parsed };
   }
   if (partitionCount !== -1 || replicationFactor !== -1) {
     return invalid("With an assignment, the number of partitions and the replication factor must be -1.");
@@ -169,7 +166,7 @@ function planTopic(context: Context, item: RequestBody<"createTopics">["topics"]
     return { error: errors.invalidReplicaAssignment, message: "The assignment must number its partitions 0, 1, 2, …" };
   }
   const assignment = sorted.map(({ replicas }) => replicas);
-  return { op: "create", name, partitions: sorted.length, replicas: assignment[0]?.length ?? 0, settings, assignment };
+  return { op: "create", name, partitions: sorted.length, replicas: assignment[0]?.length ?? 0, ...parsed, assignment };
 }
 
 function invalid(message: string): Failure {

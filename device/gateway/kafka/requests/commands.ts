@@ -25,6 +25,12 @@ const refusalCodes: Readonly<Record<TopicsRefusal["refused"], ErrorCode>> = {
 /** The failure for a topic that the metadata lacks. */
 export const unknownTopic: Failure = { error: errors.unknownTopicOrPartition, message: "The topic does not exist." };
 
+/** The failure on a board whose metadata may be wrong. */
+export const notCurrent: Failure = {
+  error: errors.notController,
+  message: "This board has no leader, or is behind it. Try again, or use another board.",
+};
+
 /** Checks a command against this board's metadata, without logging it. */
 export function validate(context: Context, command: AdminCommand): Result {
   const topics = topicsOf(context);

@@ -30,10 +30,10 @@ function keyed(key: string, value: string | null, timestamp = startMs): Uint8Arr
 test("an incremental change sets, extends, reduces or restores one setting, and keeps the others", () => {
   const { amend, changed } = topicWith({ "retention.ms": "5000", "min.cleanable.dirty.ratio": "1.0E-2" });
   amend("cleanup.policy", 2, "compact");
-  expect(changed()).toEqual(["cleanup.policy=compact,delete", "min.cleanable.dirty.ratio=0.01", "retention.ms=5000"]);
+  expect(changed()).toEqual(["cleanup.policy=delete,compact", "min.cleanable.dirty.ratio=1.0E-2", "retention.ms=5000"]);
   amend("cleanup.policy", 3, "delete");
   amend("retention.ms", 1);
-  expect(changed()).toEqual(["cleanup.policy=compact", "min.cleanable.dirty.ratio=0.01"]);
+  expect(changed()).toEqual(["cleanup.policy=compact", "min.cleanable.dirty.ratio=1.0E-2"]);
 });
 
 test.each([
@@ -44,22 +44,52 @@ test.each([
   ["min.cleanable.dirty.ratio", 0, "2", "from 0 to 1"],
   ["message.timestamp.type", 0, "true", "CreateTime or LogAppendTime"],
   ["remote.storage.enable", 0, "true", "can only be false"],
-])("%s with operation %i and %s is refused", (name, operation, value, words) => {
+  ["flush.ms", 0, "1".repeat(1_001), "1000 characters"],
+])("%s with operation %i is refused (%#)", (name, operation, value, words) => {
   const { amend, changed } = topicWith({});
   const refusal = { error: errors.invalidConfig, message: expect.stringContaining(words) };
   expect([amend(name, operation, value), changed()]).toMatchObject([refusal, []]);
 });
 
-test("a setting that only tunes Kafka's storage is accepted with a warning, and is not reported as set", () => {
-  const { cluster, changed } = topicWith({ "compression.type": "lz4" });
-  expect([cluster.warnings, changed()]).toEqual([[expect.stringContaining("has no effect")], []]);
+test("a setting that only tunes Kafka's storage is accepted with a warning", () => {
+  const { cluster } = topicWith({ "compression.type": "lz4" });
+  expect(cluster.warnings).toEqual([expect.stringContaining("has no effect")]);
+});
+
+test.each([
+  ["cleanup.policy", "delete"],
+  ["compression.type", "lz4"],
+  ["flush.messages", "1000"],
+  ["message.timestamp.type", "CreateTime"],
+  ["remote.storage.enable", "false"],
+  ["retention.ms", "9007199254740993"],
+  ["segment.jitter.ms", "5"],
+])("%s=%s reads back as it was written, until it is restored or replaced", (name, value) => {
+  const { client, amend, changed } = topicWith({ [name]: value });
+  expect(changed()).toEqual([`${name}=${value}`]);
+  amend(name, 1);
+  expect(changed()).toEqual([]);
+  amend(name, 0, value);
+  client.call("alterConfigs", { resources: [{ ...resource, configs: [] }] });
+  expect(changed()).toEqual([]);
+});
+
+test("a change in format 3 outdates what a client has declared", () => {
+  const { cluster, amend, changed } = topicWith({ "flush.messages": "1000", "retention.ms": "5" });
+  cluster.membersFormat = 3;
+  amend("flush.messages", 1);
+  amend("retention.ms", 0, "7");
+  expect([changed(), cluster.log.at(-1)]).toEqual([["retention.ms=7"], expect.not.stringContaining("declared")]);
 });
 
 test("all settings can be written back as they are described", () => {
   const { client, described } = topicWith({ "message.timestamp.type": "LogAppendTime", "flush.messages": "9" });
   const configs = described();
   const { resources } = client.call("alterConfigs", { resources: [{ ...resource, configs }] });
-  expect([resources[0]?.error, described()]).toEqual([errors.none, configs]);
+  expect([resources[0]?.error, described()]).toEqual([
+    errors.none,
+    configs.map((each) => ({ ...each, source: 1, isReadOnly: false })),
+  ]);
 });
 
 test("with LogAppendTime, a batch gets the leader's time", () => {

@@ -1,8 +1,16 @@
 /** A topic's settings under Kafka's names, as text. */
 
 import type { Json } from "../../../json.ts";
-import { checkSettings, defaultTopicSettings, type TopicSettings } from "../../../machine/topics/index.ts";
+import {
+  checkSettings,
+  type DeclaredChanges,
+  declaredLimits,
+  defaultTopicSettings,
+  type Topic,
+  type TopicSettings,
+} from "../../../machine/topics/index.ts";
 import { errors } from "../codec/index.ts";
+import { hasFormat4 } from "../host.ts";
 import type { KafkaSettings } from "../settings.ts";
 import type { Failure } from "./commands.ts";
 import type { Context } from "./context.ts";
@@ -69,25 +77,28 @@ const operations = { set: 0, restore: 1, add: 2, remove: 3 };
 /** A client's wish for one setting. `null` as a value selects the default. */
 type Change = { readonly name: string; readonly value: string | null; readonly operation?: number };
 
-/** Parses a client's changes. Those that add to a list or remove from it start from `current`. */
+/** Parses a client's changes. Those that add to a list or remove from it start from the value in `topic`. */
 export function parseConfigs(
   { host }: Pick<Context, "host">,
   changes: readonly Change[],
-  current: TopicSettings,
-): Partial<TopicSettings> | Failure {
+  topic: Pick<Topic, "settings" | "declared">,
+): { readonly settings: Partial<TopicSettings>; readonly declared?: DeclaredChanges } | Failure {
   const settings: Record<string, Json> = {};
+  const declared: Record<string, string | null> = {};
+  const cleanup = topicConfigs(topic.settings, topic.declared).find(({ name }) => name === "cleanup.policy")?.value;
   for (const change of changes) {
     const { name } = change;
     const key = keysByName.get(name);
-    const text = textAfter(change, current);
+    const text = textAfter(change, cleanup ?? "");
     if (typeof text === "object" && text !== null) return text;
+    declared[name] = text;
     if (key !== undefined) {
       const value = text === null ? defaultTopicSettings[key] : parseValue(key, text);
       const problem = checkSettings({ [key]: value });
       if (problem !== null) return invalid(explain(problem, key, name));
       settings[key] = value;
     } else if (fixed.has(name)) {
-      if (text !== null && text !== fixed.get(name))
+      if (text !== null && text.toLowerCase() !== fixed.get(name))
         return invalid(`The setting ${name} can only be ${fixed.get(name)}.`);
     } else if (!ignored.has(name)) {
       const known = [...keysByName.keys()].join(", ");
@@ -96,18 +107,25 @@ export function parseConfigs(
       host.warn("ignored a topic's setting that has no effect here", { setting: name });
     }
   }
-  return settings as Partial<TopicSettings>;
+  const parsed = { settings: settings as Partial<TopicSettings> };
+  return changes.length > 0 && hasFormat4(host) ? { ...parsed, declared } : parsed;
 }
 
-/** All settings of a topic that have an effect. */
-export function topicConfigs(settings: TopicSettings): readonly Config[] {
-  return [
-    ...Array.from(keysByName, ([name, key]): Config => {
-      const source = settings[key] === defaultTopicSettings[key] ? 5 : 1;
-      return { name, value: formatValue(key, settings[key]), isReadOnly: false, source };
-    }),
-    { name: "compression.type", value: "producer", isReadOnly: true, source: 5 },
-  ];
+/** All settings of a topic that have an effect, and the others that clients have set. */
+export function topicConfigs(settings: TopicSettings, declared: DeclaredChanges = {}): readonly Config[] {
+  const configs = new Map<string, Config>();
+  for (const [name, key] of keysByName) {
+    const source = settings[key] === defaultTopicSettings[key] ? 5 : 1;
+    configs.set(name, { name, value: formatValue(key, settings[key]), isReadOnly: false, source });
+  }
+  configs.set("compression.type", { name: "compression.type", value: "producer", isReadOnly: true, source: 5 });
+  for (const [name, value] of Object.entries(declared)) {
+    const key = keysByName.get(name);
+    // A command of format 3 changes a setting without its declaration.
+    const isCurrent = value !== null && (key === undefined || parseValue(key, value) === settings[key]);
+    if (isCurrent) configs.set(name, { name, value, isReadOnly: false, source: 1 });
+  }
+  return [...configs.values()];
 }
 
 /** The settings of a board. Clients cannot change them. */
@@ -122,25 +140,24 @@ export function boardConfigs({ autoCreateTopics, partitions, replicas }: KafkaSe
   }).map(([name, value]) => ({ name, value: String(value), isReadOnly: true, source: 4 }));
 }
 
-/** The value of a setting after a change, in lower case. */
-function textAfter(
-  { name, value, operation = operations.set }: Change,
-  current: TopicSettings,
-): string | null | Failure {
-  const text = value?.trim().toLowerCase() ?? null;
-  if (operation === operations.set) return text;
+/** The value of a setting after a change. `cleanup` is the current policy. */
+function textAfter({ name, value, operation = operations.set }: Change, cleanup: string): string | null | Failure {
   if (operation === operations.restore) return null;
+  if ((value?.length ?? 0) > declaredLimits.valueLength) {
+    return invalid(`The value of a setting may have ${declaredLimits.valueLength} characters.`);
+  }
+  if (operation === operations.set) return value === null ? null : wordsOf(value).join();
   if (name !== "cleanup.policy" || (operation !== operations.add && operation !== operations.remove)) {
     return invalid("Set or delete this setting. Only cleanup.policy is a list, to append to or subtract from.");
   }
-  if (operation === operations.add) return `${current.cleanup},${text}`;
-  return wordsOf(current.cleanup)
-    .filter((word) => !wordsOf(text ?? "").includes(word))
-    .join();
+  const [words, given] = [wordsOf(cleanup.toLowerCase()), wordsOf(value?.toLowerCase() ?? "")];
+  if (operation === operations.add) return [...new Set([...words, ...given])].join();
+  return words.filter((word) => !given.includes(word)).join();
 }
 
 /** Text that fits no type stays text, which the machine's check then rejects. */
-function parseValue(key: keyof TopicSettings, text: string): Json {
+function parseValue(key: keyof TopicSettings, written: string): Json {
+  const text = written.toLowerCase();
   // As in Kafka, only the ratio may have decimals: `60.000` milliseconds would be read as 60.
   const isNumber = (key === "dirtyRatio" ? /^-?(?:\d{1,19}(?:\.\d*)?|\.\d+)(?:e-?\d{1,2})?$/ : /^-?\d{1,19}$/).test(
     text,

@@ -1,7 +1,8 @@
 /** What the handlers of requests share, and their view of the metadata. */
 
-import { type Board, type TopicId, TopicsMachine } from "../../../machine/topics/index.ts";
+import { type Board, TopicsMachine } from "../../../machine/topics/index.ts";
 import { type Partitions, slownessOf } from "../../../partitions/index.ts";
+import type { Logs } from "../../../partitions/log/index.ts";
 import type { Peer } from "../../gateway.ts";
 import type { Calls } from "../calls.ts";
 import type { KafkaHost } from "../host.ts";
@@ -20,6 +21,8 @@ export type Context = {
   readonly waits: Waits;
   readonly firstBatches: FirstBatches;
   readonly recordChecks: RecordChecks;
+  /** `null` until they are recovered from the disk. */
+  logs: Logs | null;
   /** `null` until the logs on the disk are open. */
   partitions: Partitions | null;
   /** The time of the latest input. */
@@ -80,17 +83,4 @@ export function endpointOf(board: Board | undefined, peer: Peer | undefined): En
 export function leaderFor(context: Context, peer: Peer | undefined): Endpoint | null {
   const name = context.host.leader();
   return name === null ? null : endpointOf(topicsOf(context).boardNamed(name), peer);
-}
-
-/** Keeps the ids of topics apart from the small ones that Kafka reserves. */
-const uuidPrefix = "ad21f70000000000";
-
-/** The id by which clients know a topic. */
-export function uuidOf(id: TopicId): string {
-  return uuidPrefix + id.toString(16).padStart(16, "0");
-}
-
-/** The reverse of `uuidOf`. A foreign id yields one that no topic has. */
-export function topicIdOf(uuid: string): TopicId {
-  return uuid.startsWith(uuidPrefix) ? Number.parseInt(uuid.slice(uuidPrefix.length), 16) : -1;
 }

@@ -6,7 +6,8 @@ import type { Batches, Offsets, Outcome, PartitionError } from "../../../partiti
 import { errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
 import type { OpenRequest } from "../connections/index.ts";
 import { limits } from "../limits.ts";
-import { type Context, topicIdOf, topicsOf } from "./context.ts";
+import { type Context, topicsOf } from "./context.ts";
+import { topicIdOf } from "./ids.ts";
 import { locate, partitionCodes } from "./partitions.ts";
 
 type Request = OpenRequest<"fetch">;
@@ -22,7 +23,7 @@ const firstVersionWithIds = 13;
 /** The topic that a Fetch names. */
 export function topicOf(context: Context, { version }: Request, { name, topicId }: WantedTopic): Topic | undefined {
   const topics = topicsOf(context);
-  return version < firstVersionWithIds ? topics.topicNamed(name) : topics.topic(topicIdOf(topicId));
+  return version < firstVersionWithIds ? topics.topicNamed(name) : topics.topic(topicIdOf(context, topicId));
 }
 
 /** A pass over the partitions of a request. */

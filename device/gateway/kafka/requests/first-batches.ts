@@ -1,6 +1,6 @@
 /**
- * Keeps an idempotent producer's later batches behind its first. A log accepts any sequence number from an unknown
- * producer, so after a refused first batch it would append the second, and reject the first for ever.
+ * Keeps an idempotent producer's later batches behind its first. A log accepts any sequence number from a producer
+ * that may have begun elsewhere. After a refused first batch it would append the second, and then always reject the first.
  */
 
 import { topicsLimits } from "../../../machine/topics/index.ts";

@@ -7,8 +7,9 @@ import { alterConfigs, createPartitions, createTopics, deleteTopics, describeCon
 import type { Context } from "./context.ts";
 import type { Fetches } from "./fetch.ts";
 import { metadata } from "./metadata.ts";
-import { deleteRecords, listOffsets } from "./offsets.ts";
+import { deleteRecords, listOffsets, offsetForLeaderEpoch } from "./offsets.ts";
 import { initProducerId, produce } from "./produce.ts";
+import { describeLogDirs, electLeaders } from "./replicas.ts";
 
 /** Creates the handlers of one gateway. */
 export function createHandlers(context: Context, fetches: Fetches, groups: Coordinator): Handlers {
@@ -24,6 +25,7 @@ export function createHandlers(context: Context, fetches: Fetches, groups: Coord
     initProducerId: (request) => initProducerId(context, request),
     fetch: (request) => fetches.add(request),
     listOffsets: (request) => listOffsets(context, request),
+    offsetForLeaderEpoch: (request) => offsetForLeaderEpoch(context, request),
     deleteRecords: (request) => deleteRecords(context, request),
 
     createTopics: (request) => createTopics(context, request),
@@ -32,6 +34,8 @@ export function createHandlers(context: Context, fetches: Fetches, groups: Coord
     describeConfigs: (request) => describeConfigs(context, request),
     alterConfigs: (request) => alterConfigs(context, request, "configure"),
     incrementalAlterConfigs: (request) => alterConfigs(context, request, "amend"),
+    describeLogDirs: (request) => describeLogDirs(context, request),
+    electLeaders: (request) => electLeaders(context, request),
 
     findCoordinator(request) {
       const { body, connection, version } = request;
@@ -45,6 +49,7 @@ export function createHandlers(context: Context, fetches: Fetches, groups: Coord
     leaveGroup: (request) => groups.leaveGroup(request.body, callerOf(request), context.nowUs),
     offsetCommit: (request) => groups.offsetCommit(request.body, callerOf(request), context.nowUs),
     offsetFetch: (request) => groups.offsetFetch(request.body, callerOf(request), context.nowUs),
+    offsetDelete: (request) => groups.offsetDelete(request.body, callerOf(request), context.nowUs),
     describeGroups: (request) => groups.describeGroups(request.body, callerOf(request), context.nowUs),
     listGroups: (request) => groups.listGroups(request.body, callerOf(request), context.nowUs),
     deleteGroups: (request) => groups.deleteGroups(request.body, callerOf(request), context.nowUs),

@@ -6,7 +6,8 @@ import type { OpenRequest } from "../connections/index.ts";
 import { limits } from "../limits.ts";
 import { gather } from "../waits.ts";
 import { defaultReplicas, execute } from "./commands.ts";
-import { type Context, endpointOf, leaderFor, topicIdOf, topicsOf, uuidOf, whenCurrent } from "./context.ts";
+import { type Context, endpointOf, leaderFor, topicsOf, whenCurrent } from "./context.ts";
+import { clusterIdOf, topicIdOf, uuidOf } from "./ids.ts";
 
 type Request = OpenRequest<"metadata">;
 type Described = ResponseInput<"metadata">["topics"][number];
@@ -44,7 +45,9 @@ function namesIn(context: Context, { body, version }: Request): readonly string[
   if (body.topics === null || (version === 0 && body.topics.length === 0)) {
     return Array.from(topics.topics(), ({ name }) => name);
   }
-  return [...new Set(body.topics.map(({ name, topicId }) => name ?? topics.topic(topicIdOf(topicId))?.name ?? ""))];
+  return [
+    ...new Set(body.topics.map(({ name, topicId }) => name ?? topics.topic(topicIdOf(context, topicId))?.name ?? "")),
+  ];
 }
 
 /** `done` receives the error for the case that this board still lacks the topic. */
@@ -83,22 +86,22 @@ function describe(context: Context, request: Request, findings: Findings): Respo
   const controller = leaderFor(context, peer)?.id ?? -1;
   return {
     brokers,
-    clusterId: "adrift",
+    clusterId: clusterIdOf(context),
     // Every board passes commands on to Raft's leader, so any other can stand in for it.
     controllerId: available.has(controller) ? controller : ([...available][0] ?? -1),
     topics: names.map((name) => {
       const topic = topics.topicNamed(name);
-      if (topic !== undefined) return describeTopic(topic, available);
+      if (topic !== undefined) return describeTopic(context, topic, available);
       return { error: whyMissing(name), name, topicId: noTopicId, partitions: [] };
     }),
   };
 }
 
-function describeTopic({ id, name, partitions }: Topic, available: ReadonlySet<number>): Described {
+function describeTopic(context: Context, { id, name, partitions }: Topic, available: ReadonlySet<number>): Described {
   return {
     error: errors.none,
     name,
-    topicId: uuidOf(id),
+    topicId: uuidOf(context, id),
     partitions: partitions.map(({ leader, leaderEpoch, replicas, isr }, partition) => {
       const leaderId = leader !== null && available.has(leader) ? leader : -1;
       const error = leaderId === -1 ? errors.leaderNotAvailable : errors.none;

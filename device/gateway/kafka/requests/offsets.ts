@@ -1,11 +1,12 @@
-/** ListOffsets and DeleteRecords. */
+/** ListOffsets, OffsetForLeaderEpoch and DeleteRecords. */
 
-import type { PartitionError } from "../../../partitions/index.ts";
-import { errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
+import { timestampMax } from "../../../partitions/batch/index.ts";
+import type { Found, Outcome, PartitionError } from "../../../partitions/index.ts";
+import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
 import type { OpenRequest } from "../connections/index.ts";
 import { parkedMsOf } from "../limits.ts";
 import { type Context, topicsOf } from "./context.ts";
-import { gatherPartitions, locate, partitionCodes } from "./partitions.ts";
+import { gatherPartitions, type Located, locate, partitionCodes } from "./partitions.ts";
 
 type Item<Name extends "listOffsets" | "deleteRecords"> = RequestBody<Name>["topics"][number]["partitions"][number];
 type Listed = ResponseInput<"listOffsets">["topics"][number]["partitions"][number];
@@ -13,6 +14,7 @@ type Deleted = ResponseInput<"deleteRecords">["topics"][number]["partitions"][nu
 
 const latest = -1;
 const earliest = -2;
+const newest = -3;
 
 /** Searches by time run one after the other, since each may read from the disk and expand a batch. */
 export function listOffsets(context: Context, { body, connection, respond }: OpenRequest<"listOffsets">): void {
@@ -24,7 +26,7 @@ export function listOffsets(context: Context, { body, connection, respond }: Ope
   gatherPartitions<Item<"listOffsets">, Listed>(
     body.topics,
     (name, item, done) => {
-      if (item.timestamp < 0) {
+      if (item.timestamp < 0 && item.timestamp !== newest) {
         list(context, name, item, done);
         return;
       }
@@ -38,6 +40,23 @@ export function listOffsets(context: Context, { body, connection, respond }: Ope
     (topics) => respond({ topics }),
   );
   searchNext();
+}
+
+/** An epoch that this partition has not reached, such as one of another cluster, has no end: -1. */
+export function offsetForLeaderEpoch(context: Context, { body, respond }: OpenRequest<"offsetForLeaderEpoch">): void {
+  const topics = body.topics.map(({ name, partitions }) => {
+    const topic = topicsOf(context).topicNamed(name);
+    const ends = partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) => {
+      const found = locate(context, topic, partition, currentLeaderEpoch);
+      const end = found.error === null ? found.partitions.endOfEpoch(found.at, leaderEpoch) : found;
+      if (end.error !== null) return { partition, error: codeOf(end.error), endOffset: -1 };
+      const isKnown = leaderEpoch >= 0 && leaderEpoch <= (topic?.partitions[partition]?.leaderEpoch ?? -1);
+      if (!isKnown) return { partition, error: errors.none, endOffset: -1 };
+      return { partition, error: errors.none, leaderEpoch: end.epoch, endOffset: end.endOffset };
+    });
+    return { name, partitions: ends };
+  });
+  respond({ topics });
 }
 
 /** Moves the start of logs. */
@@ -64,9 +83,7 @@ export function deleteRecords(context: Context, { body, respond }: OpenRequest<"
 function list(context: Context, name: string, item: Item<"listOffsets">, done: (listed: Listed) => void): void {
   const { partition, currentLeaderEpoch, timestamp } = item;
   const nothing = { partition, error: errors.none, timestamp: -1, offset: -1 };
-  // Older clients report error 5 to their user here, but all retry after error 6.
-  const fail = (error: PartitionError): void =>
-    done({ ...nothing, error: partitionCodes[error === "leaderNotAvailable" ? "notLeader" : error] });
+  const fail = (error: PartitionError): void => done({ ...nothing, error: codeOf(error) });
   const located = locate(context, topicsOf(context).topicNamed(name), partition, currentLeaderEpoch);
   if (located.error !== null) {
     fail(located.error);
@@ -77,16 +94,42 @@ function list(context: Context, name: string, item: Item<"listOffsets">, done: (
       const offset = timestamp === latest ? range.highWatermark : range.startOffset;
       done({ ...nothing, offset, leaderEpoch: range.leaderEpoch });
     }
-  } else if (timestamp < 0) {
+  } else if (timestamp < 0 && timestamp !== newest) {
     done({ ...nothing, error: errors.unsupportedVersion });
   } else {
-    located.partitions.findTime(located.at, timestamp, (result) => {
+    const answer = (result: Outcome<Found>): void => {
       if (result.error !== null) fail(result.error);
       else if (result.found === null) done(nothing);
       else {
         const { offset, timestampMs, leaderEpoch } = result.found;
         done({ ...nothing, offset, timestamp: timestampMs, leaderEpoch });
       }
-    });
+    };
+    if (timestamp === newest) findNewest(context, located, answer);
+    else located.partitions.findTime(located.at, timestamp, answer);
   }
+}
+
+/**
+ * Finds the first record with the highest timestamp, by bisection. The highest timestamps of segments would not do: they
+ * include deleted and uncommitted records. They do answer most of these searches without a read.
+ */
+function findNewest(context: Context, { at, partitions }: Located, done: (result: Outcome<Found>) => void): void {
+  const bisect = (found: Found["found"], tooHighMs: number): void => {
+    const reachedMs = found?.timestampMs ?? -1;
+    const middleMs = Math.floor((reachedMs + tooHighMs) / 2);
+    if (middleMs <= reachedMs || middleMs >= tooHighMs) done({ error: null, found });
+    else {
+      partitions.findTime(at, middleMs, (result) => {
+        if (result.error !== null) done(result);
+        else context.waits.later(() => bisect(result.found ?? found, result.found === null ? middleMs : tooHighMs));
+      });
+    }
+  };
+  bisect(null, timestampMax);
+}
+
+/** Older clients report error 5 to their user here, but all retry after error 6. */
+function codeOf(error: PartitionError): ErrorCode {
+  return partitionCodes[error === "leaderNotAvailable" ? "notLeader" : error];
 }

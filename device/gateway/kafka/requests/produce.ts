@@ -6,7 +6,8 @@ import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "..
 import type { OpenRequest } from "../connections/index.ts";
 import { parkedMsOf } from "../limits.ts";
 import { execute } from "./commands.ts";
-import { type Context, topicsOf } from "./context.ts";
+import { type Context, topicsOf, whenCurrent } from "./context.ts";
+import { beganAtZero, producerIdOf } from "./ids.ts";
 import { gatherPartitions, locate, partitionCodes } from "./partitions.ts";
 
 type Request = OpenRequest<"produce">;
@@ -69,9 +70,15 @@ export function initProducerId(context: Context, { body, connection, respond }: 
     fail(refuseTransaction(context, connection.peer.address));
     return;
   }
-  execute(context, { op: "producerId" }, (result) => {
-    if (result.message !== null || result.id === null) fail(errors.coordinatorLoadInProgress);
-    else respond({ error: errors.none, producerId: result.id, producerEpoch: 0 });
+  // The id depends on the first registration.
+  whenCurrent(context, (isCurrent) => {
+    if (!isCurrent) fail(errors.coordinatorLoadInProgress);
+    else {
+      execute(context, { op: "producerId" }, (result) => {
+        if (result.message !== null || result.id === null) fail(errors.coordinatorLoadInProgress);
+        else respond({ error: errors.none, producerId: producerIdOf(context, result.id), producerEpoch: 0 });
+      });
+    }
   });
 }
 
@@ -116,7 +123,8 @@ function append(context: Context, request: Request, job: Job, deadlineUs: number
   const logAppendTimeMs = logAppendTime ? Math.floor(context.host.wallMs()) : -1;
   stampTime(bytes, logAppendTime ? logAppendTimeMs : checked.maxTimestamp, logAppendTime);
   const timeoutMs = Math.max(0, Math.ceil((deadlineUs - context.nowUs) / 1_000));
-  found.partitions.produce({ ...found.at, batch: bytes, acks, timeoutMs }, context.nowUs, (result) => {
+  const isFromZero = beganAtZero(context, batch.header.producerId, found.at.topic);
+  found.partitions.produce({ ...found.at, batch: bytes, acks, timeoutMs, isFromZero }, context.nowUs, (result) => {
     if (result.error !== null) failAt(result.error);
     else {
       const { baseOffset, startOffset: logStartOffset } = result;
