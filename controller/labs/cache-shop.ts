@@ -54,7 +54,7 @@ export function runShop(createRule: () => Rule, { seed, visits, roundsBefore, ro
   const shop = new Shop(createRule, seed);
   const sent: Sent[] = [];
   // The first board that gets a request stands first in the election.
-  shop.call("n1", ["PING"]);
+  shop.call("n1", ["DBSIZE"]);
   for (let round = 0; round < roundsBefore + roundsAfter; round += 1) {
     if (round === roundsBefore) shop.cut("n1");
     const isBeforeCut = round < roundsBefore;
