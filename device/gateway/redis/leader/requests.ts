@@ -70,7 +70,8 @@ const unitsOfExpire = new Map([
 export function outdatesAtMsOf({ name, access, keys }: Command, request: Request, layer: Layer): number {
   const never = Number.POSITIVE_INFINITY;
   if (access === "reads" || keys.first === 0 || name === "persist" || name === "copy") return never;
-  const [unit, time = ""] = name === "getex" ? [optionAt(request, 2), request[3]] : [unitsOfExpire.get(name), request[2]];
+  const [unit, time = ""] =
+    name === "getex" ? [optionAt(request, 2), request[3]] : [unitsOfExpire.get(name), request[2]];
   if (unit === undefined) return 0;
   const atMs = isTimeUnit(unit) ? parseExpiry(layer, request, unit, time) : never;
   return isError(atMs) ? 0 : atMs;
