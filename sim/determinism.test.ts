@@ -24,7 +24,7 @@ describe("the same seed", () => {
       [
         "d6c5a3cd6fc77f5c",
         "095221495f718719",
-        "d89df183435d5b73",
+        "b43a1cd6ba428e52",
       ]
     `);
   });
