@@ -7,8 +7,8 @@
 
 import { decodeBase64, encodeBase64 } from "../../../base64.ts";
 import { groupLimits, type Member, type Membership, membersBytesOf } from "../../../machine/groups/index.ts";
+import { hasFormat4 } from "../../formats.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
-import { hasFormat4 } from "../host.ts";
 import { type Caller, type Context, machineOf } from "./host.ts";
 import {
   chooseProtocol,

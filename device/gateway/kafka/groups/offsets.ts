@@ -8,8 +8,8 @@ import {
   type StoredGroup,
   stepBytesOf,
 } from "../../../machine/groups/index.ts";
+import { hasFormat4 } from "../../formats.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
-import { hasFormat4 } from "../host.ts";
 import type { Epoch } from "./epoch.ts";
 import { type Caller, type CoordinatorHost, machineOf } from "./host.ts";
 import { subscribedTopics } from "./members.ts";

@@ -9,8 +9,8 @@ import {
   type Topic,
   type TopicSettings,
 } from "../../../machine/topics/index.ts";
+import { hasFormat4 } from "../../formats.ts";
 import { errors } from "../codec/index.ts";
-import { hasFormat4 } from "../host.ts";
 import type { KafkaSettings } from "../settings.ts";
 import type { Failure } from "./commands.ts";
 import type { Context } from "./context.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { Register, TopicId } from "../../../machine/topics/index.ts";
-import { hasFormat4 } from "../host.ts";
+import { hasFormat4 } from "../../formats.ts";
 import { type Context, topicsOf } from "./context.ts";
 
 const clusterDigits = 13;
@@ -21,7 +21,7 @@ export function withCluster(context: Context, register: Register): Register | nu
   return { ...register, cluster: Number.parseInt(host.createSecret().slice(-clusterDigits), 16) };
 }
 
-/** The id by which clients know the cluster; `null` before this board has any metadata. */
+/** The id by which clients know the cluster; `null` until this board has metadata. */
 export function clusterIdOf(context: Context): string | null {
   const { identity, boards } = topicsOf(context);
   if (boards.length === 0) return null;

@@ -2,9 +2,9 @@
 
 import type { ElectionKind } from "../../../machine/topics/index.ts";
 import { nameOf } from "../../../partitions/index.ts";
+import { hasFormat4 } from "../../formats.ts";
 import { errors } from "../codec/index.ts";
 import type { OpenRequest } from "../connections/index.ts";
-import { hasFormat4 } from "../host.ts";
 import { limits } from "../limits.ts";
 import { execute, type Failure, notCurrent, type Result, unknownTopic } from "./commands.ts";
 import { type Context, topicsOf, whenCurrent } from "./context.ts";

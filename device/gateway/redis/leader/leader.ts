@@ -2,6 +2,7 @@
 
 import type { Client, FinishedCall } from "../../../client/client.ts";
 import { answerLifeMs } from "../../../machine/cache/index.ts";
+import { hasFormat4 } from "../../formats.ts";
 import type { AddressedMessage, GatewayMessage } from "../../gateway.ts";
 import type { Candidate, Pending, TransactionStep } from "../backend.ts";
 import type { Execution } from "../observer.ts";
@@ -66,7 +67,7 @@ export class Leader {
     const copy: Copy = new Copy(machineOf(context), {
       random: host.random,
       deletesExpired: rules.logsExpiry(),
-      logsDifferences: () => (host.membersFormat?.() ?? 4) >= 4,
+      logsDifferences: () => hasFormat4(host),
       onChange: (database, key) => watches.changing(copy, database, key),
       onWrite: (database, key) => works.outdate(database, key),
       onExpired: observer?.expired,
