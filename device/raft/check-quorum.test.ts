@@ -16,6 +16,21 @@ describe("a leader and its majority", () => {
     expect(cluster.raft("a").role).toBe("leader");
   });
 
+  test("given a follower with a long flush, when appends replace all heartbeats, then it still gets some, and the leader stays", () => {
+    const cluster = aLeads(three);
+    cluster.inject(accepted(cluster, "b", 1));
+    for (let write = 1; write <= 15; write += 1) {
+      cluster.drop();
+      cluster.propose("a", "x");
+      cluster.advance("a", 40);
+      for (const message of cluster.messages({ to: "b" })) {
+        if (message.type !== "heartbeat") continue;
+        cluster.inject({ type: "heartbeatReply", from: "b", to: "a", term: 1, round: message.round });
+      }
+    }
+    expect(cluster.raft("a").role).toBe("leader");
+  });
+
   test("given a leader that gets no replies, when an election timeout has passed and not before, then it steps down in its own term", () => {
     const cluster = aLeads(three);
     cluster.advance("a", 299);

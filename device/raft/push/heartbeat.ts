@@ -11,15 +11,11 @@ export function sendRound(state: State, leadership: Leadership<PushProgress>): v
   for (const progress of leadership.progress.values()) sendHeartbeat(state, leadership, progress);
 }
 
-/**
- * Sends a heartbeat to each follower that was sent nothing for a heartbeat interval, since an append serves as a
- * heartbeat. Reads never wait for such a round: a follower that it skips does not answer it.
- */
+/** Sends the heartbeats that are due. Reads never wait for such a round: a follower that it skips does not answer it. */
 export function sendDueHeartbeats(state: State, leadership: Leadership<PushProgress>): void {
-  const dueAt = state.now - state.options.heartbeatUs;
   let begun = false;
   for (const progress of leadership.progress.values()) {
-    if (progress.lastSentAt > dueAt) continue;
+    if (heartbeatDueAt(state, progress) > state.now) continue;
     if (!begun) nextRound(state, leadership);
     begun = true;
     sendHeartbeat(state, leadership, progress);
@@ -30,13 +26,23 @@ export function sendDueHeartbeats(state: State, leadership: Leadership<PushProgr
 export function leaderDeadline(state: State, leadership: Leadership<PushProgress>): TimeUs {
   let deadline = Number.POSITIVE_INFINITY;
   for (const progress of leadership.progress.values()) {
-    const heartbeatAt = progress.lastSentAt + state.options.heartbeatUs;
+    const heartbeatAt = heartbeatDueAt(state, progress);
     deadline = Math.min(deadline, heartbeatAt, batchDueAt(state, progress) ?? heartbeatAt);
   }
   return deadline;
 }
 
+/**
+ * An append serves as a heartbeat, but its reply waits for the follower's disk. So a follower that is silent for half an
+ * election timeout gets a real one, or a long flush would cost the leader its quorum.
+ */
+function heartbeatDueAt({ options }: State, { lastSentAt, lastRoundAt, lastContactAt }: PushProgress): TimeUs {
+  const silentUntil = Math.max(lastContactAt, lastRoundAt) + Math.floor(options.electionTimeoutMinUs / 2);
+  return Math.min(lastSentAt + options.heartbeatUs, silentUntil);
+}
+
 function sendHeartbeat(state: State, leadership: Leadership<PushProgress>, progress: PushProgress): void {
+  progress.lastRoundAt = state.now;
   send(state, heartbeatTo(state, progress, leadership.round));
 }
 

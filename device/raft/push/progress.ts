@@ -50,6 +50,8 @@ export type PushProgress = Omit<Progress, "sending"> & {
   retryTimeoutUs: DurationUs;
   /** When the leader last sent anything to it. */
   lastSentAt: TimeUs;
+  /** When the leader last sent it a heartbeat that needs a reply. */
+  lastRoundAt: TimeUs;
   /** When the leader last sent it an append. */
   lastAppendAt: TimeUs;
   /** Whether the last commit did not need this follower, which then gets entries in batches. Each commit sets it. */
@@ -73,6 +75,7 @@ export function track(progress: Progress, nextIndex: LogIndex): PushProgress {
     sending: { mode: "probe", askedAt: null },
     retryTimeoutUs: 0,
     lastSentAt: Number.NEGATIVE_INFINITY,
+    lastRoundAt: Number.NEGATIVE_INFINITY,
     lastAppendAt: Number.NEGATIVE_INFINITY,
     isSpare: false,
     expeditedUntil: Number.NEGATIVE_INFINITY,
