@@ -2,7 +2,7 @@
 
 import type { Replication } from "../../hardware/model.ts";
 import { BenchFailure, type ExperimentBench, type RealKind } from "../bench.ts";
-import { type BoardStatuses, describe, isAgreed } from "../cluster/agreement.ts";
+import { type BoardStatuses, createAgreement, describe } from "../cluster/agreement.ts";
 import { whyNotReplicating } from "../cluster/replication.ts";
 import { adrift } from "../invocation.ts";
 import { allBrokersLost } from "./broker-outages.ts";
@@ -29,6 +29,7 @@ export async function awaitFirstLeader(
   isInterrupted: () => boolean,
 ): Promise<BoardStatuses> {
   let statuses: BoardStatuses = new Map();
+  const isAgreed = createAgreement();
   const isLed = async (): Promise<boolean> => {
     if (isInterrupted()) return true;
     const lost = allBrokersLost(bench, 0, time.nowUs());

@@ -7,7 +7,7 @@ import { agreementWithinUs, serviceWithinUs } from "../../sim/checks/liveness.ts
 import type { LivenessFailure } from "../../sim/checks/violation.ts";
 import type { ServiceClient } from "../../sim/services/client.ts";
 import type { ExperimentBench } from "../bench.ts";
-import { type BoardStatuses, describe, isAgreed } from "../cluster/agreement.ts";
+import { type BoardStatuses, createAgreement, describe } from "../cluster/agreement.ts";
 import { type Time, waitUntil } from "./time.ts";
 
 /** The bench and its clients. */
@@ -46,6 +46,7 @@ async function checkAgreement({
   isInterrupted,
 }: RecoverySettings): Promise<LivenessFailure | null> {
   let statuses: BoardStatuses = new Map();
+  const isAgreed = createAgreement();
   const agree = async (): Promise<boolean> => {
     if (isInterrupted()) return true;
     if (!clients.every((client) => client.isQuiet)) return false;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { BoardStatus } from "../../device/transport/envelope.ts";
-import { isAgreed } from "./agreement.ts";
+import { type BoardStatuses, createAgreement, isAgreed } from "./agreement.ts";
 
 function status(member: string, more: Partial<BoardStatus> = {}): BoardStatus {
   return {
@@ -19,8 +19,12 @@ function status(member: string, more: Partial<BoardStatus> = {}): BoardStatus {
   };
 }
 
+function byBoard(statuses: readonly BoardStatus[]): BoardStatuses {
+  return new Map(statuses.map((each) => [each.member.split(".")[0] ?? "", each]));
+}
+
 function agreed(...statuses: readonly BoardStatus[]): boolean {
-  return isAgreed(new Map(statuses.map((each) => [each.member.split(".")[0] ?? "", each])));
+  return isAgreed(byBoard(statuses));
 }
 
 const three = [status("pi-1"), status("pi-2"), status("pi-3")] as const;
@@ -40,6 +44,13 @@ describe("agreement of the boards, by their statuses", () => {
     ["a board is back with a new identity that does not vote yet", [three[0], three[1], status("pi-3.a")]],
   ])("given that %s, then they do not agree", (_, statuses) => {
     expect(agreed(...statuses)).toBe(false);
+  });
+
+  it("given a client that keeps writing, then they agree once the slowest has what the leader of the term had at first", () => {
+    const agree = createAgreement();
+    const at = (term: number, lastIndex: number) =>
+      byBoard(three.map(({ member }, lag) => status(member, { term, lastIndex, appliedIndex: lastIndex - lag })));
+    expect([at(3, 10), at(4, 20), at(4, 21), at(4, 22)].map(agree)).toEqual([false, false, false, true]);
   });
 
   it("given a former leader that has not stepped down yet, then the later term counts", () => {

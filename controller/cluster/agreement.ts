@@ -20,8 +20,8 @@ export function isInAgreement(board: string, statuses: BoardStatuses): boolean {
   return status === leader || (status.role === "follower" && status.leader === leader.member);
 }
 
-/** Whether all voters follow the leader, and have committed and applied its whole log. */
-export function isAgreed(statuses: BoardStatuses): boolean {
+/** Whether all voters follow the leader, and have applied its log: all of it, or up to `index`. */
+export function isAgreed(statuses: BoardStatuses, index?: number): boolean {
   const leader = leaderOf(statuses);
   if (leader === null) return false;
   return leader.voters.every((voter) => {
@@ -29,10 +29,19 @@ export function isAgreed(statuses: BoardStatuses): boolean {
     return (
       status?.member === voter &&
       isInAgreement(boardOf(voter), statuses) &&
-      status.appliedIndex === leader.lastIndex &&
-      status.lastIndex === leader.lastIndex
+      status.appliedIndex >= (index ?? leader.lastIndex)
     );
   });
+}
+
+/** Creates `isAgreed` for one wait. Other clients may keep writing, so only the log counts that each leader had at first. */
+export function createAgreement(): (statuses: BoardStatuses) => boolean {
+  let first: BoardStatus | null = null;
+  return (statuses) => {
+    const leader = leaderOf(statuses);
+    if (leader?.term !== first?.term) first = leader;
+    return isAgreed(statuses, first?.lastIndex);
+  };
 }
 
 /** Describes the boards' statuses, and lists voters that do not answer. */
