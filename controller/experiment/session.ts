@@ -9,6 +9,7 @@ import { createRandom, type Random } from "../../device/random.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/model.ts";
 import { chooseSufficientPart, demandLiveness, healPart } from "../../sim/checks/liveness.ts";
+import { demandProgressUnderLoad, type SlowMember } from "../../sim/checks/slow-member.ts";
 import type { LivenessFailure } from "../../sim/checks/violation.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import { quietSessionMs } from "../../sim/cluster/sim-client.ts";
@@ -43,6 +44,8 @@ export type Conditions = WorldConditions & {
   readonly adversarial?: boolean;
   readonly replica?: Partial<ReplicaOptions>;
   readonly raft?: Partial<RaftOptions>;
+  /** After the healed bench has met the demands of liveness, it must also meet them under load, with this slow member. */
+  readonly slowMember?: SlowMember;
 };
 
 type Observers = Pick<WorldSettings, "checkDisk" | "watchLimits" | "watch" | "onTurn">;
@@ -322,7 +325,9 @@ export class Session {
     const part = sparesQuorum ? chooseSufficientPart(world, this.#random.fork("part")) : world.boards;
     if (part === null) return null;
     healPart(world, part);
-    return demandLiveness(world, part) ?? this.#settings.demandMore?.(world) ?? null;
+    const { slowMember, demandMore } = this.#settings;
+    const underLoad = () => slowMember && demandProgressUnderLoad(world, slowMember);
+    return demandLiveness(world, part) ?? underLoad() ?? demandMore?.(world) ?? null;
   }
 
   #result(liveness: LivenessFailure | null, interrupted: boolean): SimulatedRun {

@@ -21,6 +21,7 @@ import { drawLeaderFaults } from "./leader-story.ts";
 import { drawFault, type FaultDraw, faultKinds } from "./random-fault.ts";
 import { expiryWaitsForDisks, leaderDiskHangs, wipedWhileJoining } from "./replica-story.ts";
 import { drawSettings, type Focus, type Settings } from "./settings.ts";
+import { withSlowMember } from "./slow-member.ts";
 import { drawElectionStory, drawSessionStory, drawSnapshotStory, drawStory, type Story } from "./story.ts";
 import { drawTriggeredFault } from "./triggered-fault.ts";
 
@@ -42,7 +43,9 @@ export function drawScenario(seed: number, replication: Replication = "push"): S
   const bench = drawBench(random.fork("bench"));
   const subject = drawSubject(random.fork("focus"));
   const focus = typeof subject === "object" ? "service" : (subject ?? null);
-  const { workload, written, ...conditions } = drawSettings(random.fork("settings"), bench, focus);
+  const settings = drawSettings(random.fork("settings"), bench, focus);
+  const endsUnderLoad = focus === null && random.fork("load").chance(1, 3);
+  const { workload, written, ...conditions } = endsUnderLoad ? withSlowMember(random.fork("slow"), settings) : settings;
   const { quotaBytes, ...withoutQuota } = conditions.replica;
   const service = typeof subject === "object" ? drawService(random, subject, quotaBytes !== undefined) : null;
   const durationUs = drawDurationUs(random.fork("duration"), workload, conditions.raft, service !== null);

@@ -53,10 +53,10 @@ export function settingsOfSeed(seed: number, scenario: Scenario): SimulationSett
 
 /** The conditions that a scenario adds to its experiment. */
 export function conditionsOf(scenario: Scenario): Conditions {
-  const { network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax, service } = scenario;
+  const { network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax, service, slowMember } = scenario;
   const conditions = { adversarial: true, network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax };
   const settings = service === null ? {} : { serviceSettings: { [service.name]: service.settings } };
-  return { ...conditions, differences: scenario.differences, ...settings };
+  return { ...conditions, differences: scenario.differences, ...settings, ...(slowMember && { slowMember }) };
 }
 
 /** The scenario with only the faults of these numbers. */

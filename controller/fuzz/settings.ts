@@ -7,6 +7,7 @@ import { defaultRaftOptions, type RaftOptions } from "../../device/raft/index.ts
 import type { Random } from "../../device/random.ts";
 import { defaultReplicaOptions, type ReplicaOptions, raftTimersOf } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/bench.ts";
+import type { SlowMember } from "../../sim/checks/slow-member.ts";
 import { defaultWorkload, type Mix, type Workload } from "../../sim/cluster/workload.ts";
 import { type DiskTiming, goodDiskTiming } from "../../sim/kernel/disk.ts";
 import { defaultNetworkOptions, type NetworkOptions } from "../../sim/network/network-types.ts";
@@ -25,6 +26,8 @@ export type Settings = {
   readonly disk: DiskTiming;
   readonly diskErrorPpm: number;
   readonly turnUs: number;
+  /** Only in scenarios that end under load. */
+  readonly slowMember?: SlowMember;
 };
 
 type Timers = ReturnType<typeof raftTimersOf>;

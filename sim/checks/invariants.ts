@@ -160,8 +160,8 @@ export class Invariants {
           this.#leadershipTransfers.begun(this.memberOf(board), board.clock.monotonicUs(this.#nowUs()));
         }
         if (event.phase === "asked" && this.#leaseReads) this.situations.add("a leader with a lease hands over");
-        if (event.phase === "asked" && board.replica?.raft?.holdsLease === true) {
-          this.report("a leader that hands over has no lease", board.name, `it asked ${event.to} to campaign`);
+        if (event.phase === "asked" && board.replica?.raft) {
+          this.#reportIfBroken(board, this.#leadershipTransfers.asked(board.replica.raft));
         }
         return;
       case "stopped":

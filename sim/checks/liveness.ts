@@ -159,7 +159,8 @@ function runUntil(world: World, condition: () => boolean, withinUs: number): boo
 
 const stepUs = 50_000;
 
-function describe(world: World): string {
+/** The state of each board, for the detail of a failure. */
+export function describe(world: World): string {
   const boards = world.boards.map((board) => {
     const { status } = board;
     if (status === null) return `${board.name} ${board.state}`;

@@ -1,6 +1,9 @@
-/** Checks that a leader gives up a transfer that does not succeed (§3.10), since it refuses all writes meanwhile. */
+/**
+ * Checks leadership transfers (§3.10). A leader gives up one that does not succeed, since it refuses all writes meanwhile.
+ * Its request to campaign may arrive at any later time, so it has no lease for the rest of its term.
+ */
 
-import type { MemberId, Raft, RaftOptions } from "../../device/raft/index.ts";
+import type { MemberId, Raft, RaftOptions, Term } from "../../device/raft/index.ts";
 import type { BrokenInvariant } from "./violation.ts";
 
 /** A leader's latest transfer: for how long the leader has been active since its begin, and when it last was. */
@@ -13,6 +16,8 @@ const electionTimeoutsMax = 3;
 export class TransferChecks {
   readonly #options: RaftOptions;
   readonly #transfers = new Map<MemberId, Transfer>();
+  /** The latest term in which each leader has asked a successor to campaign. */
+  readonly #askedIn = new Map<MemberId, Term>();
 
   constructor(options: RaftOptions) {
     this.#options = options;
@@ -23,8 +28,26 @@ export class TransferChecks {
     this.#transfers.set(leader, { activeUs: 0, seenAtUs: clockUs });
   }
 
+  /** Checks a leader that asks a successor to campaign. */
+  asked(raft: Raft): BrokenInvariant | null {
+    if (raft.role === "leader") this.#askedIn.set(raft.id, raft.term);
+    return this.#checkLease(raft);
+  }
+
   /** Checks a board that sends a heartbeat. */
   heartbeatSent(raft: Raft, clockUs: number): BrokenInvariant | null {
+    return this.#checkLease(raft) ?? this.#checkAge(raft, clockUs);
+  }
+
+  #checkLease({ id, term, holdsLease }: Raft): BrokenInvariant | null {
+    if (!holdsLease || this.#askedIn.get(id) !== term) return null;
+    return {
+      invariant: "a leader that hands over has no lease",
+      detail: `it asked a successor to campaign in term ${term}`,
+    };
+  }
+
+  #checkAge(raft: Raft, clockUs: number): BrokenInvariant | null {
     const transfer = this.#transfers.get(raft.id);
     if (transfer === undefined) return null;
     if (raft.pending.leadershipTransfers === 0) {

@@ -13,12 +13,13 @@ import { checkKind } from "../checks/fetch-checks.ts";
 import { Board, type Sent, type View } from "./board.ts";
 import { report } from "./broken.ts";
 import { ElectionChecks } from "./election-checks.ts";
+import { Leases } from "./leases.ts";
 import { LogChecks } from "./log-checks.ts";
 import { Mail } from "./mail.ts";
 import { checkTarget } from "./member-checks.ts";
 import { Prefixes } from "./prefix.ts";
 import { ReadChecks } from "./read-checks.ts";
-import type { Setup, Step } from "./steps.ts";
+import type { Input, Setup, Step } from "./steps.ts";
 
 /** Follows the course of a schedule. */
 export type Observer = {
@@ -41,11 +42,14 @@ export class HostileCluster {
   steps = 0;
   current: MemberId = "";
   readonly #observer: Observer | null;
+  /** `null` without lease reads: the boards' clocks are then unrelated. */
+  readonly #leases: Leases | null;
 
   /** `rules` is called at each start of a board. */
   constructor(setup: Setup, rules: () => Rules, observer: Observer | null) {
     this.setup = setup;
     this.#observer = observer;
+    this.#leases = setup.options.leaseReads ? new Leases(setup.options) : null;
     const prefixes = new Prefixes(simpleConfiguration(setup.voters));
     this.logs = new LogChecks(prefixes, this.boards);
     for (const id of setup.boards) this.boards.set(id, new Board(id, setup, prefixes, rules));
@@ -57,6 +61,9 @@ export class HostileCluster {
     if (board === undefined) return;
     this.steps += 1;
     this.current = board.id;
+    if (this.#leases !== null) {
+      this.#input(board, { kind: "pause", us: this.#leases.catchUp(board, "us" in step ? step.us : 0) });
+    }
     if (step.kind === "deliver") {
       const letter = this.mail.seriesOf(step.from, board.id, step.type).at(-1 - step.back);
       if (letter === undefined) return;
@@ -68,6 +75,7 @@ export class HostileCluster {
     }
     this.#check(board);
     if (!step.isBatched) this.#drain(board);
+    this.#leases?.check(this.boards.values());
   }
 
   #deliver(board: Board, sent: Sent): void {
@@ -77,7 +85,7 @@ export class HostileCluster {
     if (acknowledgementOf(sent.message) !== null) this.logs.checkMatches(board);
   }
 
-  #input(board: Board, step: Exclude<Step, { kind: "deliver" }>): void {
+  #input(board: Board, step: Exclude<Input, { kind: "deliver" }>): void {
     const { process, raft, disk } = board;
     switch (step.kind) {
       case "tick":
@@ -98,10 +106,7 @@ export class HostileCluster {
         this.#propose(board, `${this.steps}`.padEnd(step.bytes, "."));
         return;
       case "read":
-        // A lease relies on clocks, so it is requested only where there must be none.
-        if (this.#isAccepted(raft.read(this.steps, !this.setup.options.leaseReads))) {
-          this.reads.accepted(board, this.steps, this.logs.committed.index);
-        }
+        this.#read(board);
         return;
       case "transfer":
         this.#isAccepted(raft.transfer(step.to));
@@ -138,6 +143,14 @@ export class HostileCluster {
     board.raft.saved(id);
   }
 
+  /** Every second read allows a lease, also where there must be none. */
+  #read(board: Board): void {
+    const allowsLease = this.steps % 2 === 0;
+    const isByLease = allowsLease && this.#leases !== null && board.raft.holdsLease;
+    if (!this.#isAccepted(board.raft.read(this.steps, allowsLease))) return;
+    this.reads.accepted(board, this.steps, this.logs.committed.index, isByLease);
+  }
+
   #propose(board: Board, data: string): void {
     const proposed = board.raft.propose(data);
     if (!this.#isAppended(board, proposed)) return;
@@ -147,7 +160,7 @@ export class HostileCluster {
   }
 
   /** Consensus only stores the pinned boards, so any names serve: a change to an odd number of voters sets them. */
-  #changeMembers(board: Board, { voters, learners, autoLeave }: Extract<Step, { kind: "changeMembers" }>): void {
+  #changeMembers(board: Board, { voters, learners, autoLeave }: Extract<Input, { kind: "changeMembers" }>): void {
     const { raft } = board;
     const target = { voters, learners, ...(voters.length % 2 === 1 && { pinned: [`board ${voters.length}`] }) };
     const expected = { pinned: raft.configuration.pinned, ...target };
@@ -227,6 +240,7 @@ export class HostileCluster {
     this.elections.sent(board, message);
     this.elections.checkPromise(board, message, this.setup.options);
     this.reads.sent(board, message);
+    this.#leases?.sent(message);
     const acknowledged = acknowledgementOf(message);
     if (acknowledged !== null) this.logs.acknowledged(board, message.term, acknowledged);
     this.mail.add(sent);

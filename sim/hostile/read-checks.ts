@@ -6,8 +6,8 @@ import type { Board, Process, Sent } from "./board.ts";
 import { report } from "./broken.ts";
 import type { Prefix } from "./prefix.ts";
 
-/** The cluster's commit index when a read was requested, and whether its board led at that time. */
-type Request = { readonly committed: LogIndex; readonly isAtLeader: boolean };
+/** The cluster's commit index when a read was requested, and whether its board led and could use a lease. */
+type Request = { readonly committed: LogIndex; readonly isAtLeader: boolean; readonly isByLease: boolean };
 
 /** The reads of one process. */
 type Reads = {
@@ -32,8 +32,8 @@ export class ReadChecks {
   }
 
   /** Records a read that a board has accepted. Its id is the number of the step. */
-  accepted(board: Board, step: number, committed: LogIndex): void {
-    this.#of(board).waiting.set(step, { committed, isAtLeader: board.process.view.leads });
+  accepted(board: Board, step: number, committed: LogIndex, isByLease: boolean): void {
+    this.#of(board).waiting.set(step, { committed, isAtLeader: board.process.view.leads, isByLease });
   }
 
   /** Records a message before its receiver handles it. */
@@ -71,6 +71,7 @@ export class ReadChecks {
     if (board.raft.mayAnswerRead(result.index) && board.process.machine.state.index < result.index) {
       report("a read sees what was committed before it", `it answers before it has applied entry ${result.index}`);
     }
+    if (request.isByLease) return;
     if (request.isAtLeader) this.#checkConfirmed(board, result.id, result.index);
     else if (answeredAt < result.id)
       report("a read is confirmed by a majority", "its read index is older than the read");

@@ -79,8 +79,12 @@ const trials: Record<Trial, (cluster: HostileCluster, run: FairRun, leader: Boar
     demandCommit(run, leader);
   },
 
-  /** As many disks as possible hang, and the leader restarts. */
+  /** The followers' disks take an election timeout while clients write. Then as many as possible hang, and the leader restarts. */
   stall(_cluster, run, leader) {
+    run.stalled = run.boards.filter((board) => board !== leader);
+    run.isBusy = true;
+    demandStability(run, leader);
+    run.isBusy = false;
     run.stalled = spareBoards(leader, run.boards);
     run.execute(leader, { kind: "propose", bytes: 1 });
     run.execute(leader, { kind: "restart", records: 0 });

@@ -227,13 +227,16 @@ export class Scheduler {
 
   /** Lets a board's election timer run out, mostly after the followers have stopped to protect their leader. */
   #timeOut(board: Board): void {
-    const { electionTimeoutMinUs, electionTimeoutMaxUs } = this.#cluster.setup.options;
+    const { electionTimeoutMinUs, electionTimeoutMaxUs, leaseReads } = this.#cluster.setup.options;
     if (this.#random.chance(3, 4)) {
       for (const other of this.#boards) {
         if (other.raft.role === "follower") this.#input(other, { kind: "pause", us: electionTimeoutMinUs });
       }
     }
-    this.#input(board, { kind: "tick", us: electionTimeoutMaxUs });
+    // A lease must hold against the earliest election, which a hint causes.
+    const isEarly = leaseReads && this.#random.chance(2, 3);
+    if (isEarly) this.#input(board, { kind: "forgetLeader" });
+    this.#input(board, { kind: "tick", us: isEarly ? electionTimeoutMinUs : electionTimeoutMaxUs });
   }
 
   #input({ id }: Board, input: Input): void {

@@ -111,7 +111,7 @@ function drawOptions(random: Random): RaftOptions {
     heartbeatUs: random.pick([50_000, 100_000, 150_000, 150_000]),
     firstElectionTimeoutMinUs: random.pick([1_000, 100_000, 300_000]),
     batchIntervalUs: random.pick([0, 0, 10_000, 100_000]),
-    leaseReads: random.chance(1, 5),
+    leaseReads: random.chance(1, 4),
     entryBytesMax: limit("entryBytesMax", 50),
     appendEntriesMax: limit("appendEntriesMax", 1, 1, 2, 3),
     appendBytesMax: limit("appendBytesMax", 1, 100, 300),
