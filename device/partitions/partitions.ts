@@ -16,8 +16,10 @@ export interface Partitions {
   isBusy(at: PartitionId): boolean;
   /** Appends one batch that the gateway has checked. With `acks` 0, `done` is called at once. */
   produce(request: Produce, nowUs: number, done: (result: Outcome<Produced>) => void): void;
-  /** The range that consumers may read. */
+  /** The committed range. It fails while an earlier leader may have shown a higher watermark (KIP-207). */
   offsets(at: PartitionId): Outcome<Offsets>;
+  /** The range that consumers may read: that of `offsets`, or as much of it as a new leader knows to be committed. */
+  readable(at: PartitionId): Outcome<Offsets>;
   /** Reads whole batches below the high watermark: at most `bytesMax`, or one larger batch. Never waits for records. */
   read(at: PartitionId, offset: number, bytesMax: number, done: (result: Outcome<Batches>) => void): void;
   /** Finds the first record below the high watermark with at least this timestamp. */

@@ -130,7 +130,8 @@ class Scenario {
   #maintain(): void {
     this.#nowMs += 700;
     if (this.#random.chance(2, 3)) this.#highWatermark = this.#safeOffset;
-    this.bench.log.maintain(this.#nowMs, this.#highWatermark);
+    const times = { nowMs: this.#nowMs, highWatermark: this.#highWatermark };
+    this.bench.log.maintain({ ...times, isLeader: true, neededOffset: Infinity });
   }
 
   #truncate(): void {

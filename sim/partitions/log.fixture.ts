@@ -94,7 +94,7 @@ export class LogBench {
   /** Calls `maintain` three times: to close a segment, to act on it, and to start the time of tombstones. */
   maintain(nowMs: number, highWatermark = this.log.endOffset): void {
     for (let round = 0; round < 3; round += 1) {
-      this.log.maintain(nowMs, highWatermark);
+      this.log.maintain({ nowMs, highWatermark, isLeader: true, neededOffset: Infinity });
       this.settle();
     }
   }

@@ -261,13 +261,52 @@ describe("recovery", () => {
 describe("deletion", () => {
   test("given expired records, then segments go up to the high watermark, and the end offset stays", () => {
     const bench = sixBatches({ retentionMs: 10_000 });
-    bench.maintain(12_500);
-    expect(bench.log.startOffset).toBe(2);
-    bench.maintain(20_000, 5);
-    expect(bench.log.startOffset).toBe(4);
-    bench.maintain(20_000);
+    const startAt = (nowMs: number, highWatermark: number): number => {
+      bench.maintain(dayMs + nowMs, highWatermark);
+      return bench.log.startOffset;
+    };
+    expect([startAt(0, 2), startAt(10_000, 5), startAt(10_001, 5), startAt(90_000, 6)]).toEqual([0, 0, 2, 4]);
+    bench.maintain(dayMs + 100_001);
     bench.cutPower();
     expect([bench.log.startOffset, bench.log.endOffset, bench.log.sizeBytes]).toEqual([6, 6, 0]);
+  });
+
+  /** A log whose records were 9 s old at its checkpoint. */
+  function agedBatches(): LogBench {
+    const bench = sixBatches({ retentionMs: 10_000 });
+    for (const nowMs of [0, 9_000]) bench.maintain(nowMs);
+    bench.logs.checkpoint(9_000);
+    bench.settle();
+    return bench;
+  }
+
+  test("given a restart with any clock, then the high watermark and the ages go on from the checkpoint", () => {
+    const bench = agedBatches();
+    bench.cutPower();
+    for (const nowMs of [dayMs, dayMs + 1_000]) bench.maintain(nowMs);
+    expect([bench.log.recoveredHighWatermark, bench.log.startOffset]).toEqual([6, 0]);
+    bench.maintain(dayMs + 1_001);
+    expect(bench.log.startOffset).toBe(6);
+  });
+
+  test.each([false, true])(
+    "given other records at the same offsets, then they are new; with a restart: %s",
+    (restarts) => {
+      const bench = agedBatches();
+      bench.value((done) => bench.log.truncate(4, done));
+      bench.write([batchOf(["k=new", "k=newer"])], 1);
+      if (restarts) bench.cutPower();
+      for (const nowMs of [9_000, 19_000]) bench.maintain(nowMs);
+      expect([bench.log.recoveredHighWatermark, bench.texts().slice(-2)]).toEqual([0, ["4:k=new", "5:k=newer"]]);
+    },
+  );
+
+  test("given a damaged checkpoint, then the records stay, and count as new", () => {
+    const bench = agedBatches();
+    bench.edit("checkpoint", flipped(50));
+    bench.cutPower();
+    for (const nowMs of [0, 10_000]) bench.maintain(nowMs);
+    expect([bench.log.recoveredHighWatermark, bench.texts().length]).toEqual([0, 6]);
   });
 
   test("given a limit for the size, then at least that much stays, and so does the open segment", () => {

@@ -20,7 +20,7 @@ test("given a partition on real files, then it can be truncated, compacted, open
   first.logs.flush();
   expect(await resultOf((done) => first.log.truncate(5, done))).toMatchObject({ ok: true });
   const { sizeBytes } = first.log;
-  first.log.maintain(0, 5);
+  first.log.maintain({ nowMs: 0, highWatermark: 5, isLeader: true, neededOffset: Infinity });
   await expect.poll(() => first.log.sizeBytes).toBeLessThan(sizeBytes);
   await first.disk.close();
 

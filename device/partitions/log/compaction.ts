@@ -10,7 +10,7 @@ import { indexFile } from "./names.ts";
 import { type ProducerBatch, Producers } from "./producers.ts";
 import type { RecordWalker } from "./record-walker.ts";
 import { readIndex } from "./recovery.ts";
-import { ageOf, type Round } from "./retention.ts";
+import type { Round } from "./retention.ts";
 import { encodeIndex, Segment, segmentBytesMax } from "./segment.ts";
 import { damageMessage, type StoredLog } from "./stored-log.ts";
 import { attempt, DiskFailure, type Task, wait } from "./task.ts";
@@ -86,16 +86,18 @@ export class Compactor {
   }
 
   /** The end of the records that are committed, and old enough. */
-  #boundOffset({ nowMs, highWatermark, settings: { compactionLagMs } }: Round): number {
+  #boundOffset({ ages, highWatermark, settings: { compactionLagMs } }: Round): number {
     if (compactionLagMs === 0) return highWatermark;
     const { closed, open } = this.#stored;
-    const young = closed.find((each) => each.endOffset > this.cleanOffset && ageOf(each, nowMs) < compactionLagMs);
+    const young = closed.find(
+      ({ endOffset }) => endOffset > this.cleanOffset && ages.below(endOffset) < compactionLagMs,
+    );
     return Math.min(highWatermark, (young ?? open).baseOffset);
   }
 
-  #expired({ nowMs, settings }: Round): number {
+  #expired({ nowMs, neededOffset, settings }: Round): number {
     const { offset = 0, sinceMs = null } = this.#tombstones ?? {};
-    return sinceMs !== null && nowMs - sinceMs >= settings.tombstoneMs ? offset : 0;
+    return sinceMs !== null && nowMs - sinceMs >= settings.tombstoneMs && offset <= neededOffset ? offset : 0;
   }
 
   /** Adds the keys of the next segment. Returns whether another one may follow. */

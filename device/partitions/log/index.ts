@@ -8,12 +8,14 @@
  *     partition1.LOG.BASE.index                describes a closed segment, so that a start need not read it
  *     partition1.LOG.start                     the start offset, after `deleteBefore`
  *     partition1.LOG.lost                      empty; exists from a loss of durable batches until the next flush
+ *     checkpoint                               the high watermarks and the ages of all logs, a few seconds or minutes ago
  *
  * A frame is two big-endian uint32 and a batch as received. The first number is the CRC-32C of the next 25 bytes, XOR
  * the frame's position; it protects the base offset and the epoch, which the batch's own checksum leaves out. The second
  * is the durable length of the file when the frame was written; it distinguishes a torn write from later damage.
  *
- * Index and start are JSON in sealed text (`storage/sealed-text.ts`). The start has `log` and `startOffset`. An index has:
+ * The other files are JSON in sealed text (`storage/sealed-text.ts`). The start has `log` and `startOffset`. The
+ * checkpoint has a list of [end offset, epoch, age in ms] for each LOG. An index has:
  *
  *     log, baseOffset, generation, endOffset, sizeBytes, newestMs
  *     positions, offsets, times   a frame in every 64 KiB, with the end offset and the newest timestamp before it
@@ -31,6 +33,7 @@ export {
   type LogDamage,
   type LogSettings,
   type Logs,
+  type Maintenance,
   type Read,
   type Refusal,
   type SequenceCheck,

@@ -14,6 +14,8 @@ export interface Logs {
   remove(name: string, done: Done<null>): void;
   /** Starts to write all that was appended, with one flush for each log. Call it at the end of each turn. */
   flush(): void;
+  /** Saves the high watermarks and the ages of all logs, if that is due. Call it after their `maintain`. */
+  checkpoint(nowMs: number): void;
 }
 
 /**
@@ -28,14 +30,18 @@ export interface Log {
   readonly endOffset: number;
   /** Records below this offset survive a power cut. */
   readonly durableOffset: number;
+  /** A high watermark that the log had before this start; 0 if none is known. */
+  readonly recoveredHighWatermark: number;
   /** The leader epoch of the last batch; -1 if there is none. */
   readonly lastEpoch: number;
   /** The size of the durable batches on the disk. */
   readonly sizeBytes: number;
   /** What the last recovery cut off, at the start or in `truncate`. Each start repeats a loss until the next flush. */
   readonly damage: LogDamage | null;
-  /** Why a follower's `append` would fail now; `null` if it would succeed. A leader's needs more room on the disk. */
+  /** Why a follower's `append` would fail now; `null` if it would succeed. */
   readonly refusal: Refusal | null;
+  /** Whether the disk works, and has the room for a leader's `append`, which needs more than a follower's. */
+  readonly canLead: boolean;
   /** Not stored: set them after each start. Until then, nothing is deleted. */
   settings: LogSettings;
 
@@ -71,12 +77,21 @@ export interface Log {
   reset(offset: number, done: Done<null>): void;
   /** Durably raises `startOffset` to `offset`, but not above `endOffset`, and deletes the segments below it. */
   deleteBefore(offset: number, done: Done<null>): void;
-  /**
-   * Starts what is due: retries after disk errors, retention and compaction below `highWatermark`, expiry of producers.
-   * Call it about once a second. `nowMs` is the time since 1970, as in records.
-   */
-  maintain(nowMs: number, highWatermark: number): void;
+  /** Starts what is due: retries after disk errors, retention, compaction, expiry of producers. Call it every second. */
+  maintain(maintenance: Maintenance): void;
 }
+
+/** What `Log.maintain` needs from the log's owner. */
+export type Maintenance = {
+  /** On the board's monotonic clock. */
+  readonly nowMs: number;
+  /** Only the records below it age, and may be deleted. */
+  readonly highWatermark: number;
+  /** Only a leader applies the limits of retention. Its followers adopt its start. */
+  readonly isLeader: boolean;
+  /** A follower still needs the tombstones from this offset on. */
+  readonly neededOffset: number;
+};
 
 /** A topic's settings, with Kafka's meanings. `Infinity` turns a limit off. */
 export type LogSettings = {

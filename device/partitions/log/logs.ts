@@ -3,6 +3,7 @@
 import { groupBy } from "../../lists.ts";
 import type { DiskError, DiskRoom, Done, SegmentDisk } from "../../storage/index.ts";
 import type { Batch, Decompressors } from "../batch/index.ts";
+import { type Checkpoint, CheckpointWriter, readCheckpoint, type SavedMark } from "./checkpoint.ts";
 import type { Log, Logs } from "./log.ts";
 import { hasUnknownFormat, logNamePattern, logOf } from "./names.ts";
 import { emptyLog, type Recovered, recover } from "./recovery.ts";
@@ -42,8 +43,11 @@ function* recoverAll(disk: SegmentDisk, options: LogsOptions): Task<Logs> {
     const message = `${unknown} has a format that this version cannot read. Start the version that wrote it.`;
     throw new DiskFailure({ kind: "failed", message });
   }
-  const logs = new DiskLogs(disk, options);
-  for (const [name, own] of groupBy(files, logOf)) if (name !== null) logs.add(name, yield* recover(disk, name, own));
+  const checkpoint = yield* readCheckpoint(disk, files);
+  const logs = new DiskLogs(disk, options, checkpoint);
+  for (const [name, own] of groupBy(files, logOf)) {
+    if (name !== null) logs.add(name, yield* recover(disk, name, own), checkpoint.get(name));
+  }
   return logs;
 }
 
@@ -57,8 +61,10 @@ class DiskLogs implements Logs {
   readonly #shared: Shared;
   /** The logs with appends since the last `flush`. */
   readonly #appended = new Set<ReplicaLog>();
+  readonly #writer: CheckpointWriter;
 
-  constructor(disk: SegmentDisk, options: LogsOptions) {
+  constructor(disk: SegmentDisk, options: LogsOptions, checkpoint: Checkpoint) {
+    this.#writer = new CheckpointWriter(disk, checkpoint);
     this.#shared = {
       disk,
       decompressors: options.decompressors ?? {},
@@ -86,9 +92,9 @@ class DiskLogs implements Logs {
     return this.all.get(name) ?? this.add(name, emptyLog(name, 0));
   }
 
-  add(name: string, recovered: Recovered): Log {
+  add(name: string, recovered: Recovered, marks: readonly SavedMark[] = []): Log {
     if (!logNamePattern.test(name)) throw new RangeError(`${JSON.stringify(name)} is not a valid name for a log.`);
-    const log = new ReplicaLog(this.#shared, name, recovered);
+    const log = new ReplicaLog(this.#shared, name, recovered, marks);
     this.all.set(name, log);
     return log;
   }
@@ -106,6 +112,13 @@ class DiskLogs implements Logs {
     const logs = [...this.#appended];
     this.#appended.clear();
     for (const log of logs) log.write();
+  }
+
+  checkpoint(nowMs: number): void {
+    this.#writer.save(nowMs, () => {
+      const all = [...this.all].map(([name, log]) => [name, log.savedMarks()] as const);
+      return new Map(all.filter(([, marks]) => marks.length > 0));
+    });
   }
 
   /** Halving all tails takes most from the largest, and makes room for many appends at once. */

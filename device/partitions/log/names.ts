@@ -5,6 +5,9 @@ const label = "partition1";
 /** What the names of logs consist of. */
 export const logNamePattern = /^[a-z0-9-]{1,100}$/;
 
+/** The one file that belongs to all logs. */
+export const checkpointFile = "checkpoint";
+
 /** The file with a segment's batches. */
 export function batchesFile(log: string, baseOffset: number, generation: number): string {
   return `${label}.${log}.${digits(baseOffset)}.${generation}.batches`;

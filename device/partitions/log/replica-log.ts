@@ -4,9 +4,11 @@ import { countLeading } from "../../lists.ts";
 import { success } from "../../storage/disk.ts";
 import type { DiskError, DiskResult, DiskRoom, Done, SegmentDisk } from "../../storage/index.ts";
 import { type Batch, type BatchHeader, type Decompressors, readBatchHeader, stampBatch } from "../batch/index.ts";
+import { Ages } from "./ages.ts";
+import type { SavedMark } from "./checkpoint.ts";
 import { Compactor } from "./compaction.ts";
 import { frameOf, prefixBytes, stepBytes } from "./frames.ts";
-import type { Log, LogDamage, Read, Refusal, SequenceCheck, TimedOffset } from "./log.ts";
+import type { Log, LogDamage, LogSettings, Maintenance, Read, Refusal, SequenceCheck, TimedOffset } from "./log.ts";
 import { defaultLogSettings } from "./log.ts";
 import { lostFile } from "./names.ts";
 import { Producers } from "./producers.ts";
@@ -56,8 +58,10 @@ const almostFull: DiskError = {
 export class ReplicaLog implements Log {
   readonly name: string;
   readonly tail: Tail;
-  settings = defaultLogSettings;
+  readonly recoveredHighWatermark: number;
   endOffset = 0;
+  #settings = defaultLogSettings;
+  readonly #ages: Ages;
   readonly #shared: Shared;
   readonly #stored: StoredLog;
   /** Both include the batches that are not durable. Epochs may start below `startOffset`. */
@@ -77,13 +81,27 @@ export class ReplicaLog implements Log {
   #pendingSinceMs: number | null = null;
   #compactionFailedMs = -Infinity;
 
-  constructor(shared: Shared, name: string, recovered: Recovered) {
+  constructor(shared: Shared, name: string, recovered: Recovered, saved: readonly SavedMark[]) {
     this.name = name;
     this.tail = new Tail(shared.memory);
     this.#shared = shared;
     this.#stored = new StoredLog(shared.disk, name, recovered);
     this.#compactor = this.#createCompactor();
     this.#derive();
+    const valid = saved.filter(([offset, epoch]) => offset <= this.endOffset && this.#epochBelow(offset) === epoch);
+    this.#ages = new Ages(valid.map(([offset, , ageMs]) => ({ offset, ageMs })));
+    // A log that has lost committed records must not pass its end off as the high watermark.
+    this.recoveredHighWatermark = valid.at(-1) === saved.at(-1) ? (valid.at(-1)?.[0] ?? 0) : 0;
+  }
+
+  get settings(): LogSettings {
+    return this.#settings;
+  }
+
+  set settings(settings: LogSettings) {
+    const startsFlushing = settings.flushes && !this.#settings.flushes;
+    this.#settings = settings;
+    if (startsFlushing) this.write();
   }
 
   get startOffset(): number {
@@ -111,6 +129,10 @@ export class ReplicaLog implements Log {
     if (this.#room === "none") return "full";
     const isBehind = this.#shared.memory.pendingBytes >= this.#shared.memoryBytesMax / 2;
     return isBehind || this.#isCut ? "busy" : null;
+  }
+
+  get canLead(): boolean {
+    return this.#fault === null && this.#room === "ample";
   }
 
   get #room(): DiskRoom {
@@ -179,7 +201,8 @@ export class ReplicaLog implements Log {
     this.#start(this.#exclusively(this.#deleteBefore(offset)), done);
   }
 
-  maintain(nowMs: number, highWatermark: number): void {
+  maintain(maintenance: Maintenance): void {
+    const { nowMs, highWatermark, isLeader } = maintenance;
     if (this.#isCut) {
       if (this.#fault !== null) this.#once("retry", this.#exclusively(this.#runCuts()));
       return;
@@ -190,11 +213,22 @@ export class ReplicaLog implements Log {
       this.#mustFlush = true;
       this.write();
     }
-    const round = { nowMs, highWatermark, settings: { ...this.settings, segmentBytes: this.#segmentBytes } };
+    const { closed, open } = this.#stored;
+    const agedOffsets = [...closed.map(({ endOffset }) => endOffset), open.baseOffset + 1];
+    this.#ages.advance(nowMs, Math.min(highWatermark, this.durableOffset), agedOffsets);
+    const limits = isLeader ? {} : { retentionMs: Infinity, retentionBytes: Infinity };
+    const settings = { ...this.settings, ...limits, segmentBytes: this.#segmentBytes };
+    const round = { ...maintenance, settings, ages: this.#ages };
     this.#once("retention", this.#stored.locks.closed.hold(this.#retain(round)));
     const mayCompact = this.settings.compacts && nowMs - this.#compactionFailedMs >= compactAgainAfterMs;
     if (!mayCompact || !this.#compactor.isDue(round)) return;
     this.#once("compaction", this.#shared.locks.compaction.hold(this.#compact(this.#compactor, round)));
+  }
+
+  /** This log's part of the checkpoint. */
+  savedMarks(): readonly SavedMark[] {
+    const marks = this.#ages.marks.filter(({ offset }) => offset > this.startOffset);
+    return marks.map(({ offset, ageMs }) => [offset, this.#epochBelow(offset), ageMs]);
   }
 
   /** Writes the appended batches. Those that arrive during a flush share the next one. */
@@ -202,6 +236,11 @@ export class ReplicaLog implements Log {
     if (this.#queued.has("write")) return;
     this.#queued.add("write");
     this.#start(this.#stored.locks.access.hold(this.#writeQueued()));
+  }
+
+  /** The leader epoch of the last batch that starts below `offset`; -1 if there is none. */
+  #epochBelow(offset: number): number {
+    return this.#epochs[countLeading(this.#epochs, (start) => start.offset < offset) - 1]?.epoch ?? -1;
   }
 
   get #segmentBytes(): number {
@@ -329,6 +368,7 @@ export class ReplicaLog implements Log {
       this.#cuts.shift();
       this.#fault = null;
       this.#derive();
+      this.#ages.truncate(this.durableOffset);
     }
     if (this.tail.pendingBytes > 0) this.write();
   }

@@ -1,13 +1,13 @@
 /** Deletes the oldest segments of a log: by age, by size, and on request. The caller holds `locks.closed`. */
 
-import type { LogSettings } from "./log.ts";
+import type { Ages } from "./ages.ts";
+import type { LogSettings, Maintenance } from "./log.ts";
 import type { LogRules } from "./rules.ts";
-import type { Segment } from "./segment.ts";
 import type { StoredLog } from "./stored-log.ts";
 import type { Task } from "./task.ts";
 
-/** The arguments of `Log.maintain`, with the log's settings. */
-export type Round = { readonly nowMs: number; readonly highWatermark: number; readonly settings: LogSettings };
+/** The arguments of `Log.maintain`, with the log's settings and ages. */
+export type Round = Maintenance & { readonly settings: LogSettings; readonly ages: Ages };
 
 /** Deletes the segments that are due, then closes the open one if it is full, old or expired. */
 export function* retain(stored: StoredLog, round: Round, rules: LogRules): Task<void> {
@@ -16,9 +16,9 @@ export function* retain(stored: StoredLog, round: Round, rules: LogRules): Task<
   yield* stored.sweep();
   const { open, startOffset } = stored;
   if (open.sizeBytes === 0) return;
-  const { segmentBytes, segmentMs, retentionMs } = round.settings;
-  open.seenMs ??= round.nowMs;
-  const isOld = round.nowMs - open.seenMs >= segmentMs || ageOf(open, round.nowMs) > retentionMs;
+  const { ages, settings } = round;
+  const { segmentBytes, segmentMs, retentionMs } = settings;
+  const isOld = ages.below(open.baseOffset + 1) >= segmentMs || ages.below(open.endOffset) > retentionMs;
   if (isOld || open.sizeBytes >= segmentBytes || open.endOffset <= startOffset) {
     yield* stored.locks.access.hold(stored.roll());
   }
@@ -34,7 +34,7 @@ export function* deleteBefore(stored: StoredLog, offset: number, flush: Task<voi
   yield* stored.saveStart(offset);
 }
 
-function* dropDue(stored: StoredLog, { nowMs, highWatermark, settings }: Round, rules: LogRules): Task<void> {
+function* dropDue(stored: StoredLog, { ages, highWatermark, settings }: Round, rules: LogRules): Task<void> {
   let laterBytes = stored.sizeBytes;
   let count = 0;
   for (const segment of [...stored.closed, stored.open]) {
@@ -42,17 +42,11 @@ function* dropDue(stored: StoredLog, { nowMs, highWatermark, settings }: Round, 
     laterBytes -= segment.sizeBytes;
     const { endOffset } = segment;
     const isOpen = segment === stored.open;
-    const ageMs = ageOf(segment, nowMs);
+    const ageMs = ages.below(endOffset);
     const oldest = { isOpen, endOffset, ageMs, laterBytes, logStartOffset: stored.startOffset, highWatermark };
     if (!rules.mustDeleteSegment(oldest, settings)) break;
     if (isOpen) yield* stored.roll();
     count += 1;
   }
   stored.dropOldest(count);
-}
-
-/** Records without timestamps are as old as their segment, counted from the board's start. */
-export function ageOf(segment: Segment, nowMs: number): number {
-  segment.seenMs ??= nowMs;
-  return nowMs - (segment.newestMs < 0 ? segment.seenMs : segment.newestMs);
 }

@@ -6,7 +6,7 @@ import type { LogSettings } from "./log.ts";
 export type OldestSegment = {
   readonly isOpen: boolean;
   readonly endOffset: number;
-  /** The age of its newest record. */
+  /** How long its newest record has been committed. */
   readonly ageMs: number;
   /** The size of the log without it. */
   readonly laterBytes: number;

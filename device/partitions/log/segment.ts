@@ -31,8 +31,6 @@ export class Segment {
   sizeBytes = 0;
   /** The highest timestamp; -1 if no record has one. */
   newestMs = -1;
-  /** When `Log.maintain` first saw it with batches. Not stored. */
-  seenMs: number | null = null;
   /** Where each epoch starts within this segment. */
   epochs: EpochStart[] = [];
   points: Points = { positions: [], offsets: [], times: [] };

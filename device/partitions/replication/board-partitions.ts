@@ -22,7 +22,7 @@ import { parseHeader } from "./messages.ts";
 import { nameOf } from "./replica.ts";
 import { Responder } from "./responder.ts";
 import { Roles } from "./roles.ts";
-import { defaultReplicationSettings, maintenanceUs, type ReplicationSettings, slowed, tickUs } from "./settings.ts";
+import { defaultReplicationSettings, type ReplicationSettings, slowed, tickUs } from "./settings.ts";
 
 /** The implementation of `Partitions`, which documents the methods. */
 export class BoardPartitions implements Partitions {
@@ -72,6 +72,11 @@ export class BoardPartitions implements Partitions {
   }
 
   offsets(at: PartitionId): Outcome<Offsets> {
+    const leader = this.#informedLeaderOf(at);
+    return leader instanceof Leader ? { error: null, ...this.#offsetsOf(leader) } : { error: leader };
+  }
+
+  readable(at: PartitionId): Outcome<Offsets> {
     const leader = this.#readableLeaderOf(at);
     return leader instanceof Leader ? { error: null, ...this.#offsetsOf(leader) } : { error: leader };
   }
@@ -86,7 +91,10 @@ export class BoardPartitions implements Partitions {
       if (this.#leaderOf(at) !== leader) return done({ error: "notLeader" });
       this.#roles.onRead(leader.replica, offset, read);
       if (read.kind === "batches") return done({ error: null, batches: read.batches, ...this.#offsetsOf(leader) });
-      return done({ error: read.kind === "out-of-range" ? "offsetOutOfRange" : "storage" });
+      if (read.kind !== "out-of-range") return done({ error: "storage" });
+      // A follower may still turn out to have a longer log.
+      const isCertain = leader.knowsHighWatermark || offset < leader.replica.log.startOffset;
+      return done({ error: isCertain ? "offsetOutOfRange" : "leaderNotAvailable" });
     });
   }
 
@@ -96,8 +104,10 @@ export class BoardPartitions implements Partitions {
       done({ error: leader });
       return;
     }
+    const { knowsHighWatermark } = leader;
     leader.replica.log.findTime(timestampMs, this.#offsetsOf(leader).highWatermark, (result) => {
       if (this.#leaderOf(at) !== leader) done({ error: "notLeader" });
+      else if (result.ok && result.value === null && !knowsHighWatermark) done({ error: "leaderNotAvailable" });
       else done(result.ok ? { error: null, found: result.value } : { error: "storage" });
     });
   }
@@ -113,7 +123,7 @@ export class BoardPartitions implements Partitions {
     done: (result: Outcome<{ readonly startOffset: number }>) => void,
   ): void {
     this.#input(nowUs);
-    const leader = this.#readableLeaderOf(request);
+    const leader = this.#informedLeaderOf(request);
     if (leader instanceof Leader) leader.deleteRecords(request, nowUs, done);
     else done({ error: leader });
   }
@@ -177,8 +187,8 @@ export class BoardPartitions implements Partitions {
     this.#nextTickUs = nowUs + tickUs;
     for (const leader of roles.leaders.values()) leader.tick(nowUs);
     if (nowUs >= this.#nextMaintenanceUs) {
-      this.#nextMaintenanceUs = nowUs + maintenanceUs;
-      roles.maintain();
+      this.#nextMaintenanceUs = nowUs + this.#settings.maintenanceMs * 1_000;
+      roles.maintain(nowUs);
       const boards = roles.removedBoards();
       if (boards.length > 0) commands.push({ op: "remove", boards });
     }
@@ -225,6 +235,11 @@ export class BoardPartitions implements Partitions {
   }
 
   #readableLeaderOf(at: PartitionId): Leader | PartitionError {
+    const leader = this.#leaderOf(at);
+    return leader instanceof Leader && !leader.isReadable(this.#nowUs) ? "leaderNotAvailable" : leader;
+  }
+
+  #informedLeaderOf(at: PartitionId): Leader | PartitionError {
     const leader = this.#leaderOf(at);
     return leader instanceof Leader && !leader.knowsHighWatermark ? "leaderNotAvailable" : leader;
   }

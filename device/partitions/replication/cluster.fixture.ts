@@ -13,6 +13,7 @@ import {
 } from "../../machine/topics/index.ts";
 import { Upkeep, upkeepRules } from "../../replica/upkeep.ts";
 import { asciiBytes, readAscii } from "../../storage/ascii.ts";
+import type { DiskRoom } from "../../storage/index.ts";
 import { batchesIn, type ProducerStamp, readRecords, writeBatch } from "../batch/index.ts";
 import {
   BoardPartitions,
@@ -46,12 +47,13 @@ export type StoredRecord = { readonly offset: number; readonly epoch: number; re
 /** A request to produce. `result` is `null` while it waits. */
 export type Write = { readonly value: string; readonly partition: number; result: Outcome<Produced> | null };
 
-/** By default: `acks=all`, the first partition, no producer id, and 30 s. */
+/** By default: `acks=all`, the first partition, no producer id, 30 s, and the present time. */
 export type WriteOptions = {
   readonly acks?: 0 | 1 | -1;
   readonly partition?: number;
   readonly producer?: ProducerStamp;
   readonly timeoutMs?: number;
+  readonly timestampMs?: number;
 };
 
 type Process = {
@@ -73,6 +75,10 @@ export class Cluster {
   readonly running = new Map<Name, Process>();
   readonly writes: Write[] = [];
   readonly warnings: string[] = [];
+  /** How far each wall clock is ahead. */
+  readonly aheadMs = { a: 0, b: 0, c: 0 };
+  /** A scarce disk takes records from a leader, but none from clients. */
+  readonly rooms: Record<Name, DiskRoom> = { a: "ample", b: "ample", c: "ample" };
   nowUs = 0;
   topic = 0;
   members: readonly Name[] = names;
@@ -146,15 +152,17 @@ export class Cluster {
     return this.#commit({ isUpkeep: false, command });
   }
 
-  /** Sends a batch with one record for each word of `value`. */
+  /** Sends a batch with one record for each word of `value`. `k=v` has the key `k`, and `k=` is its tombstone. */
   produce(
     name: Name,
     value: string,
-    { acks = -1, partition = 0, producer, timeoutMs = 30_000 }: WriteOptions = {},
+    { acks = -1, partition = 0, producer, timeoutMs = 30_000, timestampMs }: WriteOptions = {},
   ): Write {
-    const records = value
-      .split(" ")
-      .map((word) => ({ timestamp: Math.floor(this.nowUs / 1_000), key: null, value: asciiBytes(word) }));
+    const records = value.split(" ").map((word) => ({
+      timestamp: timestampMs ?? Math.floor(this.nowUs / 1_000),
+      key: word.includes("=") ? asciiBytes(word.slice(0, word.indexOf("="))) : null,
+      value: word.endsWith("=") ? null : asciiBytes(word),
+    }));
     const write: Write = { value, partition, result: null };
     this.writes.push(write);
     this.on(name).produce(
@@ -189,13 +197,16 @@ export class Cluster {
   records(name: Name, partition = 0): StoredRecord[] {
     const log = this.#process(name).logs.log(nameOf(this.topic, partition));
     const records: StoredRecord[] = [];
-    for (let offset = log.startOffset; offset < log.endOffset; offset = (records.at(-1)?.offset ?? Infinity) + 1) {
-      const count = records.length;
+    for (let offset = log.startOffset; offset < log.endOffset; ) {
+      const batches: Uint8Array[] = [];
       log.read(offset, log.endOffset, 1 << 20, (read) =>
-        records.push(...recordsIn(read.kind === "batches" ? read.batches : [])),
+        batches.push(...(read.kind === "batches" ? read.batches : [])),
       );
-      if (records.length === count) this.disks[name].settle();
-      if (records.length === count) throw new Error(`${name} cannot read offset ${offset}.`);
+      if (batches.length === 0) this.disks[name].settle();
+      const last = batches.flatMap((bytes) => [...batchesIn(bytes)]).at(-1);
+      if (last === undefined) throw new Error(`${name} cannot read offset ${offset}.`);
+      records.push(...recordsIn(batches));
+      offset = last.header.lastOffset + 1;
     }
     return records.filter(({ offset }) => offset >= log.startOffset);
   }
@@ -238,10 +249,10 @@ export class Cluster {
         disk: `disk-${this.#diskIds[name]}`,
         topics: () => machine,
         members: () => this.members,
-        wallMs: () => Math.floor(this.nowUs / 1_000),
+        wallMs: () => Math.floor(this.nowUs / 1_000) + this.aheadMs[name],
         warn: (message: string) => this.warnings.push(`${name}: ${message}`),
       };
-      openLogs(this.disks[name], { decompressors: {} }, (result) => {
+      openLogs(this.disks[name], { roomAfter: () => this.rooms[name] }, (result) => {
         if (!result.ok) throw new Error(result.error.message);
         const partitions = new BoardPartitions(
           { ...host, logs: result.value },
@@ -346,7 +357,7 @@ export function recordsIn(batches: readonly Uint8Array[]): StoredRecord[] {
       return records.map(({ offset, value }) => ({
         offset,
         epoch: batch.header.leaderEpoch,
-        value: value === null ? "" : readAscii(value, 0, value.length),
+        value: value === null ? "(deleted)" : readAscii(value, 0, value.length),
       }));
     });
 }

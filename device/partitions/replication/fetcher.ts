@@ -1,6 +1,6 @@
 /** The following side of the link to one leader board: one fetch for all partitions that it leads. */
 
-import { batchesIn } from "../batch/index.ts";
+import { type Batch, batchesIn } from "../batch/index.ts";
 import type { DivergedPart, Fetch, Fetched, FetchedPart, FetchPart } from "./messages.ts";
 import { nameOf, type Replica } from "./replica.ts";
 import type { ReplicationRules } from "./rules.ts";
@@ -24,13 +24,17 @@ export class Fetcher {
   /** The fetch to send now: for a new round, with new offsets, or as a repetition. Otherwise `null`. */
   next(epoch: number, nowUs: number): Fetch | null {
     const parts: FetchPart[] = [];
-    for (const replica of this.replicas.values()) if (!replica.isChanging) parts.push(partOf(replica));
+    let isFull = false;
+    for (const replica of this.replicas.values()) {
+      if (!replica.isChanging) parts.push(partOf(replica));
+      isFull ||= !replica.log.canLead;
+    }
     if (parts.length === 0) return null;
     const sent = this.#sent?.epoch === epoch ? this.#sent : null;
     const isOverdue = sent !== null && nowUs - this.#waitingSinceUs >= tickUs;
     if (sent !== null && !isOverdue && areSame(sent.parts, parts)) return null;
     if (sent === null || isOverdue) this.#waitingSinceUs = nowUs;
-    this.#sent = { fetch: this.#round, epoch, isOverdue, parts };
+    this.#sent = { fetch: this.#round, epoch, isOverdue, parts, ...(isFull && { isFull }) };
     return this.#sent;
   }
 
@@ -43,7 +47,7 @@ export class Fetcher {
     let at = 0;
     for (const part of parts) {
       const sizeBytes = part[6];
-      this.#append(part, body.subarray(at, at + sizeBytes));
+      this.#append(part, epoch, body.subarray(at, at + sizeBytes));
       at += sizeBytes;
     }
   }
@@ -55,13 +59,15 @@ export class Fetcher {
     replica?.truncate(Math.max(0, this.#rules.commonOffset(endOffset, replica.log.endOfEpoch(epoch).endOffset)));
   }
 
-  #append(part: FetchedPart, bytes: Uint8Array): void {
+  #append(part: FetchedPart, boardEpoch: number, bytes: Uint8Array): void {
     const replica = this.#replicaOf(part);
     if (replica === undefined) return;
-    const [, , , fetchOffset, highWatermark, startOffset] = part;
+    const [, , leaderEpoch, fetchOffset, highWatermark, startOffset] = part;
     const { log } = replica;
     const batches = [...batchesIn(bytes)];
     const baseOffset = batches[0]?.header.baseOffset ?? Infinity;
+    if (fetchOffset < startOffset || fetchOffset === log.startOffset) replica.copiedIn = { leaderEpoch, boardEpoch };
+    const isOneCopy = replica.copiedIn?.leaderEpoch === leaderEpoch && replica.copiedIn.boardEpoch === boardEpoch;
     const append = (): void => {
       for (const batch of batches) if (log.append(batch.bytes) !== null) break;
       replica.highWatermark = Math.max(replica.highWatermark, Math.min(highWatermark, log.endOffset));
@@ -70,9 +76,11 @@ export class Fetcher {
     // The start of a log may lie inside a batch, which is then copied whole.
     if (fetchOffset < startOffset) {
       replica.reset(Math.min(baseOffset, startOffset), () => {
-        if (replica.partition.leaderEpoch === part[2]) append();
+        if (replica.partition.leaderEpoch === leaderEpoch) append();
       });
     } else if (baseOffset < fetchOffset) replica.truncate(baseOffset);
+    // Only committed records are compacted, so a follower that lacks them is in neither ISR nor ELR.
+    else if (this.#rules.mustCopyAgain(skipsRecords(fetchOffset, batches), isOneCopy)) replica.reset(0);
     else append();
   }
 
@@ -83,6 +91,12 @@ export class Fetcher {
       replica?.partition.leaderEpoch === leaderEpoch && replica.log.endOffset === fetchOffset && !replica.isChanging;
     return isCurrent ? replica : undefined;
   }
+}
+
+/** Whether compaction has removed records between `offset` and the end of these batches. */
+function skipsRecords(offset: number, batches: readonly Batch[]): boolean {
+  const endOffset = (batches.at(-1)?.header.lastOffset ?? -1) + 1;
+  return batches.reduce((sum, { header }) => sum + header.recordCount, offset) < endOffset;
 }
 
 function partOf({ id, partition, log, safeOffset, highWatermark }: Replica): FetchPart {

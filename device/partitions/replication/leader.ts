@@ -3,7 +3,7 @@
 import { hasSameItems } from "../../lists.ts";
 import { type Board, type BoardNumber, type IsrChange, minIsrOf } from "../../machine/topics/index.ts";
 import type { DeleteRecords, Outcome, PartitionError, Produce, Produced } from "../partitions.ts";
-import type { FetchPart } from "./messages.ts";
+import type { Fetch, FetchPart } from "./messages.ts";
 import type { Replica } from "./replica.ts";
 import { commandRepeatUs, deletionsMax, type ReplicationSettings, waitersMax } from "./settings.ts";
 
@@ -14,6 +14,10 @@ type Progress = {
   /** The follower has the leader's records below this offset. */
   safeOffset: number;
   startOffset: number;
+  /** When its last fetch arrived. At first, the start of the leadership. */
+  fetchedUs: number;
+  /** Whether its disk has the room to lead. */
+  hasRoom: boolean;
   /** The latest time whose whole log the follower has. At first, the start of the leadership. */
   caughtUpUs: number;
   /** The end of the leader's log at a later time. Under steady writes, a follower reaches only such past ends. */
@@ -44,6 +48,7 @@ export class Leader {
   readonly epoch: number;
   readonly #host: LeaderHost;
   readonly #epochStartOffset: number;
+  readonly #startUs: number;
   readonly #followers = new Map<BoardNumber, Progress>();
   /** The request for a new ISR. The controller may still grant it until the partition's epoch changes. */
   #requested: { readonly change: IsrChange; readonly sentUs: number } | null = null;
@@ -59,6 +64,7 @@ export class Leader {
     this.epoch = partition.leaderEpoch;
     this.#host = host;
     this.#epochStartOffset = log.endOffset;
+    this.#startUs = nowUs;
     // A leader must keep its whole log. Its next read of a damaged batch reports that again.
     replica.damagedOffset = null;
     this.#addFollowers(nowUs);
@@ -67,11 +73,39 @@ export class Leader {
 
   /** Until then, an earlier leader may have shown clients a higher watermark (KIP-207). */
   get knowsHighWatermark(): boolean {
-    return this.replica.highWatermark >= this.#epochStartOffset && !this.isYielding;
+    return this.replica.highWatermark >= this.#epochStartOffset && !this.#isYielding;
   }
 
-  /** Whether it is handing the partition to a follower. It then accepts no batch and answers no fetch. */
-  get isYielding(): boolean {
+  /**
+   * Whether consumers may read. A consumer that stops at the end of the log would stop too early at an old high
+   * watermark, so that is served only if the ISR stays too small to move it.
+   */
+  isReadable(nowUs: number): boolean {
+    const hasWaited = nowUs - this.#startUs >= 2 * this.#host.settings.boardTimeoutMs * 1_000;
+    return this.knowsHighWatermark || (hasWaited && !this.#hasMinIsr && !this.#isYielding);
+  }
+
+  /** Whether the ISR still follows it. A leader that is cut off may have been replaced, and its settings may be outdated. */
+  isFollowed(nowUs: number): boolean {
+    const sinceUs = nowUs - this.#host.settings.boardTimeoutMs * 1_000;
+    return this.replica.partition.isr.every((board) => (this.#followers.get(board)?.fetchedUs ?? nowUs) >= sinceUs);
+  }
+
+  /** The lowest offset that a follower lacks. Fenced ones do not count: they notice what compaction has removed. */
+  get neededOffset(): number {
+    let offset = Infinity;
+    for (const [board, { boardEpoch, safeOffset }] of this.#followers)
+      if (!this.#hasEnded(board, boardEpoch)) offset = Math.min(offset, safeOffset);
+    return offset;
+  }
+
+  /** Whether it answers the fetches of a follower. One that `neededOffset` ignores must register again first. */
+  serves(board: BoardNumber, boardEpoch: number): boolean {
+    return !this.#isYielding && !(this.replica.log.settings.compacts && this.#hasEnded(board, boardEpoch));
+  }
+
+  /** Whether it is handing the partition to a follower with a better log. It then accepts no batch and answers no fetch. */
+  get #isYielding(): boolean {
     return this.#successor !== null;
   }
 
@@ -140,9 +174,9 @@ export class Leader {
   }
 
   /** Records a follower's fetch. One from a diverging log acknowledges nothing. */
-  fetched(board: BoardNumber, boardEpoch: number, part: FetchPart, nowUs: number): void {
+  fetched(board: BoardNumber, { epoch: boardEpoch, isFull }: Fetch, part: FetchPart, nowUs: number): void {
     const progress = this.#followers.get(board);
-    if (progress === undefined || this.isYielding) return;
+    if (progress === undefined) return;
     if (this.divergenceOf(part) !== null) {
       if (!this.#yieldsTo(part) || !this.#isCurrent(board, boardEpoch)) return;
       this.#successor = { board, epoch: boardEpoch };
@@ -156,6 +190,8 @@ export class Leader {
     progress.boardEpoch = boardEpoch;
     progress.safeOffset = safeOffset;
     progress.startOffset = startOffset;
+    progress.fetchedUs = nowUs;
+    progress.hasRoom = isFull !== true;
     if (safeOffset >= progress.goal.offset) {
       progress.caughtUpUs = safeOffset >= endOffset ? nowUs : progress.goal.atUs;
       progress.goal = { offset: endOffset, atUs: nowUs };
@@ -221,9 +257,10 @@ export class Leader {
   #addFollowers(nowUs: number): void {
     const { partition, log } = this.replica;
     const goal = { offset: log.endOffset, atUs: nowUs };
+    const first = { boardEpoch: 0, safeOffset: 0, startOffset: 0, hasRoom: false, goal };
     for (const board of partition.replicas) {
       if (board !== partition.leader && !this.#followers.has(board))
-        this.#followers.set(board, { boardEpoch: 0, safeOffset: 0, startOffset: 0, caughtUpUs: nowUs, goal });
+        this.#followers.set(board, { ...first, fetchedUs: nowUs, caughtUpUs: nowUs });
     }
   }
 
@@ -232,14 +269,20 @@ export class Leader {
     return board?.epoch === epoch && !board.isFenced;
   }
 
+  /** Whether a board was fenced in this epoch of its own, or has registered again. */
+  #hasEnded(number: BoardNumber, epoch: number): boolean {
+    return epoch <= (this.#host.board(number)?.epoch ?? 0) && !this.#isCurrent(number, epoch);
+  }
+
   #place(
     batch: Uint8Array,
     acks: Produce["acks"],
     isFromZero: boolean,
   ): Outcome<{ readonly baseOffset: number; readonly awaitedOffset: number }> {
-    const { log, settings } = this.replica;
+    const { log, settings, partition } = this.replica;
     const { rules } = this.#host.settings;
-    if (this.isYielding) return { error: "notLeader" };
+    const isLeaving = this.#requested?.change.isr.every(([board]) => board !== partition.leader) === true;
+    if (this.#isYielding || isLeaving) return { error: "notLeader" };
     if (batch.length > settings.batchBytesMax) return { error: "tooLarge" };
     if (this.isBusy) return { error: "busy" };
     if (acks === -1 && !this.#hasMinIsr) return { error: "notEnoughReplicas" };
@@ -255,7 +298,7 @@ export class Leader {
     const baseOffset = log.endOffset;
     const refusal = log.append(batch, this.epoch);
     if (refusal !== null) return { error: refusal === "busy" ? "busy" : "storage" };
-    if (this.replica.partition.isr.length === 1) this.advance();
+    if (partition.isr.length === 1) this.advance();
     return { error: null, baseOffset, awaitedOffset: log.endOffset };
   }
 
@@ -272,11 +315,13 @@ export class Leader {
     const { id, partition, highWatermark } = this.replica;
     const { rules, lagMaxMs } = this.#host.settings;
     const successor = this.#successor?.board;
+    const heirs = this.#heirs();
     const wanted = partition.replicas.filter((number) => {
       const progress = this.#followers.get(number);
       // The successor first enters the ISR. Then the leader leaves it.
       if (successor !== undefined)
         return number === successor || (progress === undefined && !partition.isr.includes(successor));
+      if (heirs.length > 0) return heirs.includes(number);
       if (progress === undefined) return true;
       if (nowUs - progress.caughtUpUs > lagMaxMs * 1_000) return false;
       if (partition.isr.includes(number)) return true;
@@ -288,6 +333,19 @@ export class Leader {
     if (hasSameItems(wanted, partition.isr)) return null;
     const isr = wanted.map((board) => [board, this.#followers.get(board)?.boardEpoch ?? 0] as const);
     return { topic: id.topic, partition: id.partition, partitionEpoch: partition.partitionEpoch, isr };
+  }
+
+  /**
+   * The in-sync followers that take over because this disk accepts no records. They have the whole log, so even
+   * `acks=1` loses nothing. Followers without room leave the ISR for a moment, or the controller might elect one.
+   */
+  #heirs(): readonly BoardNumber[] {
+    const { log, partition } = this.replica;
+    if (log.canLead) return [];
+    return partition.isr.filter((board) => {
+      const progress = this.#followers.get(board);
+      return progress?.hasRoom === true && progress.safeOffset >= log.endOffset;
+    });
   }
 
   #wait(waiter: Waiter): void {

@@ -15,6 +15,8 @@ export type Fetch = {
   /** Whether the follower has waited long. If the round was answered, an empty response then reveals the loss. */
   readonly isOverdue: boolean;
   readonly parts: readonly FetchPart[];
+  /** Present if the follower's disk would take no records as a leader's. Earlier releases neither send nor read it. */
+  readonly isFull?: true;
 };
 
 /** `lastEpoch` is -1 for an empty log. `isReady` is 0 while the log accepts no batches. */
@@ -64,10 +66,10 @@ export type DivergedPart = readonly [
 /** Checks a received header; `null` if it is neither message. */
 export function parseHeader(header: Json): Fetch | Fetched | null {
   if (!isObject(header)) return null;
-  const { fetch, fetched, epoch, isOverdue, parts, diverged } = header;
+  const { fetch, fetched, epoch, isOverdue, isFull, parts, diverged } = header;
   if (!isCount(epoch)) return null;
   if (isCount(fetch) && typeof isOverdue === "boolean" && areTuples<FetchPart>(parts, 9))
-    return { fetch, epoch, isOverdue, parts };
+    return { fetch, epoch, isOverdue, parts, ...(isFull === true && { isFull }) };
   if (isCount(fetched) && areTuples<FetchedPart>(parts, 7) && areTuples<DivergedPart>(diverged, 6))
     return { fetched, epoch, parts, diverged };
   return null;

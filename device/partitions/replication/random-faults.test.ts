@@ -52,13 +52,14 @@ class Witness {
     };
     if (random.chance(1, 10))
       cluster.produce(name, `unacknowledged${cluster.nowUs}`, { partition: this.#partition, acks: 0 });
+    const isCurrent = cluster.on(name).offsets(at).error === null;
     cluster.on(name).read(at, Math.max(0, this.#highest.highWatermark - random.between(0, 8)), 300, (read) => {
       if (read.error !== null) return;
       for (const { offset, value } of recordsIn(read.batches)) {
         check(offset < read.highWatermark, "no consumer sees records above the high watermark");
         this.#commit(offset, value);
       }
-      if (read.leaderEpoch < this.#highest.leaderEpoch) return;
+      if (!isCurrent || read.leaderEpoch < this.#highest.leaderEpoch) return;
       check(read.highWatermark >= this.#highest.highWatermark, "the high watermark never falls");
       this.#highest = read;
     });

@@ -2,7 +2,7 @@
 
 import type { Partition, Topic, TopicId, TopicSettings } from "../../machine/topics/index.ts";
 import type { Done } from "../../storage/index.ts";
-import type { Log } from "../log/index.ts";
+import type { Log, Maintenance } from "../log/index.ts";
 import type { PartitionId } from "../partitions.ts";
 
 /** The name of a replica and of its log. */
@@ -16,12 +16,14 @@ export class Replica {
   readonly log: Log;
   settings: TopicSettings;
   partition: Partition;
-  /** Never above the end of the log. It is not stored, and only an unclean election lowers it. */
+  /** Never above the end of the log. Only an unclean election and a restart lower it. */
   highWatermark: number;
   /** The offset of a batch that could not be read, until a truncation has removed it. */
   damagedOffset: number | null = null;
   /** Whether the log has been in sync with a leader, or truncated for one, since the board's start. */
   isCompared = false;
+  /** The leader epoch and this board's epoch in which the log was last empty, as a follower; `null` after a start. */
+  copiedIn: { readonly leaderEpoch: number; readonly boardEpoch: number } | null = null;
   /** `failed`: the log completes the change by itself, when the disk works again. */
   #change: "none" | "running" | "failed" = "none";
   readonly #onChanged: () => void;
@@ -31,7 +33,7 @@ export class Replica {
     this.log = log;
     this.settings = topic.settings;
     this.partition = partition;
-    this.highWatermark = log.startOffset;
+    this.highWatermark = Math.max(log.startOffset, log.recoveredHighWatermark);
     this.#onChanged = onChanged;
   }
 
@@ -84,9 +86,9 @@ export class Replica {
   }
 
   /** Does the log's periodic work. */
-  maintain(wallMs: number): void {
+  maintain(maintenance: Omit<Maintenance, "highWatermark">): void {
     if (this.#change === "failed" && this.log.refusal === null) this.#endChange();
-    this.log.maintain(wallMs, this.highWatermark);
+    this.log.maintain({ ...maintenance, highWatermark: this.highWatermark });
   }
 
   #changeLog(removedFrom: number, start: (done: Done<null>) => void, then?: () => void): void {

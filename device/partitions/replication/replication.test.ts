@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { isObject } from "../../json.ts";
+import type { TopicSettings } from "../../machine/topics/index.ts";
 import { Cluster, names } from "./cluster.fixture.ts";
 import { responseBytesMax } from "./settings.ts";
 
@@ -135,6 +136,74 @@ describe("the ISR", () => {
     expect(cluster.consume("b")).toBe("x");
   });
 
+  test.each(["new", "restarted"])("below the minimum, a %s leader serves what it knows to be committed", (kind) => {
+    const cluster = Cluster.withTopic({ minIsr: 3 });
+    cluster.write("a", "committed");
+    cluster.stop("c");
+    cluster.run(1_200);
+    cluster.write("a", "open", { acks: 1 });
+    cluster.run(100);
+    cluster.stop("a");
+    if (kind === "restarted") {
+      cluster.stop("b");
+      cluster.start("b");
+    }
+    cluster.run(2_500);
+    const leader = cluster.on("b");
+    expect([0, 1, 2, 3].map((offset) => cluster.consume("b", offset))).toEqual([
+      "committed",
+      "",
+      "",
+      "leaderNotAvailable",
+    ]);
+    expect([leader.readable(cluster.at()), leader.offsets(cluster.at())]).toMatchObject([
+      { startOffset: 0, highWatermark: 1 },
+      { error: "leaderNotAvailable" },
+    ]);
+  });
+
+  const other: TopicSettings = {
+    minIsr: 3,
+    uncleanElections: true,
+    eligibleLeaders: false,
+    flushFirst: false,
+    cleanup: "compact",
+    retentionMs: 0,
+    retentionBytes: 0,
+    tombstoneMs: 0,
+    dirtyRatio: 0,
+    compactionLagMsMin: 500,
+    compactionLagMsMax: 1,
+    logAppendTime: true,
+    segmentBytes: 1,
+    segmentMs: 1,
+    batchBytesMax: 100,
+  };
+
+  test.each(Object.entries(other))(
+    "when %s changes to %s and back, the ISR stays, and all writes succeed",
+    (key, value) => {
+      const first = { cleanup: "compact,delete", segmentBytes: 2_000 } as const;
+      const cluster = Cluster.withTopic(first);
+      const { leaderEpoch } = cluster.partition();
+      const isrs = new Set<string>();
+      for (const isLoaded of [true, false]) {
+        cluster.afterStep = () => {
+          isrs.add(cluster.roles().isr);
+          if (isLoaded && cluster.nowUs % 50_000 === 0) cluster.produce("a", "k=x");
+        };
+        for (const settings of [{ ...first, [key]: value }, first]) {
+          cluster.produce("a", "k=y");
+          cluster.run(20);
+          cluster.submit({ op: "configure", topic: cluster.topic, settings });
+          cluster.run(3_500);
+        }
+      }
+      expect([[...isrs], cluster.partition().leaderEpoch]).toEqual([["abc"], leaderEpoch]);
+      expect(cluster.writes.filter(({ result }) => result?.error !== null)).toEqual([]);
+    },
+  );
+
   test("a follower with a full disk leaves the ISR, and returns when there is room", () => {
     const cluster = Cluster.withTopic();
     cluster.disks.c.isFull = true;
@@ -154,12 +223,37 @@ describe("the ISR", () => {
     cluster.until(() => cluster.on("c").describe(cluster.at())?.startOffset === 2);
   });
 
-  test("a leader with a full disk refuses writes and serves reads", () => {
+  test("a leader whose write fails hands over", () => {
     const cluster = Cluster.withTopic();
     cluster.write("a", "x");
     cluster.disks.a.isFull = true;
-    expect([cluster.write("a", "y").result, cluster.write("a", "z").result]).toEqual([null, { error: "storage" }]);
-    expect(cluster.consume("a")).toBe("x");
+    const write = cluster.produce("a", "y");
+    cluster.run(500);
+    expect([write.result, cluster.roles()]).toEqual([{ error: "notLeader" }, { leader: "b", isr: "bc", elr: "" }]);
+    expect([cluster.write("b", "z").result?.error, cluster.consume("b")]).toEqual([null, "x y z"]);
+  });
+
+  test("a leader without room hands over once, to a follower that has room and all its records", () => {
+    const cluster = Cluster.withTopic();
+    cluster.fate = ({ to }) => (to === "c" ? "hold" : "deliver");
+    cluster.write("a", "x", { acks: 1 });
+    cluster.rooms.b = "scarce";
+    cluster.run(200);
+    cluster.rooms.a = "scarce";
+    cluster.run(500);
+    expect(cluster.roles().leader).toBe("a");
+    cluster.fate = () => "deliver";
+    cluster.run(2_000);
+    expect([cluster.roles(), cluster.partition().leaderEpoch]).toEqual([{ leader: "c", isr: "abc", elr: "" }, 2]);
+    expect([cluster.write("c", "y").result?.error, cluster.consume("c")]).toEqual([null, "x y"]);
+  });
+
+  test("if no replica has room, the leader stays, refuses writes and serves reads", () => {
+    const cluster = Cluster.withTopic();
+    cluster.write("a", "x");
+    for (const name of names) cluster.rooms[name] = "scarce";
+    cluster.run(2_000);
+    expect([cluster.write("a", "y").result, cluster.consume("a")]).toEqual([{ error: "storage" }, "x"]);
   });
 });
 
@@ -292,15 +386,6 @@ describe("recovery", () => {
     expect(cluster.logs()).toEqual({ a: "x y", b: "x y" });
     cluster.recover();
     expect([cluster.roles().isr, cluster.logs()]).toEqual(["abc", everywhere("x y")]);
-  });
-
-  test("retention follows the topic's settings on all replicas", () => {
-    const cluster = Cluster.withTopic({ segmentBytes: 1, retentionMs: 1_500 });
-    cluster.write("a", "old");
-    cluster.run(2_000);
-    cluster.write("a", "new");
-    cluster.run(1_200);
-    expect(cluster.logs()).toEqual(everywhere("new"));
   });
 
   test("the logs of a deleted topic are removed, also from a board that was down", () => {

@@ -48,7 +48,7 @@ export class Responder {
   receive(fetch: Fetch, nowUs: number): void {
     const isSameRound = isSameRoundAs(this.#fetch, fetch);
     this.#fetch = fetch;
-    for (const part of fetch.parts) this.#leaderOf(part)?.fetched(this.#follower, fetch.epoch, part, nowUs);
+    for (const part of fetch.parts) this.#leaderOf(part)?.fetched(this.#follower, fetch, part, nowUs);
     if (!isSameRound || this.#state !== "answered") this.#state = "parked";
     // Messages keep their order: if this one arrives in the same round, the response was lost.
     else if (fetch.isOverdue)
@@ -136,7 +136,7 @@ export class Responder {
 
   #leaderOf([topic, partition, leaderEpoch]: FetchPart): Leader | undefined {
     const leader = this.#host.leader(nameOf(topic, partition));
-    return leader?.epoch === leaderEpoch && !leader.isYielding ? leader : undefined;
+    return leader?.epoch === leaderEpoch && leader.serves(this.#follower, this.#fetch?.epoch ?? 0) ? leader : undefined;
   }
 }
 

@@ -71,10 +71,16 @@ export class Roles {
   }
 
   /** Deletes the logs of former replicas, and does the periodic work of the others. */
-  maintain(): void {
+  maintain(nowUs: number): void {
     const { logs, wallMs } = this.#host;
     if (this.board === null) return;
-    for (const replica of this.replicas.values()) replica.maintain(wallMs());
+    const nowMs = this.#leaderHost.settings.rules.clockOfAges(Math.floor(nowUs / 1_000), wallMs());
+    for (const [name, replica] of this.replicas) {
+      const leader = this.leaders.get(name);
+      const isLeader = leader?.isFollowed(nowUs) === true;
+      replica.maintain({ nowMs, isLeader, neededOffset: leader?.neededOffset ?? Infinity });
+    }
+    logs.checkpoint(nowMs);
     for (const name of [...logs.all.keys(), ...this.#removing]) {
       if (this.replicas.has(name)) continue;
       this.#removing.add(name);

@@ -46,6 +46,19 @@ export const replicationRules = {
   consumersBound(highWatermark: number, _endOffset: number): number {
     return highWatermark;
   },
+
+  /** Records, tombstones and producers age by the monotonic clock. A wall clock may jump by weeks. */
+  clockOfAges(monotonicMs: number, _wallMs: number): number {
+    return monotonicMs;
+  },
+
+  /**
+   * What compaction has removed may include a tombstone for a value in the follower's log. Only a follower that has
+   * copied its whole log from this leader, without being fenced, is sure to get all tombstones that it needs.
+   */
+  mustCopyAgain(skipsRecords: boolean, isOneCopy: boolean): boolean {
+    return skipsRecords && !isOneCopy;
+  },
 };
 
 /** The set of rules that a board's replicas use. */

@@ -9,6 +9,8 @@ export type ReplicationSettings = {
   readonly boardTimeoutMs: number;
   /** Kafka's `replica.lag.time.max.ms`: a follower leaves the ISR if it has not caught up for this long. */
   readonly lagMaxMs: number;
+  /** How often each log does its retention, compaction and retries. */
+  readonly maintenanceMs: number;
   readonly rules: ReplicationRules;
 };
 
@@ -16,6 +18,7 @@ export type ReplicationSettings = {
 export const defaultReplicationSettings: ReplicationSettings = {
   boardTimeoutMs: 700,
   lagMaxMs: 3_000,
+  maintenanceMs: 1_000,
   rules: replicationRules,
 };
 
@@ -35,9 +38,6 @@ export const tickUs = 150_000;
 
 /** A command that has had no effect after this time is sent again. */
 export const commandRepeatUs = 450_000;
-
-/** How often each log does its retention, compaction and retries. */
-export const maintenanceUs = 1_000_000;
 
 /** The batches in one response, unless it has a single larger one. */
 export const responseBytesMax = 256 * 1_024;

@@ -46,9 +46,9 @@ test.skipIf(lacks("kcat"))("after all boards are killed, no harm to a leader's f
     return { name, folder: folderOf(leader.board), log: `.${id}-0.` };
   });
   const expectAllRecords = async (): Promise<void> => {
+    for (const name of names) await boards.inSync(name);
     const read = await Promise.all(names.map(async (name) => [name, await boards.read(name)]));
     expect(read).toEqual(names.map((name) => [name, values]));
-    for (const name of names) await boards.inSync(name);
   };
   const logs = await Promise.all(prepared);
   await boards.each("kill");

@@ -77,7 +77,7 @@ export class FetchPass {
   #read(unread: Unread): void {
     const { topic, wanted, offset } = unread;
     const found = locate(this.#context, topic, wanted.partition, wanted.currentLeaderEpoch);
-    const range = found.error === null ? found.partitions.offsets(found.at) : found;
+    const range = found.error === null ? found.partitions.readable(found.at) : found;
     const leftBytes = Math.min(this.#request.body.maxBytes, limits.fetchBytes) - this.#bytes;
     const bytesMax = Math.max(0, Math.min(leftBytes, wanted.maxBytes));
     if (range.error !== null) {

@@ -88,7 +88,7 @@ function list(context: Context, name: string, item: Item<"listOffsets">, done: (
   if (located.error !== null) {
     fail(located.error);
   } else if (timestamp === latest || timestamp === earliest) {
-    const range = located.partitions.offsets(located.at);
+    const range = located.partitions[timestamp === latest ? "offsets" : "readable"](located.at);
     if (range.error !== null) fail(range.error);
     else {
       const offset = timestamp === latest ? range.highWatermark : range.startOffset;
