@@ -14,6 +14,7 @@ export function dataStories(follower: Target): readonly LeaderStory[] {
     powerFails,
     lastReplicaFails(follower),
     returnsSlowly(follower),
+    missesTheCleanup(follower),
   ];
 }
 
@@ -42,6 +43,18 @@ const powerFails: LeaderStory = (random, { bench }, beginUs) =>
   shuffled(bench.boards, random).map(({ name }, place) =>
     once({ kind: "power-cut", target: named(name) }, beginUs, 10_000 + place * random.between(0, 200_000)),
   );
+
+/** While a follower is away, the others delete and compact, and the leader's clock jumps past the default retention. */
+function missesTheCleanup(follower: Target): LeaderStory {
+  return (random, { target }, beginUs) => [
+    once(
+      { kind: random.pick(["isolate", "crash"] as const), target: follower },
+      beginUs,
+      random.between(2_000_000, 3_500_000),
+    ),
+    once({ kind: "clock-jump", target, byUs: random.between(8, 36) * 86_400_000_000 }, beginUs + 1_000_000, null),
+  ];
+}
 
 /** One follower after the other falls behind. Then the last replica standing fails. */
 function lastReplicaFails(follower: Target): LeaderStory {

@@ -10,6 +10,8 @@ export type Terms = {
   readonly deletes: boolean;
   /** Of those that cover an answer, the first counts. */
   readonly losses: readonly AllowedLoss[];
+  /** Why records may be missing before the start of a log. It allows nothing, and completes "pi-1 acknowledged them ...". */
+  readonly deletionCause?: string;
 };
 
 /** The logs may lose the records that were acknowledged in a period. */
@@ -32,7 +34,8 @@ export const strictTerms: Terms = { repeats: false, deletes: false, losses: [] }
 /** Whether a parsed field has the form of `Terms`. */
 export function isTerms(value: Json | undefined): value is Terms {
   if (!isObject(value)) return false;
-  const { repeats, deletes, losses } = value;
+  const { repeats, deletes, losses, deletionCause = "" } = value;
+  if (typeof deletionCause !== "string") return false;
   return typeof repeats === "boolean" && typeof deletes === "boolean" && Array.isArray(losses) && losses.every(isLoss);
 }
 

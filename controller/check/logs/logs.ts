@@ -34,6 +34,8 @@ export type RecordLoss = {
   readonly fromUs: number;
   readonly toUs: number;
   readonly allowed: AllowedLoss | null;
+  /** Completes "pi-1 acknowledged them ..."; `null` if the terms have none. */
+  readonly cause: string | null;
   readonly records: readonly Undone[];
 };
 
@@ -63,7 +65,7 @@ export function tallyOf({ operations, terms = strictTerms }: History): Tally {
   return {
     logs,
     acknowledged: sum(({ acknowledged }) => acknowledged.length),
-    losses: lossesOf(lost),
+    losses: lossesOf(lost, terms),
     lost: lost.length,
     unread: sum(({ unread }) => unread.filter((send) => !lostSends.has(send)).length),
     repeated: sum(({ repeated }) => repeated),
@@ -72,25 +74,31 @@ export function tallyOf({ operations, terms = strictTerms }: History): Tally {
 }
 
 /** `41 acknowledged records are gone: pi-2 acknowledged them from 4.00 s to 6.20 s, alone, while it was cut off.` */
-export function lossSentence({ board, fromUs, toUs, allowed, records }: RecordLoss): string {
+export function lossSentence({ board, fromUs, toUs, cause, records }: RecordLoss): string {
   const [are, them] = records.length === 1 ? ["is", "it"] : ["are", "them"];
   const when =
     seconds(fromUs) === seconds(toUs) ? `at ${seconds(toUs)}` : `from ${seconds(fromUs)} to ${seconds(toUs)}`;
-  const cause = allowed === null ? unexplained : printable(allowed.cause);
-  return `${count(records.length, "acknowledged record")} ${are} gone: ${board} acknowledged ${them} ${when}, ${cause}.`;
+  const why = cause === null ? unexplained : printable(cause);
+  return `${count(records.length, "acknowledged record")} ${are} gone: ${board} acknowledged ${them} ${when}, ${why}.`;
 }
 
 const unexplained = "and neither the settings nor a fault explain the loss";
 
-function lossesOf(lost: readonly Undone[]): readonly RecordLoss[] {
+function lossesOf(lost: readonly Undone[], { deletionCause }: Terms): readonly RecordLoss[] {
   const endOf = (undone: Undone | undefined): number => undone?.by.completedAtUs ?? 0;
   const inOrder = lost.toSorted((one, other) => endOf(one) - endOf(other));
   const losses = [...groupBy(inOrder, ({ allowed }) => allowed)].flatMap(([allowed, alike]) =>
     [...groupBy(alike, ({ by }) => boardOf(by))].map(([board, records]) => {
-      return { board, fromUs: endOf(records[0]), toUs: endOf(records.at(-1)), allowed, records };
+      const cause = allowed?.cause ?? (records.every(isBeforeStart) ? deletionCause : null) ?? null;
+      return { board, fromUs: endOf(records[0]), toUs: endOf(records.at(-1)), allowed, cause, records };
     }),
   );
   return losses.sort((one, other) => one.fromUs - other.fromUs);
+}
+
+/** Whether the reader that missed a record had to begin after it. */
+function isBeforeStart({ shownBy, offset }: Undone): boolean {
+  return shownBy.op === "poll" && offset < (pollIn(shownBy.value)?.from ?? 0);
 }
 
 function checkLogs(history: History): CheckResult {

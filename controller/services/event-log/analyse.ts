@@ -52,7 +52,7 @@ export function analyse(events: readonly EventLogEvent[], run: AnalysedRun<Event
     figures: figuresOf(tally, settings),
     losses: tally.losses.map((loss) => {
       const { board, fromUs, toUs, allowed, records } = loss;
-      const cause = allowed === null || allowed.doubtful === true ? null : allowed.cause;
+      const cause = allowed?.doubtful === true ? null : loss.cause;
       return { board, fromUs, toUs, cause, answers: records.map(({ by }) => by), knownUs: knownUsOf(loss, leaders) };
     }),
     ...(!events.some(({ kind }) => kind === "readToEnd") && { soFar: soFar(events, sends, tally, settings) }),
@@ -163,10 +163,15 @@ function lossLine(loss: RecordLoss, leaders: readonly LeaderSpan[]): StoryLine {
   const { board, fromUs, toUs, records } = loss;
   const spans = leadersOfLoss(loss, leaders);
   const own = spans.findLastIndex((span) => span.board === board && span.fromUs <= fromUs);
-  const next = own < 0 || loss.allowed?.read === true ? undefined : spans[own + 1];
+  const next = own < 0 || !isLostInTakeover(loss) ? undefined : spans[own + 1];
   const successor =
     next === undefined ? "" : ` ${next.board} became leader without ${records.length === 1 ? "it" : "them"}.`;
   return { atUs: Math.max(toUs, knownUsOf(loss, leaders)), kind: "wrong", text: `${lossSentence(loss)}${successor}` };
+}
+
+/** Otherwise a fault has destroyed the records, or a board has deleted them. */
+function isLostInTakeover({ allowed, cause }: RecordLoss): boolean {
+  return allowed === null ? cause === null : allowed.read !== true;
 }
 
 function knownUsOf(loss: RecordLoss, leaders: readonly LeaderSpan[]): number {

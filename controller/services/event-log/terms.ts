@@ -50,7 +50,16 @@ export function termsOf(events: readonly EventLogEvent[], settings: EventLogSett
     predicted.push(...anyLoss(settings, settings.topic.uncleanElections, cause));
   }
   const losses = predicted.sort((one, other) => Number(one.doubtful === true) - Number(other.doubtful === true));
-  return { ...openTerms(settings), losses };
+  return { ...openTerms(settings), losses, ...deletionCauseOf(run) };
+}
+
+/** No clock excuses a loss. But boards of version 0.1.0 delete by their wall clocks, and so does a mutant. */
+function deletionCauseOf({ faults, isSimulated }: Run): Pick<Terms, "deletionCause"> {
+  const jumps = faults.filter(({ fault }) => fault.kind === "clock-jump" && "byUs" in fault && Number(fault.byUs) > 0);
+  const boards = [...new Set(jumps.flatMap(({ targets }) => targets))];
+  const deleted = "and the log's start passed them before their time";
+  if (boards.length > 0) return { deletionCause: `${deleted}: the clock of ${listed(boards)} had jumped ahead` };
+  return isSimulated ? {} : { deletionCause: `${deleted}: check whether a board's clock is ahead` };
 }
 
 /** The terms while the faults are not known. They refuse only what no fault could explain. */

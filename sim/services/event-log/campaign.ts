@@ -11,7 +11,7 @@ import { type BoardSettings, targets } from "./sim-event-log.ts";
 export function drawCampaign(random: Random): Drawn<BoardSettings> {
   const isWeak = random.chance(1, 2);
   const acks = isWeak ? random.pick([0, 1, 1, "all", "all", "all"] as const) : "all";
-  const cleanup = random.chance(1, 2) ? drawCleanup(random) : null;
+  const cleanup = random.chance(2, 3) ? drawCleanup(random) : null;
   const sessionTimeoutMs = random.pick([1_000, 1_500]);
   const settings: EventLogSettings = {
     partitions: random.between(1, 4),
@@ -34,12 +34,14 @@ export function drawCampaign(random: Random): Drawn<BoardSettings> {
         restartEveryMs: random.pick([null, 3_000]),
         deletesRecords: random.chance(1, 3),
         keys: cleanup.cleanup === "delete" ? 0 : random.between(2, 12),
+        timestampMs: random.pick([-1, 1_000, 4_000_000_000_000]),
       },
     }),
   };
   return {
     settings: {
       lagMaxMs: random.pick([600, 1_000, 3_000]),
+      maintenanceMs: cleanup === null ? 1_000 : 150,
       initialDelayMs: 200,
       memoryBytesMax: random.pick([4_096, 1_048_576]),
     },
@@ -71,10 +73,12 @@ function drawWeakness(random: Random): Partial<TopicSettings> {
 
 function drawCleanup(random: Random): Partial<TopicSettings> {
   return {
-    cleanup: random.pick(["delete", "delete", "compact", "compact", "compact,delete"] as const),
-    retentionMs: random.pick([-1, -1, 3_000]),
+    cleanup: random.pick(["delete", "compact", "compact", "compact,delete"] as const),
+    retentionMs: random.pick([-1, 3_000, 10_000, defaultTopicSettings.retentionMs]),
     retentionBytes: random.pick([-1, 1_000, 4_000]),
-    tombstoneMs: 2_000,
-    segmentMs: random.pick([2_000, defaultTopicSettings.segmentMs]),
+    tombstoneMs: random.pick([0, 0, 300, 2_000]),
+    dirtyRatio: random.pick([0, 0, 0, 0.5]),
+    compactionLagMsMin: random.pick([0, 0, 0, 1_000]),
+    segmentMs: random.pick([100, 100, 2_000, defaultTopicSettings.segmentMs]),
   };
 }

@@ -86,10 +86,23 @@ describe("given clients of the event log on a simulated bench", () => {
 
   test.each([
     ["acknowledges-before-the-high-watermark", "acks=all is answered only below the high watermark"],
-    ["deletes-the-open-segment", "retention deletes only committed records beyond its limits"],
+    ["deletes-the-open-segment", "no record is deleted before its time"],
   ])("when the boards run %s, then a check fails", (name, invariant) => {
     const { world } = start({}, mutantNamed(name)?.laws);
     world.runFor(1_000_000);
     expect(world.violation).toMatchObject({ invariant });
   });
+
+  test.each([
+    ["the correct rules", lawful, undefined],
+    ["ages by the wall clock", mutantNamed("ages-records-by-the-wall-clock")?.laws, "wall clock has jumped by 12000m"],
+  ])(
+    "with %s, when all clocks jump by more than the retention, then only an early deletion fails a check",
+    (_, laws, words) => {
+      const { world } = start({ segmentBytes: 300 }, laws);
+      for (const { clock } of world.boards) clock.jumpWall(200 * 3_600_000_000);
+      world.runFor(3_000_000);
+      expect(world.violation?.detail.match(/wall clock.*/)?.[0]).toBe(words);
+    },
+  );
 });

@@ -95,6 +95,20 @@ export const eventLogMutants: readonly Mutant[] = [
     }),
   },
   {
+    name: "ages-records-by-the-wall-clock",
+    section,
+    consequence: "When a board's clock jumps ahead, retention and compaction delete records before their time.",
+    decision: "measured the age of records by its wall clock",
+    laws: broken({ clockOfAges: (_monotonicMs, wallMs) => wallMs }),
+  },
+  {
+    name: "misses-a-tombstone",
+    section,
+    consequence: "A replica that was away keeps the value of a deleted key, and serves it when it leads.",
+    decision: "kept its log, although compaction had removed records that it had never received",
+    laws: broken({ mustCopyAgain: () => false }),
+  },
+  {
     name: "waits-for-a-removed-replica",
     section,
     consequence:

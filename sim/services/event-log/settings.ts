@@ -33,8 +33,10 @@ export type Variety = {
   readonly restartEveryMs: number | null;
   /** Whether consumers delete the records below their committed offsets now and then. */
   readonly deletesRecords: boolean;
-  /** The number of different keys of records, for compaction. 0: records have no key. */
+  /** The number of different keys of records, for compaction. Producers also delete keys. 0: records have no key. */
   readonly keys: number;
+  /** The timestamp of all records, as from a producer with a wrong clock. */
+  readonly timestampMs: number;
 };
 
 /** With these, no acknowledged record is lost, and none is stored twice. */

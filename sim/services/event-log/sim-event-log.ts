@@ -24,6 +24,8 @@ import type { EventLogRules } from "./rules.ts";
 /** What a campaign changes on the boards. Plain data. */
 export type BoardSettings = {
   readonly lagMaxMs: number;
+  /** With frequent maintenance, compaction completes within one fault. */
+  readonly maintenanceMs: number;
   readonly initialDelayMs: number;
   /** With little memory, reads go to the disk. */
   readonly memoryBytesMax: number;
@@ -52,6 +54,8 @@ export class SimEventLog implements ServicePart, Watch {
   /** The last entry that any board has applied, and the boards in the metadata after it. */
   #index = 0;
   #boards: TopicsView["boards"] = [];
+  /** The most that any board's clock has run fast. */
+  #driftPpmMax = 0;
 
   constructor(world: ServiceWorld<EventLogEvent>, port: KafkaSettings, rules: EventLogRules, campaign?: BoardSettings) {
     this.#world = world;
@@ -64,6 +68,7 @@ export class SimEventLog implements ServicePart, Watch {
     this.#context = {
       report: world.report,
       nowUs: () => world.queue.nowUs,
+      elapsedMsMax: (sinceUs) => Math.ceil(((world.queue.nowUs - sinceUs) * (1 + this.#driftPpmMax / 1e6)) / 1_000),
       board: (number) => this.#boards[number - 1],
       recordOf: (board) => this.recordOf(board),
       logOf: ({ name, boot }, log) => {
@@ -79,13 +84,15 @@ export class SimEventLog implements ServicePart, Watch {
       endedUs: -1,
       diskLostUs: -1,
       disk: null,
-      wallMsMin: Infinity,
-      wallMsMax: 0,
+      aheadMsMin: Infinity,
+      aheadMsMax: -Infinity,
       fetchedWithEpoch: 0,
     };
     this.#records.set(board, record);
     return record;
   }
+
+  readonly nowUs: Watch["nowUs"] = () => this.#world.queue.nowUs;
 
   readonly settled: Watch["settled"] = (board, replica) => this.#sampler?.sample(board, replica);
 
@@ -106,8 +113,9 @@ export class SimEventLog implements ServicePart, Watch {
     for (const step of groups.accepted.steps) this.#groups.accepted(board.name, step);
   }
 
-  faulted({ name }: SimBoard, { kind }: BoardFault): void {
-    if (kind !== "crash" && kind !== "powerCut") return;
+  faulted({ name }: SimBoard, fault: BoardFault): void {
+    if (fault.kind === "drift") this.#driftPpmMax = Math.max(this.#driftPpmMax, fault.driftPpm);
+    if (fault.kind !== "crash" && fault.kind !== "powerCut") return;
     this.#running.delete(name);
     this.recordOf(name).endedUs = this.#world.queue.nowUs;
   }
@@ -184,10 +192,10 @@ export class SimEventLog implements ServicePart, Watch {
     const record = this.recordOf(host.board);
     if ((record.disk ?? host.disk) !== host.disk) record.diskLostUs = this.#world.queue.nowUs;
     record.disk = host.disk;
-    const { lagMaxMs } = this.#campaign ?? defaultReplicationSettings;
+    const { lagMaxMs, maintenanceMs } = this.#campaign ?? defaultReplicationSettings;
     const partitions = new WatchedPartitions(
       host,
-      { ...defaultReplicationSettings, lagMaxMs, rules: this.#rules },
+      { ...defaultReplicationSettings, lagMaxMs, maintenanceMs, rules: this.#rules },
       this,
     );
     this.#running.set(host.board, partitions);

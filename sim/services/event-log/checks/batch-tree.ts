@@ -13,6 +13,8 @@ export type Appended = Batch & {
   readonly earlier: Appended | null;
   /** Whether a high watermark has passed it. Reset when it is lost. */
   isCommitted: boolean;
+  /** When that first happened; `null` before. */
+  committedUs: number | null;
 };
 
 /** The range of a log. */
@@ -27,7 +29,7 @@ export class BatchTree {
     const epoch = header.leaderEpoch;
     const earlier = previous?.epoch === epoch ? previous.earlier : previous;
     const endOffset = header.lastOffset + 1;
-    const batch = { header, bytes, epoch, endOffset, atUs, previous, earlier, isCommitted: false };
+    const batch = { header, bytes, epoch, endOffset, atUs, previous, earlier, isCommitted: false, committedUs: null };
     this.#batches.set(epoch, (this.#batches.get(epoch) ?? new Map<number, Appended>()).set(endOffset, batch));
     return batch;
   }

@@ -6,12 +6,22 @@ import { fieldAt } from "../../../../device/partitions/batch/header.ts";
 import {
   type Batch,
   type BatchRecord,
+  batchesIn,
   hasValidChecksum,
   readRecords,
 } from "../../../../device/partitions/batch/index.ts";
 import { readAscii } from "../../../../device/storage/ascii.ts";
+import { formatDurationUs } from "../../../kernel/duration.ts";
 import { type Appended, type BatchTree, describeBatch, type LogRange, lastUpTo, leadsTo } from "./batch-tree.ts";
-import type { BoardRecord, Report } from "./context.ts";
+import type { CheckContext, Report } from "./context.ts";
+
+/** The present state of a partition's other checks. */
+type Checked = {
+  readonly tree: BatchTree;
+  readonly report: Report;
+  readonly settings: TopicSettings;
+  readonly hasLostCommitted: boolean;
+};
 
 /** The content of one partition. */
 export class ContentChecks {
@@ -19,18 +29,18 @@ export class ContentChecks {
   deletedBelow = 0;
   /** The highest start of any replica's log. */
   startOffsetMax = 0;
-  readonly #tree: BatchTree;
-  readonly #report: Report;
+  readonly #context: CheckContext;
+  readonly #partition: Checked;
   /** The highest committed offset of each key. Empty unless the topic is compacted. */
   readonly #lastOffsets = new Map<string, number>();
 
-  constructor(tree: BatchTree, report: Report) {
-    this.#tree = tree;
-    this.#report = report;
+  constructor(context: CheckContext, partition: Checked) {
+    this.#context = context;
+    this.#partition = partition;
   }
 
-  committed(batch: Appended, { cleanup }: TopicSettings): void {
-    if (cleanup === "delete") return;
+  committed(batch: Appended): void {
+    if (this.#partition.settings.cleanup === "delete") return;
     for (const { key, offset } of recordsOf(batch)) {
       if (key !== null) this.#lastOffsets.set(textOf(key), Math.max(offset, this.#lastOffsets.get(textOf(key)) ?? 0));
     }
@@ -38,9 +48,9 @@ export class ContentChecks {
 
   /** A follower is about to append a batch to `log`. */
   copied(board: string, log: LogRange, batch: Batch): void {
-    const report = this.#report;
+    const { tree, report } = this.#partition;
     const original = this.continues(board, log.endOffset, batch);
-    const last = this.#tree.lastOf(log);
+    const last = tree.lastOf(log);
     // Below the leader's start, the logs cannot be compared, and the follower is about to delete its own.
     if (original === null || last === null || last.endOffset <= this.startOffsetMax || leadsTo(last, original)) return;
     report(
@@ -52,8 +62,8 @@ export class ContentChecks {
 
   /** Checks a batch that was read as the first after `offset`. Returns its original; `null` after a violation. */
   continues(board: string, offset: number, batch: Batch): Appended | null {
-    const report = this.#report;
-    const original = this.#tree.find(batch.header.leaderEpoch, batch.header.lastOffset + 1);
+    const { tree, report } = this.#partition;
+    const original = tree.find(batch.header.leaderEpoch, batch.header.lastOffset + 1);
     const isSame = original !== null && hasSameChecksum(original.bytes, batch.bytes);
     const kept = new Set(isSame ? [] : recordsOf(batch).map(({ encoded }) => textOf(encoded)));
     const missing =
@@ -63,38 +73,67 @@ export class ContentChecks {
       return null;
     }
     const from = Math.max(offset, this.startOffsetMax);
+    this.#omitted(board, original, missing, from);
     for (let skipped = original.previous; skipped !== null && skipped.endOffset > from; skipped = skipped.previous)
-      missing.push(...recordsOf(skipped));
-    const needed = missing.find((record) => record.offset >= from && !this.#isObsolete(record));
-    if (needed !== undefined)
-      report("a log omits only records that compaction has superseded", board, `offset ${needed.offset} is missing`);
+      this.#omitted(board, skipped, recordsOf(skipped), from);
     return original;
   }
 
-  /** Retention or a client has raised the start of a leader's log. */
-  started(
-    board: string,
-    log: LogRange & { readonly sizeBytes: number },
-    settings: TopicSettings,
-    { wallMsMin, wallMsMax }: BoardRecord,
-  ): void {
-    const report = this.#report;
+  /** Retention, a client or the leader has raised the start of a replica's log. */
+  started(board: string, log: LogRange & { readonly sizeBytes: number }): void {
+    const { tree, report, settings } = this.#partition;
     const { retentionMs, retentionBytes, cleanup } = settings;
-    const deleted = lastUpTo(log.startOffset, this.#tree.lastOf(log));
-    if (log.startOffset <= this.deletedBelow || deleted === null) return;
-    // A record without a timestamp ages from when the board first sees it.
-    const { maxTimestamp } = deleted.header;
-    const isOld = retentionMs >= 0 && wallMsMax - (maxTimestamp < 0 ? wallMsMin : maxTimestamp) > retentionMs;
+    const deleted = lastUpTo(log.startOffset, tree.lastOf(log));
+    if (log.startOffset <= Math.max(this.deletedBelow, this.startOffsetMax) || deleted === null) return;
     const isLarge = retentionBytes >= 0 && log.sizeBytes >= retentionBytes;
-    if (deleted.isCommitted && cleanup !== "compact" && (isOld || isLarge)) return;
-    report("retention deletes only committed records beyond its limits", board, `${describeBatch(deleted)} is gone`);
+    if (deleted.committedUs === null || cleanup === "compact" || (!isLarge && retentionMs < 0))
+      report("retention deletes only committed records beyond its limits", board, `${describeBatch(deleted)} is gone`);
+    else if (!isLarge) this.#checkAge(board, describeBatch(deleted), deleted, retentionMs);
   }
 
-  /** A tombstone may go after a while, even if it is the last record of its key. */
-  #isObsolete({ key, value, offset }: BatchRecord): boolean {
-    const lastOffset = key === null ? undefined : this.#lastOffsets.get(textOf(key));
-    return lastOffset !== undefined && (lastOffset > offset || value === null);
+  /** The offsets of the values in a whole log that are the last of their keys there, although later ones are committed. */
+  staleRecords(batches: readonly Uint8Array[]): readonly number[] {
+    if (this.#partition.hasLostCommitted) return [];
+    const all = batches.flatMap((bytes) => [...batchesIn(bytes)]);
+    const endOffset = (all.at(-1)?.header.lastOffset ?? -1) + 1;
+    const last = new Map(all.flatMap(recordsOf).map((record) => [record.key && textOf(record.key), record]));
+    return [...last].flatMap(([key, { offset, value }]) => {
+      const lastOffset = this.#lastOffsets.get(key ?? "") ?? -1;
+      return value !== null && offset >= this.startOffsetMax && offset < lastOffset && lastOffset < endOffset
+        ? offset
+        : [];
+    });
   }
+
+  /** A log lacks these records of a batch. A tombstone may go after a while, even if it is the last record of its key. */
+  #omitted(board: string, batch: Appended, records: readonly BatchRecord[], from: number): void {
+    const { report, settings } = this.#partition;
+    for (const { key, value, offset } of records.filter((record) => record.offset >= from)) {
+      const lastOffset = key === null ? undefined : this.#lastOffsets.get(textOf(key));
+      if (lastOffset === undefined || (lastOffset <= offset && value !== null))
+        report("a log omits only records that compaction has superseded", board, `offset ${offset} is missing`);
+      else {
+        const keptMs = Math.max(settings.compactionLagMsMin, lastOffset > offset ? 0 : settings.tombstoneMs);
+        this.#checkAge(board, `offset ${offset}`, batch, keptMs);
+      }
+    }
+  }
+
+  /** Something of a batch is gone that must stay for `keptMs`. */
+  #checkAge(board: string, what: string, { committedUs }: Appended, keptMs: number): void {
+    const { report } = this.#partition;
+    const ageMs = committedUs === null ? 0 : this.#context.elapsedMsMax(committedUs);
+    if (ageMs >= keptMs) return;
+    const { aheadMsMin, aheadMsMax } = this.#context.recordOf(board);
+    const jumpMs = 1_000 * Math.round((aheadMsMax - aheadMsMin) / 1_000);
+    const clock = ageMs + jumpMs < keptMs ? "" : `; this board's wall clock has jumped by ${durationOf(jumpMs)}`;
+    const detail = `${what} is gone after ${durationOf(ageMs)} of ${durationOf(keptMs)}${clock}`;
+    report("no record is deleted before its time", board, detail);
+  }
+}
+
+function durationOf(ms: number): string {
+  return formatDurationUs(1_000 * ms);
 }
 
 /** Whether two valid batches have the same records and producer, at any offsets. */

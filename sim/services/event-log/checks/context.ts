@@ -13,9 +13,9 @@ export type BoardRecord = {
   diskLostUs: number;
   /** The identity of its disk. */
   disk: string | null;
-  /** The lowest and the highest time that its wall clock has shown to retention. */
-  wallMsMin: number;
-  wallMsMax: number;
+  /** The least and the most that its wall clock has been ahead of the world's time. */
+  aheadMsMin: number;
+  aheadMsMax: number;
   /** The highest board epoch in any of its fetches that has arrived. */
   fetchedWithEpoch: number;
 };
@@ -24,6 +24,8 @@ export type BoardRecord = {
 export type CheckContext = {
   readonly report: Report;
   nowUs(): number;
+  /** The world's time since then, plus what the fastest monotonic clock may have gained. No wall clock counts. */
+  elapsedMsMax(sinceUs: number): number;
   /** A board in the latest metadata that any board has applied. */
   board(number: number): Board | undefined;
   recordOf(board: string): BoardRecord;

@@ -46,7 +46,7 @@ export class PartitionChecks {
     this.settings = topic.settings;
     this.partition = partition;
     this.report = (invariant, board, detail) => context.report(invariant, board, `${topic.name}/${number}: ${detail}`);
-    this.content = new ContentChecks(this.tree, this.report);
+    this.content = new ContentChecks(context, this);
   }
 
   /** An entry has changed the roles. `changed` are the boards that it has fenced or registered, which may have lost records. */
@@ -136,8 +136,9 @@ export class PartitionChecks {
     const last = lastUpTo(state.highWatermark, this.tree.lastOf(state));
     for (let batch = last; batch !== null && !batch.isCommitted; batch = batch.previous) {
       batch.isCommitted = true;
+      batch.committedUs ??= this.#context.nowUs();
       this.#promised.add(batch);
-      this.content.committed(batch, this.settings);
+      this.content.committed(batch);
       this.#checkKept(board, batch);
     }
     if (last?.isCommitted && last.endOffset > (this.#committed?.endOffset ?? 0)) this.#committed = last;

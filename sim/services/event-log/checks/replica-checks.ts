@@ -5,7 +5,6 @@ import { batchesIn } from "../../../../device/partitions/batch/index.ts";
 import type { FetchPart, ReplicaState } from "../../../../device/partitions/index.ts";
 import type { Log } from "../../../../device/partitions/log/index.ts";
 import { leadsTo } from "./batch-tree.ts";
-import type { BoardRecord } from "./context.ts";
 import type { PartitionChecks } from "./partition-checks.ts";
 
 /** One replica. */
@@ -27,10 +26,11 @@ export class ReplicaChecks {
   }
 
   /** Call whenever the replica may have changed, and before it answers a client. */
-  observe(state: ReplicaState, record: BoardRecord): void {
+  observe(state: ReplicaState): void {
     const { checks } = this;
     const before = this.state;
     this.state = state;
+    if (before !== null && state.startOffset > before.startOffset) checks.content.started(this.#board, this.#log);
     checks.content.startOffsetMax = Math.max(checks.content.startOffsetMax, state.startOffset);
     if (before !== null && state.endOffset < before.endOffset) checks.checkIsr();
     if (state.role !== "leader") return;
@@ -40,8 +40,6 @@ export class ReplicaChecks {
       checks.leads(this.#board, state.leaderEpoch, state);
     }
     if (isNew || state.highWatermark !== before.highWatermark) checks.committed(this.#board, state);
-    if (!isNew && state.startOffset > before.startOffset)
-      checks.content.started(this.#board, this.#log, checks.settings, record);
   }
 
   /** This replica has handled a follower's fetch. */
@@ -91,14 +89,28 @@ export class ReplicaChecks {
   }
 
   /** Reads and checks the whole log, which consumers do only at leaders. Calls `done` unless the disk fails. */
-  readAll(done: () => void, from = 0): void {
+  readAll(done: () => void): void {
+    const { content, report } = this.checks;
+    this.#readFrom(0, [], (batches) => {
+      const [stale] = content.staleRecords(batches);
+      if (stale === undefined) return done();
+      // Compaction may have removed the value and then its tombstone during the read.
+      this.#readFrom(0, [], (again) => {
+        if (content.staleRecords(again).includes(stale))
+          report("a compacted log has no value whose tombstone is gone", this.#board, `offset ${stale} remains`);
+        done();
+      });
+    });
+  }
+
+  #readFrom(from: number, before: readonly Uint8Array[], done: (batches: readonly Uint8Array[]) => void): void {
     const log = this.#log;
     const offset = Math.max(from, log.startOffset);
     log.read(offset, log.endOffset, Number.POSITIVE_INFINITY, (result) => {
-      if (result.kind === "out-of-range") this.readAll(done, log.startOffset);
+      if (result.kind === "out-of-range") this.#readFrom(log.startOffset, [], done);
       else if (result.kind !== "batches") return;
-      else if (result.batches.length === 0) done();
-      else this.readAll(done, this.read(offset, result.batches));
+      else if (result.batches.length === 0) done(before);
+      else this.#readFrom(this.read(offset, result.batches), [...before, ...result.batches], done);
     });
   }
 }

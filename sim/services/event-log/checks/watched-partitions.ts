@@ -27,6 +27,7 @@ export type Watch = {
   readonly partitions: ReadonlyMap<string, PartitionChecks>;
   /** Whether the boards send nothing further to the controller. */
   readonly isResting: boolean;
+  nowUs(): number;
   recordOf(board: string): BoardRecord;
   /** Called for each replica at the end of each turn. */
   settled(board: string, replica: ReplicaChecks): void;
@@ -63,6 +64,11 @@ export class WatchedPartitions extends BoardPartitions {
     return result;
   }
 
+  override readable(at: PartitionId): Outcome<Offsets> {
+    const result = this.offsets(at);
+    return result.error === null ? result : super.readable(at);
+  }
+
   override read(at: PartitionId, offset: number, bytesMax: number, done: (result: Outcome<Batches>) => void): void {
     super.read(at, offset, bytesMax, (result) => {
       if (result.error === null) this.#observe(at)?.consumed(offset, result.batches);
@@ -93,9 +99,9 @@ export class WatchedPartitions extends BoardPartitions {
   }
 
   override drain(nowUs: number): PartitionsEffects {
-    const wallMs = this.host.wallMs();
-    this.#record.wallMsMin = Math.min(this.#record.wallMsMin, wallMs);
-    this.#record.wallMsMax = Math.max(this.#record.wallMsMax, wallMs);
+    const aheadMs = this.host.wallMs() - this.#watch.nowUs() / 1_000;
+    this.#record.aheadMsMin = Math.min(this.#record.aheadMsMin, aheadMs);
+    this.#record.aheadMsMax = Math.max(this.#record.aheadMsMax, aheadMs);
     const effects = super.drain(nowUs);
     for (const command of effects.commands) this.#requested(command);
     const view = this.host.topics();
@@ -124,7 +130,7 @@ export class WatchedPartitions extends BoardPartitions {
     if (state === null || checks === undefined) return undefined;
     const replica = this.replicas.get(name) ?? new ReplicaChecks(this.host.board, this.host.logs.log(name), checks);
     this.replicas.set(name, replica);
-    replica.observe(state, this.#record);
+    replica.observe(state);
     return replica;
   }
 }

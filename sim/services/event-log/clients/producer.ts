@@ -11,6 +11,8 @@ export class Producer {
   readonly #senders: readonly Sender[];
   readonly #next: Timer;
   #records = 0;
+  /** The key that is deleted next. */
+  #passing: { readonly sender: Sender; readonly key: string } | null = null;
   /** Counts the calls of `stop`. Each ends the attempts of `finish`. */
   #stops = 0;
 
@@ -33,7 +35,9 @@ export class Producer {
     const half = Math.floor(thinkUs / 2);
     this.#next.set(random.between(thinkUs - half, thinkUs + half + 1), () => {
       const keys = workload.settings.variety?.keys ?? 0;
-      random.pick(this.#senders).send(keys === 0 ? null : `k${random.between(0, keys)}`, this.#newValue());
+      const sender = random.pick(this.#senders);
+      if (keys === 0) sender.send(null, this.#newValue());
+      else this.#sendWithKey(sender, keys);
       this.start();
     });
   }
@@ -65,6 +69,17 @@ export class Producer {
       sender.confirm();
       attempt();
     }
+  }
+
+  /** Some keys get one value and later a tombstone. A further value would hide that a replica has missed the tombstone. */
+  #sendWithKey(sender: Sender, keys: number): void {
+    const { random } = this.#context.place;
+    const value = this.#newValue();
+    const isPassing = random.chance(1, 3);
+    sender.send(isPassing ? value : `k${random.between(0, keys)}`, value);
+    if (!isPassing) return;
+    this.#passing?.sender.send(this.#passing.key, null);
+    this.#passing = { sender, key: value };
   }
 
   #newValue(): string {

@@ -96,7 +96,7 @@ export class Reader {
       if (typeof records === "string") polled.push([this.fetchOffset, `unreadable batch: ${records}`]);
       else {
         for (const { offset, value } of records)
-          if (offset >= this.fetchOffset) polled.push([offset, value && decodeUtf8(value)]);
+          if (offset >= this.fetchOffset && value !== null) polled.push([offset, decodeUtf8(value)]);
       }
       this.fetchOffset = Math.max(this.fetchOffset, batch.header.lastOffset + 1);
     }

@@ -62,14 +62,19 @@ export class Sender {
     return this.#waiting.length + this.#batches.length === 0;
   }
 
-  /** `done` receives the record's offset, or `null` if it was not acknowledged. */
-  send(key: string | null, value: string, done?: (offset: number | null) => void): void {
+  /**
+   * `done` receives the record's offset, or `null` if it was not acknowledged. The history identifies records by their
+   * values, so it has no tombstones.
+   */
+  send(key: string | null, value: string | null, done?: (offset: number | null) => void): void {
     const { place, workload, topic } = this.#context;
-    const recordEnd = this.#recorder.send(logOf(topic, this.#partition), value);
-    // Pure clients have no calendar. Boards then count a record's age from its arrival.
-    const record = { timestamp: -1, key: key === null ? null : encodeUtf8(key), value: encodeUtf8(value) };
+    const recordEnd = value === null ? null : this.#recorder.send(logOf(topic, this.#partition), value);
+    // Pure clients have no calendar.
+    const timestamp = workload.settings.variety?.timestampMs ?? -1;
+    const bytesOf = (text: string | null) => (text === null ? null : encodeUtf8(text));
+    const record = { timestamp, key: bytesOf(key), value: bytesOf(value) };
     const end: EndSend = (outcome) => {
-      recordEnd(outcome);
+      recordEnd?.(outcome);
       done?.(outcome.type === "ok" ? outcome.offset : null);
     };
     this.#waiting.push({ record, deadlineUs: place.queue.nowUs + workload.timeoutUs, end });
