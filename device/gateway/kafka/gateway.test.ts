@@ -224,6 +224,12 @@ test("Raft's leader coordinates the groups, and its successor has their offsets"
   expect(groups).toMatchObject([{ topics }]);
 });
 
+test.each(versionsOf("consumerGroupHeartbeat"))("version %i of KIP-848 is refused with the remedy", (version) => {
+  const request = { groupId: "g", memberId: "", memberEpoch: 0, topicNames: ["t"] };
+  const { error, message } = new TestCluster().connect().call("consumerGroupHeartbeat", request, version);
+  expect([error, message]).toEqual([errors.unsupportedVersion, expect.stringContaining("group.protocol=classic")]);
+});
+
 describe("administration", () => {
   const topic = { name: "t", partitionCount: -1, replicationFactor: -1 };
 

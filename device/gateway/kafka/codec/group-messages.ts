@@ -13,6 +13,7 @@ import {
   string,
   struct,
   structs,
+  uuid,
 } from "./fields.ts";
 
 /** The name of a static member. */
@@ -190,4 +191,30 @@ export const offsetDelete = api(
   { key: 47, first: 0, last: 0, flexibleFrom: 1 },
   { groupId: string, topics: structs({ name: string, partitions: array(int32) }) },
   { error, throttleMs, topics: structs({ name: string, partitions: structs({ partition: int32, error }) }) },
+);
+
+/** The heartbeat of `group.protocol=consumer` (KIP-848), which is always refused. An `assignment` of -1 is none. */
+export const consumerGroupHeartbeat = api(
+  { key: 68, first: 0, last: 1, flexibleFrom: 0 },
+  {
+    groupId: string,
+    memberId: string,
+    memberEpoch: int32,
+    instanceId,
+    rack: nullableString.or(null),
+    rebalanceTimeoutMs: int32.or(-1),
+    topicNames: nullableArray(string).or(null),
+    topicPattern: nullableString.from(1).or(null),
+    assignor: nullableString.or(null),
+    owned: nullableArray(struct({ topicId: uuid, partitions: array(int32) })).or(null),
+  },
+  {
+    throttleMs,
+    error,
+    message,
+    memberId: nullableString.or(null),
+    memberEpoch: int32.or(0),
+    heartbeatIntervalMs: int32.or(0),
+    assignment: int8.or(-1),
+  },
 );

@@ -43,6 +43,12 @@ export function createHandlers(context: Context, fetches: Fetches, groups: Coord
       const isDeferred = body.keyType === 1 && version < 3 && !modern.has(connection);
       groups.findCoordinator(isDeferred ? { ...body, keyType: 0 } : body, callerOf(request));
     },
+    // Kafka answers so where that protocol is disabled, so clients stop and name the remedy.
+    consumerGroupHeartbeat({ connection, respond }) {
+      const message = "Adrift does not support group.protocol=consumer. Set group.protocol=classic.";
+      context.host.warn("refused a Kafka client", { client: connection.peer.address, reason: message });
+      respond({ error: errors.unsupportedVersion, message });
+    },
     joinGroup: (request) => groups.joinGroup(request.body, callerOf(request), context.nowUs),
     syncGroup: (request) => groups.syncGroup(request.body, callerOf(request), context.nowUs),
     heartbeat: (request) => groups.heartbeat(request.body, callerOf(request), context.nowUs),
