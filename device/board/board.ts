@@ -238,6 +238,7 @@ export class Board {
         },
         forwardReply: (reply) => driver.reply(reply),
         whyNotApplicable: (command, members) => this.#links.olderBoards.whyNotApplicable(command, members),
+        formatOf: (members) => this.#links.olderBoards.formatOf(members),
       },
       // Different in each boot, so that late replies to an earlier boot match no request.
       random: createRandom(randomBytes(16).toString("hex")),

@@ -93,8 +93,8 @@ export interface Upkeep {
   /** The client's sessions that it reports as active with this query; `null` if the query is no such report. */
   activeIn(question: Json, client: string): readonly number[] | null;
 
-  /** The command that ends these sessions, and all else that ends by `timeMs`; `null` if there is nothing to do. */
-  commandFor(expired: readonly number[], timeMs: number): Json | null;
+  /** The command that ends these sessions, and all else whose time has come; `null` if there is nothing to do. */
+  commandFor(expired: readonly number[], timeMs: number, leader: LeaderView): Json | null;
 
   /**
    * Executes such a command. Its reasons may no longer hold, since other entries may precede it: whatever has changed
@@ -102,3 +102,11 @@ export interface Upkeep {
    */
   apply(command: Json, context: ApplyContext): void;
 }
+
+/** What only the leader knows when it decides that a time has come. */
+export type LeaderView = {
+  /** The least time since an applied entry took effect, whatever the wall clocks show. */
+  readonly ageMs: (index: number) => number;
+  /** The newest format that all members read: see `Machine.formatOf`. */
+  readonly membersFormat: number;
+};

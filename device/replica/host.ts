@@ -30,6 +30,8 @@ export type Wire = {
   forwardReply?(reply: Reply): void;
   /** Why one of these members could not apply a command; otherwise `null`. Left out: all boards run this version. */
   whyNotApplicable?(command: Extract<Request, { readonly type: "command" }>, members: Configuration): string | null;
+  /** The newest format of commands that all these members read. Left out: all boards run this version. */
+  formatOf?(members: Configuration): number;
 };
 
 /** A board's current state in the cluster. */

@@ -290,8 +290,8 @@ export class Replica {
     const upkeep = new Upkeep({
       raft,
       machines,
-      monotonicUs: () => clock.monotonicUs(),
-      wallMs: () => clock.wallMs(),
+      clock,
+      wire,
       rules: this.#settings.upkeepRules,
       onActive: (session, silentUs) => this.#settings.observer.sessionActive?.(session, silentUs),
     });
@@ -308,9 +308,8 @@ export class Replica {
       pending: { requestsMax: options.pendingRequestsMax, bytesMax: options.raft.uncommittedBytesMax },
     });
     const compaction = new Compaction(raft, machines, storage, options);
-    const { snapshotPartBytes, raft: raftOptions } = options;
-    const partsInFlight = raftOptions.snapshotPartsInFlightMax;
-    const outgoingSnapshots = new OutgoingSnapshots(raft, machines, snapshotPartBytes, partsInFlight);
+    const partsInFlight = options.raft.snapshotPartsInFlightMax;
+    const outgoingSnapshots = new OutgoingSnapshots(raft, machines, options.snapshotPartBytes, partsInFlight);
     const joining = new Joining(
       {
         raft,
@@ -421,9 +420,10 @@ export class Replica {
     }
   }
 
-  #apply({ requests }: Running, entry: Entry): void {
+  #apply({ requests, upkeep }: Running, entry: Entry): void {
     const applied = entry.kind === "command" ? this.#machines.apply(entry.index, entry.data) : null;
     this.#settings.observer.applied(entry, applied);
+    upkeep.applied(entry.index);
     requests.applied(entry, applied);
   }
 

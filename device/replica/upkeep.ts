@@ -1,12 +1,15 @@
 /**
  * The leader's work for the machines as time passes: it ends sessions that were silent for their timeout, and proposes
- * all else whose time has come. Followers do nothing, and nothing about activity is stored or logged.
+ * all else whose time has come. Followers only measure the ages of entries, and nothing about activity is stored or logged.
  */
 
 import type { MachineHost } from "../machine/host.ts";
 import { encodeCommand } from "../machine/log-command.ts";
-import type { Raft, Term } from "../raft/index.ts";
+import type { LeaderView } from "../machine/machine.ts";
+import type { LogIndex, Raft, Term } from "../raft/index.ts";
 import type { Request } from "../transport/protocol.ts";
+import { EntryAges } from "./entry-ages.ts";
+import type { Clock, Wire } from "./host.ts";
 
 /** The rules of sessions' timeouts, each a pure function, so that a mutant can replace one. */
 export const upkeepRules = {
@@ -32,11 +35,10 @@ const everyUs = 250_000;
 
 /** Settings of the upkeep. */
 export type UpkeepSettings = {
-  readonly raft: Pick<Raft, "role" | "term" | "commitIndex" | "termAt" | "propose">;
+  readonly raft: Pick<Raft, "role" | "term" | "commitIndex" | "termAt" | "propose" | "configuration">;
   readonly machines: MachineHost;
-  readonly monotonicUs: () => number;
-  /** The wall clock in milliseconds, which a leader writes into the log. */
-  readonly wallMs: () => number;
+  readonly clock: Clock;
+  readonly wire: Pick<Wire, "formatOf">;
   readonly rules: UpkeepRules;
   /** Called when the leader counts the silence of a session anew, and how long it was silent by then. */
   readonly onActive?: (session: number, silentUs: number) => void;
@@ -52,6 +54,7 @@ export class Upkeep {
   /** The sessions that are about to end, by machine. */
   #ending = new Map<string, Set<number>>();
   #nextAtUs = 0;
+  readonly #ages = new EntryAges();
 
   constructor(settings: UpkeepSettings) {
     this.#settings = settings;
@@ -68,19 +71,28 @@ export class Upkeep {
     return this.#settings.raft.role === "leader" && this.isNeeded ? this.#nextAtUs : Number.POSITIVE_INFINITY;
   }
 
+  /** Notes that an entry was applied, on any board: a new leader goes on with what it has measured. */
+  applied(index: LogIndex): void {
+    this.#ages.applied(index, this.#settings.clock.monotonicUs());
+  }
+
   /** Proposes what is due. */
   wake(nowUs: number): void {
     if (nowUs < this.nextAtUs) return;
     this.#nextAtUs = nowUs + everyUs;
-    const { raft, machines, wallMs } = this.#settings;
+    const { raft, machines, clock, wire } = this.#settings;
     // Only then does the state contain all that earlier leaders have committed.
     if (raft.termAt(raft.commitIndex) !== raft.term) return;
     this.#startOverInNewTerm();
+    const leader: LeaderView = {
+      ageMs: (index) => this.#ages.ageMs(index, nowUs),
+      membersFormat: wire.formatOf?.(raft.configuration) ?? Number.POSITIVE_INFINITY,
+    };
     for (const { name, upkeep } of machines.machines.values()) {
       if (upkeep === undefined) continue;
-      const timeMs = wallMs();
+      const timeMs = clock.wallMs();
       const { expired, ending } = this.#review(name, upkeep.timeouts(), nowUs);
-      const command = upkeep.commandFor(expired, timeMs);
+      const command = upkeep.commandFor(expired, timeMs, leader);
       if (command === null) continue;
       const proposed = raft.propose(encodeCommand({ kind: "upkeep", machine: name, command, timeMs }));
       if (proposed.ok) for (const session of expired) ending.add(session);
@@ -92,7 +104,7 @@ export class Upkeep {
    * because only a leader may confirm it, or because one of the sessions is about to end, and the answer must show that.
    */
   recordActivity(query: Extract<Request, { readonly type: "query" }>): boolean {
-    const { raft, machines, monotonicUs } = this.#settings;
+    const { raft, machines, clock } = this.#settings;
     const active = machines.machines.get(query.machine)?.upkeep?.activeIn(query.query, query.client) ?? null;
     if (active === null) return true;
     // A follower could answer by its leader's read index, but the leader would not learn of the sessions.
@@ -102,7 +114,7 @@ export class Upkeep {
     if (ending !== undefined && active.some((session) => ending.has(session))) return false;
     const table = this.#tableOf(query.machine);
     for (const session of active) {
-      table.set(session, monotonicUs());
+      table.set(session, clock.monotonicUs());
       this.#settings.onActive?.(session, 0);
     }
     return true;

@@ -188,7 +188,7 @@ export class TestCluster {
         this.#reportedUs.set(epoch, this.#reportedUs.get(epoch) ?? this.nowUs);
         if (this.nowUs - (this.#reportedUs.get(epoch) ?? 0) > 1_000 * timeoutMs) silent.push(epoch);
       }
-      const command = this.topics.upkeep.commandFor(silent, 0);
+      const command = this.topics.upkeep.commandFor(silent, 0, { ageMs: () => 0, membersFormat: 4 });
       if (command !== null) this.#append({ kind: "upkeep", machine: "topics", command, timeMs: 0 });
       // Only boards that ask for it get a turn, so that a missing deadline fails a test.
       if (command !== null || this.boards.some((board) => this.#hasInput(board))) this.settle();

@@ -84,6 +84,8 @@ export type TreeUpkeep = {
   readonly expire: readonly number[];
   /** Nodes whose lifetime may have ended. */
   readonly remove: readonly string[];
+  /** The leader has measured that their time has passed, unless they changed after this zxid. Absent: the entry's time decides. */
+  readonly unchangedSince?: number;
 };
 
 /** The longest lock-delay, as in Chubby and Consul. */
@@ -104,8 +106,8 @@ export const stepsMax = 16_384;
 
 /** Whether a value has the shape of `TreeUpkeep`. */
 export function isTreeUpkeep(command: Json): command is TreeUpkeep {
-  const { expire, remove } = isObject(command) ? command : {};
-  return isList(expire) && expire.every(isCount) && isList(remove) && remove.every(isText);
+  const { expire, remove, unchangedSince = 0 } = isObject(command) ? command : {};
+  return isList(expire) && expire.every(isCount) && isList(remove) && remove.every(isText) && isCount(unchangedSince);
 }
 
 function isStep(step: Json): boolean {

@@ -8,7 +8,7 @@ export type Lifetime =
   | { readonly kind: "persistent" }
   /** Deleted with its session. */
   | { readonly kind: "ephemeral"; readonly session: number }
-  /** Its session has expired, but its parent has a lock-delay. Deleted at `untilMs` by the cluster's time. */
+  /** Its session has expired, but its parent has a lock-delay. Deleted after it; up to format 3 at `untilMs` by the cluster's time. */
   | { readonly kind: "delayed"; readonly session: number; readonly untilMs: number }
   /** Deleted some time after its last child. */
   | { readonly kind: "container" }
@@ -64,6 +64,11 @@ const changesPerEntryMax = 65_536;
 /** The number of a change: the entry's index and the position in that entry. Exact for 137 billion entries. */
 export function zxidOf(index: number, position: number): number {
   return index * changesPerEntryMax + position;
+}
+
+/** The index of the entry that made a change. */
+export function indexOfZxid(zxid: number): number {
+  return Math.floor(zxid / changesPerEntryMax);
 }
 
 /** The number of bytes in a node's data. */

@@ -28,6 +28,11 @@ export const treeRules = {
     return true;
   },
 
+  /** The age of a node's data is what the leader has measured. The wall clocks of two leaders may differ by weeks. */
+  ageMs(measuredMs: number, _byWallClocksMs: number): number {
+    return measuredMs;
+  },
+
   /** Whether a failed multi undoes the operations before the one that failed. */
   undoesFailedMulti(): boolean {
     return true;

@@ -10,14 +10,19 @@ import { Tree } from "./tree.ts";
 /** A tree and helpers that apply entries to it. */
 function bench(tree = new Tree(), firstIndex = 1) {
   let index = firstIndex - 1;
+  /** The true time of each entry. The leader's wall clock shows `aheadMs` more. */
+  const timesMs = new Map<number, number>();
+  const leader = { aheadMs: 0, membersFormat: 4 };
   const apply = (steps: readonly Step[], { client = "c", timeMs = 0 } = {}): TreeCommandResult => {
     index += 1;
-    const result = tree.apply({ steps }, { index, timeMs, client });
+    timesMs.set(index, timeMs);
+    const result = tree.apply({ steps }, { index, timeMs: timeMs + leader.aheadMs, client });
     if (!result.ok) throw new Error(result.error);
     return result.value as TreeCommandResult;
   };
   return {
     tree,
+    leader,
     apply,
     /** Executes one step and returns its result. */
     step: (step: Step, context = {}) => apply([step], context).results[0],
@@ -25,10 +30,14 @@ function bench(tree = new Tree(), firstIndex = 1) {
       const opened = apply([{ op: "open", timeoutMs: 4_000, password: "secret", identities: [] }], { client });
       return opened.zxid;
     },
-    /** Lets the leader do what is due. */
-    maintain(timeMs: number, expired: readonly number[] = []): Json {
-      const command = tree.upkeep.commandFor(expired, timeMs);
+    /** Lets the leader do what is due. `meanwhile` happens before its entry is applied. */
+    maintain(nowMs: number, expired: readonly number[] = [], meanwhile = () => {}): Json {
+      const timeMs = nowMs + leader.aheadMs;
+      const ageMs = (of: number) => nowMs - timesMs.get(of);
+      const command = tree.upkeep.commandFor(expired, timeMs, { ...leader, ageMs });
+      meanwhile();
       index += 1;
+      timesMs.set(index, nowMs);
       if (command !== null) tree.upkeep.apply(command, { index, timeMs, client: "" });
       return command;
     },
@@ -181,9 +190,9 @@ describe("sessions", () => {
     step({ op: "close", session: closes });
     maintain(5_000, [expires]);
     expect([...tree.nodes.childrenOf("/locks")]).toEqual(["a"]);
-    expect(step(create("/locks/a/x"))).toEqual({ error: -108 });
+    expect(step(create("/locks/a/x"), { timeMs: 5_000 })).toEqual({ error: -108 });
     expect(maintain(14_999)).toBeNull();
-    expect(maintain(15_000)).toEqual({ expire: [], remove: ["/locks/a"] });
+    expect(maintain(15_000)).toMatchObject({ expire: [], remove: ["/locks/a"] });
     expect(tree.nodes.childrenOf("/locks").size).toBe(0);
   });
 });
@@ -206,6 +215,40 @@ describe("nodes that end by themselves", () => {
     step({ op: "setData", path: "/t", data: "x", version: -1 }, { timeMs: 500 });
     expect(maintain(1_500)).toBeNull();
     maintain(1_501);
+    expect(tree.nodes.get("/t")).toBeUndefined();
+  });
+
+  test.each([-1e9, 1e9])("given a clock that jumps by %i ms, then a TTL and a lock-delay last their time", (byMs) => {
+    const { tree, leader, step, open, maintain } = bench();
+    leader.aheadMs = 2e9;
+    step(create("/t", { kind: "ttl", ttlMs: 1_000 }));
+    step({ op: "setLockDelay", path: "/", delayMs: 1_001 });
+    const session = open();
+    step(create("/lock", { session, kind: "ephemeral" }));
+    maintain(0, [session]);
+    leader.aheadMs += byMs;
+    expect(maintain(1_000)).toBeNull();
+    expect(tree.formatOf(maintain(1_001))).toBe(4);
+    expect([tree.nodes.get("/t"), tree.nodes.get("/lock")]).toEqual([undefined, undefined]);
+  });
+
+  test("given a write that precedes the leader's entry, then the node stays, also if the clock jumps", () => {
+    const { tree, leader, step, maintain } = bench();
+    step(create("/t", { kind: "ttl", ttlMs: 1_000 }));
+    leader.aheadMs = 1e9;
+    maintain(2_000, [], () => {
+      leader.aheadMs = 0;
+      step({ op: "setData", path: "/t", data: "x", version: -1 }, { timeMs: 2_000 });
+    });
+    expect(tree.nodes.get("/t")).toMatchObject({ data: "x" });
+  });
+
+  test("given a member of format 3, then a node ends by an entry that it applies alike, and not early", () => {
+    const { tree, leader, step, maintain } = bench();
+    step(create("/t", { kind: "ttl", ttlMs: 1_000 }));
+    Object.assign(leader, { membersFormat: 3, aheadMs: 1e9 });
+    expect(maintain(1_000)).toBeNull();
+    expect(maintain(1_001)).toEqual({ expire: [], remove: ["/t"] });
     expect(tree.nodes.get("/t")).toBeUndefined();
   });
 });

@@ -5,10 +5,11 @@
  * not part of the replicated state.
  */
 
-import type { Json } from "../../json.ts";
+import { isObject, type Json } from "../../json.ts";
 import type { ApplyContext, Footprint, Machine, MachineResult, Upkeep } from "../machine.ts";
 import { isPermitted } from "./acl.ts";
 import { checkTreeCommand, isTreeUpkeep, type Step, type StepResult, type TreeCommand } from "./command.ts";
+import { Endings, measuredFormat } from "./endings.ts";
 import { type TreeError, treeError } from "./errors.ts";
 import { TreeFootprint } from "./footprint.ts";
 import { ChangeHistory } from "./history.ts";
@@ -64,8 +65,7 @@ export class Tree implements Machine {
   readonly #operations: Operations;
   readonly #rules: TreeRules;
   readonly #history = new ChangeHistory();
-  /** The position of the scan for expired nodes. Only the leader scans. */
-  #scan: Iterator<string> = this.#nodes.ending.values();
+  readonly #endings: Endings;
   #lastZxid = 0;
   #latest: AppliedSteps = { index: 0, steps: [] };
   /** The path of the last node that was restored. */
@@ -74,6 +74,7 @@ export class Tree implements Machine {
   constructor(rules: TreeRules = treeRules) {
     this.#rules = rules;
     this.#operations = new Operations(this.#nodes, rules);
+    this.#endings = new Endings(this.#nodes, rules);
     this.upkeep = this.#createUpkeep();
     for (const path of permanentPaths) this.#nodes.put(path, permanentNode);
     this.#nodes.put("/zookeeper/config", { ...permanentNode, acl: readOnlyAcl });
@@ -97,6 +98,10 @@ export class Tree implements Machine {
   /** The sessions, for reading only. */
   get sessions(): ReadonlyMap<number, TreeSession> {
     return this.#sessions;
+  }
+
+  formatOf(command: Json): number {
+    return isObject(command) && "unchangedSince" in command ? measuredFormat : 1;
   }
 
   apply(command: Json, { index, timeMs, client }: ApplyContext): MachineResult {
@@ -287,30 +292,13 @@ export class Tree implements Machine {
         return query.sessions.filter((session) => sessions.get(session)?.owner === client);
       },
 
-      commandFor: (expire, timeMs) => {
-        const remove = this.#findEnded(timeMs);
-        return expire.length === 0 && remove.length === 0 ? null : { expire, remove };
+      commandFor: (expire, timeMs, leader) => {
+        const removals = this.#endings.find(timeMs, leader, this.#lastZxid);
+        return expire.length === 0 && removals.remove.length === 0 ? null : { expire, ...removals };
       },
 
       apply: (command, context) => this.#maintain(command, context),
     };
-  }
-
-  /** The paths of expired nodes. Each call scans only a batch of nodes, since there may be a million. */
-  #findEnded(timeMs: number): readonly string[] {
-    const ended: string[] = [];
-    let bytes = 0;
-    for (let seen = 0; seen < nodesPerScan && bytes < removalBytesMax; seen += 1) {
-      const next = this.#scan.next();
-      if (next.done === true) {
-        this.#scan = this.#nodes.ending.values();
-        break;
-      }
-      if (!this.#hasEnded(next.value, timeMs)) continue;
-      ended.push(next.value);
-      bytes += next.value.length;
-    }
-    return ended;
   }
 
   #maintain(command: Json, { index, timeMs }: ApplyContext): void {
@@ -324,7 +312,7 @@ export class Tree implements Machine {
       steps.push(this.#close(session, zxid));
     }
     for (const path of command.remove) {
-      if (!this.#hasEnded(path, timeMs)) continue;
+      if (!this.#endings.confirms(path, command, timeMs)) continue;
       const zxid = zxidOf(index, steps.length);
       const changes: NodeChange[] = [];
       this.#operations.remove(path, { zxid, changes });
@@ -342,32 +330,9 @@ export class Tree implements Machine {
       this.#nodes.put(path, { ...node, lifetime: { kind: "delayed", session, untilMs: timeMs + delayMs } });
     }
   }
-
-  /** Whether a node's lifetime has ended, according to the cluster's time. */
-  #hasEnded(path: string, timeMs: number): boolean {
-    const node = this.#nodes.get(path);
-    if (node === undefined || this.#nodes.childrenOf(path).size > 0) return false;
-    switch (node.lifetime.kind) {
-      case "container":
-        return node.childrenCreated > 0;
-      case "ttl":
-        return timeMs - node.mtimeMs > node.lifetime.ttlMs;
-      case "delayed":
-        return timeMs >= node.lifetime.untilMs;
-      case "persistent":
-      case "ephemeral":
-        return false;
-    }
-  }
 }
 
 type StepContext = { readonly zxid: number; readonly timeMs: number; readonly client: string };
-
-/** The approximate size of the paths in one command of the upkeep. */
-const removalBytesMax = 64 * 1_024;
-
-/** How many nodes one scan examines: less than a millisecond's work. */
-const nodesPerScan = 4_096;
 
 const nothing = { result: done, operations: [], changes: [], sessionChange: null } as const;
 

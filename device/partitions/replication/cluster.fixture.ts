@@ -103,8 +103,8 @@ export class Cluster {
     this.#upkeep = new Upkeep({
       raft: { role: "leader", term: 1, commitIndex: 1, termAt: () => 1, propose },
       machines: createMachineHost({ machines: () => [this.controller] }),
-      monotonicUs: () => this.nowUs,
-      wallMs: () => this.nowUs / 1_000,
+      clock: { monotonicUs: () => this.nowUs, wallMs: () => this.nowUs / 1_000 },
+      wire: {},
       rules: upkeepRules,
     });
     this.start(...names);

@@ -10,6 +10,7 @@ import type { SimBoard } from "../../cluster/sim-board.ts";
 import { portSettingsOf } from "../port-clients.ts";
 import type { BoardFault, RunUntil, ServicePart, ServiceWorld } from "../service.ts";
 import { ConnectionChecks } from "./connection-checks.ts";
+import { Lifetimes } from "./lifetimes.ts";
 import { Locks } from "./locks.ts";
 import { Participant } from "./participant.ts";
 import type { RecipeName } from "./recipes.ts";
@@ -37,6 +38,7 @@ export class Coordination implements ServicePart {
   readonly #world: ServiceWorld;
   readonly #history = new TreeHistory();
   readonly #treeChecks: TreeChecks;
+  readonly #lifetimes = new Lifetimes();
   /** The last entry that any board has applied. */
   #appliedIndex = 0;
   readonly #drifting = new Set<SimBoard>();
@@ -130,9 +132,11 @@ export class Coordination implements ServicePart {
 
   #check(board: SimBoard, tree: Tree, applied: Applied): void {
     this.#treeChecks.applied(board.name, tree);
-    // Only the leader's own entries end a session that its client has not closed.
-    if (applied.kind !== "maintained" || !this.#isTimely) return;
     const { nowUs } = this.#world.queue;
+    const early = this.#lifetimes.applied(tree, nowUs);
+    // Only the leader's own entries end a session or a node that its client has not ended.
+    if (applied.kind !== "maintained" || !this.#isTimely) return;
+    for (const detail of early) this.#world.report("a node lives for its TTL, whatever the clocks show", board.name, detail);
     for (const { sessionChange } of tree.latest.steps) {
       if (sessionChange?.kind !== "ended") continue;
       const owner = this.participants.find(({ client }) => client.session === sessionChange.session);

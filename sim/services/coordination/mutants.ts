@@ -136,6 +136,13 @@ export const coordinationMutants: readonly Mutant[] = [
     laws: tree({ undoesFailedMulti: () => false }),
   },
   {
+    name: "ends-nodes-by-wall-clocks",
+    section: "tree",
+    consequence: "A leader whose clock is ahead deletes a node before the end of its TTL.",
+    decision: "took a node to be {broken} ms old by the wall clocks, although it had measured {correct} ms",
+    laws: tree({ ageMs: (_measuredMs, byWallClocksMs) => byWallClocksMs }),
+  },
+  {
     name: "syncs-without-asking",
     section: "order",
     consequence: "A read after `sync` on a board that is cut off returns old data.",

@@ -101,12 +101,27 @@ export const recipes = {
       yield { kind: "pause", us: context.random.between(1_000, 300_000) };
     }
   },
+
+  /** Creates a node with a TTL, may renew it, and waits until the cluster deletes it. */
+  *lease(context: RecipeContext): Recipe {
+    const { random } = context;
+    const path = `/lease-${context.name}`;
+    for (;;) {
+      yield* ask({ type: "createTtl", path, data: context.nextData(), mode: "ttl", ttlMs: random.between(500, 3_000) });
+      while (random.chance(1, 3)) {
+        yield { kind: "pause", us: random.between(1_000, 2_000_000) };
+        yield* ask({ type: "setData", path, data: context.nextData() });
+      }
+      yield* waitUntilDeleted(context, path);
+      context.succeeded();
+    }
+  },
 } as const satisfies Readonly<Record<string, (context: RecipeContext) => Recipe>>;
 
 /** The name of a recipe. */
 export type RecipeName = keyof typeof recipes;
 
-/** The names of all recipes. */
+/** The names of the recipes in which clients compete. */
 export const recipeNames: readonly RecipeName[] = ["lock", "election", "queue", "barrier", "register"];
 
 function* ask(to: Asked): Recipe<Answer> {
