@@ -9,6 +9,7 @@ import { randomBytes } from "node:crypto";
 import type { GatewayDriver } from "../gateway/driver.ts";
 import type { GatewayHost } from "../gateway/gateway.ts";
 import type { ProtocolName } from "../gateway/protocols.ts";
+import { keepAliveSecondsOf } from "../transport/keep-alive.ts";
 import { contentLabels } from "../machine/labels.ts";
 import { createMachines } from "../machine/machines.ts";
 import type { Keys } from "../mqtt/keys.ts";
@@ -119,6 +120,7 @@ export class Board {
       boot,
       machines: createMachines().map(({ name }) => name),
       replication: this.#options.raft.replication,
+      keepAliveSeconds: keepAliveSecondsOf(this.#options.raft),
       hasGateways: enabledPorts(configuration).length > 0,
       keys,
       ownBroker,

@@ -2,7 +2,7 @@
  * A connection to one broker that reconnects by itself. Messages that cannot be sent are dropped, since a late Raft
  * message is worse than a lost one.
  *
- * It uses MQTT.js with TCP_NODELAY, a keep-alive of one second and no offline queue. An unresponsive socket is reset,
+ * It uses MQTT.js with TCP_NODELAY, a short keep-alive and no offline queue. An unresponsive socket is reset,
  * not closed: otherwise the kernel would send the rest of its buffer after a cut is healed.
  *
  * The reconnect timer of MQTT.js is off. It starts at a keep-alive timeout, and on a busy machine it can fire before the old
@@ -27,6 +27,8 @@ export type ConnectionSettings = {
   readonly keys: Keys | null;
   /** The will that the broker publishes, retained, when this connection ends without a DISCONNECT. */
   readonly will?: (connection: number) => Publication;
+  /** Default: 1. A ping that has no answer within half of it ends the connection. */
+  readonly keepAliveSeconds?: number;
   readonly handlers: ConnectionHandlers;
 };
 
@@ -58,7 +60,6 @@ export type Published = "sent" | "notConnected" | "congested";
 
 type Range = readonly [fromMs: number, toMs: number];
 
-const keepAliveSeconds = 1;
 const connectTimeoutMs = 1_000;
 /** The timeout doubles up to this for a broker that accepts connections but is too busy to answer. */
 const connectTimeoutMsMax = 8_000;
@@ -171,7 +172,7 @@ export class Connection implements BrokerConnection {
   }
 
   #options(): IClientOptions {
-    const { name } = this.#settings;
+    const { name, keepAliveSeconds = 1 } = this.#settings;
     return {
       clientId: `${name}-${randomBytes(6).toString("hex")}`,
       protocolVersion: 4,

@@ -5,6 +5,7 @@
  * power, injects faults, and checks the invariants after each step.
  */
 
+import { keepAliveSecondsOf } from "../../device/transport/keep-alive.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import { type Bench, controllerNode } from "../../hardware/model.ts";
 import { Invariants } from "../checks/invariants.ts";
@@ -95,6 +96,7 @@ export class World {
       bench,
       clientNodes: [...clientNodes, controllerNode],
       spareClients: 1,
+      keepAliveSeconds: keepAliveSecondsOf(settings.replica.raft),
       queue: this.queue,
       random: random.fork("network"),
       fingerprint: this.#fingerprint,

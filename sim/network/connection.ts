@@ -63,6 +63,7 @@ export class Endpoint<P extends Payloads> {
   readonly index: EndpointIndex;
   readonly node: NodeIndex;
   readonly isBoard: boolean;
+  readonly keepAliveSeconds: number;
   /** The connections that it keeps open. */
   readonly connections: Connection<P>[] = [];
   running = false;
@@ -72,10 +73,11 @@ export class Endpoint<P extends Payloads> {
   /** The status that it publishes on every new connection. */
   status: Packet<P> | null = null;
 
-  constructor(index: EndpointIndex, node: NodeIndex, isBoard: boolean) {
+  constructor(index: EndpointIndex, node: NodeIndex, isBoard: boolean, boardsKeepAliveSeconds = 1) {
     this.index = index;
     this.node = node;
     this.isBoard = isBoard;
+    this.keepAliveSeconds = isBoard ? boardsKeepAliveSeconds : 1;
   }
 }
 

@@ -7,10 +7,14 @@
 export type RangeUs = readonly [minUs: number, maxUs: number];
 
 /** From a cut to the endpoint's timeout, because its ping gets no answer. */
-export const endpointGivesUpUs: RangeUs = [700_000, 800_000];
+export function endpointGivesUpUs(keepAliveSeconds: number): RangeUs {
+  return [700_000 * keepAliveSeconds, 800_000 * keepAliveSeconds];
+}
 
 /** From a cut to the broker's timeout, because it receives no ping: at most one and a half keep-alives. */
-export const brokerGivesUpUs: RangeUs = [900_000, 1_500_000];
+export function brokerGivesUpUs(keepAliveSeconds: number): RangeUs {
+  return [900_000 * keepAliveSeconds, 1_500_000 * keepAliveSeconds];
+}
 
 /** From a lost connection or a refused attempt to the next attempt: `reconnectPeriod` with jitter. */
 export const reconnectUs: RangeUs = [200_000, 220_000];

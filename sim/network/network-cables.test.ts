@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { keepAliveSecondsOf } from "../../device/transport/keep-alive.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { NetworkScenario } from "./scenario.fixture.ts";
 
@@ -93,6 +94,15 @@ describe("a long cut of a cable", () => {
       expect(scenario.network.isConnected(0, 0)).toBe(false);
       expect(scenario.network.counters).toMatchObject({ endpointTimeouts: 1, brokerTimeouts: 1, wills: 1 });
     }
+  });
+
+  it("given the timing for slow cards, is not noticed for as long as the shortest election timeout", () => {
+    const scenario = new NetworkScenario(fiveBoards, {}, 1, keepAliveSecondsOf({ electionTimeoutMaxUs: 2_000 * ms }));
+    scenario.network.cutCable("pi-1", "both");
+    scenario.run(1);
+    expect(scenario.events).toEqual([]);
+    scenario.run(2.1);
+    expect(scenario.network.counters).toMatchObject({ endpointTimeouts: 1, brokerTimeouts: 1, wills: 1 });
   });
 
   it("loses the waiting messages in both directions, and the board reconnects after the heal", () => {

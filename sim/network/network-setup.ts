@@ -14,6 +14,8 @@ export type NetworkSetup<P extends Payloads> = {
   readonly clientNodes: readonly NodeName[];
   /** The number of clients, the last ones, that connect only with `clientStarted`. Default: 0. */
   readonly spareClients?: number;
+  /** The keep-alive of boards. Default, and that of clients: 1. */
+  readonly keepAliveSeconds?: number;
   readonly queue: EventQueue;
   /** The network's own generator (a fork). */
   readonly random: Random;

@@ -30,12 +30,13 @@ export class NetworkScenario {
   private boot = 0;
 
   /** Starts all boards and lets all endpoints connect. */
-  constructor(bench: Bench, options: Partial<NetworkOptions> = {}, seed: string | number = 1) {
+  constructor(bench: Bench, options: Partial<NetworkOptions> = {}, seed: string | number = 1, keepAliveSeconds = 1) {
     const record = (endpoint: EndpointIndex, what: string) =>
       this.events.push({ atUs: this.queue.nowUs, endpoint, what });
     this.network = new Network<Texts>({
       bench,
       clientNodes: ["controller"],
+      keepAliveSeconds,
       queue: this.queue,
       random: createRandom(seed),
       fingerprint: this.fingerprint,

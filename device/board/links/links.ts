@@ -37,6 +37,7 @@ export type LinksSettings = {
   /** The names of the board's state machines. */
   readonly machines: readonly string[];
   readonly replication: ReplicationKind;
+  readonly keepAliveSeconds: number;
   /** Whether it serves the protocol of another system. */
   readonly hasGateways: boolean;
   readonly keys: Keys | null;
@@ -248,6 +249,7 @@ export class Links {
             url,
             name: `${cluster}-${board}`,
             keys,
+            keepAliveSeconds: this.#settings.keepAliveSeconds,
             will: (number) => ({ topic: this.#topics.status(board), payload: this.#statusPayload(number, null) }),
             handlers: connectionHandlers,
           });

@@ -1,0 +1,13 @@
+/** MQTT's keep-alive of a board's connections. */
+
+import type { RaftOptions } from "../raft/index.ts";
+
+/**
+ * The keep-alive for Raft's timers. A ping may take half of it, which is about the shortest election timeout. So a stall
+ * that causes no election ends no connection.
+ */
+export function keepAliveSecondsOf({ electionTimeoutMaxUs }: Pick<RaftOptions, "electionTimeoutMaxUs">): number {
+  return Math.min(Math.ceil(electionTimeoutMaxUs / 1_000_000), secondsMax);
+}
+
+const secondsMax = 30;
