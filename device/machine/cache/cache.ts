@@ -7,7 +7,7 @@ import { isCount, isList, isObject, type Json, toAsciiJson } from "../../json.ts
 import { bucketCount } from "../copy-on-write-map.ts";
 import type { Fitted, Footprint, Machine, MachineResult } from "../machine.ts";
 import { type Databases, Draft, growthBytesMaxOf } from "./draft.ts";
-import { type CacheEntry, checkEntry, formatOfEntry, isOperation, jumpMaxMs, type Operation } from "./entry.ts";
+import { type CacheEntry, checkEntry, formatOfEntry, isOperation, jumpMaxMs, lengthOf, type Operation } from "./entry.ts";
 import { type Answer, bytesOf, type Database, heapBytesPerKey, type Item, overheadBytes } from "./item.ts";
 import { answerOperations, itemOperations, pack } from "./operations.ts";
 import { type CacheRules, cacheRules } from "./rules.ts";
@@ -52,7 +52,6 @@ const keysPerItemMax = 64;
 export class CacheMachine implements Machine, Contents {
   readonly name = "cache";
   readonly itemsPerPartMax = 24;
-  /** A snapshot has whole values, so the state stays in format 3. */
   readonly formatOf = formatOfEntry;
   readonly footprint: Footprint = {
     sizeBytes: () => this.heapBytes,
@@ -132,6 +131,11 @@ export class CacheMachine implements Machine, Contents {
     return this.#answers.get(id);
   }
 
+  /** A snapshot has whole values, so only an upload is newer than format 3. */
+  stateFormat(): number {
+    return this.#draft.uploadBytes > 0 ? 4 : 3;
+  }
+
   check(command: Json): string | null {
     const problem = checkEntry(command);
     if (problem !== null) return problem;
@@ -181,8 +185,12 @@ export class CacheMachine implements Machine, Contents {
   #whyRefused({ token, number, changes }: CacheEntry): string | null {
     const last = this.numberOf(token);
     if (!this.#rules.follows(number, last)) return `${outOfOrder}: ${number} does not follow ${last}.`;
-    let pieces = token === this.#token ? this.#draft.pieceCount : 0;
-    for (const change of changes) if (change[0] === "piece") pieces += 1;
+    let { pieceCount: pieces, uploadBytes } = token === this.#token ? this.#draft : this.#newDraft();
+    for (const change of changes) {
+      if (change[0] === "piece") pieces += 1;
+      else if (change[0] === "upload") uploadBytes += lengthOf(change);
+    }
+    if (uploadBytes > draftBytesFree) return `The uploads of the cache may have at most ${draftBytesFree} bytes.`;
     return pieces > piecesMax ? `A change of the cache may have at most ${piecesMax} pieces.` : null;
   }
 
@@ -193,8 +201,8 @@ export class CacheMachine implements Machine, Contents {
     if (this.#numbers.size > tokensMax) this.#numbers.delete(this.#numbers.keys().next().value ?? 0);
   }
 
-  #newDraft(): Draft {
-    return new Draft((database, key) => this.item(database, key));
+  #newDraft(before?: Draft): Draft {
+    return new Draft((database, key) => this.item(database, key), before);
   }
 
   #add(changes: readonly Operation[], hasMore: boolean): void {
@@ -204,7 +212,7 @@ export class CacheMachine implements Machine, Contents {
       draft.prepare(this.#databases);
       return;
     }
-    this.#draft = this.#newDraft();
+    this.#draft = this.#newDraft(draft);
     this.#databases = draft.commit(this.#databases);
     this.lastUse = Math.max(this.lastUse, draft.lastWrite);
     for (const answer of draft.answers) {
@@ -236,7 +244,7 @@ export class CacheMachine implements Machine, Contents {
       const fits = growthBytesMax <= roomBytes + draftBytesFree + draftStatesFree * this.heapBytes;
       return fits ? { command, growthBytes: 0 } : null;
     }
-    const copies = command.changes.some((change) => change[0] === "copy");
+    const copies = command.changes.some(([kind]) => kind === "copy" || kind === "uploaded");
     if (growthBytesMax <= roomBytes && !copies) return { command, growthBytes: growthBytesMax };
     if (this.#whyRefused(command) !== null) return { command, growthBytes: 0 };
     const draft = before.fork();

@@ -1,10 +1,10 @@
 /** The changes of a batch that have not taken effect yet. Each entry is decoded when it arrives, so the last has little to do. */
 
-import { type Bytes, decodeBytes, encodeBytes } from "./bytes.ts";
+import { type Bytes, decodeBytes, encodeBytes, pieceBytes } from "./bytes.ts";
 import { lengthOf, type Operation } from "./entry.ts";
 import { Hash, overheadBytes } from "./hash.ts";
 import { type Answer, bytesOf, Database, heapBytesPerKey, Item } from "./item.ts";
-import { answerOperations, itemOperations } from "./operations.ts";
+import { answerOperations, itemOperations, uploadOperations } from "./operations.ts";
 
 /** A key and what it will hold; `undefined`: nothing. */
 export type Put = { readonly database: number; readonly key: string; readonly item: Item | undefined };
@@ -32,19 +32,30 @@ export class Draft {
   /** The databases with all flushes and the first `#stored` puts; `null` until the first put is stored. */
   #result: Databases | null = null;
   #stored = 0;
+  /** By id. They pass from batch to batch until they are discarded. */
+  readonly #uploads: Map<number, string>;
   readonly #lookup: Lookup;
 
-  constructor(lookup: Lookup) {
+  /** @param before The draft whose uploads this one continues. */
+  constructor(lookup: Lookup, before?: Draft) {
     this.#lookup = lookup;
+    this.#uploads = new Map(before === undefined ? [] : before.#uploads);
   }
 
+  get uploadBytes(): number {
+    let bytes = 0;
+    for (const upload of this.#uploads.values()) bytes += upload.length;
+    return bytes;
+  }
+
+  /** An upload counts as the pieces that it has in a snapshot. */
   get pieceCount(): number {
-    return this.#pieces[0].length + this.#pieces[1].length;
+    return this.#pieces.flat().reduce((count, { length }) => count + Math.max(1, Math.ceil(length / pieceBytes)), 0);
   }
 
   /** Returns a draft with the same changes, which changes independently. */
   fork(): Draft {
-    const draft = new Draft(this.#lookup);
+    const draft = new Draft(this.#lookup, this);
     draft.flushes = new Set(this.flushes);
     draft.puts = [...this.puts];
     draft.answers = [...this.answers];
@@ -72,11 +83,16 @@ export class Draft {
 
   /** The operations that rebuild this draft. */
   *operations(): Generator<Operation> {
+    for (const [id, upload] of this.#uploads) yield* uploadOperations(id, upload);
     for (const database of this.flushes) yield ["flush", database];
     for (const { database, key, item } of this.puts) yield* itemOperations(database, key, item);
     for (const answer of this.answers) yield* answerOperations(answer);
     for (const place of [0, 1] as const)
-      for (const piece of this.#pieces[place]) yield ["piece", place, encodeBytes(piece)];
+      for (const piece of this.#pieces[place]) {
+        // An upload is one long piece.
+        for (let at = 0; at === 0 || at < piece.length; at += pieceBytes)
+          yield ["piece", place, encodeBytes(piece.slice(at, at + pieceBytes))];
+      }
   }
 
   #store(start: () => Databases, count: number): Databases {
@@ -99,6 +115,18 @@ export class Draft {
     switch (operation[0]) {
       case "piece":
         this.#pieces[operation[1]].push(decodeBytes(operation[2]));
+        return;
+      case "upload":
+        this.#uploads.set(operation[1], (this.#uploads.get(operation[1]) ?? "") + decodeBytes(operation[2]));
+        return;
+      case "uploaded": {
+        const upload = this.#uploads.get(operation[1]) ?? "";
+        this.growthBytesMax += upload.length;
+        this.#pieces[1] = [upload];
+        return;
+      }
+      case "forget":
+        this.#uploads.clear();
         return;
       case "flush":
         this.flushes.add(operation[1]);
@@ -159,7 +187,9 @@ export class Draft {
 
   #take(place: 0 | 1, last: Bytes): string {
     const pieces = this.#pieces[place];
-    return pieces.length === 0 ? decodeBytes(last) : [...pieces.splice(0), decodeBytes(last)].join("");
+    // Changes that name the same upload share it.
+    if (pieces.length <= 1) return (pieces.pop() ?? "") + decodeBytes(last);
+    return [...pieces.splice(0), decodeBytes(last)].join("");
   }
 }
 

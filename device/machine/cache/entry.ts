@@ -41,7 +41,13 @@ export type Operation =
   /** Saves the reply to a `ONCE`, in RESP3. */
   | readonly ["answer", id: Bytes, reply: Bytes, atMs: number]
   /** The next part of the first (0) or second (1) `Bytes` of the following change, which holds the last part. */
-  | readonly ["piece", place: 0 | 1, bytes: Bytes];
+  | readonly ["piece", place: 0 | 1, bytes: Bytes]
+  /** Appends to an upload: a string that stays for later batches of the same token, and that no client sees. Format 4. */
+  | readonly ["upload", id: number, bytes: Bytes]
+  /** An upload is all the pieces of the second `Bytes` of the following change. Format 4. */
+  | readonly ["uploaded", id: number]
+  /** Discards all uploads. Format 4. */
+  | readonly ["forget"];
 
 /** The number of databases. */
 export const databaseCount = 16;
@@ -58,10 +64,15 @@ export const rangesMax = 4_096;
 /** No range of a `patch` ends later. */
 const boundMax = 16_777_216;
 
+/** The most uploads at a time. */
+const uploadsMax = 64;
+
+const kindsOfFormat4: ReadonlySet<Json | undefined> = new Set(["copy", "patch", "upload", "uploaded", "forget"]);
+
 /** The format of a command, which need not be valid. */
 export function formatOfEntry(command: Json): number {
   const changes = isObject(command) ? command["changes"] : null;
-  return isList(changes) && changes.some((each) => isList(each) && (each[0] === "copy" || each[0] === "patch")) ? 4 : 3;
+  return isList(changes) && changes.some((each) => isList(each) && kindsOfFormat4.has(each[0])) ? 4 : 3;
 }
 
 /** Returns what is wrong with a command, or `null`. */
@@ -99,6 +110,12 @@ export function isOperation(value: Json): value is Operation {
       return length === 4 && isBytes(value[1]) && isBytes(value[2]) && isBounded(value[3]);
     case "piece":
       return length === 3 && (value[1] === 0 || value[1] === 1) && isBytes(value[2]);
+    case "upload":
+      return length === 3 && isUploadId(value[1]) && isBytes(value[2]);
+    case "uploaded":
+      return length === 2 && isUploadId(value[1]);
+    case "forget":
+      return length === 1;
     default:
       return false;
   }
@@ -121,6 +138,10 @@ function namesKey(operation: readonly Json[]): boolean {
 
 function isDatabase(value: Json | undefined): boolean {
   return isCount(value) && value < databaseCount;
+}
+
+function isUploadId(value: Json | undefined): boolean {
+  return isCount(value) && value < uploadsMax;
 }
 
 function areBounds(value: Json | undefined): boolean {

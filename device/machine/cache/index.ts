@@ -15,5 +15,7 @@ export {
   patchOperations,
   type Range,
   touchOperations,
+  type Uploaded,
+  uploadOperations,
 } from "./operations.ts";
 export { type CacheRules, cacheRules } from "./rules.ts";

@@ -13,6 +13,9 @@ export type Place = { readonly database: number; readonly key: string };
 /** The bytes of a string from `start` to before `end`. */
 export type Range = readonly [start: number, end: number];
 
+/** The values that the machine has as uploads, by their ids. */
+export type Uploaded = readonly string[];
+
 /** A board applies an entry in one step, whose time depends on the number of operations more than on their length. */
 const operationsMax = 1_024;
 
@@ -33,12 +36,12 @@ export function* pack(operations: Iterable<Operation>, lengthMax: number): Gener
 }
 
 /** The operations that replace whatever a key holds, or delete it. */
-export function itemOperations(database: number, key: string, item: Item | undefined): Iterable<Operation> {
+export function itemOperations(database: number, key: string, item: Item | undefined, uploaded?: Uploaded): Iterable<Operation> {
   // Most keys take this path, which is several times as fast as a generator.
   if (typeof item?.value === "string" && key.length + item.value.length <= pieceBytes) {
     return [["set", database, encodeBytes(key), encodeBytes(item.value), item.expiresAtMs, item.write]];
   }
-  return anyItemOperations(database, key, item);
+  return anyItemOperations(database, key, item, uploaded);
 }
 
 /** The operations that give a key the times of `item`, and keep its value. */
@@ -53,19 +56,20 @@ export function* copyOperations(database: number, key: string, item: Item, from:
 }
 
 /** The operations that give the key that was named last these ranges of `value`. The ranges may overlap. */
-export function* patchOperations(value: string, ranges: readonly Range[]): Generator<Operation> {
+export function* patchOperations(value: string, ranges: readonly Range[], uploaded?: Uploaded): Generator<Operation> {
   const merged: [start: number, end: number][] = [];
   for (const [start, end] of ranges.toSorted(([one], [other]) => one - other)) {
     const last = merged.at(-1);
     if (last !== undefined && start <= last[1]) last[1] = Math.max(last[1], end);
     else merged.push([start, end]);
   }
-  yield ["patch", merged.flat(), yield* piecesOf(1, merged.map(([start, end]) => value.slice(start, end)).join(""))];
+  const bytes = merged.map(([start, end]) => value.slice(start, end)).join("");
+  yield ["patch", merged.flat(), yield* piecesOf(1, bytes, uploaded)];
 }
 
 /** The operations that set or delete a field of the key that was named last. */
-export function* fieldOperations(field: string, value: string | null): Generator<Operation> {
-  yield ["field", yield* piecesOf(0, field), value === null ? null : yield* piecesOf(1, value)];
+export function* fieldOperations(field: string, value: string | null, uploaded?: Uploaded): Generator<Operation> {
+  yield ["field", yield* piecesOf(0, field), value === null ? null : yield* piecesOf(1, value, uploaded)];
 }
 
 /** The operations that save a reply. */
@@ -73,20 +77,30 @@ export function* answerOperations({ id, reply, atMs }: Answer): Generator<Operat
   yield ["answer", yield* piecesOf(0, id), yield* piecesOf(1, reply), atMs];
 }
 
-function* anyItemOperations(database: number, key: string, item: Item | undefined): Generator<Operation> {
+/** The operations that append to an upload. */
+export function* uploadOperations(id: number, text: string): Generator<Operation> {
+  for (let at = 0; at < text.length; at += pieceBytes) yield ["upload", id, encodeBytes(text.slice(at, at + pieceBytes))];
+}
+
+function* anyItemOperations(database: number, key: string, item: Item | undefined, uploaded?: Uploaded): Generator<Operation> {
   const name = yield* piecesOf(0, key);
   if (item === undefined) {
     yield ["delete", database, name];
   } else if (typeof item.value === "string") {
-    yield ["set", database, name, yield* piecesOf(1, item.value), item.expiresAtMs, item.write];
+    yield ["set", database, name, yield* piecesOf(1, item.value, uploaded), item.expiresAtMs, item.write];
   } else {
     yield ["hash", database, name, item.expiresAtMs, item.write];
-    for (const [field, value] of item.value.entries()) yield* fieldOperations(field, value);
+    for (const [field, value] of item.value.entries()) yield* fieldOperations(field, value, uploaded);
   }
 }
 
 /** Yields all pieces of a string but the last, which it returns. */
-function* piecesOf(place: 0 | 1, text: string): Generator<Operation, Bytes> {
+function* piecesOf(place: 0 | 1, text: string, uploaded?: Uploaded): Generator<Operation, Bytes> {
+  const id = uploaded?.indexOf(text) ?? -1;
+  if (id !== -1) {
+    yield ["uploaded", id];
+    return "";
+  }
   let at = 0;
   for (; text.length - at > pieceBytes; at += pieceBytes) {
     yield ["piece", place, encodeBytes(text.slice(at, at + pieceBytes))];

@@ -12,6 +12,7 @@ import {
   patchOperations,
   type Range,
   touchOperations,
+  type Uploaded,
 } from "../../../machine/cache/index.ts";
 import type { CopyOnWriteMap } from "../../../machine/copy-on-write-map.ts";
 
@@ -44,7 +45,11 @@ export class Batch {
   readonly flushes = new Set<number>();
   changes: Change[] = [];
   readonly answers: Answer[] = [];
-  /** The estimated size in the log. A batch with 0 need not be logged. */
+  /** What it does to the machine's uploads, before its changes. */
+  uploads: readonly Operation[] = [];
+  /** Set by the seal: the complete uploads after that. */
+  uploaded: Uploaded = [];
+  /** The estimated size in the log, without `uploads`. A batch with 0 need not be logged. */
   bytes = 0;
   /** Set by the seal: the leader's time, and the number of all changes by clients up to here. */
   nowMs = 0;
@@ -55,20 +60,22 @@ export class Batch {
   }
 
   *operations(): Generator<Operation> {
+    const { uploaded } = this;
+    yield* this.uploads;
     for (const database of this.flushes) yield ["flush", database];
     for (const { database, key, item, isWhole, base, ranges, fields } of this.changes) {
       if (isWhole || item === undefined) {
-        yield* itemOperations(database, key, item);
+        yield* itemOperations(database, key, item, uploaded);
         continue;
       }
       if (base === "same key") yield* touchOperations(database, key, item);
       else if (base === "empty") yield* itemOperations(database, key, new Item("", item.expiresAtMs, item.write));
       else yield* copyOperations(database, key, item, base);
-      if (ranges !== null && typeof item.value === "string") yield* patchOperations(item.value, ranges);
+      if (ranges !== null && typeof item.value === "string") yield* patchOperations(item.value, ranges, uploaded);
       for (const [field, wasDeleted] of fields ?? []) {
         const value = typeof item.value === "string" ? undefined : item.value.get(field);
         if (wasDeleted) yield* fieldOperations(field, null);
-        if (value !== undefined) yield* fieldOperations(field, value);
+        if (value !== undefined) yield* fieldOperations(field, value, uploaded);
       }
     }
     for (const answer of this.answers) yield* answerOperations(answer);

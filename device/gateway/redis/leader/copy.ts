@@ -11,6 +11,7 @@ import {
   type Contents,
   databaseCount,
   type Item,
+  type Uploaded,
 } from "../../../machine/cache/index.ts";
 import { Batch, type Change } from "./batch.ts";
 import type { Moment } from "./clock.ts";
@@ -35,6 +36,8 @@ export class Copy implements Contents, Shared {
   /** The batches before `open` that the machine lacks. */
   readonly sealed = new Queue<Batch>();
   sealedBytes = 0;
+  /** The complete uploads, as the machine has them after those of `open`. */
+  uploaded: Uploaded = [];
   logged = 0;
   changes = 0;
   /** The number of changes by clients that the machine has. */
@@ -139,6 +142,7 @@ export class Copy implements Contents, Shared {
     if (this.sealed.size > 0)
       for (const { ranges, key, item } of open.changes) if (ranges !== null) open.bytes += bytesOf(key, item);
     open.nowMs = this.nowMs;
+    open.uploaded = this.uploaded;
     open.clientChanges = this.changes;
     this.sealed.add(open);
     this.sealedBytes += open.bytes;

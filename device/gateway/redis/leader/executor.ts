@@ -16,6 +16,7 @@ import type { Growth, Memory } from "./memory.ts";
 import type { HeldMessages } from "./messages.ts";
 import { once } from "./once.ts";
 import { type Call, dependsOnKeys, fetchExpiryOf, growthOf, outdatesAtMsOf, parseCall } from "./requests.ts";
+import type { Uploads } from "./uploads.ts";
 import type { Waits } from "./waits.ts";
 import type { Watches } from "./watches.ts";
 import { replyOf, type Work, type Works } from "./works.ts";
@@ -28,6 +29,7 @@ export type ExecutionParts = {
   readonly jobs: Jobs;
   readonly memory: Memory;
   readonly messages: HeldMessages;
+  readonly uploads: Uploads;
   readonly watches: Watches;
   readonly waits: Waits;
   readonly works: Works;
@@ -56,7 +58,7 @@ export class LeaderExecutor implements Executor {
   }
 
   execute(caller: CacheCaller, request: Request): Reply | Pending {
-    const { copy, clock, jobs, memory, waits, finish } = this.#parts;
+    const { copy, clock, jobs, memory, uploads, waits, finish } = this.#parts;
     const call = parseCall(request);
     switch (call.kind) {
       case "error":
@@ -66,6 +68,9 @@ export class LeaderExecutor implements Executor {
       case "fetch":
         return jobs.run(caller, this.#fetch(caller, call.key, request));
       case "command": {
+        if (call.command.access !== "reads" && uploads.isNeededFor(request)) {
+          return uploads.add(caller, [request], this.#runWithRoom(caller, call, request));
+        }
         const needsRoom = call.command.access !== "reads" || call.id !== null;
         if (!jobs.isIdle || (needsRoom && !memory.fits(this.#growthOf(caller, call)))) {
           return jobs.run(caller, this.#runWithRoom(caller, call, request));
@@ -80,7 +85,10 @@ export class LeaderExecutor implements Executor {
   }
 
   transact(caller: CacheCaller, steps: readonly TransactionStep[]): Reply | Pending {
-    return this.#parts.jobs.run(caller, this.#transact(caller, steps));
+    const { jobs, uploads } = this.#parts;
+    const large = steps.filter((step): step is Request => typeof step !== "function" && uploads.isNeededFor(step));
+    const job = this.#transact(caller, steps);
+    return large.length === 0 ? jobs.run(caller, job) : uploads.add(caller, large, job);
   }
 
   publish(caller: CacheCaller, message: Message): void {

@@ -11,7 +11,7 @@ export type CopySettings = {
   readonly random: Random;
   /** Whether an expired key is deleted when it is found. Otherwise it is only hidden. */
   readonly deletesExpired: boolean;
-  /** Whether all members can apply `copy` and `patch`. Otherwise the log gets whole values. */
+  /** Whether all members can apply `copy`, `patch` and uploads. Otherwise the log gets whole values. */
   readonly logsDifferences?: () => boolean;
   /** Called before a key changes, or with `null` all keys of a database. */
   readonly onChange?: (database: number, key: string | null) => void;

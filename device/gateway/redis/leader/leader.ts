@@ -16,6 +16,7 @@ import { HeldReplies } from "./held.ts";
 import { Jobs } from "./jobs.ts";
 import { Memory } from "./memory.ts";
 import { HeldMessages } from "./messages.ts";
+import { Uploads } from "./uploads.ts";
 import { Waits } from "./waits.ts";
 import { Watches } from "./watches.ts";
 import { type StartGet, Works } from "./works.ts";
@@ -49,6 +50,7 @@ export class Leader {
   readonly #held: HeldReplies;
   readonly #messages: HeldMessages;
   readonly #jobs: Jobs;
+  readonly #uploads: Uploads;
   readonly #memory: Memory;
   readonly #waits: Waits;
   readonly #patienceUs: number;
@@ -81,6 +83,7 @@ export class Leader {
     this.#held = new HeldReplies(context, links.queries, node, copy);
     this.#messages = new HeldMessages(context, copy);
     this.#jobs = new Jobs(host.hasTime, () => copy.sealedBytes < sealedBytesMax);
+    this.#uploads = new Uploads(copy, this.#jobs);
     this.#memory = new Memory(context, copy);
     this.#waits = new Waits(context, token, copy);
     this.#patienceUs = sessionsOfPatience * sessionUsOf(context);
@@ -93,6 +96,7 @@ export class Leader {
       jobs: this.#jobs,
       memory: this.#memory,
       messages: this.#messages,
+      uploads: this.#uploads,
       watches,
       waits: this.#waits,
       works,
@@ -114,9 +118,8 @@ export class Leader {
    */
   isStalled(reportSentUs: number, nowUs: number): boolean {
     if (nowUs - Math.min(reportSentUs, this.#writer.waitingSinceUs) <= this.#patienceUs) return false;
-    return (
-      this.#context.settings.mode === "majority" || this.#held.isLagging || this.copy.sealedBytes >= sealedBytesMax
-    );
+    if (this.#context.settings.mode === "majority") return true;
+    return this.#held.isLagging || this.copy.sealedBytes >= sealedBytesMax || !this.#uploads.isIdle;
   }
 
   /** Whether this board does not apply the log, although the cluster commits it. */
@@ -155,6 +158,7 @@ export class Leader {
   drain(candidates: readonly Candidate[], nowUs: number, messages: AddressedMessage[]): void {
     this.clock.advance(nowUs);
     this.copy.sweep();
+    this.#uploads.continue();
     this.#jobs.continue();
     if (!this.#jobs.isRunning) {
       this.copy.begin(this.clock);
