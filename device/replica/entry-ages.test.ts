@@ -5,7 +5,7 @@ import { EntryAges } from "./entry-ages.ts";
 test("given entries over weeks, in bursts and with pauses, then no age is too high, and none much too low", () => {
   const random = createRandom(1);
   const ages = new EntryAges();
-  const appliedUs = [];
+  const appliedUs: number[] = [];
   let nowUs = 0;
   for (let index = 0; index < 40_000; index += 1) {
     nowUs += random.between(0, random.pick([1_000, 300_000, 500_000_000]));

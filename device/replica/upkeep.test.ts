@@ -29,7 +29,13 @@ function leader(rules = upkeepRules) {
     raft.commitIndex += 1;
     return machines.apply(raft.commitIndex, data);
   }
-  const upkeep = new Upkeep({ raft, machines, clock: { monotonicUs: () => nowUs, wallMs: () => nowUs / 1_000 }, wire: {}, rules });
+  const upkeep = new Upkeep({
+    raft,
+    machines,
+    clock: { monotonicUs: () => nowUs, wallMs: () => nowUs / 1_000 },
+    wire: {},
+    rules,
+  });
   apply(encodeCommand({ kind: "register", client: "c", timeMs: 0 }));
   let request = 0;
   return {

@@ -5,8 +5,8 @@
  * power, injects faults, and checks the invariants after each step.
  */
 
-import { keepAliveSecondsOf } from "../../device/transport/keep-alive.ts";
 import { createRandom, type Random } from "../../device/random.ts";
+import { keepAliveSecondsOf } from "../../device/transport/keep-alive.ts";
 import { type Bench, controllerNode } from "../../hardware/model.ts";
 import { Invariants } from "../checks/invariants.ts";
 import type { Violation } from "../checks/violation.ts";

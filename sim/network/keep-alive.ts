@@ -40,13 +40,21 @@ export class KeepAlive<P extends Payloads> {
     const endpointReceives = brokerUp && !toBroker.stalled && !fromBroker.stalled;
     if (!endpointRuns || endpointReceives) connection.endpointWatch = this.#timers.stop(connection.endpointWatch);
     else if (connection.endpointWatch === noTicket) {
-      connection.endpointWatch = this.#timers.start(endpointGivesUpUs(endpoint.keepAliveSeconds), this.#onEndpointTimeout, connection);
+      connection.endpointWatch = this.#timers.start(
+        endpointGivesUpUs(endpoint.keepAliveSeconds),
+        this.#onEndpointTimeout,
+        connection,
+      );
     }
 
     const brokerReceives = endpointRuns && !toBroker.stalled;
     if (!brokerUp || brokerReceives) connection.brokerWatch = this.#timers.stop(connection.brokerWatch);
     else if (connection.brokerWatch === noTicket) {
-      connection.brokerWatch = this.#timers.start(brokerGivesUpUs(endpoint.keepAliveSeconds), this.#onBrokerTimeout, connection);
+      connection.brokerWatch = this.#timers.start(
+        brokerGivesUpUs(endpoint.keepAliveSeconds),
+        this.#onBrokerTimeout,
+        connection,
+      );
     }
   }
 }

@@ -49,7 +49,8 @@ export class Network<P extends Payloads> {
     this.#topology = topology;
     this.#boardNames = bench.boards.map((board) => board.name);
     this.#endpoints = nodes.map(
-      (node, index) => new Endpoint<P>(index, topology.indexOf(node), index < bench.boards.length, setup.keepAliveSeconds),
+      (node, index) =>
+        new Endpoint<P>(index, topology.indexOf(node), index < bench.boards.length, setup.keepAliveSeconds),
     );
     this.#brokers = bench.brokers.map(({ name, node }, index) => new Broker<P>(index, name, topology.indexOf(node)));
     this.#inboxes = bench.boards.map((board) => this.#brokerNamed(board.inbox));

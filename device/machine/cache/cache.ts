@@ -7,7 +7,15 @@ import { isCount, isList, isObject, type Json, toAsciiJson } from "../../json.ts
 import { bucketCount } from "../copy-on-write-map.ts";
 import type { Fitted, Footprint, Machine, MachineResult } from "../machine.ts";
 import { type Databases, Draft, growthBytesMaxOf } from "./draft.ts";
-import { type CacheEntry, checkEntry, formatOfEntry, isOperation, jumpMaxMs, lengthOf, type Operation } from "./entry.ts";
+import {
+  type CacheEntry,
+  checkEntry,
+  formatOfEntry,
+  isOperation,
+  jumpMaxMs,
+  lengthOf,
+  type Operation,
+} from "./entry.ts";
 import { type Answer, bytesOf, type Database, heapBytesPerKey, type Item, overheadBytes } from "./item.ts";
 import { answerOperations, itemOperations, pack } from "./operations.ts";
 import { type CacheRules, cacheRules } from "./rules.ts";

@@ -36,7 +36,12 @@ export function* pack(operations: Iterable<Operation>, lengthMax: number): Gener
 }
 
 /** The operations that replace whatever a key holds, or delete it. */
-export function itemOperations(database: number, key: string, item: Item | undefined, uploaded?: Uploaded): Iterable<Operation> {
+export function itemOperations(
+  database: number,
+  key: string,
+  item: Item | undefined,
+  uploaded?: Uploaded,
+): Iterable<Operation> {
   // Most keys take this path, which is several times as fast as a generator.
   if (typeof item?.value === "string" && key.length + item.value.length <= pieceBytes) {
     return [["set", database, encodeBytes(key), encodeBytes(item.value), item.expiresAtMs, item.write]];
@@ -79,10 +84,16 @@ export function* answerOperations({ id, reply, atMs }: Answer): Generator<Operat
 
 /** The operations that append to an upload. */
 export function* uploadOperations(id: number, text: string): Generator<Operation> {
-  for (let at = 0; at < text.length; at += pieceBytes) yield ["upload", id, encodeBytes(text.slice(at, at + pieceBytes))];
+  for (let at = 0; at < text.length; at += pieceBytes)
+    yield ["upload", id, encodeBytes(text.slice(at, at + pieceBytes))];
 }
 
-function* anyItemOperations(database: number, key: string, item: Item | undefined, uploaded?: Uploaded): Generator<Operation> {
+function* anyItemOperations(
+  database: number,
+  key: string,
+  item: Item | undefined,
+  uploaded?: Uploaded,
+): Generator<Operation> {
   const name = yield* piecesOf(0, key);
   if (item === undefined) {
     yield ["delete", database, name];

@@ -28,12 +28,15 @@ function successesOf(world: World): readonly number[] {
 }
 
 describe("given applications with ZooKeeper's clients on a simulated bench", () => {
-  test.each([...recipeNames, "lease"])("when three of them run the recipe %s, then all succeed again and again", (recipe) => {
-    const world = start([recipe, recipe, recipe]);
-    const haveSucceeded = (): boolean => successesOf(world).every((successes) => successes >= 2);
-    expect(world.runUntilTrue(haveSucceeded, 60_000_000)).toBe(true);
-    expect(world.violation).toBeNull();
-  });
+  test.each([...recipeNames, "lease"])(
+    "when three of them run the recipe %s, then all succeed again and again",
+    (recipe) => {
+      const world = start([recipe, recipe, recipe]);
+      const haveSucceeded = (): boolean => successesOf(world).every((successes) => successes >= 2);
+      expect(world.runUntilTrue(haveSucceeded, 60_000_000)).toBe(true);
+      expect(world.violation).toBeNull();
+    },
+  );
 
   test("when the holder's board loses its power, then another application gets the lock, and both continue", () => {
     const world = start(["lock", "lock", "lock"]);

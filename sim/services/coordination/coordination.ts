@@ -136,7 +136,8 @@ export class Coordination implements ServicePart {
     const early = this.#lifetimes.applied(tree, nowUs);
     // Only the leader's own entries end a session or a node that its client has not ended.
     if (applied.kind !== "maintained" || !this.#isTimely) return;
-    for (const detail of early) this.#world.report("a node lives for its TTL, whatever the clocks show", board.name, detail);
+    for (const detail of early)
+      this.#world.report("a node lives for its TTL, whatever the clocks show", board.name, detail);
     for (const { sessionChange } of tree.latest.steps) {
       if (sessionChange?.kind !== "ended") continue;
       const owner = this.participants.find(({ client }) => client.session === sessionChange.session);

@@ -30,7 +30,10 @@ export const coordination: SimService<"coordination", CoordinationSettings, Coor
     // Two applications of a kind compete with each other.
     const kinds = [random.pick(names), random.pick(names)];
     const lease = hasQuota ? [] : (["lease"] as const);
-    const settings = { recipes: [...kinds, ...kinds, random.pick(names), ...lease], timeoutMs: random.pick([1_500, 3_000]) };
+    const settings = {
+      recipes: [...kinds, ...kinds, random.pick(names), ...lease],
+      timeoutMs: random.pick([1_500, 3_000]),
+    };
     return { settings, timeoutUs: 1_000 * settings.timeoutMs };
   },
   start(world, settings, rules) {
