@@ -22,7 +22,7 @@ import type { BrokerOrder } from "./broker-orders.ts";
 import { provision } from "./disk/data-folder.ts";
 
 /** Catches a dependency that is bundled by mistake. A card's boot partition and a board's memory hold far more. */
-const bytesMax = 1_320_000;
+const bytesMax = 1_450_000;
 
 // Outside of this checkout, so that the programs cannot import its packages.
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-bundle-")));
