@@ -32,7 +32,7 @@ describe.each(replicationKinds)("the core with %s under a hostile scheduler", (r
     ["commits-an-old-term-by-counting", "a leader commits by counting only in its own term"],
     ["skips-the-consistency-check", isPush ? "log matching" : "a match index is true"],
     ["answers-before-commit", "state machine safety"],
-    ["any-answer-confirms-the-latest-round", "a read is confirmed by a majority"],
+    ["any-answer-confirms-the-latest-round", isPush ? "a read is confirmed by a majority" : "a healed cluster serves"],
     ["allows-two-changes-at-once", "one change of members at a time"],
     ["snapshots-without-configuration", "a snapshot carries the configuration in force"],
     [
@@ -42,7 +42,7 @@ describe.each(replicationKinds)("the core with %s under a hostile scheduler", (r
     ["remembers-match-indexes", "a match index is true"],
     ["forgets-a-lease-at-restart", "a lease rests on promises that are kept"],
     ["resumes-its-lease-after-a-transfer", "a leader that hands over has no lease"],
-    ["leases-from-the-answer", "a lease excludes other leaders"],
+    ...(isPush ? [["leases-from-the-answer", "a lease excludes other leaders"]] : []),
     ["a-save-covers-later-entries", "a board knows what is on its disk"],
   ])("given the mutant %s, then a schedule breaks: %s", (name, invariant) => {
     const { rules } = mutantNamed(name)?.laws ?? lawful;

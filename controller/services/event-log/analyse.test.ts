@@ -64,7 +64,7 @@ describe("a broken rule makes the history invalid, also without the invariants",
   const cut = "{ fault: cut, target: partition-leader, at: 2s, for: 3s }";
   const crash = "{ fault: crash, target: partition-leader, at: 4299ms, for: 2s }";
   const unfetched = `{ fault: noise, lossPercent: 100, at: 3s, for: 1300ms }, ${crash}`;
-  const jumps = [1, 4].map((at) => `{ fault: clock-jump, target: pi-1, at: ${at}s, by: 200h }`).join();
+  const jumps = [2, 4].map((at) => `{ fault: clock-jump, target: partition-leader, at: ${at}s, by: 200h }`).join();
   const unanswered = `{ fault: disk-stall, target: all, at: 4s, for: 300ms }, ${crash}`;
 
   test.each([
@@ -76,7 +76,7 @@ describe("a broken rule makes the history invalid, also without the invariants",
       /gone: .* neither the settings nor a fault/,
     ],
     ["serves-above-the-high-watermark", "acks: 1, consumers: 1", unfetched, /must not give out the same offset/],
-    ["ages-records-by-the-wall-clock", "acks: all", jumps, /gone: .* the clock of pi-1 had jumped ahead/],
+    ["ages-records-by-the-wall-clock", "acks: all", jumps, /gone: .* the clock of pi-\d had jumped ahead/],
     ["forgets-producers-at-failover", "acks: all", unanswered, /Does a retry append it again/],
   ])("%s", async (mutant, keys, faults, reason) => {
     const concluded = run(`duration: 7s\nworkload: { kind: event-log, ${keys} }\nfaults: [${faults}]`, { mutant });

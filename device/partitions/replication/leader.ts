@@ -207,6 +207,8 @@ export class Leader {
       this.#successor = null;
     if (this.#requested?.change.partitionEpoch !== this.replica.partition.partitionEpoch) this.#requested = null;
     if (this.#host.settings.rules.advancesAfterIsrChange()) this.advance();
+    // A follower's first fetch may have overtaken its registration.
+    this.#reviewIsr(nowUs);
   }
 
   /** Handles deadlines. */

@@ -34,6 +34,8 @@ export class PartitionChecks {
   readonly #wasCommitted = new Set<Appended>();
   /** The batches of idempotent producers, by producer, epoch and sequence number. */
   readonly #bySequence = new Map<string, Appended[]>();
+  /** The epoch of each board's latest fetch at the time of the latest request for an ISR with it. */
+  readonly #requestedAfterEpoch = new Map<BoardNumber, number>();
   #uncleanEpoch = -1;
   /** The highest watermark that a client has seen since the last loss of a committed batch. */
   #shownOffset = 0;
@@ -70,10 +72,16 @@ export class PartitionChecks {
     for (const number of isr) {
       const member = this.#context.board(number);
       if (member === undefined || number === leader || before.isr.includes(number)) continue;
-      if (this.#context.recordOf(member.name).fetchedWithEpoch !== member.epoch)
+      if (this.#requestedAfterEpoch.get(number) !== member.epoch)
         report("a board enters the ISR only by a fetch of its current epoch", member.name, `it has ${member.epoch}`);
     }
     this.checkIsr();
+  }
+
+  /** A leader requests an ISR with this board. */
+  requested(number: BoardNumber): void {
+    const name = this.#context.board(number)?.name;
+    if (name !== undefined) this.#requestedAfterEpoch.set(number, this.#context.recordOf(name).fetchedWithEpoch);
   }
 
   /** A board acts as the leader of an epoch. At the first call for that epoch, it has appended nothing yet. */

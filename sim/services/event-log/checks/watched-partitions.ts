@@ -119,7 +119,9 @@ export class WatchedPartitions extends BoardPartitions {
     if (command.op !== "changeIsr") return;
     for (const change of command.changes) {
       const replica = this.#observe(change);
-      if (replica !== undefined) replica.requestedInEpoch = change.partitionEpoch;
+      if (replica === undefined) continue;
+      replica.requestedInEpoch = change.partitionEpoch;
+      for (const [number] of change.isr) replica.checks.requested(number);
     }
   }
 
