@@ -1,6 +1,6 @@
 /** MQTT's keep-alive of a board's connections. */
 
-import type { RaftOptions } from "../raft/index.ts";
+import type { RaftOptions } from "../raft/options.ts";
 
 /**
  * The keep-alive for Raft's timers. A ping may take half of it, which is about the shortest election timeout. So a stall
