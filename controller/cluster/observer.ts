@@ -28,7 +28,7 @@ import type { BoardStatuses } from "./agreement.ts";
 import { BoardTable } from "./board-table.ts";
 import { BoardClocks } from "./clocks.ts";
 import { Operator, type OperatorAction, type Refusal } from "./operator.ts";
-import { askTime, fetchFlight } from "./questions.ts";
+import { askTime, fetchFlight, giveTime } from "./questions.ts";
 
 /** The bench and how to reach its brokers. */
 export type ClusterObserverSettings = {
@@ -81,7 +81,9 @@ export class ClusterObserver {
       this.#received.push({ board, record });
       if (this.#received.length > receivedMax) this.#received.splice(0, receivedMax / 2);
       // The boot may end before the next regular sample.
-      if (this.#clocks?.knows(board, record.boot) === false) void this.#compareClocks();
+      if (this.#clocks?.knows(board, record.boot) !== false) return;
+      void this.#compareClocks();
+      void this.giveTime(board);
     });
     this.#clocks = nowUs === undefined ? null : new BoardClocks({ ask: (board) => askTime(client, board), nowUs });
     this.#comparing = nowUs === undefined ? null : setInterval(() => void this.#compareClocks(), compareClocksEveryMs);
@@ -127,6 +129,17 @@ export class ClusterObserver {
   /** Requests a board's clocks; `null` without an answer. */
   askTime(board: string): Promise<BoardTime | null> {
     return askTime(this.#client, board);
+  }
+
+  /** Gives a board the controller's time, if it answers. */
+  giveTime(board: string): Promise<void> {
+    return giveTime(this.#client, board);
+  }
+
+  /** The same for all boards that are online. */
+  async giveTimeToAll(): Promise<void> {
+    const online = this.boards.rows().filter(({ presence }) => presence === "online");
+    await Promise.all(online.map(({ board }) => this.giveTime(board)));
   }
 
   /** Converts a moment of a board's clock to the controller's time line; `null` if unknown. */

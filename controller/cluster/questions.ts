@@ -5,6 +5,7 @@ import type { ConnectedClient, Inquiry } from "../../device/mqtt/client.ts";
 import type { BoardStatus, BoardTime, FlightRecord } from "../../device/transport/envelope.ts";
 import { readRecord } from "../../device/transport/event-codec.ts";
 import { Fields } from "../../device/transport/fields.ts";
+import { readBoardTime } from "../../device/transport/request-codec.ts";
 import { readStatus } from "../../device/transport/status-codec.ts";
 
 type Client = Pick<ConnectedClient, "inquire">;
@@ -26,11 +27,16 @@ export function askStatus(client: Client, board: string, withinMs: number = answ
 
 /** Requests the time on a board's clocks; `null` without a valid answer in time. */
 export function askTime(client: Client, board: string): Promise<BoardTime | null> {
-  return ask(client, board, { type: "time" }, (fields) => ({
-    boot: fields.whole("boot"),
-    monotonicUs: fields.whole("monotonicUs"),
-    wallUs: fields.whole("wallUs"),
-  }));
+  return ask(client, board, { type: "time" }, readBoardTime);
+}
+
+/** Gives a board this machine's time. Does nothing if it does not answer quickly, or has an earlier release. */
+export async function giveTime(client: Client, board: string): Promise<void> {
+  const askedMs = Date.now();
+  const time = await askTime(client, board);
+  if (time === null) return;
+  const set = { ...time, wallUs: 500 * (askedMs + Date.now()) };
+  await ask(client, board, { type: "time", set }, readBoardTime);
 }
 
 /** Requests the records of a board's flight recorder after number `after`, as far as the board answers. Asks again while `isConnected`. */

@@ -1,4 +1,4 @@
-/** A board's monotonic and wall clock, with simulated drift and jumps for benches of local processes. */
+/** A board's monotonic and wall clock, with the time that it was given, and with simulated drift and jumps for benches of local processes. */
 
 import type { Clock } from "../replica/host.ts";
 
@@ -15,6 +15,8 @@ export class BoardClock implements Clock {
   /** `null` without a simulated drift: the clocks are then those of the operating system, with its corrections. */
   #drift: Drift | null = null;
   #jumpedUs = 0;
+  /** The given time minus the monotonic clock; `null` while the machine's wall clock is right. The board may not set that. */
+  #givenUs: number | null = null;
 
   monotonicUs(): number {
     return this.#drift === null ? trueUs() : this.#drift.monotonicUs + elapsedUs(this.#drift);
@@ -22,6 +24,12 @@ export class BoardClock implements Clock {
 
   wallMs(): number {
     return Math.floor((this.#wallUs + this.#jumpedUs) / 1_000);
+  }
+
+  /** Shows this time from now on, unless the machine's clock is between `fromUs` and `toUs`. Simulated faults stay. */
+  set(wallUs: number, fromUs: number, toUs: number): void {
+    const machineUs = Date.now() * 1_000;
+    this.#givenUs = machineUs >= fromUs && machineUs <= toUs ? null : wallUs - trueUs();
   }
 
   /** Sets the drift in parts per million. Positive: the clocks run fast. */
@@ -36,7 +44,8 @@ export class BoardClock implements Clock {
 
   /** The wall clock without jumps. */
   get #wallUs(): number {
-    return this.#drift === null ? Date.now() * 1_000 : this.#drift.wallUs + elapsedUs(this.#drift);
+    if (this.#drift !== null) return this.#drift.wallUs + elapsedUs(this.#drift);
+    return this.#givenUs === null ? Date.now() * 1_000 : this.#givenUs + trueUs();
   }
 }
 

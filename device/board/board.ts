@@ -33,6 +33,7 @@ import { Links } from "./links/links.ts";
 import type { OwnBroker } from "./links/own-broker.ts";
 import { type RequestPayload, RequestQueue } from "./links/request-queue.ts";
 import { defaultsForHeap, usableHeapBytes } from "./memory.ts";
+import { SharedTime } from "./shared-time.ts";
 import type { FlightRecorder } from "./telemetry/flight-recorder.ts";
 import type { Happening } from "./telemetry/happening.ts";
 import { ReplicaRecorder } from "./telemetry/replica-recorder.ts";
@@ -100,6 +101,7 @@ export class Board {
     (untilMs) => this.#serveClients(untilMs),
   );
   readonly #gateways: Gateways;
+  readonly #time: SharedTime;
   readonly #statusTimer: NodeJS.Timeout;
   #wake: NodeJS.Timeout | null = null;
   #wakeAtUs = Number.POSITIVE_INFINITY;
@@ -115,6 +117,7 @@ export class Board {
       record: (happening) => this.record(happening),
       commitMeasured: handlers.commitMeasured,
     });
+    this.#time = new SharedTime(clock, () => settings.flight.time());
     this.#links = new Links({
       configuration,
       boot,
@@ -135,6 +138,7 @@ export class Board {
         gone: (board) => this.#turn.input(() => this.#replica.boardGone(board)),
         quota: (board, bytes) => this.#replica.quotaReported(board, bytes),
         connection: (broker, up) => this.record({ kind: "connection", broker, up }),
+        time: (...given) => this.#time.fromBroker(...given),
         failed: handlers.unreachable,
         outdated: handlers.outdated,
         otherReplication: (peer, reason) => handlers.warn("another board uses another replication", { peer, reason }),
@@ -301,7 +305,8 @@ export class Board {
         this.#reply(via, request, this.#settings.flight.after(request.after, flightBytesMax));
         return flightBytesMax;
       case "time":
-        this.#reply(via, request, this.#settings.flight.time());
+        if (request.set !== undefined) this.#time.fromController(request.set);
+        this.#reply(via, request, { ...this.#settings.flight.time(), wallUs: 1_000 * this.#settings.clock.wallMs() });
         break;
       case "identify":
         this.#identify(via, request);

@@ -1,3 +1,4 @@
+import { connectAsync } from "mqtt";
 import { afterEach, describe, expect, test } from "vitest";
 import { createTestAuthority } from "../mqtt/certificates.fixture.ts";
 import { usePatientClock } from "../mqtt/patient-clock.fixture.ts";
@@ -48,6 +49,34 @@ describe("embedded broker: its own features", () => {
 
     await expect(second).rejects.toThrow(BrokerError);
     await expect(second).rejects.toThrow(/another program uses it. Stop that program, or choose another port/);
+  });
+
+  test("a board that subscribes gets this machine's time, or the controller's once that has set a board's", async () => {
+    const { port } = await start();
+    const topics = topicsOf("c");
+    const timeOf = async (name: string) => {
+      const client = await connectAsync(`mqtt://127.0.0.1:${port}`);
+      const arrived = new Promise<Buffer>((resolve) => client.once("message", (_, payload) => resolve(payload)));
+      await client.subscribeAsync(topics.time(name));
+      return JSON.parse(String(await arrived.finally(() => client.end(true))));
+    };
+    const beforeUs = 1_000 * Date.now();
+    expect(await timeOf("pi-1")).toMatchObject({
+      wallUs: expect.toSatisfy((us) => us >= beforeUs),
+      isControllers: false,
+    });
+
+    const controller = await connectAsync(`mqtt://127.0.0.1:${port}`);
+    const requests = [{ type: "time", request: 1, set: { boot: 1, monotonicUs: 0, wallUs: 2 * beforeUs } }];
+    await controller.publishAsync(topics.boardRequest("pi-1", "controller"), JSON.stringify({ v: 1, requests }), {
+      qos: 1,
+    });
+    await controller.endAsync();
+
+    expect(await timeOf("pi-2")).toMatchObject({
+      wallUs: expect.toSatisfy((us) => us >= 2 * beforeUs),
+      isControllers: true,
+    });
   });
 
   test("given an address that is not loopback and no keys, then it does not start", async () => {

@@ -21,6 +21,7 @@ import { ClientRegistry } from "./client-registry.ts";
 import { LocalClient } from "./local-client.ts";
 import { isFromForeignPage, isFromForeignSite, requireKeysUnlessLoopback } from "./loopback.ts";
 import { mayPublish, maySubscribe } from "./permissions.ts";
+import { serveTime } from "./time-server.ts";
 import { tlsOptions } from "./tls-options.ts";
 import { Withholding } from "./withholding.ts";
 
@@ -69,6 +70,7 @@ class EmbeddedBroker {
   async start(): Promise<InProcessBroker> {
     const { host, port, webSocketPort } = this.#settings;
     await this.#subscribeToWithholdRequests();
+    await serveTime(this.#aedes, this.#settings.cluster);
     return {
       port: await this.#listen(this.#tcpServer(), host, port),
       webSocketPort: webSocketPort === null ? null : await this.#listen(this.#webSocketServer(), host, webSocketPort),

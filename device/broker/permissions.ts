@@ -35,6 +35,7 @@ export const rules: readonly Rule[] = [
   { role: "board", may: "subscribe", topics: "node/<self>/+" },
   { role: "board", may: "subscribe", topics: "request/+" },
   { role: "board", may: "subscribe", topics: "board/<self>/request/+" },
+  { role: "board", may: "subscribe", topics: "board/<self>/time" },
 
   { role: "controller", may: "publish", topics: "broker/+/withhold" },
   { role: "controller", may: "publish", topics: "node/+/<self>" },

@@ -45,12 +45,12 @@ export type BoardRequest =
    * `{ "records": [...], "last": <number of the newest record> }`.
    */
   | { readonly type: "flight"; readonly client: string; readonly request: number; readonly after: number }
-  /** Returns the board's `BoardTime`. */
-  | { readonly type: "time"; readonly client: string; readonly request: number }
+  /** Returns the board's `BoardTime`. Only the controller may add `set`: an earlier answer, with its own time at that moment. */
+  | { readonly type: "time"; readonly client: string; readonly request: number; readonly set?: BoardTime }
   /** Makes the board blink, so that a person can find it. Returns `true` when it starts. */
   | { readonly type: "identify"; readonly client: string; readonly request: number; readonly forMs: number };
 
-/** The current time on the clocks of a board's flight recorder. */
+/** The time of a board. Its monotonic clock is that of its flight recorder. */
 export type BoardTime = {
   readonly boot: number;
   /** The monotonic clock: microseconds since some moment of this boot. */

@@ -6,7 +6,7 @@
 
 import { type Json, toAsciiJson } from "../json.ts";
 import { type Decoded, dropped } from "./decoded.ts";
-import type { AnyRequest, RequestEnvelope } from "./envelope.ts";
+import type { AnyRequest, BoardTime, RequestEnvelope } from "./envelope.ts";
 import type { Fields } from "./fields.ts";
 import { openPayload, validated, wrongSender } from "./payload.ts";
 import type { ReadMode } from "./protocol.ts";
@@ -64,8 +64,9 @@ export function withoutClient(asked: AnyRequest): Json {
   switch (type) {
     case "register":
     case "status":
-    case "time":
       return { type, request };
+    case "time":
+      return { type, request, ...(asked.set && { set: asked.set }) };
     case "command": {
       const { session, firstPending, machine, command } = asked;
       return { type, request, session, firstPending, machine, command };
@@ -92,8 +93,9 @@ export function readRequest(fields: Fields, client: string): AnyRequest {
   switch (type) {
     case "register":
     case "status":
-    case "time":
       return { type, client, request };
+    case "time":
+      return { type, client, request, ...(fields.has("set") && { set: readBoardTime(fields.object("set")) }) };
     case "command": {
       const session = fields.whole("session");
       const firstPending = fields.whole("firstPending");
@@ -126,10 +128,16 @@ export function readRequest(fields: Fields, client: string): AnyRequest {
   }
 }
 
+/** Reads the clocks of a board. */
+export function readBoardTime(fields: Fields): BoardTime {
+  return { boot: fields.whole("boot"), monotonicUs: fields.whole("monotonicUs"), wallUs: fields.whole("wallUs") };
+}
+
 function readMachine(fields: Fields): string {
   return fields.matching("machine", machineNamePattern, 'the name of a machine, such as "kv"');
 }
 
-function isAdministration({ type }: AnyRequest): boolean {
-  return type === "transfer" || type === "changeMembers";
+function isAdministration(request: AnyRequest): boolean {
+  const { type } = request;
+  return type === "transfer" || type === "changeMembers" || (type === "time" && request.set !== undefined);
 }

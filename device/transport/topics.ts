@@ -45,6 +45,8 @@ export type Topics = {
   /** A board's events, for people and screens. */
   event(board: string): string;
   readonly allEvents: string;
+  /** The time for a board, which an embedded broker publishes when the board subscribes. */
+  time(board: string): string;
   /** The controller's requests to an embedded broker to withhold messages. */
   withhold(broker: string): string;
   /** The messages that an embedded broker withholds, retained. */
@@ -72,6 +74,7 @@ export function topicsOf(cluster: string): Topics {
     allStatus: `${root}/board/+/status`,
     event: (board) => `${root}/board/${board}/event`,
     allEvents: `${root}/board/+/event`,
+    time: (board) => `${root}/board/${board}/time`,
     withhold: (broker) => `${root}/broker/${broker}/withhold`,
     withheld: (broker) => `${root}/broker/${broker}/withheld`,
   };
@@ -85,7 +88,7 @@ export type Topic =
   | { readonly kind: "request"; readonly client: string }
   | { readonly kind: "boardRequest"; readonly board: string; readonly client: string }
   | { readonly kind: "reply"; readonly client: string }
-  | { readonly kind: "status" | "event"; readonly board: string };
+  | { readonly kind: "status" | "event" | "time"; readonly board: string };
 
 /** Parses a topic; `null` if it is not one of this cluster. */
 export function parseTopic(cluster: string, topic: string): Topic | null {
@@ -102,7 +105,7 @@ export function parseTopic(cluster: string, topic: string): Topic | null {
     case "board":
       if (!isName(one)) return null;
       if (two === "request") return isClientName(three) ? { kind: "boardRequest", board: one, client: three } : null;
-      if (two !== "status" && two !== "event") return null;
+      if (two !== "status" && two !== "event" && two !== "time") return null;
       return three === undefined ? { kind: two, board: one } : null;
     default:
       return null;

@@ -36,6 +36,7 @@ export async function probeBoards(settings: ClusterObserverSettings): Promise<re
 }
 
 async function probeBoard(cluster: ClusterObserver, board: string): Promise<Pick<BoardReport, "clock" | "linkDrops">> {
+  await cluster.giveTime(board);
   const times: BoardTime[] = [];
   const ask = async (): Promise<BoardTime | null> => {
     const time = await cluster.askTime(board);

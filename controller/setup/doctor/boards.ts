@@ -168,7 +168,7 @@ function restartFindings(board: string, { upMs }: ClockDifference, place: BoardP
 }
 
 /**
- * A board without a time server loses the time for which it is off. That is no fault: Raft, runs and times to live use
+ * A board that has not taken the controller's time lacks the time for which it was off. Raft, runs and times to live use
  * monotonic clocks. But absolute times come from the wall clock of a leader, so they jump at a failover if the boards
  * differ, and a key whose absolute expiry has passed on a clock that is ahead is gone at once.
  */
@@ -187,7 +187,7 @@ function clockFindings(reports: readonly BoardReport[]): Finding[] {
   }
   const [other, byMs] = spreadMs < noticedMs ? ["this machine", latest.aheadMs] : [earliest.board, spreadMs];
   const sessions = spreadMs > sessionLimits.timeToLiveMs ? " After a failover, clients may need new sessions." : "";
-  const advice = `This shifts ${harm}, but no time to live (EX).${sessions} Set each clock: ssh ADDRESS sudo date -s @$(date +%s)`;
+  const advice = `This shifts ${harm}, but no time to live (EX).${sessions} Boards take this machine's time from version 0.2.0 on: "${adrift} deploy --bench FILE".`;
   return [warning("clocks", `that of ${latest.board} is ${lengthOf(byMs)} ahead of that of ${other}`, advice)];
 }
 

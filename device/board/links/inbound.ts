@@ -10,6 +10,7 @@ import { PeerGate } from "../../transport/peer-gate.ts";
 import type { PeerMessage } from "../../transport/protocol.ts";
 import { requestBytesMax } from "../../transport/request-codec.ts";
 import { decodeStatus, isOutdated } from "../../transport/status-codec.ts";
+import { type BrokerTime, decodeBrokerTime } from "../../transport/time-codec.ts";
 import { parseTopic } from "../../transport/topics.ts";
 import type { RequestPayload } from "./request-queue.ts";
 
@@ -37,6 +38,7 @@ export type InboundHandlers = {
   /** A board's status has named its own quota. */
   quota(board: BoardId, bytes: number): void;
   status?(status: StatusEnvelope): void;
+  time?(time: BrokerTime, broker: string): void;
 };
 
 /** Dispatches payloads by their topics. */
@@ -79,6 +81,12 @@ export class Inbound {
       case "status":
         this.#takeStatus(broker, about.board, payload);
         return;
+      case "time": {
+        const decoded = decodeBrokerTime(payload.toString("latin1"));
+        if (decoded.ok) this.#settings.handlers.time?.(decoded.value, broker);
+        else this.#drop(decoded.reason);
+        return;
+      }
       default:
         this.#drop("foreign");
     }

@@ -16,6 +16,7 @@ import { PeerGate } from "../../transport/peer-gate.ts";
 import type { PeerMessage, Reply } from "../../transport/protocol.ts";
 import { joinReplies } from "../../transport/reply-codec.ts";
 import { encodeStatus } from "../../transport/status-codec.ts";
+import type { BrokerTime } from "../../transport/time-codec.ts";
 import { type Topics, topicsOf } from "../../transport/topics.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { GatewayOutbox } from "./gateway-outbox.ts";
@@ -62,6 +63,8 @@ export type LinksHandlers = {
   /** A board's status has named its own quota. */
   quota(board: BoardId, bytes: number): void;
   connection(broker: string, up: boolean): void;
+  /** A broker has sent the time, at most `ageUsMax` ago. */
+  time(time: BrokerTime, isFirstBroker: boolean, ageUsMax: number): void;
   /** A broker cannot be reached. */
   failed(broker: string, reason: string): void;
   /** A board's version cannot take a message, which is therefore not sent. */
@@ -76,6 +79,8 @@ type Link = {
   readonly gatewayOutbox: GatewayOutbox;
   /** Counts the board's connections to this broker. */
   number: number;
+  /** When the latest one was made. */
+  connectedMs: number;
   /** Whether the broker has not yet acknowledged the subscription to clients' requests. */
   awaitsRequests: boolean;
 };
@@ -128,6 +133,10 @@ export class Links {
         requests: handlers.requests,
         gone: handlers.gone,
         quota: handlers.quota,
+        time: (time, broker) => {
+          const { connectedMs = 0 } = this.#links.find((link) => link.broker === broker) ?? {};
+          handlers.time(time, broker === brokers[0]?.name, 1_000 * (nowMs() - connectedMs));
+        },
       },
     });
     this.olderBoards = new OlderBoards({
@@ -229,6 +238,7 @@ export class Links {
     const connectionHandlers: ConnectionHandlers = {
       up: (number) => {
         link.number = number;
+        link.connectedMs = this.#settings.nowMs();
         this.#publishStatusOn(link, this.#settings.status());
         handlers.connection(broker, true);
       },
@@ -258,6 +268,7 @@ export class Links {
       connection,
       gatewayOutbox: new GatewayOutbox(connection),
       number: 0,
+      connectedMs: 0,
       awaitsRequests: false,
     };
     if (boards.some(({ name, inbox }) => name === board && inbox === broker)) {
@@ -266,6 +277,7 @@ export class Links {
     }
     connection.subscribe(this.#topics.boardRequests(board));
     connection.subscribe(this.#topics.allStatus);
+    connection.subscribe(this.#topics.time(board));
     return link;
   }
 
