@@ -154,6 +154,7 @@ describe.skipIf((firmata === null && !process.env["CI"]) || lacks(...simavrParts
     const { chip } = await plugInPanel(relayHex);
     const panel = start("panel", chip.path);
     expect(await panel.status).toBe(1);
+    expect(panel.output()).toContain("does not answer at 57600 baud. Trying 115200.");
     expect(panel.output()).toContain(`${chip.path}: The board does not answer as Firmata does. In the Arduino IDE`);
   });
 

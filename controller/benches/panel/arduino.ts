@@ -1,4 +1,4 @@
-/** The parts of a panel on an Arduino with StandardFirmata, driven by johnny-five. */
+/** The parts of a panel on an Arduino with Firmata, driven by johnny-five. */
 
 import { EventEmitter, once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -20,13 +20,17 @@ export type Arduino = PanelParts & {
   close(): Promise<void>;
 };
 
+/** A board that does not answer at this baud rate. */
+export class NoFirmata extends BenchFailure {}
+
 const systemReset = 0xff;
 const setPinMode = 0xf4;
 const pingEveryMs = 1_000;
 const unansweredPingsMax = 5;
 /** Until all pull-up resistors are on, the firmware reports buttons as pressed. */
 const settleMs = 100;
-const knobResolution = 1_023;
+/** Smaller changes are noise. */
+const knobSteps = 128;
 
 /**
  * Waits for the firmware, and sets up the parts. Resolves with `null` if the port is closed or the signal aborted first.
@@ -47,9 +51,9 @@ export async function openArduino(port: SerialConnection, panel: Panel, stop: Ab
     ended.abort();
     if (port.closed.aborted || stop.aborted) return null;
     if (!isSilent) throw error;
-    throw new BenchFailure(
-      "The board does not answer as Firmata does. In the Arduino IDE, open File > Examples > Firmata > StandardFirmata, " +
-        "upload it, and close the serial monitor. If this is another device, name the panel's port.",
+    throw new NoFirmata(
+      "The board does not answer as Firmata does. In the Arduino IDE, upload File > Examples > Firmata > StandardFirmata to an " +
+        "Uno R3, or the example of the library ConfigurableFirmata to an Uno R4, and close the serial monitor. If this is another device, name the panel's port.",
     );
   } finally {
     clearTimeout(timer);
@@ -142,8 +146,9 @@ function watchKnob({ port, io, board, panel, lost }: Connected, probe: five.Butt
     if (sensor !== null || panel.knob === null || lost.aborted) return;
     // firmata-io does not send this mode, since analogue pins start in it.
     port.write(Uint8Array.of(setPinMode, numberOf(panel.knob, io), io.MODES.ANALOG)).catch(() => undefined);
-    sensor = new Sensor({ board, pin: panel.knob, freq: 50, threshold: 8 });
-    sensor.on("change", () => listener((sensor?.value ?? 0) / knobResolution));
+    const highest = io.RESOLUTION.ADC ?? 1_023;
+    sensor = new Sensor({ board, pin: panel.knob, freq: 50, threshold: (highest + 1) / knobSteps });
+    sensor.on("change", () => listener((sensor?.value ?? 0) / highest));
     // Without a frequency, a `Sensor` stops its timer.
     lost.addEventListener("abort", () => Object.assign(sensor ?? {}, { freq: null }));
   };

@@ -8,6 +8,8 @@ declare module "firmata-io" {
   export class Firmata extends EventEmitter {
     constructor(transport: Transport, options: { readonly reportVersionTimeout: number });
     readonly MODES: Readonly<Record<"INPUT" | "OUTPUT" | "ANALOG" | "SERVO", number>>;
+    /** The highest analogue value: 1,023 on an Uno R3. */
+    readonly RESOLUTION: { readonly ADC: number | null };
     readonly pins: readonly { readonly supportedModes: readonly number[] }[];
     /** The numbers of the pins A0, A1, ... */
     readonly analogPins: readonly number[];

@@ -47,7 +47,7 @@ export async function flashRelay(shell: Shell, options: FlashRelayOptions): Prom
   const command = commandFor(firmware, options.port);
   const report = { port: options.port, firmware: { version: firmware.version, sha256: firmware.sha256 }, command };
   shell.err.write(
-    `Writes ${firmware.name} ${firmware.version} to the ATmega328P (Arduino Uno or compatible) at ${options.port}. This overwrites its ` +
+    `Writes ${firmware.name} ${firmware.version} to the ATmega328P (Arduino Uno R3 or compatible) at ${options.port}. This overwrites its ` +
       `current program.\n  ${commandText(command)}\n`,
   );
   if (options.dryRun === true) {
@@ -114,7 +114,7 @@ function whyNotWritten(text: string, port: string): string {
   const last = text.trim().split("\n").slice(-8).join("\n");
   if (/not in sync|getsync|not responding|timeout/i.test(text)) {
     return (
-      `No device at ${port} answers like the boot loader of an Arduino Uno. Is it the right port, and an ATmega328P with ` +
+      `No device at ${port} answers like the boot loader of an Arduino Uno R3. An R4 cannot run this firmware. Is it the right port, and an ATmega328P with ` +
       `Optiboot? (Old Nanos have another boot loader; write Optiboot to them first.) avrdude reports: ${last}`
     );
   }
