@@ -1,6 +1,16 @@
 /** Writes files that other processes may read at any time: each appears whole, or not at all. */
 
-import { closeSync, fsyncSync, linkSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chownSync,
+  closeSync,
+  fsyncSync,
+  linkSync,
+  openSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { errorCode } from "../device/errors.ts";
 
 /** The errors of `link` on file systems without hard links, such as FAT and the shared folders of virtual machines. */
@@ -28,6 +38,13 @@ export function createFile(path: string, text: string, mode: number): void {
 /** Creates or replaces a file. A process that has opened the old one still reads all of that. */
 export function replaceFile(path: string, text: string, mode = 0o666): void {
   writeBeside(path, text, mode, (unfinished) => renameSync(unfinished, path));
+}
+
+/** Gives files that root has written, as with `sudo`, to the owner of a folder. */
+export function leaveToOwner(folder: string, paths: readonly string[]): void {
+  if (process.getuid?.() !== 0) return;
+  const { uid, gid } = statSync(folder);
+  for (const path of paths) chownSync(path, uid, gid);
 }
 
 /** The name under which this process writes a file until it is whole. */

@@ -1,6 +1,7 @@
 /** What drivers need from the controller. Tests and namespace benches provide their own versions. */
 
 import type { Bench, Cable, NodeName } from "../../hardware/bench.ts";
+import type { SshLogin } from "../keys/ssh-logins.ts";
 import type { CircuitState, OpenCutter, PairCutter } from "./cutter.ts";
 
 /** The dependencies of a driver. */
@@ -38,10 +39,10 @@ export type CommandHost = {
   hold(command: readonly string[]): HeldCommand;
 };
 
-/** How to reach a machine. With `user: null` SSH chooses the user. */
+/** How to reach a machine. With `user: null`, that of `login` counts; without both, the user's SSH configuration. */
 export type HostPlace =
   | { readonly kind: "here" }
-  | { readonly kind: "ssh"; readonly host: string; readonly user: string | null }
+  | { readonly kind: "ssh"; readonly host: string; readonly user: string | null; readonly login?: SshLogin }
   | { readonly kind: "namespace"; readonly namespace: string };
 
 export type CommandResult = { readonly status: number; readonly out: string; readonly err: string };

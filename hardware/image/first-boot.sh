@@ -34,6 +34,8 @@ main() {
   install_node
   install_board
   set_up_network
+  set_up_login
+  end_system_setup
   create_log
   run systemctl enable adrift.service adrift-link.service
   sync
@@ -134,6 +136,8 @@ install_node() {
 # Installs the board's program, configuration and keys. Only the board's group can read the keys.
 install_board() {
   place board.mjs /opt/adrift/board.mjs
+  # The card may have been another board's.
+  rm -rf "$root/etc/adrift/keys"
   install -d -m 750 "$root/etc/adrift" "$root/etc/adrift/keys"
   for file in "$card"/keys/*.pem; do
     install -m 640 "$file" "$root/etc/adrift/keys/"
@@ -143,7 +147,7 @@ install_board() {
   run chown -R root:adrift "$root/etc/adrift"
 }
 
-# On systems with cloud-init, cloud-init sets the name and the address, and the card has no files for them.
+# Sets the name and the address, in files that nothing rewrites.
 set_up_network() {
   if [ -d "$root/etc/NetworkManager" ]; then
     place network-manager.conf /etc/NetworkManager/conf.d/90-adrift.conf
@@ -156,10 +160,6 @@ set_up_network() {
   elif [ -f "$card/50-adrift.network" ]; then
     place 50-adrift.network /etc/systemd/network/50-adrift.network
   fi
-  if [ -f "$card/authorized_keys" ]; then
-    install -d -m 700 "$root/root/.ssh"
-    install -m 600 "$card/authorized_keys" "$root/root/.ssh/authorized_keys"
-  fi
   if [ -f "$card/hostname" ]; then
     sed -i '/^127\.0\.1\.1[[:space:]]/d' "$root/etc/hosts"
     echo "127.0.1.1 $(cat "$card/hostname")" >>"$root/etc/hosts"
@@ -170,10 +170,36 @@ set_up_network() {
   fi
 }
 
-# Creates the log of a founding member, in which it is a voter. An existing log belongs to an earlier cluster.
+# Lets the card's keys log in as its user, who may do anything.
+set_up_login() {
+  if [ ! -f "$card/user" ]; then return; fi
+  user=$(cat "$card/user")
+  home=/root
+  if [ "$user" != root ]; then
+    home=/home/$user
+    run id "$user" >/dev/null 2>&1 || run useradd --create-home "$user"
+    run usermod --shell /bin/bash "$user"
+    echo "$user ALL=(ALL) NOPASSWD: ALL" | install -D -m 440 /dev/stdin "$root/etc/sudoers.d/90-adrift"
+  fi
+  install -d -m 700 "$root$home/.ssh"
+  install -m 600 "$card/authorized_keys" "$root$home/.ssh/authorized_keys"
+  run chown -R "$user:" "$home/.ssh"
+  install -D -m 600 "$card/keys/ssh-host.key" "$root/etc/ssh/adrift-host.key"
+  place sshd.conf /etc/ssh/sshd_config.d/10-adrift.conf
+  { run systemctl enable ssh.service && run systemctl --no-block restart ssh.service; } || say "SSH cannot be started"
+}
+
+# cloud-init would delay each later boot, and the dialog for a first user waits for a keyboard.
+end_system_setup() {
+  if [ -d "$root/etc/cloud" ]; then touch "$root/etc/cloud/cloud-init.disabled"; fi
+  run systemctl disable userconfig.service 2>/dev/null || true
+}
+
+# Creates the log of a founding member, in which it is a voter. All existing data belong to an earlier cluster.
 create_log() {
   if [ ! -f "$card/founds" ]; then return; fi
-  rm -rf "$root/var/lib/adrift/log" "$root/var/lib/adrift/boot" "$root/var/lib/adrift/flight" "$root/var/lib/adrift/lock"
+  find "$root/var/lib/adrift" -mindepth 1 -delete
+  rm -rf "$root/var/lib/adrift-nodes"
   run setpriv --reuid=adrift --regid=adrift --clear-groups \
     "$root/opt/adrift/bin/node" "$root/opt/adrift/board.mjs" --config "$root/etc/adrift/board.yaml" --provision ||
     fail "The board's log could not be created: see above."

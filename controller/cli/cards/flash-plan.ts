@@ -48,6 +48,8 @@ export type Destination =
 /** Everything that the command will write. */
 export type FlashPlan = {
   readonly bench: Bench;
+  /** The folder of the bench's file. */
+  readonly folder: string;
   /** `null` if the cards already have a system. */
   readonly image: ImageFile | null;
   readonly cards: readonly { readonly board: BoardCard; readonly destination: Destination; readonly founds: boolean }[];
@@ -90,7 +92,7 @@ export async function planFlash(
     if (destination === undefined) throw new Error("a board without a destination");
     return { board, destination, founds: founding.founds(board.board) };
   });
-  return { bench, image, cards, founding, node, ssh };
+  return { bench, folder: benchFolder, image, cards, founding, node, ssh };
 }
 
 function checkBoards(bench: Bench, boards: readonly string[]): void {

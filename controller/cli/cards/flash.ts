@@ -2,12 +2,14 @@
 
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { controllerName } from "../../../device/transport/topics.ts";
 import { BenchFailure } from "../../bench.ts";
 import { findPrograms } from "../../benches/local/programs.ts";
+import { recordSshLogin, sshKeyOf } from "../../keys/ssh-logins.ts";
 import { createProgressBar } from "../../progress.ts";
 import { boardFiles } from "../../setup/cards/board-files.ts";
 import { type DriveList, describeDrive, gigabytes, listDrives } from "../../setup/cards/drives.ts";
-import { titles } from "../../setup/cards/first-boot.ts";
+import { titles, userOf } from "../../setup/cards/first-boot.ts";
 import { openDrive, openImageFile, type Target } from "../../setup/cards/target.ts";
 import { addFilesToCards, type Card, type CardResult, writeCards } from "../../setup/cards/write-card.ts";
 import { type ExitStatus, exitStatus, type Interruption, type Shell, UserError } from "../../shell.ts";
@@ -75,9 +77,8 @@ function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, foundin
     );
   }
   out.write(`  Node: ${node === null ? "the system's, or installed from the Internet" : node.name}\n`);
-  out.write(
-    `  SSH: ${ssh === null ? "disabled (no public key; give one with --ssh-key)" : `user pi, with ${ssh.name}`}\n`,
-  );
+  const user = image === null ? "" : `user ${userOf(image.system)}, `;
+  out.write(`  SSH: ${user}with keys/ssh/controller.key${ssh === null ? "" : ` and ${ssh.name}`}\n`);
   if (founding.outdated.length === 0) return;
   err.write(
     `A new cluster needs new cards on all boards: those of ${founding.outdated.join(", ")} become invalid. Switch the boards on only ` +
@@ -119,17 +120,21 @@ async function write(
   targets: readonly Target[],
   { program, now, interruption }: WriteSettings,
 ): Promise<readonly CardResult[]> {
-  const { node, ssh, founding, image } = plan;
+  const { folder, node, founding, image } = plan;
+  const authorizedKeys = [`${sshKeyOf(folder, controllerName).publicKey} adrift`, plan.ssh?.key ?? ""];
   const cards = plan.cards.flatMap(({ board, founds }, at): readonly Card[] => {
     const target = targets[at];
     if (target === undefined) return [];
-    const settings = { card: board, program, node, founds, sshKey: ssh?.key ?? null, now };
-    const id = randomBytes(16).toString("hex");
+    const ssh = { hostKey: sshKeyOf(folder, board.board).privateKey, authorizedKeys };
+    const settings = { card: board, program, node, founds, ssh, now, id: randomBytes(16).toString("hex") };
     return [
       {
         target,
-        filesFor: (system) => boardFiles(system, { ...settings, id }),
-        onReady: () => founding.note(board.board, now),
+        filesFor: (system) => boardFiles(system, settings),
+        onReady(system) {
+          founding.note(board.board, now);
+          recordSshLogin(folder, board.board, userOf(system));
+        },
       },
     ];
   });

@@ -72,7 +72,7 @@ async function openSwitches(
   if (switches.length === 0) return [];
   const { openCutter } = await import("../../cutters/open-cutter.ts");
   const { rackHosts } = await import("../../cutters/hosts/command-host.ts");
-  const context = { bench, folder, hostOf: rackHosts(bench).hostOf, ...unattended };
+  const context = { bench, folder, hostOf: rackHosts(bench, folder).hostOf, ...unattended };
   const opened = switches.map(async (cutter) => {
     try {
       return [await openCutter(cutter, context)];

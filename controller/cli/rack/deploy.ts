@@ -61,6 +61,7 @@ export async function deployToRack(
       shell.err.write("Nothing was changed.\n");
       return exitStatus.failed;
     }
+    await cluster.giveTimeToAll();
     const interruption = shell.noteInterruption();
     const parts = {
       program,
@@ -97,7 +98,8 @@ function findRack(shell: Shell, named: readonly string[], file: string): Rack {
   if (missing !== undefined) {
     throw new UserError(`${missing.name} has no address. Add it to ${name}, as in "address: 192.168.7.11".`);
   }
-  return { bench, access: accessTo(bench, dirname(resolve(shell.folder, name))), boards, hosts: rackHosts(bench) };
+  const folder = dirname(resolve(shell.folder, name));
+  return { bench, access: accessTo(bench, folder), boards, hosts: rackHosts(bench, folder) };
 }
 
 /**
@@ -140,25 +142,23 @@ async function showPlan(
   options: DeployOptions,
 ): Promise<ExitStatus> {
   const statuses = await cluster.statuses();
-  const ports = programsOf({ ...rack, bench: { ...rack.bench, raft: undefined } });
-  const replications = programsOf({ ...rack, bench: { ...rack.bench, protocols: undefined } });
+  const programs = programsOf(rack);
   const ordered = inOrder(rack.boards, statuses);
   const steps = await Promise.all(
     ordered.map(async (board) => {
-      const current = (await ports.get(board)?.sha256()) ?? "";
-      const changesPorts = (await ports.get(board)?.hasOtherSettings()) ?? false;
-      const changesReplication = (await replications.get(board)?.hasOtherSettings()) ?? false;
-      const isSame = current === program.sha256 && !changesPorts && !changesReplication;
-      const why = isSame
-        ? null
-        : ((await ports.get(board)?.whyNotChangeTo(program.text)) ?? whyNotWithout(board, statuses));
+      const onBoard = programs.get(board);
+      const current = (await onBoard?.sha256()) ?? "";
+      const settings = (await onBoard?.otherSettings()) ?? [];
+      const isSame = current === program.sha256 && settings.length === 0;
+      const why = isSame ? null : ((await onBoard?.whyNotChangeTo(program.text)) ?? whyNotWithout(board, statuses));
       const leads = isLeader(board, statuses);
       return {
         board,
         current,
         runsIt: current === program.sha256,
-        changesPorts,
-        changesReplication,
+        settings,
+        changesPorts: settings.some((key) => wordsFor(key) === "its ports"),
+        changesReplication: settings.includes("raft"),
         handsOver: leads,
         obstacle: why,
       };
@@ -169,12 +169,8 @@ async function showPlan(
     out.write(`${JSON.stringify({ bench: rack.bench.name, program: { sha256, version }, plan: steps })}\n`);
   } else {
     out.write(`${rack.bench.name}: ${version} (${sha256.slice(0, 12)})\n`);
-    for (const { board, current, runsIt, changesPorts, changesReplication, handsOver, obstacle } of steps) {
-      const changes = [
-        ...(runsIt ? [] : [`from ${current.slice(0, 12)}`]),
-        ...(changesPorts ? ["its ports"] : []),
-        ...(changesReplication ? ["its replication"] : []),
-      ];
+    for (const { board, current, runsIt, settings, handsOver, obstacle } of steps) {
+      const changes = [...(runsIt ? [] : [`from ${current.slice(0, 12)}`]), ...new Set(settings.map(wordsFor))];
       const change = changes.length === 0 ? "already runs it" : `changes ${changes.join(" and changes ")}`;
       const first = handsOver && changes.length > 0 ? "hands over, then " : "";
       out.write(`  ${board}: ${first}${change}${obstacle === null ? "" : `; not now: ${obstacle}`}\n`);
@@ -182,6 +178,11 @@ async function showPlan(
     out.write("Nothing was changed (--dry-run).\n");
   }
   return steps.every(({ obstacle }) => obstacle === null) ? exitStatus.done : exitStatus.failed;
+}
+
+/** A key of `board.yaml` that `deploy` changes. */
+function wordsFor(key: string): string {
+  return `its ${{ timing: "timing", quotaMegabytes: "quota", raft: "replication" }[key] ?? "ports"}`;
 }
 
 async function isConfirmed(shell: Shell, { boards }: Rack, { version, sha256 }: Program): Promise<boolean> {

@@ -21,8 +21,9 @@ export function openFirewallCutter(
 ): Promise<OpenCutter> {
   function hostOfBoard(board: string): CommandHost {
     const host = hostOf(board);
-    if (host.place.kind !== "ssh" || user === null || host.place.user !== null) return host;
-    return hostOf({ host: host.place.host, user });
+    const { place } = host;
+    if (place.kind !== "ssh" || user === null || user === (place.user ?? place.login?.user)) return host;
+    return place.user === null ? hostOf({ host: place.host, user }) : host;
   }
 
   /** The ends of a cable that are at boards. A cable without such an end always reads as whole. */

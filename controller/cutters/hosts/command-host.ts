@@ -2,6 +2,7 @@
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
+import { findSshLogin } from "../../keys/ssh-logins.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { CommandHost, CommandResult, HeldCommand, HostName, HostPlace } from "../cutter-context.ts";
 import { describePlace } from "../leases/ledger-devices.ts";
@@ -15,11 +16,12 @@ export type Hosts = {
   close(): Promise<void>;
 };
 
-/** The boards of a rack, reached over SSH. */
-export function rackHosts({ boards }: Pick<Bench, "boards">): Hosts {
+/** The boards of a rack, reached over SSH. @param folder that of the bench's file */
+export function rackHosts({ boards }: Pick<Bench, "boards">, folder: string): Hosts {
   return createHosts((name) => {
     const host = boards.find((board) => board.name === name)?.address ?? null;
-    return host === null ? null : { kind: "ssh", host, user: null };
+    const login = host === null ? null : findSshLogin(folder, name);
+    return host === null ? null : { kind: "ssh", host, user: null, ...(login && { login }) };
   });
 }
 

@@ -1,13 +1,16 @@
 /**
- * Runs commands over SSH with the user's own client, keys and configuration. The connection stays open for a minute, so that
- * later commands take milliseconds. SSH never prompts: it fails instead.
+ * Runs commands over SSH: with the bench's login on a card that has one, otherwise with the user's own keys. The connection
+ * stays open for a minute, so that later commands take milliseconds. SSH never prompts: it fails instead.
  */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { lstatSync, mkdirSync } from "node:fs";
 import { platform } from "../../../device/board/platform.ts";
+import { printable } from "../../../device/printable.ts";
 import { commandText } from "../../command-text.ts";
+import { adrift } from "../../invocation.ts";
+import type { SshLogin } from "../../keys/ssh-logins.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { CommandResult, HostPlace } from "../cutter-context.ts";
 import { quoted } from "./quoted.ts";
@@ -36,7 +39,9 @@ export async function closeSsh(place: SshPlace): Promise<void> {
 export function explainSsh({ status, err }: CommandResult, place: SshPlace): string | null {
   if (status !== sshFailed) return null;
   const lastLine = err.trim().split("\n").at(-1) ?? "";
-  const known = reasons.find(([pattern]) => pattern.test(err));
+  const known = [...(place.login === undefined ? [] : reasonsOnCards), ...reasons].find(([pattern]) =>
+    pattern.test(err),
+  );
   const login = `"ssh ${commandText(destination(place))}"`;
   return known === undefined ? `SSH failed (${lastLine}). Try ${login}.` : `${known[1](login)} (SSH: ${lastLine})`;
 }
@@ -44,7 +49,20 @@ export function explainSsh({ status, err }: CommandResult, place: SshPlace): str
 /** The client's status if SSH itself fails. */
 const sshFailed = 255;
 
-const reasons: readonly (readonly [RegExp, (login: string) => string])[] = [
+type Reason = readonly [RegExp, (login: string) => string];
+
+const newCard = `Write its card again: "${adrift} flash BOARD --join".`;
+
+const reasonsOnCards: readonly Reason[] = [
+  [
+    /UNPROTECTED PRIVATE KEY/,
+    () => 'Others may read keys/ssh/controller.key, so SSH ignores it. Run "chmod 600" on it.',
+  ],
+  [/Host key verification failed/, () => `It does not run the latest card that was written for it. ${newCard}`],
+  [/Permission denied/, () => `Its card does not accept keys/ssh/controller.key. ${newCard}`],
+];
+
+const reasons: readonly Reason[] = [
   [
     /REMOTE HOST IDENTIFICATION HAS CHANGED/,
     (login) =>
@@ -57,8 +75,8 @@ const reasons: readonly (readonly [RegExp, (login: string) => string])[] = [
   [
     /Permission denied/,
     (login) =>
-      `SSH rejects this user or key. A board's user is pi (root on an image of Adrift): set it with "User" in ~/.ssh/config. ` +
-      `On other machines, install your key with ssh-copy-id, so that ${login} does not ask for a password.`,
+      `SSH rejects this user or key. Is it a board? ${newCard} ` +
+      `Otherwise set "User" in ~/.ssh/config, and install your key with ssh-copy-id, so that ${login} does not ask for a password.`,
   ],
   [/Could not resolve/, () => "Its name cannot be resolved. Write its IP address in the bench's file."],
   [/No route to host|Network is unreachable/, () => "It is unreachable. Is it switched on, and its cable whole?"],
@@ -77,21 +95,44 @@ function options(): readonly string[] {
   ];
 }
 
-function destination({ host, user }: SshPlace): readonly string[] {
-  return user === null ? ["--", host] : ["-l", user, "--", host];
+function destination({ host, user, login }: SshPlace): readonly string[] {
+  const name = user ?? login?.user;
+  return [...(login === undefined ? [] : loginOptions(login)), ...(name === undefined ? [] : ["-l", name]), "--", host];
+}
+
+/** With these, SSH accepts only the card's host key, and neither reads nor changes the user's known hosts. */
+function loginOptions({ identityFile, knownHostsFile, alias }: SshLogin): readonly string[] {
+  if (!isLiteral(identityFile))
+    throw new CutterFailure(`SSH cannot use the path ${printable(identityFile)}. Rename the bench's folder.`);
+  return [
+    `IdentityFile=${literal(identityFile)}`,
+    "IdentitiesOnly=yes",
+    `UserKnownHostsFile=${literal(knownHostsFile)}`,
+    `HostKeyAlias=${alias}`,
+    "StrictHostKeyChecking=yes",
+    "CheckHostIP=no",
+    "UpdateHostKeys=no",
+  ].flatMap((option) => ["-o", option]);
+}
+
+/** SSH would expand a variable in a path, and has no escape for it or for a line break. */
+function isLiteral(path: string): boolean {
+  return !/\$\{|\p{Cc}/u.test(path);
+}
+
+/** SSH parses an option like a line of its configuration, and then expands tokens that begin with %. */
+function literal(path: string, token = ""): string {
+  return `"${path.replaceAll(/["\\]/g, "\\$&").replaceAll("%", "%%")}${token}"`;
 }
 
 /** The options with which all processes of this user share one connection to each machine. */
 function sharingOptions(): readonly string[] {
   const folder = platform.sshSocketFolder;
-  // SSH would expand a variable in the path, and has no escape for it or for a line break.
-  if (folder === null || /\$\{|\p{Cc}/u.test(folder)) return [];
+  if (folder === null || !isLiteral(folder)) return [];
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const found = lstatSync(folder);
   if (found.isDirectory() && platform.isOwn(found) && !platform.isOpenToOthers(found)) {
-    // SSH parses an option like a line of its configuration, and then expands tokens that begin with %.
-    const literal = folder.replaceAll(/["\\]/g, "\\$&").replaceAll("%", "%%");
-    return ["-o", "ControlMaster=auto", "-o", "ControlPersist=60", "-o", `ControlPath="${literal}/%C"`];
+    return ["-o", "ControlMaster=auto", "-o", "ControlPersist=60", "-o", `ControlPath=${literal(folder, "/%C")}`];
   }
   throw new CutterFailure(
     `${folder} must be a folder that only you have access to. Remove it, and it will be created again.`,

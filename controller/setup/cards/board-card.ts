@@ -8,10 +8,11 @@ import type { BoardConfiguration } from "../../../device/board/configuration/con
 import { formatBoardConfiguration } from "../../../device/board/configuration/format-configuration.ts";
 import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, type Board, isOpenedByRelays, type NodeName, relaySpeedMbpsMax } from "../../../hardware/bench.ts";
-import { configurePorts, onAllInterfaces, servedProtocols } from "../../benches/protocol-ports.ts";
+import { servedProtocols } from "../../benches/protocol-ports.ts";
 import { type BrokerAddress, defaultSecurePort, rackAccess, splitAddress } from "../../cluster/access.ts";
 import { adrift } from "../../invocation.ts";
 import { UserError } from "../../shell.ts";
+import { settingsOf } from "./bench-settings.ts";
 import type { CardFile } from "./boot-partition.ts";
 
 /** The board that a card is for. */
@@ -73,6 +74,7 @@ function configurationOf(
   const ownUrl = brokers.find((broker) => broker.name === own?.name)?.url;
   const port = ownUrl === undefined ? defaultSecurePort : Number(new URL(ownUrl).port);
   checkPorts(bench, name, own === undefined ? null : port);
+  const { raft, ports, ...settings } = settingsOf(bench);
   return {
     board: name,
     cluster: bench.cluster,
@@ -81,19 +83,18 @@ function configurationOf(
     founders,
     brokers,
     serves: own === undefined ? null : { broker: own.name, host: "0.0.0.0", port, webSocketPort: null },
-    timing: bench.timing,
-    quotaMegabytes: bench.quotaMegabytes,
+    ...settings,
     raft: {
       leaseReads: false,
       clockDriftPpmMax: null,
       snapshotAfterEntries: null,
       trailingEntries: null,
-      ...bench.raft,
+      ...raft,
     },
     rejoinAfterDamage: false,
     keys: keyFiles(keysOnBoard, name),
     metricsPort: null,
-    ...configurePorts(bench, onAllInterfaces),
+    ...ports,
     logLevel: "info",
     leds: [{ name: "ACT", shows: null }],
     console: console === null ? null : "/dev/serial0",

@@ -17,7 +17,7 @@ const settings: CardSettings = {
   program: Buffer.from("program"),
   node: { packing: "xz", content: Buffer.from("node") },
   founds: true,
-  sshKey: "ssh-ed25519 AAAAC3Nz ada@laptop\n",
+  ssh: { hostKey: "private", authorizedKeys: ["ssh-ed25519 AAAAC3Nz adrift", "ssh-ed25519 AAAAC3Ny laptop\r\n"] },
   id: "0123456789abcdef0123456789abcdef",
   now: new Date(0),
 };
@@ -43,7 +43,7 @@ function readBy(model: string, text: string): readonly string[] {
 }
 
 describe("the files of a board", () => {
-  it("given Raspberry Pi OS with cloud-init, then cloud-init sets name, address and login", () => {
+  it("given Raspberry Pi OS with cloud-init, then cloud-init sets name, address and user", () => {
     const texts = textsOf(cloudInit);
     expect(parse(texts.get("network-config") ?? "")).toEqual({
       network: { version: 2, ethernets: { eth0: { dhcp4: false, addresses: ["192.168.7.11/24"], optional: true } } },
@@ -51,15 +51,33 @@ describe("the files of a board", () => {
     expect(texts.get("user-data")).toMatch(/^#cloud-config\n/);
     expect(parse(texts.get("user-data") ?? "")).toMatchObject({
       hostname: "pi-1",
-      users: [{ name: "pi", lock_passwd: true, ssh_authorized_keys: ["ssh-ed25519 AAAAC3Nz ada@laptop"] }],
+      users: [{ name: "pi", lock_passwd: true, shell: "/bin/bash" }],
     });
     const instance = `adrift-pi-1-${settings.id}`;
     expect(parse(texts.get("meta-data") ?? "")).toEqual({ "instance-id": instance, dsmode: "local" });
     expect(texts.get("cmdline.txt")).toBe(`console=tty1 rootwait ds=nocloud;i=${instance}\n`);
   });
 
-  it.each([settings.sshKey, null])("given the key %j, then no dialog keeps cloud-init from its commands", (sshKey) => {
-    expect(parse(textsOf(cloudInit, { sshKey }).get("user-data") ?? "")).toMatchObject({
+  it("given the stock command line and DHCP, then cloud-init still gets its instance, and NetworkManager a keyfile", () => {
+    const texts = textsOf({ ...cloudInit, commandLine: "rootwait resize\n" }, { card: { ...card, address: null } });
+    expect(texts.get("cmdline.txt")).toBe(`rootwait resize ds=nocloud;i=adrift-pi-1-${settings.id}\n`);
+    expect(texts.get("adrift/adrift.nmconnection")).toContain("[ipv4]\nmethod=auto\n");
+  });
+
+  it.each([
+    ["cloud-init", "pi"],
+    ["firstrun", "pi"],
+    ["adrift image", "root"],
+  ] as const)("given the system %s, then all keys log in as %s, and the host key is among the keys", (kind, user) => {
+    expect(Object.fromEntries(textsOf({ ...cloudInit, kind }))).toMatchObject({
+      "adrift/user": `${user}\n`,
+      "adrift/authorized_keys": "ssh-ed25519 AAAAC3Nz adrift\nssh-ed25519 AAAAC3Ny laptop\n",
+      "adrift/keys/ssh-host.key": "private",
+    });
+  });
+
+  it("no dialog keeps cloud-init from its commands", () => {
+    expect(parse(textsOf(cloudInit).get("user-data") ?? "")).toMatchObject({
       bootcmd: [expect.stringContaining("stop --no-block userconfig.service")],
     });
   });
@@ -97,7 +115,6 @@ describe("the files of a board", () => {
     expect(texts.get("cmdline.txt")).toMatch(
       / init=\S+ systemd\.run=\/boot\/firmware\/firstrun\.sh .*kernel-command-line\.target\n$/,
     );
-    expect(texts.get("firstrun.sh")).toContain("'ssh-ed25519 AAAAC3Nz ada@laptop' >");
     expect(texts.get("adrift/adrift.nmconnection")).toContain("address1=192.168.7.11/24");
     expect(texts.get("adrift/hostname")).toBe("pi-1\n");
   });

@@ -7,7 +7,7 @@ import { UserError } from "../../shell.ts";
 import type { BoardCard } from "./board-card.ts";
 import type { CardFile } from "./boot-partition.ts";
 import { withBoardSettings } from "./boot-settings.ts";
-import { firstBootFiles, type StockSystem, titles } from "./first-boot.ts";
+import { firstBootFiles, type StockSystem, titles, userOf } from "./first-boot.ts";
 import type { NodeArchive } from "./node-archive.ts";
 
 /** What a card holds. */
@@ -19,11 +19,15 @@ export type CardSettings = {
   readonly node: NodeArchive | null;
   /** Whether the board founds the cluster, with a vote in its first log. */
   readonly founds: boolean;
-  readonly sshKey: string | null;
+  /** `null`: no login. */
+  readonly ssh: CardSsh | null;
   /** The id of this writing of a card: 32 hexadecimal digits. */
   readonly id: string;
   readonly now: Date;
 };
+
+/** The host key, and the texts of the public keys that may log in. */
+export type CardSsh = { readonly hostKey: string; readonly authorizedKeys: readonly string[] };
 
 const folder = "adrift";
 const images = fileURLToPath(new URL("../../../hardware/image/", import.meta.url));
@@ -37,6 +41,7 @@ const systemFiles = [
   "adrift-link.sh",
   "adrift-link.service",
   "network-manager.conf",
+  "sshd.conf",
   "sysusers.conf",
   "90-adrift.rules",
   "journald.conf",
@@ -52,12 +57,16 @@ const consoleFile = "adrift-console.conf";
  * @throws {UserError} if the board would have no Node
  */
 export function boardFiles(stock: StockSystem, settings: CardSettings): readonly CardFile[] {
-  const { card, id, sshKey, node } = settings;
+  const { card, id, ssh, node } = settings;
   refuseWithoutNode(stock, card, node !== null);
   const system = withBoardSettings(stock, card);
-  const firstBoot = firstBootFiles(system, { hostname: card.board, address: card.address, sshKey, card: id });
+  const firstBoot = firstBootFiles(system, { hostname: card.board, address: card.address, card: id });
   const isOwn = ({ path }: CardFile): boolean => path.startsWith(`${folder}/`);
-  const own = [...ownFiles(settings), ...firstBoot.filter(isOwn)];
+  const own = [
+    ...ownFiles(settings),
+    ...(ssh === null ? [] : loginFiles(userOf(stock), ssh)),
+    ...firstBoot.filter(isOwn),
+  ];
   return [
     ...own,
     { path: `${folder}/SHA256SUMS`, content: Buffer.from(sumsOf(own)) },
@@ -84,10 +93,6 @@ export function refuseWithoutNode({ kind }: StockSystem, { board, address }: Boa
 }
 
 function ownFiles({ card, program, node, founds, id, now }: CardSettings): readonly CardFile[] {
-  const text = (path: string, content: string): CardFile => ({
-    path: `${folder}/${path}`,
-    content: Buffer.from(content),
-  });
   const names = [...systemFiles, ...(card.isSlow ? [slowCableFile] : []), ...(card.hasConsole ? [consoleFile] : [])];
   return [
     ...names.map((name) => ({ path: `${folder}/${name}`, content: readFileSync(`${images}${name}`) })),
@@ -100,6 +105,19 @@ function ownFiles({ card, program, node, founds, id, now }: CardSettings): reado
     ...(node === null ? [] : [{ path: `${folder}/node.tar.${node.packing}`, content: node.content }]),
     ...card.keys,
   ];
+}
+
+function loginFiles(user: string, { hostKey, authorizedKeys }: CardSsh): readonly CardFile[] {
+  const lines = authorizedKeys.flatMap((keys) => keys.split(/\r?\n/)).filter((line) => line.trim() !== "");
+  return [
+    text("user", `${user}\n`),
+    text("authorized_keys", `${lines.join("\n")}\n`),
+    text("keys/ssh-host.key", hostKey),
+  ];
+}
+
+function text(path: string, content: string): CardFile {
+  return { path: `${folder}/${path}`, content: Buffer.from(content) };
 }
 
 /** Checksums in the format of sha256sum, with paths relative to the folder. */

@@ -3,14 +3,14 @@
  * A second one must not, because the board has lost the votes and entries that it had acknowledged.
  */
 
-import { chownSync, mkdirSync, statSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as z from "zod/mini";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { UserError } from "../../shell.ts";
-import { replaceFile } from "../../whole-file.ts";
+import { leaveToOwner, replaceFile } from "../../whole-file.ts";
 
 const record = z.object({
   format: z.literal(1),
@@ -100,13 +100,6 @@ function withoutNewCard(bench: Bench, before: CardRecord | null, boards: readonl
     `The cluster ${bench.cluster} is being founded: ${written.join(", ")} ${written.length === 1 ? "has a card" : "have cards"} already. ` +
       "Omit --found to continue; to start again, name all boards.",
   );
-}
-
-/** Gives files that root writes to the owner of the bench's folder. */
-function leaveToOwner(folder: string, paths: readonly string[]): void {
-  if (process.getuid?.() !== 0) return;
-  const { uid, gid } = statSync(folder);
-  for (const path of paths) chownSync(path, uid, gid);
 }
 
 function readRecord(path: string): CardRecord | null {

@@ -35,7 +35,7 @@ export async function writeEmulatedCard(settings: EmulatedCard): Promise<void> {
     program: readFileSync(settings.program),
     node: null,
     founds,
-    sshKey: null,
+    ssh: null,
     id: randomBytes(16).toString("hex"),
     now: new Date(),
   });

@@ -4,7 +4,6 @@
  */
 
 import { stringify } from "yaml";
-import { quoted } from "../../cutters/hosts/quoted.ts";
 import { UserError } from "../../shell.ts";
 import { type BootPartition, type CardFile, listRoot, readText } from "./boot-partition.ts";
 
@@ -22,8 +21,6 @@ export type SystemSettings = {
   readonly hostname: string;
   /** A fixed IPv4 address; `null` with DHCP. */
   readonly address: string | null;
-  /** Public keys that may log in as `pi`, as in `id_ed25519.pub`; `null`: no login. */
-  readonly sshKey: string | null;
   /** The id of this writing of a card. */
   readonly card: string;
 };
@@ -54,11 +51,16 @@ export async function readSystem(boot: BootPartition): Promise<StockSystem> {
   };
 }
 
-/** The files by which the system becomes this board at its first boot. */
+/** The user who may log in on a system. */
+export function userOf({ kind }: Pick<StockSystem, "kind">): string {
+  return kind === "adrift image" ? "root" : "pi";
+}
+
+/** The files by which the system starts `first-boot.sh`, and those from which that sets its name and address. */
 export function firstBootFiles({ kind, commandLine }: StockSystem, settings: SystemSettings): readonly CardFile[] {
   const files = { "cloud-init": cloudInitFiles, firstrun: firstRunFiles, "adrift image": ownImageFiles }[kind];
-  return Object.entries(files(settings, commandLine)).flatMap(([path, text]) =>
-    text === null ? [] : [{ path, content: Buffer.from(text) }],
+  return Object.entries({ "adrift/hostname": `${settings.hostname}\n`, ...files(settings, commandLine) }).flatMap(
+    ([path, text]) => (text === null ? [] : [{ path, content: Buffer.from(text) }]),
   );
 }
 
@@ -68,17 +70,18 @@ type Texts = Readonly<Record<string, string | null>>;
 /** Every address is on a /24 network, which the boards share with the controller. */
 const prefixLength = 24;
 
-/** Raspberry Pi OS since the end of 2025: cloud-init reads three YAML files. */
-function cloudInitFiles({ hostname, address, sshKey, card }: SystemSettings, commandLine: string): Texts {
+/** Raspberry Pi OS since the end of 2025: cloud-init reads three YAML files, until `first-boot.sh` switches it off. */
+function cloudInitFiles({ hostname, address, card }: SystemSettings, commandLine: string): Texts {
   // cloud-init runs again only for an instance id that it has not seen.
   const instance = `adrift-${hostname}-${card}`;
   const ethernet = address === null ? { dhcp4: true } : { dhcp4: false, addresses: [`${address}/${prefixLength}`] };
   const network = { version: 2, ethernets: { eth0: { ...ethernet, optional: true } } };
   return {
+    "adrift/adrift.nmconnection": networkManagerFile(address, card),
     "network-config": cloudInitYaml({ network }),
     "meta-data": cloudInitYaml({ "instance-id": instance, dsmode: "local" }),
-    "cmdline.txt": commandLine.replace(/\bds=nocloud\S*/, `ds=nocloud;i=${instance}`),
-    "user-data": `#cloud-config\n${cloudInitYaml(userData(hostname, sshKey))}`,
+    "cmdline.txt": `${commandLine.replace(/ ?\bds=nocloud\S*/, "").trimEnd()} ds=nocloud;i=${instance}\n`,
+    "user-data": `#cloud-config\n${cloudInitYaml(userData(hostname))}`,
   };
 }
 
@@ -87,61 +90,44 @@ function cloudInitYaml(content: unknown): string {
   return stringify(content, { lineWidth: 0, version: "1.1" });
 }
 
-function userData(hostname: string, sshKey: string | null): unknown {
+function userData(hostname: string): unknown {
   const begin = ["sh", "/boot/firmware/adrift/install-first-boot.sh", "now"];
   // The system's dialog for a first user waits for a keyboard, and cloud-init runs `runcmd` only after that dialog.
   const bootcmd = ["systemctl stop --no-block userconfig.service || true"];
-  const common = { hostname, manage_etc_hosts: true, ssh_pwauth: false, bootcmd };
-  if (sshKey === null) return { ...common, runcmd: [begin] };
   const user = {
     name: "pi",
     shell: "/bin/bash",
     groups: "users,adm,dialout,netdev,plugdev,gpio,sudo",
     sudo: "ALL=(ALL) NOPASSWD:ALL",
     lock_passwd: true,
-    ssh_authorized_keys: linesOf(sshKey),
   };
-  return { ...common, users: [user], runcmd: [["systemctl", "enable", "--now", "ssh"], begin] };
+  return { hostname, manage_etc_hosts: true, ssh_pwauth: false, bootcmd, users: [user], runcmd: [begin] };
 }
 
 const runOnce =
   " systemd.run=/boot/firmware/firstrun.sh systemd.run_success_action=reboot systemd.unit=kernel-command-line.target";
 
 /** Raspberry Pi OS from the end of 2023 on (bookworm): the kernel's command line names a script. */
-function firstRunFiles({ hostname, address, sshKey, card }: SystemSettings, commandLine: string): Texts {
+function firstRunFiles({ address, card }: SystemSettings, commandLine: string): Texts {
   const otherWords = commandLine.trimEnd().replaceAll(/ systemd\.(run|run_success_action|unit)=\S+/g, "");
   return {
-    "adrift/hostname": `${hostname}\n`,
-    "adrift/adrift.nmconnection": address === null ? null : networkManagerFile(address, card),
-    "firstrun.sh": firstRunScript(sshKey),
+    "adrift/adrift.nmconnection": networkManagerFile(address, card),
+    "firstrun.sh": firstRunScript,
     "cmdline.txt": `${otherWords}${runOnce}\n`,
   };
 }
 
-function firstRunScript(sshKey: string | null): string {
-  const login =
-    sshKey === null
-      ? ""
-      : `if [ -x /usr/lib/userconf-pi/userconf ]; then /usr/lib/userconf-pi/userconf pi '*'; fi
-user=$(getent passwd 1000 | cut -d: -f1)
-home=$(getent passwd 1000 | cut -d: -f6)
-install -d -m 700 -o "$user" "$home/.ssh"
-printf '%s\\n' ${quoted(linesOf(sshKey))} >"$home/.ssh/authorized_keys"
-chown "$user" "$home/.ssh/authorized_keys"
-chmod 600 "$home/.ssh/authorized_keys"
-echo 'PasswordAuthentication no' >/etc/ssh/sshd_config.d/adrift.conf
-systemctl enable ssh
-`;
-  return `#!/bin/sh
+const firstRunScript = `#!/bin/sh
 # Written by adrift flash. Runs once, before the network is up. first-boot.sh does the rest at the next boot.
 sh /boot/firmware/adrift/install-first-boot.sh later || exit 1
-${login}rm -f /boot/firmware/firstrun.sh
+if [ -x /usr/lib/userconf-pi/userconf ]; then /usr/lib/userconf-pi/userconf pi '*'; fi
+rm -f /boot/firmware/firstrun.sh
 sed -i 's| systemd\\.run[^ ]*||g; s| systemd\\.unit=[^ ]*||g' /boot/firmware/cmdline.txt
 exit 0
 `;
-}
 
-function networkManagerFile(address: string, card: string): string {
+/** NetworkManager never rewrites a keyfile, unlike those of netplan, which a power cut can leave empty. */
+function networkManagerFile(address: string | null, card: string): string {
   const uuid = card.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*$/, "$1-$2-$3-$4-$5");
   return `[connection]
 id=adrift
@@ -150,8 +136,7 @@ type=ethernet
 autoconnect-priority=100
 
 [ipv4]
-method=manual
-address1=${address}/${prefixLength}
+${address === null ? "method=auto" : `method=manual\naddress1=${address}/${prefixLength}`}
 
 [ipv6]
 method=link-local
@@ -159,12 +144,10 @@ method=link-local
 }
 
 /** An image that was built for boards lacks only the board's own files. */
-function ownImageFiles({ hostname, address, sshKey }: SystemSettings, commandLine: string): Texts {
+function ownImageFiles({ address }: SystemSettings, commandLine: string): Texts {
   return {
     "cmdline.txt": commandLine === "" ? null : commandLine,
-    "adrift/hostname": `${hostname}\n`,
     "adrift/50-adrift.network": address === null ? null : networkdFile(address),
-    "adrift/authorized_keys": sshKey === null ? null : `${linesOf(sshKey).join("\n")}\n`,
   };
 }
 
@@ -177,11 +160,4 @@ Address=${address}/${prefixLength}
 LinkLocalAddressing=yes
 ConfigureWithoutCarrier=yes
 `;
-}
-
-function linesOf(text: string): readonly string[] {
-  return text
-    .split(/\r?\n/)
-    .map((line) => line.trim())
-    .filter((line) => line !== "" && !line.startsWith("#"));
 }

@@ -122,7 +122,7 @@ describe.skipIf(isMissing)("adrift flash --out, from an image packed by xz", () 
     sh(`cmp -n ${bootAt} card.img stock.img`);
 
     const stock = allFiles(join(folder, "boot"));
-    const changed = ["config.txt", "meta-data", "network-config", "user-data"];
+    const changed = ["cmdline.txt", "config.txt", "meta-data", "network-config", "user-data"];
     for (const name of stock) {
       const isSame = readFileSync(join(card, name)).equals(readFileSync(join(folder, "boot", name)));
       expect({ name, isSame }).toEqual({ name, isSame: !changed.includes(name) });
@@ -230,12 +230,11 @@ describe.skipIf(isMissing)("the first boot", () => {
     expect(acts.indexOf("systemctl enable adrift.service")).toBeGreaterThan(acts.indexOf("--provision"));
   });
 
-  it("given a system without cloud-init, then its name and fixed address apply at once, and its clock has a floor", () => {
+  it("its name and address apply at once, cloud-init is switched off, and its clock has a floor", () => {
     const { root, boot } = makeSystem();
     const files = join(root, "boot", "firmware", "adrift");
     mkdirSync(join(root, "etc", "NetworkManager", "system-connections"), { recursive: true });
-    writeFileSync(join(files, "hostname"), "pi-1\n");
-    writeFileSync(join(files, "adrift.nmconnection"), "[connection]\nid=adrift\n");
+    mkdirSync(join(root, "etc", "cloud"));
     const flashedAtMs = 1_000 * Number(readFileSync(join(files, "flashed-at"), "utf8"));
     expect(boot()).toMatchObject({ status: 0 });
     expect(readFileSync(join(root, "etc", "hostname"), "utf8")).toBe("pi-1\n");
@@ -243,6 +242,7 @@ describe.skipIf(isMissing)("the first boot", () => {
       /nmcli connection reload\nnmcli --wait 0 connection up adrift\nhostname -F /,
     );
     expect(existsSync(join(root, "etc", "NetworkManager", "conf.d", "90-adrift.conf"))).toBe(true);
+    expect(existsSync(join(root, "etc", "cloud", "cloud-init.disabled"))).toBe(true);
     expect(statSync(join(root, "usr", "lib", "clock-epoch")).mtimeMs).toBe(flashedAtMs);
   });
 

@@ -20,7 +20,7 @@ export type Card = {
   /** The board's files for the boot partition of this system. */
   readonly filesFor: (system: StockSystem) => readonly CardFile[];
   /** Called when the card is about to become one that boots as the board. */
-  readonly onReady: () => void;
+  readonly onReady: (system: StockSystem) => void;
 };
 
 /** Receives the present step and its progress from 0 to 1, if known. If it throws a `UserError`, the writing stops. */
@@ -78,7 +78,7 @@ export async function writeCards(
   await onEach(async ({ target, filesFor, onReady }) => {
     onProgress("files", null);
     await putFiles(bootOf(target, image.bootPartition), target, filesFor(image.system));
-    onReady();
+    onReady(image.system);
     await target.write(0, firstSector);
     await target.flush();
     if (!(await readFirstSector(target)).equals(firstSector)) throw differs(target);
@@ -103,8 +103,9 @@ function failureOf(work: Promise<void>): Promise<UserError | null> {
 /** Adds a board's files to a card that has a system. Nothing else on it changes. @throws {UserError} */
 export async function addFiles({ target, filesFor, onReady }: Card): Promise<void> {
   const boot = bootOf(target, findBootPartition(await readFirstSector(target), target.name));
-  const files = filesFor(await readSystem(boot));
-  onReady();
+  const system = await readSystem(boot);
+  const files = filesFor(system);
+  onReady(system);
   await putFiles(boot, target, files);
   await target.finish();
 }

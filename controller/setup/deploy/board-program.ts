@@ -1,4 +1,4 @@
-/** The program on one board and the ports and the replication in its configuration, replaced over SSH. */
+/** The program on one board and its settings, replaced over SSH. */
 
 import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../bench.ts";
@@ -6,7 +6,7 @@ import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import { formatsOf, whyNotGoBack } from "./going-back.ts";
 import type { Program } from "./program.ts";
-import { dataFolderIn, withSettingsOf } from "./settings.ts";
+import { changedKeys, dataFolderIn, whyNotChange, withSettingsOf } from "./settings.ts";
 
 const commandMsMax = 30_000;
 const copyMsMax = 120_000;
@@ -34,9 +34,9 @@ export class BoardProgram {
     return (await this.#run("sha256sum <board.mjs")).slice(0, 64);
   }
 
-  /** Whether the board's configuration differs from the `protocols` or the `raft` of the bench. */
-  async hasOtherSettings(): Promise<boolean> {
-    return (await this.#nextConfiguration()) !== null;
+  /** The keys of the board's configuration that differ from the bench's settings. */
+  async otherSettings(): Promise<readonly string[]> {
+    return (await this.#nextConfiguration())?.keys ?? [];
   }
 
   /** Why the program with this text would refuse the board's data, or lose some; `null` if it would not. */
@@ -57,7 +57,7 @@ export class BoardProgram {
     if (configuration !== null) {
       // The copies keep the file's group, by which the board may read it.
       const copies = `cp -p ${settings}.yaml ${settings}.previous.yaml; cp -p ${settings}.yaml ${settings}.next.yaml`;
-      await this.#run(`${copies}; cat >${settings}.next.yaml`, configuration);
+      await this.#run(`${copies}; cat >${settings}.next.yaml`, configuration.text);
     }
     const check = `echo "${sha256}  board.next.mjs" | sha256sum --check --status`;
     await this.#run(`cat >board.next.mjs; ${check}; cp board.mjs board.previous.mjs; sync`, text, copyMsMax);
@@ -95,11 +95,13 @@ export class BoardProgram {
   }
 
   /** The board's configuration with the bench's settings; `null` if it has them already. */
-  async #nextConfiguration(): Promise<string | null> {
-    if (this.#bench.protocols === undefined && this.#bench.raft === undefined) return null;
+  async #nextConfiguration(): Promise<{ readonly text: string; readonly keys: readonly string[] } | null> {
     const text = await this.#run(`cat ${settings}.yaml`);
     const next = withSettingsOf(this.#bench, text);
-    return next === text ? null : next;
+    if (next === text) return null;
+    const obstacle = whyNotChange(text, next);
+    if (obstacle !== null) throw new BenchFailure(`${this.#host.name}: ${obstacle}`);
+    return { text: next, keys: changedKeys(text, next) };
   }
 
   async #run(script: string, input = "", withinMs = commandMsMax): Promise<string> {

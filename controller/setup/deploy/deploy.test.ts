@@ -49,7 +49,7 @@ class FakeRack {
       this.unreachable.has(name) ? Promise.reject(new CutterFailure(`${name} does not answer.`)) : Promise.resolve();
     return {
       sha256: () => reach().then(() => this.programs.get(name) ?? ""),
-      hasOtherSettings: () => Promise.resolve(false),
+      otherSettings: () => Promise.resolve([]),
       copy: reach,
       change: async () => {
         await reach();

@@ -1,4 +1,4 @@
-/** Updates the program and the ports of boards, one board after the other, while the others keep a majority. */
+/** Updates the program and the settings of boards, one board after the other, while the others keep a majority. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { BenchFailure } from "../../bench.ts";
@@ -83,7 +83,7 @@ async function updateBoard(board: string, parts: DeployParts): Promise<Outcome> 
   try {
     if (parts.isInterrupted()) throw new BenchFailure("Stopped, as you asked.");
     const runsIt = (await onBoard.sha256()) === program.sha256;
-    if (runsIt && !(await onBoard.hasOtherSettings())) return { outcome: "already", detail: "" };
+    if (runsIt && (await onBoard.otherSettings()).length === 0) return { outcome: "already", detail: "" };
     log(`${board}: copying ${program.version}`);
     await onBoard.copy(program);
     await awaitOthers(board, parts);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { parseBench } from "../../../hardware/bench.ts";
-import { withSettingsOf } from "./settings.ts";
+import { changedKeys, whyNotChange, withSettingsOf } from "./settings.ts";
 
 const benchWith = (protocols: string) => parseBench(`boards: 3\nprotocols: { ${protocols} }`, "bench.yaml");
 const card = "# Changed by hand.\nboard: pi-1\nkeys: { authority: a.pem }\nzookeeper: null\nlogLevel: debug\n";
@@ -41,4 +41,26 @@ test("given a file that has the bench's ports, then its text stays, so that the 
 
 test("given a file that is not YAML, then it is not replaced", () => {
   expect(() => withSettingsOf(benchWith("zookeeper: true"), "board: [")).toThrow(/board.yaml cannot be read/);
+});
+
+test("given another timing and quota, then the board gets them; a quota that the bench does not name stays", () => {
+  const bench = parseBench("boards: 3\ntiming: sd-card\nquotaMegabytes: 128", "bench.yaml");
+  const text = withSettingsOf(bench, card);
+  expect(parse(text)).toMatchObject({ timing: { electionMinMs: 1_000, batchMs: 0 }, quotaMegabytes: 128 });
+  expect(changedKeys(card, text)).toEqual(["timing", "quotaMegabytes"]);
+  expect(withSettingsOf(bench, text)).toBe(text);
+  expect(parse(withSettingsOf(benchWith(""), text))).toMatchObject({
+    timing: { electionMinMs: 300 },
+    quotaMegabytes: 128,
+  });
+});
+
+test.each([
+  ["quotaMegabytes: 16", "protocols: { redis: { maxmemoryMegabytes: 100 } }", /would not start.*does not fit into the quota/],
+  ["raft: { leaseReads: true }", "timing: sd-card", /cannot change while it has "leaseReads"/],
+  ["raft: { leaseReads: true }", "quotaMegabytes: 128", /^null$/],
+])("given a board with %s and a bench with %s, then the obstacle is %s", (own, wanted, obstacle) => {
+  const text = `board: pi-1\nboards: [{ name: pi-1, inbox: b }]\nbrokers: [{ name: b, url: "mqtt://127.0.0.1" }]\n${own}\n`;
+  const next = withSettingsOf(parseBench(`boards: 1\n${wanted}`, "bench.yaml"), text);
+  expect(String(whyNotChange(text, next))).toMatch(obstacle);
 });

@@ -15,7 +15,7 @@ import { rackBrokers } from "../../cluster/access.ts";
 import { openBrokerCutter } from "../../cutters/broker.ts";
 import { CutterFailure, type PairCutter } from "../../cutters/cutter.ts";
 import type { CutterContext } from "../../cutters/cutter-context.ts";
-import { rackHosts } from "../../cutters/hosts/command-host.ts";
+import { type Hosts, rackHosts } from "../../cutters/hosts/command-host.ts";
 import { findAbandoned, readLedger } from "../../cutters/leases/ledger.ts";
 import { deviceOfSource, devicesOfCable } from "../../cutters/leases/ledger-devices.ts";
 import { leftoverCuts } from "../../cutters/leases/leftovers.ts";
@@ -32,6 +32,7 @@ import { Devices } from "./devices.ts";
 import type { Check } from "./examine.ts";
 import { type Finding, unchecked, wrong } from "./finding.ts";
 import { checkKeys } from "./keys.ts";
+import { checkLogin } from "./logins.ts";
 import { checkAdapters, checkLeftoverCuts, checkLeftoverNamespaces, checkNode, checkStaleBenches } from "./machine.ts";
 import { checkPowerAtPorts } from "./switch-power.ts";
 import { probeSwitch } from "./switch-probe.ts";
@@ -72,7 +73,8 @@ export function rackChecks(checkup: RackCheckup): RackChecks {
   const brokers = bench.brokers.map(({ name }) => placeOf(bench, name, found.kind !== "none"));
   const urls = brokers.flatMap(({ url }) => url ?? []);
   const hasAddresses = urls.length > 0;
-  const devices = deviceAccess(checkup, { keys: found.keys, brokers });
+  const hosts = rackHosts(bench, folder);
+  const devices = deviceAccess(checkup, hosts, { keys: found.keys, brokers });
   const isOpenToOthers = urls.some((url) => !isLoopback(new URL(url).hostname));
   return {
     checks: [
@@ -82,6 +84,7 @@ export function rackChecks(checkup: RackCheckup): RackChecks {
         run: () => checkKeys(bench, keysFolder, { now: new Date(), isOpenToOthers }),
       },
       ...(hasAddresses ? mqttChecks(checkup, found, brokers) : [withoutAddresses(bench)]),
+      ...loginChecks(bench, hosts),
       ...cutterChecks(bench, devices.access, hasAddresses),
       ...powerChecks(bench, devices.access),
       ...switchChecks(checkup),
@@ -152,6 +155,12 @@ function mqttChecks(
   return [...ofBrokers, { group: "boards", where: "all", run }];
 }
 
+function loginChecks({ boards }: Bench, { hostOf }: Hosts): readonly Check[] {
+  return boards
+    .filter(({ address }) => address !== null)
+    .map(({ name }) => ({ group: "logins", where: name, run: () => checkLogin(name, hostOf(name)) }));
+}
+
 /** The checks of cutters that a cable uses. */
 function cutterChecks(bench: Bench, access: DeviceAccess, isRack: boolean): readonly Check[] {
   return bench.cutters.flatMap((cutter): readonly Check[] => {
@@ -190,10 +199,10 @@ type MqttAccess = { readonly keys: Keys | null; readonly brokers: readonly Broke
 
 function deviceAccess(
   { bench, folder, ledgerFolder }: RackCheckup,
+  { hostOf, close: closeHosts }: Hosts,
   mqtt: MqttAccess,
 ): { readonly access: DeviceAccess; release(): Promise<void> } {
   const devices = new Devices(ledgerFolder);
-  const { hostOf, close: closeHosts } = rackHosts(bench);
   const openBrokers = () => openBrokersOf(bench, mqtt);
   const context = { bench, folder, hostOf, ...unattended, openBrokers };
   return {

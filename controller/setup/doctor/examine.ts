@@ -14,7 +14,17 @@ export type Check = {
 };
 
 /** The groups, in the order of the report. */
-const groupNames = ["this machine", "keys", "brokers", "boards", "cutters", "power", "switches", "cables"] as const;
+const groupNames = [
+  "this machine",
+  "keys",
+  "brokers",
+  "boards",
+  "logins",
+  "cutters",
+  "power",
+  "switches",
+  "cables",
+] as const;
 
 /** The name of a group. */
 export type GroupName = (typeof groupNames)[number];

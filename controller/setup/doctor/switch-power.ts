@@ -54,7 +54,7 @@ async function tryCut(
   // Opening the cutters heals all cables and outlets of a bench, so this one has only the cable and its board.
   const boards = whole.boards.filter(({ name }) => cable.ends.some(({ node }) => node === name));
   const bench = { ...whole, boards, cables: [cable], cutters: [cutter] };
-  const context = { bench, folder, hostOf: rackHosts(bench).hostOf, ...unattended };
+  const context = { bench, folder, hostOf: rackHosts(bench, folder).hostOf, ...unattended };
   const cutters = await openCutters({ bench, context, ledgerFolder });
   let finding = ok(cutter.switch, `${cable.name} kept its power during a cut`);
   try {

@@ -35,6 +35,9 @@ export const dataFolder = path;
 /** The data folder of a `board.yaml` that names none. */
 export const defaultDataFolder = "/var/lib/adrift";
 
+/** The timing of a board whose file names none. */
+export const defaultTiming = { heartbeatMs: 50, electionMinMs: 300, electionMaxMs: 600 } as const;
+
 /** The port of the metrics server. */
 export const metricsPort = port;
 
@@ -77,11 +80,7 @@ export const boardFile = mapping({
       electionMaxMs: milliseconds,
       batchMs: z.optional(count(0, 1_000, "of milliseconds")),
     }),
-    {
-      heartbeatMs: 50,
-      electionMinMs: 300,
-      electionMaxMs: 600,
-    },
+    defaultTiming,
   ),
   raft: z._default(
     mapping({

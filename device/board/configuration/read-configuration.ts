@@ -35,7 +35,16 @@ export function readBoardConfiguration(
   path: string,
   environment: Readonly<Record<string, string | undefined>>,
 ): BoardConfiguration {
-  const file = new YamlDocument(readText(path));
+  return parseBoardConfiguration(readText(path), path, environment);
+}
+
+/** The same for the text of the file at `path`. */
+export function parseBoardConfiguration(
+  text: string,
+  path: string,
+  environment: Readonly<Record<string, string | undefined>>,
+): BoardConfiguration {
+  const file = new YamlDocument(text);
   const unreadable = file.mistakes.length > 0 ? file.mistakes : file.doubtfulNumbers();
   if (unreadable.length > 0) throw new ConfigurationError(sorted(unreadable, path));
   const written = boardFile.safeParse(respell(file.value, boardFile), { reportInput: true });
