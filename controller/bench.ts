@@ -39,8 +39,8 @@ export type ExperimentBench = {
   /** Connects a new client at the controller's place in the network. */
   connectClient(name: string, workload: ExperimentWorkload): Promise<BenchClient>;
   /**
-   * Connects a new client beside a board, whose cables it then shares. Missing on racks, where all clients run on the
-   * controller.
+   * Connects a new client beside a board, whose cables it then shares. Missing where boards are machines of their
+   * own.
    */
   readonly connectBeside?: (board: string, name: string, workload: ExperimentWorkload) => Promise<CallingClient>;
   /**
@@ -80,10 +80,25 @@ export type ExperimentBench = {
   readonly brokerOutages?: () => readonly BrokerOutage[];
   /** Where a board is on this machine. Missing for boards that are machines of their own. */
   readonly placeOf?: (board: string) => LocalPlace;
+  /** Prepares to start this program as an agent on the boards. Only on racks. */
+  readonly openSites?: (agent: string) => Sites;
   /** The processes that ended unexpectedly so far. */
   readonly deaths: readonly Death[];
   /** Heals all cuts, stops all processes and removes all traces. */
   close(): Promise<BenchClosing>;
+};
+
+/** The boards of a bench, as places for agents. */
+export type Sites = {
+  /** Copies the agent to a board. Returns the command that runs it there. @throws {UserError} if the board is out of reach */
+  install(board: string, run: string): Promise<readonly string[]>;
+  /** The way to agents whose standard input and output a cut would interrupt; `null` for those on this machine. */
+  readonly remote: {
+    send(board: string, payload: string): void;
+    /** Replaces the receiver of a board's payloads. */
+    listen(board: string, receive: (payload: string) => void): void;
+  } | null;
+  close(): Promise<unknown>;
 };
 
 /** A board of this machine: the prefix of commands that run on it, the path of its `board.yaml`, and the bench's temporary folder. */

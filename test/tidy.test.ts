@@ -40,7 +40,7 @@ const directWriters = [
   // The user's own command keeps the terminal, and a node's output is its protocol.
   "controller/cli/client/hold.ts",
   "device/program/serve.ts",
-  "controller/benches/programs/boards/agent/main.ts",
+  "controller/benches/agents/agent-process.ts",
   // It names standard error only in the text of a learner's bundle.
   "controller/benches/programs/boards/bundles.ts",
 ];

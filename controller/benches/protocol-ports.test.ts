@@ -82,14 +82,13 @@ describe("on a rack", () => {
     ).not.toThrow();
   });
 
-  test("clients on the controller reach each board at its address, and there are none beside boards", () => {
-    const addresses = (boards: string, from: string) => {
+  test("clients reach each board at its address", () => {
+    const addresses = (boards: string) => {
       const bench = benchWith("zookeeper: { port: 2200 }", boards);
-      return servedProtocols(bench).flatMap((protocol) => rackAddresses(bench, protocol, from));
+      return servedProtocols(bench).flatMap((protocol) => rackAddresses(bench, protocol));
     };
     const boards = "[{ name: a, address: a.local }]";
-    expect(addresses(boards, "controller")).toEqual([{ board: "a", host: "a.local", port: 2200 }]);
-    expect(() => addresses(boards, "a")).toThrow(/no client can run beside a board/);
-    expect(() => addresses("[a]", "controller")).toThrow(/cannot reach a, since it has no address/);
+    expect(addresses(boards)).toEqual([{ board: "a", host: "a.local", port: 2200 }]);
+    expect(() => addresses("[a]")).toThrow(/cannot reach a, since it has no address/);
   });
 });

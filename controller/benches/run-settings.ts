@@ -20,6 +20,8 @@ export type RealTimeSettings = {
   readonly endOtherFaults?: () => Promise<void>;
   /** Called when the run begins, with its clock. The returned list grows with each stall of this machine. */
   readonly watchStalls?: (nowUs: () => number) => readonly MachineStall[];
+  /** Called before the run begins, if the bench cannot show all that the experiment asks for. */
+  readonly warn?: (sentence: string) => void;
   /** Called repeatedly. */
   readonly progress?: (progress: Progress) => void;
 };
@@ -29,7 +31,8 @@ export type AnnouncedEvent = StepEvent | TargetEvent | LinkEvent;
 
 /** Stores the records of a run as they are made. The outcome contains them too, merged with the boards' records. */
 export type Journal = {
-  addOperation(event: HistoryEvent): void;
+  /** @param lateUs How long ago it happened, on a board that could not report it at once. */
+  addOperation(event: HistoryEvent, lateUs: number): void;
   addEvent(event: RunEvent): void;
   close(): void;
 };

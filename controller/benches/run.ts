@@ -16,7 +16,6 @@ import type { BenchAction } from "../bench-action.ts";
 import type { BoardStatuses } from "../cluster/agreement.ts";
 import { Agenda } from "../experiment/agenda.ts";
 import { createFaultInjector, type FaultInjector } from "../experiment/fault-injector.ts";
-import { isBesideBoards } from "../experiment/feasibility/problems.ts";
 import type { Experiment, FaultKind } from "../experiment/model.ts";
 import { replicationOf } from "../experiment/replication.ts";
 import { Roles } from "../experiment/roles.ts";
@@ -28,11 +27,11 @@ import { serviceOf } from "../services/service.ts";
 import { type AnyService, services } from "../services/services.ts";
 import { ActionQueue, subjectOf } from "./action-queue.ts";
 import { allBrokersLost, brokerLostSince } from "./broker-outages.ts";
+import { connectClients, noClients, type RunClients } from "./clients/run-clients.ts";
 import { awaitFirstLeader } from "./first-leader.ts";
 import { HardwareWatch, returnWithinUs } from "./hardware-watch.ts";
 import { mergeRecords } from "./merge-records.ts";
 import { checkRecovery } from "./recovery.ts";
-import { connectClients, noClients, type RunClients } from "./run-clients.ts";
 import type { AnnouncedEvent, Journal, RealTimeSettings, Waiting } from "./run-settings.ts";
 import { waitUntil } from "./time.ts";
 
@@ -65,6 +64,8 @@ export async function runInRealTime(
 
 /** How often waits check for an interruption. */
 const pollEveryUs = 20_000;
+/** How long clients on boards may take to report, once all cables are whole; less after Ctrl-C. */
+const reportUsMax = { complete: 30_000_000, interrupted: 5_000_000 };
 /** A timer that is later than this shows a stall of the machine. */
 const stallUsMin = 250_000;
 
@@ -100,7 +101,7 @@ class RealTimeRun {
     this.#bench = bench;
     this.#settings = settings;
     this.#service = serviceOf(services, experiment.workload);
-    this.#roles = new Roles(this.#service, isBesideBoards(experiment.workload, bench.kind));
+    this.#roles = new Roles(this.#service, false);
     this.#agenda = new Agenda(experiment);
     this.#actions = new ActionQueue((action) => this.#carryOut(action));
     this.#faultInjector = createFaultInjector(
@@ -138,9 +139,11 @@ class RealTimeRun {
     await this.#settings.endOtherFaults?.().catch((error: unknown) => {
       this.#failure ??= new BenchFailure(messageOf(error));
     });
+    await this.#awaitClientRecords();
     const isRunning = isComplete && this.#failure === null;
     const liveness = isRunning ? await this.#checkRecovery() : null;
     for (const client of this.#clients.all) client.stopWork();
+    await this.#awaitClientRecords();
     return this.#conclude({ liveness, stalls, interrupted: !isRunning || isInterrupted() });
   }
 
@@ -162,18 +165,24 @@ class RealTimeRun {
   }
 
   async #connectClients(): Promise<void> {
-    const { workload } = this.#experiment;
-    const { time, seed } = this.#settings;
-    this.#clients = await connectClients(this.#bench, workload, {
+    const { time, seed, warn = () => undefined } = this.#settings;
+    const inRun = (us: number): number => Math.max(0, us - this.#zeroUs);
+    this.#clients = await connectClients(this.#bench, this.#experiment, {
       time,
-      random: createRandom(seed).fork("clients"),
-      record: (event) => {
-        const timed = { ...event, atUs: this.#nowUs };
+      seed,
+      warn,
+      record: (event, atUs) => {
+        const timed = { ...event, atUs: inRun(atUs) };
         this.#history.push(timed);
-        this.#journal?.addOperation(timed);
+        this.#journal?.addOperation(timed, time.nowUs() - atUs);
       },
-      note: (event) => this.#recordOfService({ ...event, atUs: this.#nowUs }),
+      note: (event, atUs) => this.#recordOfService({ ...event, atUs: inRun(atUs) }),
     });
+    this.#roles.areClientsBesideBoards = this.#clients.areBesideBoards;
+  }
+
+  async #awaitClientRecords(): Promise<void> {
+    await this.#clients.onBoards?.catchUp(reportUsMax[this.#settings.isInterrupted() ? "interrupted" : "complete"]);
   }
 
   /** Performs all steps, and waits for the end of the experiment. Returns false if the run must end before. */
@@ -290,7 +299,7 @@ class RealTimeRun {
   #mustEnd(): boolean {
     const lost = allBrokersLost(this.#bench, this.#zeroUs, this.#settings.time.nowUs());
     if (lost !== null) this.#fail(lost);
-    return this.#failure !== null || this.#settings.isInterrupted();
+    return this.#failure !== null || this.#settings.isInterrupted() || Boolean(this.#clients.onBoards?.loss);
   }
 
   #fail(failure: HardwareFailure, error = new BenchFailure(failure.detail), atUs = this.#nowUs): void {
@@ -343,7 +352,7 @@ class RealTimeRun {
 
   /** Queues an action. Resolves when the bench has carried it out, or failed. */
   #queue(action: BenchAction): Promise<void> {
-    this.#clients.machineChanged?.(action);
+    for (const client of this.#clients.all) client.machineChanged?.(action);
     this.#roles.note(action);
     return this.#actions.add(action);
   }
@@ -395,7 +404,12 @@ class RealTimeRun {
 
   async #conclude(ending: Pick<RealRun, "liveness" | "stalls" | "interrupted">): Promise<RealOutcome> {
     const { seed } = this.#settings;
-    const durationUs = this.#nowUs;
+    const { onBoards } = this.#clients;
+    const loss = onBoards?.loss ?? null;
+    // Without all operations, a history proves nothing: the run ends where it is still whole.
+    const durationUs = loss === null ? this.#nowUs : Math.max(0, loss.untilUs - this.#zeroUs);
+    if (loss !== null)
+      this.#fail({ device: loss.board, detail: loss.detail, commandedUs: durationUs }, undefined, durationUs);
     const flight = await this.#flight(durationUs);
     // Without a broker, records may be missing.
     const lost = brokerLostSince(this.#bench, this.#zeroUs, this.#zeroUs + durationUs);
@@ -406,6 +420,8 @@ class RealTimeRun {
       history: this.#history,
       faults: this.#faults,
       ...ending,
+      ...(loss !== null && { liveness: null, interrupted: true }),
+      ...(onBoards !== null && { clientsOnBoards: true as const }),
       lateUsMax: this.#lateUsMax,
     };
     const records = { zeroUs: this.#zeroUs, run, events: this.#events, waits: this.#waits, flight };

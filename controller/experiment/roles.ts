@@ -6,9 +6,10 @@ import type { Role, Service } from "../services/service.ts";
 
 /** The roles of one run. */
 export class Roles {
+  /** A real bench knows this only once its clients have connected. */
+  areClientsBesideBoards: boolean;
   readonly #roles: ReadonlyMap<string, Role>;
   readonly #eventKinds: readonly string[];
-  readonly #areClientsBesideBoards: boolean;
   /** By role: the sighting with the highest rank so far. Its board is `null` from when the role ended with a process. */
   readonly #latest = new Map<string, { readonly board: string | null; readonly rank: number }>();
 
@@ -16,7 +17,7 @@ export class Roles {
   constructor(service: Pick<Service, "targets" | "eventKinds"> | undefined, areClientsBesideBoards: boolean) {
     this.#roles = new Map(Object.entries(service?.targets ?? {}));
     this.#eventKinds = service?.eventKinds ?? [];
-    this.#areClientsBesideBoards = areClientsBesideBoards;
+    this.areClientsBesideBoards = areClientsBesideBoards;
   }
 
   /** Takes any event of the run. */
@@ -44,7 +45,7 @@ export class Roles {
 
   /** Whether the role is that of a client beside a board, and the run has no such clients. */
   lacksClient(role: string): boolean {
-    return this.#roles.get(role)?.isOfClient === true && !this.#areClientsBesideBoards;
+    return this.#roles.get(role)?.isOfClient === true && !this.areClientsBesideBoards;
   }
 
   boardOf(role: string): string | null {

@@ -172,6 +172,8 @@ export type RealRun = AnyRun & {
   readonly deaths: readonly Death[];
   /** The largest delay of the controller's own timers. On a busy machine, boards are late too. */
   readonly lateUsMax: number;
+  /** Present if the clients ran on the boards of a rack. */
+  readonly clientsOnBoards?: true;
   /** When this machine stood still or was overloaded. Not stored: the verdict has what they explain. */
   readonly stalls?: readonly MachineStall[];
 };
@@ -180,7 +182,7 @@ export type RealRun = AnyRun & {
 export type RunRecord = SimulatedRecord | RealRecord;
 
 type AnyRecord = {
-  /** The [label](../../docs/reference/formats.md): 4 if the events have a `TargetEvent`. */
+  /** The [label](../../docs/reference/formats.md): 4 if the events have a `TargetEvent`, or with `clientsOnBoards`. */
   readonly format: 1 | 4;
   readonly experiment: string;
   readonly bench: string;

@@ -134,7 +134,7 @@ expect: [linearizable, { fails: exactly-once }, available within 5s of heal]`);
     expect(moments).toEqual([]);
   });
 
-  it("is one at the consumer if no client runs beside a board, as on a rack", () => {
+  it("is one at the consumer if no client runs beside a board, as on emulated boards", () => {
     const text = (besideBoards) => `
 duration: 3s
 workload: { kind: event-log, operationsPerSecond: 10${besideBoards} }
@@ -143,8 +143,8 @@ faults: [{ fault: cut, target: consumer, at: 2s, for: 500ms }]`;
     expect({ verdict, faults }).toEqual({ verdict: "unknown", faults: [] });
     expect(expectations.at(-1).detail).toContain("no client runs beside a board");
     const warned = (kind) => limitations(parseExperiment(text(""), "tried.yaml"), kind).join(" ");
-    expect(warned("rack")).toContain('a fault with the target "consumer" cannot happen');
-    expect(warned("local")).toBe("");
+    expect(warned("qemu")).toContain('a fault with the target "consumer" cannot happen');
+    expect([warned("local"), warned("rack")]).toEqual(["", ""]);
   });
 
   it("is reported with the reason if the leader refuses it", () => {

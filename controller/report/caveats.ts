@@ -12,7 +12,14 @@ export function caveats({ experiment, bench, run, unnoticed, chronicle }: Conclu
       ? []
       : [`The broker ${broker} did not answer for a time between ${seconds(atUs)} and ${seconds(toUs)}.`],
   );
-  return [...failure, ...outages, ...limitations(experiment, run.kind), ...busyMachine(), ...ineffectiveCuts()];
+  const areBeside = run.kind === "rack" ? run.clientsOnBoards === true : undefined;
+  return [
+    ...failure,
+    ...outages,
+    ...limitations(experiment, run.kind, areBeside),
+    ...busyMachine(),
+    ...ineffectiveCuts(),
+  ];
 
   function ineffectiveCuts(): readonly string[] {
     return [...new Set(unnoticed.flatMap(({ cables }) => cables))].map(

@@ -3,10 +3,10 @@
 import { dirname, resolve } from "node:path";
 import type { Bench } from "../../hardware/model.ts";
 import { BenchFailure, type RealKind } from "../bench.ts";
+import { localSites } from "../benches/agents/sites.ts";
 import { runOnBoards } from "../benches/programs/boards/board-trial.ts";
-import { bundleAgent } from "../benches/programs/boards/bundles.ts";
+import { bundleNodeAgent } from "../benches/programs/boards/bundles.ts";
 import type { Shipment } from "../benches/programs/boards/protocol.ts";
-import { localSites, rackSites } from "../benches/programs/boards/sites.ts";
 import { withCleanup } from "../benches/start-cleanly.ts";
 import { rackAccess } from "../cluster/access.ts";
 import { personAt } from "../cutters/person.ts";
@@ -22,7 +22,7 @@ export type BoardBench = { readonly kind: RealKind; readonly bench: Bench; reado
 
 /** The program on the boards of this bench. The boards' own processes keep running: some have brokers, and all report on their cables. */
 export function onBoards(program: Shipment, chosen: BoardBench, shell: Shell): ProgramOnBoards {
-  const { kind, bench: described, benchFile } = chosen;
+  const { kind, benchFile } = chosen;
   return {
     kind: "boards",
     where: `it ran on the boards of a ${kind} bench`,
@@ -35,23 +35,22 @@ export function onBoards(program: Shipment, chosen: BoardBench, shell: Shell): P
           warned.add(sentence);
         };
         const notify = (sentence: string) => shell.err.isTerminal && write(`${sentence}\n`);
-        const access = rackAccessOf(chosen, dirname(resolve(shell.folder, benchFile.name)));
+        requireKeys(chosen, dirname(resolve(shell.folder, benchFile.name)));
         const person = personAt(process.stdin, { isTTY: shell.err.isTerminal, write }, watcher.isInterrupted);
-        const agent = await bundleAgent();
+        const agent = await bundleNodeAgent();
         const experiment = parseExperiment("duration: 1s", "defaults.yaml");
         const bench = await startBench({ ...chosen, experiment }, person, shell);
         atEnd(async () => (await bench.close()).leftovers.map(warn));
-        const sites = access === null ? localSites(bench, agent) : rackSites(described, access, agent);
+        const sites = bench.openSites?.(agent) ?? localSites(bench, agent);
         atEnd(sites.close);
         return await work((settings, tools) => runOnBoards(settings, { bench, sites, program, notify, warn }, tools));
       }),
   };
 }
 
-/** `null` for other kinds of bench. @throws {BenchFailure} for a rack without keys */
-function rackAccessOf({ kind, bench }: BoardBench, folder: string) {
-  const access = kind === "rack" ? rackAccess(bench, folder) : null;
-  if (access?.keys !== null) return access;
+/** @throws {BenchFailure} for a rack without keys */
+function requireKeys({ kind, bench }: BoardBench, folder: string): void {
+  if (kind !== "rack" || rackAccess(bench, folder).keys !== null) return;
   throw new BenchFailure(
     `The rack ${bench.name} has no keys, so any client could give orders to your program. "${adrift} init" creates them.`,
   );

@@ -122,6 +122,7 @@ async function runWithProgress(
         const line = lineOf(event);
         if (shell.err.isTerminal && line !== null) screen.write(`${line}\n`);
       },
+      warn: (sentence) => screen.write(`${sentence}\n`),
       progress: (progress) => showProgress(bar, progress, experiment),
       openJournal: () => joined([openJournal(), page?.journal ?? null, panel.journal]),
       endOtherFaults: () => panel.end(),
@@ -151,8 +152,8 @@ async function runWithProgress(
 function joined(journals: readonly (Journal | null)[]): Journal {
   const all = journals.filter((journal) => journal !== null);
   return {
-    addOperation(event) {
-      for (const journal of all) journal.addOperation(event);
+    addOperation(event, lateUs) {
+      for (const journal of all) journal.addOperation(event, lateUs);
     },
     addEvent(event) {
       for (const journal of all) journal.addEvent(event);

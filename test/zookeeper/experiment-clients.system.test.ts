@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { expect, onTestFinished, test } from "vitest";
 import type { ExperimentBench } from "../../controller/bench.ts";
-import { connectClients } from "../../controller/benches/run-clients.ts";
+import { connectClients } from "../../controller/benches/clients/run-clients.ts";
 import { realTime } from "../../controller/benches/time.ts";
 import { checkHistory } from "../../controller/check/check-events.ts";
 import { parseExperiment } from "../../controller/experiment/experiment.ts";
@@ -12,7 +12,6 @@ import { fillKeyFolder } from "../../controller/keys/key-folder.ts";
 import { rosterOf } from "../../controller/keys/roster.ts";
 import { secureContextOf } from "../../device/mqtt/connection.ts";
 import { readKeys } from "../../device/mqtt/read-keys.ts";
-import { createRandom } from "../../device/random.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import { startBoards } from "./boards.fixture.ts";
@@ -35,12 +34,17 @@ test("given a rack with keys, when two runs use its port at once, then each has 
 
   async function run(seed: number): Promise<string> {
     const history: HistoryEvent[] = [];
-    const { all, close } = await connectClients(rack as ExperimentBench, workload, {
-      time: realTime,
-      random: createRandom(seed),
-      record: (event) => history.push({ ...event, atUs: realTime.nowUs() }),
-      note: () => undefined,
-    });
+    const { all, close } = await connectClients(
+      rack as ExperimentBench,
+      { workload, faults: [] },
+      {
+        time: realTime,
+        seed,
+        warn: () => undefined,
+        record: (event) => history.push({ ...event, atUs: realTime.nowUs() }),
+        note: () => undefined,
+      },
+    );
     for (const client of all) client.startWork();
     await expect.poll(() => all.every(({ answered }) => answered >= 20)).toBe(true);
     for (const client of all) client.stopWork();

@@ -96,7 +96,7 @@ function describeRack(hardware: Hardware | null): object {
   const wiring = {
     name: "rack",
     timing: "sd-card",
-    protocols: { redis: true, kafka: true },
+    protocols: { zookeeper: true, redis: true, kafka: true },
     switches: switches.map((name) => ({ name, ports: ["gi1", "gi2", "gi3", "gi4", "gi5", "gi6", "gi7"] })),
     controller: switches,
     brokers: Object.keys(sides).map((side) => ({
@@ -147,11 +147,12 @@ async function serveTools(socket: string, { machines }: Hardware, atEnd: AtEnd):
     return "";
   }
 
-  async function systemctl(board: string, [verb, signal]: readonly string[]): Promise<string> {
+  async function systemctl(board: string, [verb, , signal]: readonly string[]): Promise<string> {
     if (verb === "is-active") return machines.running.includes(board) ? "active\n" : "inactive\n";
+    if (verb === "show") return `${process.pid}\n`;
     if (verb === "start") await machines.start(board);
-    else if (signal === "--signal=STOP") await machines.pause(board);
-    else if (signal === "--signal=CONT") await machines.resume(board);
+    else if (signal === "STOP") await machines.pause(board);
+    else if (signal === "CONT") await machines.resume(board);
     else await machines.kill(board);
     return "";
   }

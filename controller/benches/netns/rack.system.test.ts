@@ -1,10 +1,12 @@
-import { readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { problems, workloadProblem } from "../../experiment/feasibility/problems.ts";
 import { readyExperiment, readyExperimentNames } from "../../ready.ts";
+import { condensedExperiment } from "../condensed.fixture.ts";
 import { runUntilValid } from "../runs.fixture.ts";
 import { type NetnsRack, netnsRackParts, startNetnsRack } from "./rack.fixture.ts";
 import type { Document } from "./run.fixture.ts";
@@ -27,11 +29,14 @@ const accepted = [
   "log-acks-one",
   "log-acks-all",
   "log-last-replica",
+  "log-consumer-cut",
+  "coordination-rolling-restart",
+  "lock-holder-cut",
+  "lock-holder-sleeps",
+  "zookeeper-follower-cut",
 ];
 /** This one needs a rack whose cache has another mode. */
 const withOtherSettings = "cache-best-effort";
-/** Its verdict is unknown, since no consumer runs beside a board. */
-const withoutItsTarget = "log-consumer-cut";
 /** The short boot still lasts longer than any deadline of these experiments. */
 const delays = isAll ? "realistic" : { bootMs: 6_000 };
 const hourUs = 3_600_000_000;
@@ -64,9 +69,7 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
       const experiment = parseExperiment(readyExperiment(name)?.text ?? "", name);
       return workloadProblem(experiment, "rack") === null && problems(experiment, rack.bench, "rack").length === 0;
     };
-    expect(readyExperimentNames().filter(isAccepted).toSorted()).toEqual(
-      [...accepted, withOtherSettings, withoutItsTarget].toSorted(),
-    );
+    expect(readyExperimentNames().filter(isAccepted).toSorted()).toEqual([...accepted, withOtherSettings].toSorted());
   });
 
   it.each(isAll ? accepted : accepted.slice(0, 3))(
@@ -94,6 +97,50 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
       expect(rack.hardware.deaths).toEqual([]);
     },
   );
+
+  /** Runs an experiment until it is valid. Its clients must have run on the boards. */
+  async function runOnBoards(name: string, text: string) {
+    writeFileSync(join(rack.hardware.folder, `${name}.yaml`), text);
+    const document = await runUntilValid(async () => {
+      const { out, err } = await rack.adrift("run", `${name}.yaml`, "--bench", "rack:./bench.yaml", "--json");
+      expect(out, err).not.toBe("");
+      return JSON.parse(out);
+    });
+    const record = JSON.parse(readFileSync(join(rack.hardware.folder, document.run, "run.json"), "utf8"));
+    expect([document.verdict, record]).toMatchObject(["valid", { format: 4, clientsOnBoards: true }]);
+    return document;
+  }
+
+  // `test/rack` has `cache-best-effort`, for which a rack needs another mode.
+  it.each([
+    ["log-acks-one", "event-log", true],
+    ["log-acks-all", "event-log", false],
+    ["cache-majority", "cache", false],
+  ])("given %s, then the cut leader's own client loses writes to the %s: %s", async (name, service, loses) => {
+    const { services } = await runOnBoards(name, condensedExperiment(name));
+    expect(services[service].lost > 0).toBe(loses);
+  });
+
+  it.each(["lock", "election", "queue"])(
+    "given the workload %s, then it runs beside the boards, and starts afresh",
+    (kind) => {
+      const faults = kind === "queue" ? "[]" : "[{ fault: pause, target: holder, at: 1s, for: 3s }]";
+      return runOnBoards(kind, `duration: 5s\nworkload: { kind: ${kind} }\nfaults: ${faults}\nexpect: [linearizable]`);
+    },
+  );
+
+  it("given that the clients on a board die with their records, then the run ends, and its verdict is unknown", async () => {
+    const running = rack.adrift("run", "cache-majority", "--bench", "rack:./bench.yaml", "--json");
+    const history = join(rack.hardware.folder, "runs/latest/history.jsonl");
+    await vi.waitUntil(() => existsSync(history) && readFileSync(history, "utf8").includes("visits"), {
+      timeout: 120_000,
+    });
+    const agent = execFileSync("pgrep", ["-f", `^${rack.rootOf("pi-2")}/opt/adrift/bin/node `], { encoding: "utf8" });
+    process.kill(Number(agent), "SIGKILL");
+    const { verdict, caveats, history: judged } = JSON.parse((await running).out);
+    expect([verdict, judged.verdict === "invalid"]).toEqual(["unknown", false]);
+    expect(caveats[0]).toContain("The process that runs the clients on pi-2 has ended");
+  });
 
   it("serves adrift topics at the addresses in its file", async () => {
     const topics = (...args: readonly string[]) =>

@@ -6,10 +6,23 @@ import { BenchFailure } from "../../bench.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import type { Cutters } from "../../cutters/leases/cutters.ts";
+import { rackPauseUsMax } from "../../experiment/feasibility/problems.ts";
 import type { MachineOrder, Machines } from "../real-bench.ts";
 
 const unit = "adrift.service";
 const commandMsMax = 10_000;
+
+/**
+ * systemd's watchdog counts on while a process is stopped, and would kill it. So root extends the timeout in the process's
+ * name, and restores it from the process's environment. If the controller dies meanwhile, the watchdog still ends the pause.
+ */
+const watchdog = [
+  `pid=$(systemctl show --property=MainPID --value ${unit})`,
+  `usual=$(tr '\\0' '\\n' <"/proc/$pid/environ" | grep '^WATCHDOG_USEC=') || true`,
+  'notify() { [ -z "$usual" ] || NOTIFY_SOCKET=/run/systemd/notify systemd-notify --pid="$pid" "$1"; }',
+].join("; ");
+const pauseScript = `${watchdog}; notify WATCHDOG_USEC=${2 * rackPauseUsMax}; systemctl kill -s STOP ${unit}`;
+const resumeScript = `${watchdog}; systemctl kill -s CONT ${unit}; notify "$usual"`;
 
 type HostOf = (board: string) => Pick<CommandHost, "name" | "run">;
 
@@ -52,13 +65,13 @@ export class RackMachines implements Machines {
   async pause(board: string): Promise<void> {
     if (this.#stopped.has(board)) return;
     this.#stopped.set(board, "paused");
-    await this.#systemctl(board, "kill", "--signal=STOP", unit);
+    await this.#asRoot(board, "a pause", ["sh", "-ec", pauseScript]);
   }
 
   /** Does nothing if the board was killed or lost its power meanwhile. */
   async resume(board: string): Promise<void> {
     if (this.#stopped.get(board) !== "paused") return;
-    await this.#systemctl(board, "kill", "--signal=CONT", unit);
+    await this.#asRoot(board, "the end of a pause", ["sh", "-ec", resumeScript]);
     this.#stopped.delete(board);
   }
 
@@ -82,11 +95,12 @@ export class RackMachines implements Machines {
     return (await Promise.all(starts)).flat();
   }
 
-  /** Starts a board's service if it is stopped, as a run that was killed can leave it. Returns whether it did. */
+  /** Starts or continues a board's service, which a run that was killed can leave stopped. Returns whether it was started. */
   async startIfStopped(board: string): Promise<boolean> {
     try {
       const command = ["systemctl", "is-active", unit];
       const { out } = await this.#hostOf(board).run(command, "", AbortSignal.timeout(commandMsMax));
+      if (out.trim() === "active") await this.#asRoot(board, "the end of a pause", ["sh", "-ec", resumeScript]);
       if (!["inactive", "failed"].includes(out.trim())) return false;
       await this.#systemctl(board, "start", unit);
       return true;
@@ -96,11 +110,14 @@ export class RackMachines implements Machines {
     }
   }
 
-  async #systemctl(board: string, ...args: readonly string[]): Promise<void> {
+  #systemctl(board: string, ...args: readonly string[]): Promise<void> {
+    return this.#asRoot(board, `"systemctl ${args.join(" ")}"`, ["systemctl", ...args]);
+  }
+
+  async #asRoot(board: string, what: string, command: readonly string[]): Promise<void> {
     const host = this.#hostOf(board);
-    const command = ["systemctl", ...args];
     const { status, err } = await host.run(asRoot(command), "", AbortSignal.timeout(commandMsMax));
     if (status === 0) return;
-    throw new BenchFailure(`${host.name}: "${command.join(" ")}" failed with ${status}: ${err.trim()}`);
+    throw new BenchFailure(`${host.name}: ${what} failed with ${status}: ${err.trim()}`);
   }
 }

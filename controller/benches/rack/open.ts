@@ -11,6 +11,7 @@ import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
 import { adrift } from "../../invocation.ts";
 import { listed } from "../../words.ts";
+import { rackSites } from "../agents/sites.ts";
 import { Circuits } from "../circuits.ts";
 import { type BenchSettings, connectCluster, createRealBench } from "../real-bench.ts";
 import { startCleanly } from "../start-cleanly.ts";
@@ -33,12 +34,13 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
       throw new BenchFailure(`The rack ${bench.name} does not answer: ${why} "${adrift} doctor" looks for the reason.`);
     });
     await cluster.awaitBoards();
+    await cluster.giveTimeToAll();
     const brokers = new BrokerWatch(bench, realTime.nowUs);
     cluster.watchBrokers((broker, isUp) => brokers.changed(broker, isUp));
     const circuits = new Circuits(bench);
     circuits.observe(cluster.boards);
 
-    const { hostOf, close: closeHosts } = rackHosts(bench);
+    const { hostOf, close: closeHosts } = rackHosts(bench, folder);
     atEnd(closeHosts);
     const keys = new RunKeys(run, cluster);
     atEnd(() => keys.clear());
@@ -60,7 +62,7 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
       cables: cutters,
       ...observed,
       brokersBeside: null,
-      addressesFor: async (protocol, from) => rackAddresses(bench, protocol, from),
+      addressesFor: async (protocol) => rackAddresses(bench, protocol),
       keys: access.keys,
       deaths: [],
     });
@@ -74,6 +76,7 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
         if (isEnd) brokers.note(action);
         return refusal;
       },
+      openSites: (agent) => rackSites(bench, folder, access, agent),
       brokerOutages: () => brokers.outages,
       connectClient: (name, workload) => keys.connectClient(name, workload),
       place: (board, moment) => cluster.place(board, moment),

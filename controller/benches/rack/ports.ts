@@ -1,7 +1,7 @@
 /** The ports of a rack's boards for the protocols of other systems. A run cannot open them, or change their settings. */
 
 import { isDeepStrictEqual } from "node:util";
-import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
+import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure, type BoardAddress } from "../../bench.ts";
 import { adrift } from "../../invocation.ts";
 import { type NeededProtocols, type ServedProtocol, servedProtocols, withProtocols } from "../protocol-ports.ts";
@@ -22,9 +22,8 @@ export function requireProtocols(bench: Bench, needed: NeededProtocols = {}): vo
   }
 }
 
-/** The boards' addresses for a client on the controller. @throws {BenchFailure} if one has none, or for a client elsewhere */
-export function rackAddresses(bench: Bench, { port, title }: ServedProtocol, from: NodeName): readonly BoardAddress[] {
-  if (from !== controllerNode) throw new BenchFailure("On a rack, no client can run beside a board.");
+/** The boards' addresses for a protocol. @throws {BenchFailure} if one has none */
+export function rackAddresses(bench: Bench, { port, title }: ServedProtocol): readonly BoardAddress[] {
   return bench.boards.map(({ name, address }) => {
     if (address !== null) return { board: name, host: address, port };
     throw new BenchFailure(

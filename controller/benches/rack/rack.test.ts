@@ -152,9 +152,15 @@ describe("the boards of a rack", () => {
     expect(await machines.startAll()).toEqual([]);
     expect(machines.running).toEqual(["pi-1", "pi-2", "pi-3"]);
     expect(commands).toEqual([
-      "systemctl kill --signal=STOP adrift.service",
-      "systemctl kill --signal=CONT adrift.service",
+      expect.stringMatching(/notify WATCHDOG_USEC=3600000000; systemctl kill -s STOP adrift.service$/),
+      expect.stringMatching(/systemctl kill -s CONT adrift.service; notify "\$usual"$/),
     ]);
+  });
+
+  it("given a board that an earlier run has left paused, then the next run lets it continue", async () => {
+    const { machines, commands } = boardThatAnswers({ status: 0, out: "active\n", err: "" });
+    expect(await machines.startIfStopped("pi-1")).toBe(false);
+    expect(commands.at(-1)).toContain("kill -s CONT");
   });
 
   it("given a paused board that is killed, when the pause ends, then nothing is sent to the stopped service", async () => {
@@ -168,7 +174,7 @@ describe("the boards of a rack", () => {
   it("given a board that rejects the command, then the error names the board and the reason", async () => {
     const { machines } = boardThatAnswers({ status: 1, out: "", err: "sudo: a password is required\n" });
     await expect(machines.pause("pi-1")).rejects.toThrow(
-      'pi-1 (ssh 10.0.0.1): "systemctl kill --signal=STOP adrift.service" failed with 1: sudo: a password is required',
+      "pi-1 (ssh 10.0.0.1): a pause failed with 1: sudo: a password is required",
     );
   });
 });

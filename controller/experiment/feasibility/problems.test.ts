@@ -120,9 +120,18 @@ it("gives an error for each name that is not on the bench", () => {
 });
 
 describe("clients that share a lock", () => {
-  it("given a rack, then they are refused, since its clients run on the controller", () => {
-    const locks = parseExperiment("duration: 20s\nworkload: { kind: lock }", "tried.yaml");
-    expect(workloadProblem(locks, "rack")).toMatch(/^A rack does not support the workload "lock"/);
-    expect(workloadProblem(locks, "netns")).toBeNull();
+  it("given a rack, then they run unless a board loses its power, and a very long pause is refused", () => {
+    const locks = (fault = "") =>
+      parseExperiment(`duration: 1h\nworkload: { kind: lock }\nfaults: [${fault}]`, "tried.yaml");
+    const powerCut = locks("{ fault: power-cut, target: holder, at: 1s, for: 1s }");
+    expect(workloadProblem(locks(), "rack")).toBeNull();
+    expect(workloadProblem(powerCut, "rack")).toMatch(/^On a rack with the fault "power-cut", no client can run/);
+    const rack = parseBench("boards: [{ name: a, address: 10.0.0.1 }]", "bench.yaml");
+    const pauses = ["30m", "31m"].map((time) => locks(`{ fault: pause, target: a, at: 1s, for: ${time} }`));
+    expect(pauses.map((each) => problems(each, rack, "rack"))).toMatchObject([
+      [],
+      [{ message: expect.stringContaining("watchdog") }],
+    ]);
+    expect(workloadProblem(powerCut, "netns")).toBeNull();
   });
 });

@@ -23,28 +23,45 @@ export type FaultProblem = {
   readonly isWiring: boolean;
 };
 
+/** The longest pause of a board under systemd. Its watchdog allows twice as much, as the schedule may wait for a person. */
+export const rackPauseUsMax = 1_800_000_000;
+
 /** All reasons why this bench, as a bench of this kind, does not support the experiment. Empty if it does. */
 export function problems(
   experiment: Pick<Experiment, "faults">,
   bench: Bench,
   kind: BenchKind,
 ): readonly FaultProblem[] {
-  return experiment.faults.flatMap(({ fault, line }) => {
+  return experiment.faults.flatMap(({ fault, line, lastsUs }) => {
+    if (fault.kind === "pause" && (lastsUs ?? 0) > rackPauseUsMax && (kind === "rack" || kind === "qemu")) {
+      const message = `On a ${kind} bench a pause lasts at most ${formatDurationUs(rackPauseUsMax)}, since systemd's watchdog ends a much longer one.`;
+      return [{ fault, line, message, isWiring: false }];
+    }
     const { messages, isWiring } = problemsOf(fault, bench, kind);
     return messages.map((message) => ({ fault, line, message, isWiring }));
   });
 }
 
-/** Whether the clients of a workload run beside the boards on this kind of bench. */
-export function isBesideBoards({ besideBoards }: Experiment["workload"], kind: BenchKind): boolean {
-  return Boolean(besideBoards) && kind !== "rack" && kind !== "qemu";
+/** Whether the clients of an experiment can run beside the boards on this kind of bench, and its workload asks for that. */
+export function isBesideBoards(experiment: Pick<Experiment, "workload" | "faults">, kind: BenchKind): boolean {
+  return Boolean(experiment.workload.besideBoards) && whyNotBeside(experiment, kind) === null;
+}
+
+function whyNotBeside({ faults }: Pick<Experiment, "faults">, kind: BenchKind): string | null {
+  if (kind === "qemu") return "On a qemu bench";
+  // The board would lose their last records.
+  return kind === "rack" && faults.some(({ fault }) => fault.kind === "power-cut")
+    ? 'On a rack with the fault "power-cut"'
+    : null;
 }
 
 /** Why this kind of bench does not support the workload; `null` if it does. */
-export function workloadProblem({ workload }: Experiment, kind: BenchKind): string | null {
-  if (workload.besideBoards !== true || isBesideBoards(workload, kind)) return null;
+export function workloadProblem(experiment: Experiment, kind: BenchKind): string | null {
+  const { workload } = experiment;
+  const where = whyNotBeside(experiment, kind);
+  if (workload.besideBoards !== true || where === null) return null;
   return (
-    `A ${kind === "rack" ? kind : "qemu bench"} does not support the workload "${workload.kind}", whose clients run beside the boards: use a simulated, ` +
+    `${where}, no client can run beside the boards, as those of the workload "${workload.kind}" do: use a simulated, ` +
     `local or netns bench${workload.settings === undefined ? "" : ', or write "besideBoards: false"'}.`
   );
 }
@@ -64,21 +81,33 @@ export function problemsOf(
   return { messages: [...new Set(isWiring ? wiringProblems(fault, bench, kind) : basic)], isWiring };
 }
 
-/** Which parts of the experiment this kind of bench supports only in part, as whole sentences. */
-export function limitations(experiment: Experiment, kind: BenchKind): readonly string[] {
+/**
+ * Which parts of the experiment this kind of bench supports only in part, as whole sentences.
+ *
+ * @param areBeside Where the clients of a finished run were.
+ */
+export function limitations(
+  experiment: Experiment,
+  kind: BenchKind,
+  areBeside: boolean = isBesideBoards(experiment, kind),
+): readonly string[] {
   const kinds = new Set(experiment.faults.map(({ fault }) => fault.kind));
   const inPart = [...kinds].flatMap((fault) => {
     const less = limits[kind].inPart[fault];
     return less === undefined ? [] : [`On a ${kind} bench "${fault}" is supported only in part: ${less}.`];
   });
   const { workload } = experiment;
-  if (workload.besideBoards && !isBesideBoards(workload, kind)) {
-    inPart.push(`On a ${kind} bench the clients run on this machine, so none reaches a board whose cable is cut.`);
+  if (workload.besideBoards && !areBeside) {
+    const where = whyNotBeside(experiment, kind) ?? "In this run";
+    inPart.push(
+      `${where}, the clients run on this machine. None reaches a board whose cable is cut, so the run cannot show what ` +
+        "such a board answers or loses.",
+    );
   }
   const { targets = {} } = serviceOf(services, workload) ?? {};
   for (const [word, { isOfClient }] of Object.entries<Role>(targets)) {
     const isUsed = experiment.faults.some(({ fault }) => "target" in fault && fault.target.kind === word);
-    if (isUsed && isOfClient && !isBesideBoards(workload, kind)) {
+    if (isUsed && isOfClient && !areBeside) {
       inPart.push(`No client runs beside a board, so a fault with the target "${word}" cannot happen.`);
     }
   }

@@ -43,6 +43,8 @@ export class FilmBuilder {
   /** The number of operations in earlier histories, and in the current one up to the last part. */
   #operationsBefore = 0;
   #operations = 0;
+  /** How many of the first operations were complete in the last part; infinite if that was skipped. Reset with a new history. */
+  #completed = 0;
 
   /** @param explain Only for a run that the worker cannot repeat. The page's first worker lacks that code. */
   constructor(experiment: Experiment, bench: Bench, services: readonly Service[], explain?: Explain) {
@@ -117,6 +119,7 @@ export class FilmBuilder {
     // Older entries cannot belong to an operation that is still open.
     this.#entries.forgetBefore(atUs - this.#experiment.workload.timeoutUs);
     this.#sinceUs = atUs;
+    this.#completed = Number.POSITIVE_INFINITY;
   }
 
   /**
@@ -129,7 +132,8 @@ export class FilmBuilder {
     const concluded = concludeRun(this.#experiment, this.#bench, run, this.#chronicler);
     const { operations } = shown === run.history ? concluded.history : historyOf(shown);
     const open = operations.findIndex(({ completedAtUs }) => completedAtUs === null || completedAtUs >= this.#sinceUs);
-    const first = open === -1 ? operations.length : open;
+    // Clients on a rack's boards report late, so an operation may have completed before the last part.
+    const first = Math.min(open === -1 ? operations.length : open, this.#completed);
     this.#operations = operations.length;
     const part = {
       summary: {
@@ -143,6 +147,8 @@ export class FilmBuilder {
       serviceEvents: this.#serviceEvents,
     };
     this.beginPart(run.durationUs);
+    const firstOpen = operations.findIndex(({ completedAtUs }) => completedAtUs === null);
+    this.#completed = firstOpen === -1 ? operations.length : firstOpen;
     return part;
   }
 
@@ -150,6 +156,7 @@ export class FilmBuilder {
   beginHistory(): void {
     this.#operationsBefore += this.#operations;
     this.#operations = 0;
+    this.#completed = 0;
   }
 
   /** Omits what ended before `atUs` from the next summaries. */

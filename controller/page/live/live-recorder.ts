@@ -131,8 +131,8 @@ export class LiveRecorder {
   }
 
   /** @param isChecked Whether the answer can be checked: only this run changes the key, and it was absent at the start. */
-  addOperation(event: PresentOperation, isChecked = true): void {
-    this.#history.push({ ...event, atUs: this.nowUs });
+  addOperation(event: PresentOperation, isChecked = true, lateUs = 0): void {
+    this.#history.push({ ...event, atUs: Math.max(this.#history.at(-1)?.atUs ?? 0, this.nowUs - lateUs) });
     this.#openOperations += event.type === "invoke" ? 1 : -1;
     if (event.type === "ok") this.answers += 1;
     if (!isChecked) this.#unchecked.add(event.process);

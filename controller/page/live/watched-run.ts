@@ -31,7 +31,7 @@ export async function serveRunPage(
 /** Records what a run adds to its journal. */
 export function journalOf(recorder: LiveRecorder): Journal {
   return {
-    addOperation: ({ atUs: _, ...event }) => recorder.addOperation(event),
+    addOperation: ({ atUs: _, ...event }, lateUs) => recorder.addOperation(event, true, lateUs),
     addEvent({ atUs: _, ...event }) {
       recorder.addEvent(event);
       if (event.kind === "done") {

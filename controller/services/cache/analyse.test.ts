@@ -120,10 +120,10 @@ describe("the workload in a file", () => {
     expect(parse(formatExperiment(experiment)).workload).toEqual(experiment.workload);
   });
 
-  it("runs on a rack with its clients on the controller, unless it insists on the boards", () => {
-    expect(workloadProblem(parse(majority), "rack")).toBeNull();
-    expect(limitations(parse(majority), "rack").join()).toContain("the clients run on this machine");
-    expect(workloadProblem(parse(majority.replace("clients: 3", "besideBoards: true")), "rack")).not.toBeNull();
+  it("runs on emulated boards with its clients on the controller, unless it insists on the boards", () => {
+    expect(workloadProblem(parse(majority), "qemu")).toBeNull();
+    expect(limitations(parse(majority), "qemu").join()).toContain("the clients run on this machine");
+    expect(workloadProblem(parse(majority.replace("clients: 3", "besideBoards: true")), "qemu")).not.toBeNull();
   });
 
   it.each([

@@ -62,9 +62,9 @@ faults: [{ fault: cut, target: a follower, at: 2s, every: 1500ms, for: 700ms, ti
     expect(parse(formatExperiment({ ...parse(ready), workload })).workload).toEqual(workload);
   });
 
-  it("runs on a rack unless the clients are beside the boards", () => {
-    expect(workloadProblem(parse(ready), "rack")).toContain('write "besideBoards: false"');
-    expect(workloadProblem(parse(ready.replace("besideBoards: true", "besideBoards: false")), "rack")).toBeNull();
+  it("runs on emulated boards unless the clients are beside the boards", () => {
+    expect(workloadProblem(parse(ready), "qemu")).toContain('write "besideBoards: false"');
+    expect(workloadProblem(parse(ready.replace("besideBoards: true", "besideBoards: false")), "qemu")).toBeNull();
   });
 
   it.each([

@@ -12,9 +12,10 @@ import { faultSentence, healSentence } from "../../../report/fault-words.ts";
 import { capitalized } from "../../../words.ts";
 import type { NodeFault } from "../../../workload/trial-result.ts";
 import { ActionQueue } from "../../action-queue.ts";
+import { AgentRefusal } from "../../agents/remote-agent.ts";
 import { HardwareWatch, returnWithinUs } from "../../hardware-watch.ts";
 import type { Outage, Recording } from "./recording.ts";
-import { ProgramRefused, type RemoteNode } from "./remote-node.ts";
+import type { RemoteNode } from "./remote-node.ts";
 import { completed, type Waiting } from "./waiting.ts";
 
 /** What the faults act on. */
@@ -249,7 +250,7 @@ export class BoardFaults {
     const untilUs = nowUs() + returnWithinUs;
     while (!node.hasAgent) {
       await node.launch().catch(async (error: unknown) => {
-        if (error instanceof ProgramRefused || nowUs() > untilUs) throw error;
+        if (error instanceof AgentRefusal || nowUs() > untilUs) throw error;
         await until(() => false, relaunchEveryUs);
       });
     }

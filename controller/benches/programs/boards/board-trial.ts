@@ -5,11 +5,13 @@ import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isReport } from "../../../../device/node/raft-reports.ts";
 import { endOfWait } from "../../../analysis/machine-stalls.ts";
+import type { Sites } from "../../../bench.ts";
 import { BenchFailure, type ExperimentBench } from "../../../bench.ts";
 import { adrift } from "../../../invocation.ts";
 import { UserError } from "../../../shell.ts";
 import { listed } from "../../../words.ts";
 import type { MachineStall, TrialResult } from "../../../workload/trial-result.ts";
+import { tickMs } from "../../agents/channel.ts";
 import { returnWithinUs } from "../../hardware-watch.ts";
 import { realTime, waitUntil } from "../../time.ts";
 import { watchMachine } from "../machine-watch.ts";
@@ -18,12 +20,10 @@ import type { TrialTools } from "../run-trial.ts";
 import { NodeFailure, type TrialSettings } from "../trial-types.ts";
 import { BoardClients } from "./board-clients.ts";
 import { BoardFaults } from "./board-faults.ts";
-import { tickMs } from "./channel.ts";
 import { stepsOnBoards } from "./nemesis.ts";
 import { type BoardRecord, boardOf, type Shipment } from "./protocol.ts";
 import { Recording } from "./recording.ts";
 import { RemoteNode } from "./remote-node.ts";
-import type { Sites } from "./sites.ts";
 import { Stopped, type Waiting } from "./waiting.ts";
 
 /** A running bench, and the program for its boards. */

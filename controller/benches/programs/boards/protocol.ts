@@ -1,13 +1,12 @@
 /**
- * What the controller and the agents of a run send each other. An agent is the process on a board that runs a learner's program.
+ * What the controller and the agents that run a learner's program send each other.
  * All times are microseconds on the controller's clock, since the start of the trial.
  */
 
-import { parseExact } from "../../../../device/node/exact-json.ts";
 import type { Body, Message } from "../../../../device/node/message.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import type { ProgramFailure } from "../../../workload/trial-result.ts";
-import type { Segment } from "./channel.ts";
+import type { CommonSetup, Greeting } from "../../agents/payloads.ts";
 
 /** A program as it is sent to boards. Paths are relative, with `/`. */
 export type Shipment = {
@@ -18,16 +17,12 @@ export type Shipment = {
 };
 
 /** The first line on an agent's standard input. This is the only way in which code reaches a board. */
-export type AgentSetup = {
-  /** Marks the payloads of this trial. */
-  readonly run: string;
+export type AgentSetup = CommonSetup & {
   readonly program: Shipment;
   /** The text of the module that Python loads before the program. */
   readonly sitecustomize: string;
   /** The user of the program, if the agent can confine it. */
   readonly userId: number;
-  /** Whether orders and records travel over MQTT, and so over the board's cable, instead of standard input and output. */
-  readonly isRemote: boolean;
   readonly mustConfine: boolean;
   /** The workload's request to a node after each start. */
   readonly setup: Body | null;
@@ -46,7 +41,7 @@ export type Handover = {
 };
 
 /** The first line on an agent's standard output: why the program cannot run, and why it is not confined. */
-export type AgentGreeting = { readonly problem: string | null; readonly unconfined: string | null };
+export type AgentGreeting = Greeting & { readonly unconfined: string | null };
 
 /** An order of the controller. */
 export type Order =
@@ -93,25 +88,6 @@ export type PeerPayload = {
   readonly id: string;
   readonly message: Message;
 };
-
-/** The agent's own clock when it sent a payload, and the controller's when that arrived. */
-export type Echo = { readonly ownUs: number; readonly receivedUs: number };
-
-export type ControllerPayload = Segment & { readonly run: string; readonly atUs: number; readonly echo: Echo | null };
-export type AgentPayload = Segment & { readonly run: string; readonly atUs: number; readonly ownUs: number };
-
-/** Parses a payload; `null` if it is not one of this run. */
-export function parsePayload<Payload extends { readonly run: string }>(text: string, run: string): Payload | null {
-  try {
-    const payload = parseExact(text) as Payload & { readonly atUs: unknown };
-    return payload.run === run && Number.isSafeInteger(payload.atUs) ? payload : null;
-  } catch {
-    return null;
-  }
-}
-
-/** After this time without a payload, the other side is out of reach. */
-export const contactMsMax = 500;
 
 /** Each board has this many names for its own clients. The controller's clients have the numbers below. */
 const clientsPerBoard = 1_000_000;

@@ -6,7 +6,6 @@ import { DefiniteError, IndefiniteError } from "../../../../device/mqtt/client.t
 import { printable } from "../../../../device/printable.ts";
 import { keysMeantBy } from "../../../../device/spelling/foreign-words.ts";
 import { thousandsDoubt } from "../../../../device/spelling/thousands.ts";
-import { controllerNode } from "../../../../hardware/model.ts";
 import { suggestion } from "../../../../hardware/suggestion.ts";
 import { BenchFailure } from "../../../bench.ts";
 import { servedProtocols } from "../../../benches/protocol-ports.ts";
@@ -106,7 +105,7 @@ function addressesOf({ rack }: RunningCluster, folder: string, { broker }: Topic
   }
   if (rack !== null) {
     const served = servedProtocols(rack.bench).find(({ name }) => name === "kafka");
-    if (served !== undefined) return rackAddresses(rack.bench, served, controllerNode);
+    if (served !== undefined) return rackAddresses(rack.bench, served);
     throw new UserError(
       `The rack ${rack.bench.name} has no port for Kafka's clients. Write "protocols: { kafka: true }" in its bench.yaml, then run "${adrift} deploy".`,
     );

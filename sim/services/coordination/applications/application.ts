@@ -13,6 +13,7 @@ import { holdInTurn } from "./holder.ts";
 import { LockBelief, type LockChange } from "./lock-belief.ts";
 import { workOnQueue } from "./queue-worker.ts";
 import { type RecipePort, RecipeRunner } from "./recipe-runner.ts";
+import { removeAll } from "./remove-all.ts";
 import { type ApplicationSettings, applicationName } from "./settings.ts";
 
 /** A change of one client's lock, as in `events.jsonl`. */
@@ -43,6 +44,8 @@ export type ApplicationPort = RecipePort & {
 export type ApplicationSetup = {
   readonly name: string;
   readonly board: NodeName;
+  /** Makes names unique on boards that outlive the run. Default: none. */
+  readonly prefix?: string;
   readonly settings: ApplicationSettings;
   /** How many numbers or items a client works on in a second. */
   readonly operationsPerSecond: number;
@@ -99,6 +102,13 @@ export class Application {
     this.#state = "stopping";
     // A client that is only waiting for the lock does not check `isStopping`, so finish it here.
     if (this.#belief.fence === null && this.#operations.isIdle) this.#finish();
+  }
+
+  /** Deletes the key and the nodes of the application, if it has stopped. It is quiet again when that is done. */
+  removeData(): void {
+    if (this.#state !== "idle") return;
+    this.#state = "stopping";
+    this.#runner.run(removeAll(this.#createContext()), () => this.#finish());
   }
 
   pause(): void {
@@ -158,9 +168,10 @@ export class Application {
   }
 
   #createContext(): ApplicationContext {
-    const { name, settings, operationsPerSecond, random, port } = this.#setup;
+    const { name, prefix = "", settings, operationsPerSecond, random, port } = this.#setup;
     return {
       name,
+      resource: prefix + applicationName,
       settings,
       random,
       operations: this.#operations,

@@ -7,6 +7,8 @@ import type { ApplicationSettings } from "./settings.ts";
 export type ApplicationContext = {
   /** The client's name in histories. */
   readonly name: string;
+  /** The name of its lock, election or queue in the tree, and of its key. */
+  readonly resource: string;
   readonly settings: ApplicationSettings;
   readonly random: Random;
   /** The client's monotonic clock. */

@@ -16,14 +16,14 @@ import type { Session } from "../../../../device/client/coordination/session.ts"
 import { type Fence, keyValueCall } from "../../../../device/client/key-value-call.ts";
 import { lockIsLost } from "../../../../device/machine/fence.ts";
 import type { ApplicationContext } from "./context.ts";
-import { applicationName } from "./settings.ts";
+import { applicationName, folderOf } from "./settings.ts";
 
 /** Competes for the lock until the session ends, or the client stops. */
 export function* holdInTurn(context: ApplicationContext, session: Session): Recipe<void> {
   const { settings, random, name, belief } = context;
   const contender: Contender = {
     session,
-    folder: `/${settings.kind === "election" ? "elections" : "locks"}/${applicationName}`,
+    folder: folderOf(settings, context.resource),
     prefix: `${session.id}-${random.between(0, 0x1_0000_0000).toString(16)}`,
     data: name,
     onWait: (isWaiting, path) => context.note({ type: isWaiting ? "waits" : "wakes", path }),
@@ -58,18 +58,23 @@ function* workWhileHeld(context: ApplicationContext, session: Session, fence: Fe
 
 /** Increments the number. `over`: the client must give up the lock. */
 function* workOnce(context: ApplicationContext, fence: Fence): Recipe<"done" | "again" | "over"> {
-  const { operations, settings, workUs } = context;
+  const { operations, settings, workUs, resource } = context;
   const key = applicationName;
   const token = fence.czxid;
   operations.begin({ op: "read", key, token });
-  const read = yield keyValueCall({ op: "read", key });
+  const read = yield keyValueCall({ op: "read", key: resource });
   operations.end(read);
   if (read.type !== "ok") return "again";
   yield { kind: "pause", durationUs: workUs };
 
   const next = Number(read.result ?? 0) + 1;
   operations.begin({ op: "cas", key, value: [read.result, next], token });
-  const written = yield keyValueCall({ op: "write", key, value: next, ...(settings.tokens ? { fence } : {}) });
+  const written = yield keyValueCall({
+    op: "write",
+    key: resource,
+    value: next,
+    ...(settings.tokens ? { fence } : {}),
+  });
   operations.end(written.type === "ok" ? { type: "ok", result: true } : written);
   if (isRefused(written)) context.note({ type: "refused" });
   return written.type === "ok" ? "done" : "over";

@@ -17,16 +17,14 @@ import {
   treeQuery,
 } from "../../../../device/client/coordination/tree-call.ts";
 import type { ApplicationContext } from "./context.ts";
-import { applicationName } from "./settings.ts";
-
-const folder = `/queues/${applicationName}`;
+import { applicationName, folderOf } from "./settings.ts";
 
 /** Adds and takes items until the client stops. */
 export function* workOnQueue(context: ApplicationContext): Recipe<void> {
   const { operations, workUs } = context;
   while (!context.isStopping()) {
     operations.begin({ op: "add", key: `${applicationName}.added`, value: 1 });
-    operations.end(yield* addItem(context.name));
+    operations.end(yield* addItem(context));
     yield { kind: "pause", durationUs: workUs };
     if (context.isStopping()) return;
     operations.begin({ op: "add", key: `${applicationName}.taken`, value: 1 });
@@ -37,8 +35,8 @@ export function* workOnQueue(context: ApplicationContext): Recipe<void> {
   }
 }
 
-function* addItem(data: string): Recipe<CallOutcome> {
-  const path = `${folder}/item-`;
+function* addItem({ name: data, settings, resource }: ApplicationContext): Recipe<CallOutcome> {
+  const path = `${folderOf(settings, resource)}/item-`;
   const added = yield treeCommand([...parentSteps(path), { op: "create", path, data, sequential: true }]);
   if (added.type !== "ok") return added;
   const { path: created } = stepResultsOf(added.result).at(-1) ?? {};
@@ -48,6 +46,7 @@ function* addItem(data: string): Recipe<CallOutcome> {
 
 /** Waits for an item, and takes the first one. */
 function* takeItem(context: ApplicationContext): Recipe<CallOutcome> {
+  const folder = folderOf(context.settings, context.resource);
   while (!context.isStopping()) {
     const listed = yield treeQuery({ op: "list", path: folder });
     const [first] = listed.type === "ok" ? listOr(listed.result).map(String).sort() : [];

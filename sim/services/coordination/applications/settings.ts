@@ -18,3 +18,8 @@ export type ApplicationSettings = {
 
 /** The name of the lock, the election or the queue, and of the key on which a holder works. */
 export const applicationName = "till";
+
+/** The node whose children are the contenders or the items. */
+export function folderOf({ kind }: ApplicationSettings, resource: string): string {
+  return `/${kind}s/${resource}`;
+}

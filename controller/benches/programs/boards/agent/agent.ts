@@ -2,20 +2,11 @@
 
 import { parseExact, stringifyExact } from "../../../../../device/node/exact-json.ts";
 import type { Message } from "../../../../../device/node/message.ts";
-import { Channel } from "../channel.ts";
-import {
-  type AgentPayload,
-  type AgentSetup,
-  boardClient,
-  boardOf,
-  type ControllerPayload,
-  contactMsMax,
-  type Happening,
-  type Order,
-  type PeerPayload,
-  parsePayload,
-} from "../protocol.ts";
-import { BoundedClock } from "./bounded-clock.ts";
+import type { RunningAgent } from "../../../agents/agent-process.ts";
+import type { BoundedClock } from "../../../agents/bounded-clock.ts";
+import { ControllerLink } from "../../../agents/controller-link.ts";
+import { contactMsMax, parsePayload } from "../../../agents/payloads.ts";
+import { type AgentSetup, boardClient, boardOf, type Happening, type Order, type PeerPayload } from "../protocol.ts";
 import { OwnClients, setupProblem } from "./own-clients.ts";
 import { RunningNode } from "./running-node.ts";
 import type { Workspace } from "./workspace.ts";
@@ -36,21 +27,18 @@ const outputMibMax = 64;
 const messagesPerSecondMax = 10_000;
 const setupUsMax = 30_000_000;
 
-const ownUs = () => Math.floor(performance.now() * 1_000);
-
 /** The agent of one board. Its caller calls `tick` regularly. */
-export class Agent {
+export class Agent implements RunningAgent {
+  readonly link: ControllerLink;
   /** After the order to leave: whether the program's files stay for a successor. */
-  leaving: { readonly keepsFiles: boolean } | null = null;
+  #leaving: { readonly keepsFiles: boolean } | null = null;
   readonly #setup: AgentSetup;
   readonly #parts: AgentParts;
-  readonly #clock = new BoundedClock(ownUs);
-  readonly #channel: Channel;
+  readonly #clock: BoundedClock;
   readonly #node: RunningNode;
   readonly #clients: OwnClients;
   /** The messages that wait for the node's first start, or until it is ready after a start; `null` otherwise. */
   #held: (() => void)[] | null = [];
-  #contactMs = performance.now();
   readonly #counts: { clients: number; messages: number };
   #output = { bytes: 0, sinceMs: 0, messagesSince: 0 };
 
@@ -60,13 +48,8 @@ export class Agent {
     this.#setup = setup;
     this.#parts = parts;
     this.#counts = { clients: handover.clients, messages: handover.messages };
-    this.#channel = new Channel(
-      (segment) => {
-        const payload: AgentPayload = { run, atUs: this.#clock.stamp(), ownUs: ownUs(), ...segment };
-        toController(JSON.stringify(payload));
-      },
-      (line) => this.#carryOut(parseExact(line) as Order),
-    );
+    this.link = new ControllerLink(run, toController, (line) => this.#carryOut(parseExact(line) as Order));
+    this.#clock = this.link.clock;
     this.#node = new RunningNode(board, boards, workspace, {
       record: (happening) => this.record(happening),
       send: (messages) => this.#send(messages),
@@ -84,31 +67,17 @@ export class Agent {
     });
   }
 
-  /** How long the controller has been out of reach. */
-  get silenceMs(): number {
-    return performance.now() - this.#contactMs;
-  }
-
   tick(): void {
-    this.#channel.tick();
-    if (this.silenceMs < contactMsMax || this.#held !== null) return;
+    this.link.channel.tick();
+    if (this.link.silenceMs < contactMsMax || this.#held !== null) return;
     this.#clients.work((call) => this.record({ kind: "call", call }));
   }
 
   /** Queues a record for the controller. Returns its time. */
   record(happening: Happening): number {
     const atUs = this.#clock.stamp();
-    if (this.leaving === null) this.#channel.write(stringifyExact({ ...happening, atUs }));
+    if (this.#leaving === null) this.link.channel.write(stringifyExact({ ...happening, atUs }));
     return atUs;
-  }
-
-  fromController(text: string): void {
-    const payload = parsePayload<ControllerPayload>(text, this.#setup.run);
-    if (payload === null) return;
-    this.#contactMs = performance.now();
-    this.#clock.witness(payload.atUs);
-    if (payload.echo !== null) this.#clock.echoed(payload.echo);
-    this.#channel.receive(payload);
   }
 
   fromBoard(text: string): void {
@@ -118,8 +87,12 @@ export class Agent {
     this.#arrive(payload.id, payload.message);
   }
 
-  /** Kills the program. */
-  kill(): void {
+  end(): boolean {
+    this.#kill();
+    return this.#leaving?.keepsFiles === true;
+  }
+
+  #kill(): void {
     this.#held = null;
     this.#node.kill();
     this.#clients.giveUp();
@@ -132,7 +105,7 @@ export class Agent {
         this.#node.start(order.seed);
         return;
       case "kill":
-        this.kill();
+        this.#kill();
         return;
       case "pause":
       case "resume":
@@ -152,9 +125,9 @@ export class Agent {
         this.#clients.stock = order;
         return;
       case "leave":
-        this.kill();
+        this.#kill();
         this.record({ kind: "left", handover: { saved: this.#node.saved, hasFiles: true, ...this.#counts } });
-        this.leaving = order;
+        this.#leaving = order;
         return;
       default:
         order satisfies never;
@@ -196,7 +169,7 @@ export class Agent {
     const overrun = messages.map((message) => this.#overrunBy(message)).find((each) => each !== null);
     if (overrun !== undefined) {
       this.record({ kind: "overrun", reason: `${board} ${overrun}` });
-      this.kill();
+      this.#kill();
       return;
     }
     const flights = messages.map((message) => ({ id: this.#newId(), message }));

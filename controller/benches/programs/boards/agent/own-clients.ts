@@ -2,8 +2,8 @@
 
 import { stringifyExact } from "../../../../../device/node/exact-json.ts";
 import type { Body, Message } from "../../../../../device/node/message.ts";
+import type { BoundedClock } from "../../../agents/bounded-clock.ts";
 import type { OwnCall, Stock } from "../protocol.ts";
-import type { BoundedClock } from "./bounded-clock.ts";
 
 /** What the clients need of their agent. */
 export type OwnClientParts = {

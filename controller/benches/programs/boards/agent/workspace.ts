@@ -2,6 +2,7 @@
 
 import { spawnSync } from "node:child_process";
 import { chmodSync, chownSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { totalmem } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { platform } from "../../../../../device/board/platform.ts";
 import type { ProgramCommand } from "../../program-process.ts";
@@ -9,7 +10,21 @@ import { withPythonSettings } from "../../python.ts";
 import type { AgentSetup } from "../protocol.ts";
 
 /** What a confined program may use, with all processes that it starts. */
-export const limits = { memoryMib: 512, threads: 512, filesMib: 128, files: 5_000 } as const;
+export const limits = { threads: 512, filesMib: 128, files: 5_000 } as const;
+
+/**
+ * A third of a board's memory: the system, the board's process and the agent need the rest. Boards that share this machine
+ * get a fixed amount, so that a verdict does not depend on the laptop.
+ */
+export function memoryMibMax(isOwnMachine: boolean, machineBytes: number): number {
+  return isOwnMachine ? Math.floor(machineBytes / 3 / 2 ** 20) : 512;
+}
+
+/** The memory of a process by its `status` in `/proc`, in RAM or swapped out, without the libraries that it shares. */
+export function memoryKibIn(status: string): number {
+  const parts = status.matchAll(/^(?:RssAnon|RssShmem|VmSwap):\s+(\d+)/gm);
+  return Array.from(parts, ([, kib]) => Number(kib)).reduce((sum, kib) => sum + kib, 0);
+}
 
 /** Where the confined program sees its folder. */
 const inside = "/var/tmp";
@@ -41,11 +56,16 @@ export class Workspace {
   readonly unconfined: string | null;
   readonly #home: string;
   readonly #setup: Pick<AgentSetup, "program" | "sitecustomize" | "userId">;
+  readonly #memoryMibMax: number;
 
   /** @param folder The agent's own folder, which other users cannot open. */
-  constructor(folder: string, setup: Pick<AgentSetup, "program" | "sitecustomize" | "userId" | "handover">) {
+  constructor(
+    folder: string,
+    setup: Pick<AgentSetup, "program" | "sitecustomize" | "userId" | "handover" | "isRemote">,
+  ) {
     this.#home = join(folder, "home");
     this.#setup = setup;
+    this.#memoryMibMax = memoryMibMax(setup.isRemote, totalmem());
     if (!setup.handover.hasFiles) this.unpack();
     this.unconfined = canChangeUser ? this.#whyNoNamespaces() : "that needs root on Linux";
   }
@@ -93,8 +113,8 @@ export class Workspace {
   excess(pid: number): string | null {
     if (this.unconfined !== null) return null;
     const memoryMib = this.#memoryKib(pid) >> 10;
-    if (memoryMib > limits.memoryMib) {
-      return `uses ${memoryMib} MiB of memory, more than the ${limits.memoryMib} MiB that a board allows`;
+    if (memoryMib > this.#memoryMibMax) {
+      return `uses ${memoryMib} MiB of memory, more than the ${this.#memoryMibMax} MiB that this board allows`;
     }
     let [count, bytes] = [0, 0];
     for (const { size } of entriesIn(join(this.#home, "files"))) {
@@ -106,7 +126,7 @@ export class Workspace {
     return null;
   }
 
-  /** The memory of all processes in the program's namespace, without the libraries that they share. */
+  /** The memory of all processes in the program's namespace. */
   #memoryKib(pid: number): number {
     const processes = `/proc/${pid}/root/proc`;
     const statuses = orElse(() => readdirSync(processes), [])
@@ -114,8 +134,7 @@ export class Workspace {
       .map((name) => orElse(() => readFileSync(join(processes, name, "status"), "latin1"), ""));
     return statuses
       .filter((status) => status.includes(`\nUid:\t${this.#setup.userId}\t`))
-      .flatMap((status) => Array.from(status.matchAll(/^Rss(?:Anon|Shmem):\s+(\d+)/gm), ([, kib]) => Number(kib)))
-      .reduce((sum, kib) => sum + kib, 0);
+      .reduce((sum, status) => sum + memoryKibIn(status), 0);
   }
 
   #whyNoNamespaces(): string | null {

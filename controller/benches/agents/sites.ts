@@ -3,27 +3,14 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Connection } from "../../../../device/mqtt/connection.ts";
-import { controllerName, topicsOf } from "../../../../device/transport/topics.ts";
-import type { Bench } from "../../../../hardware/bench.ts";
-import { BenchFailure, type ExperimentBench } from "../../../bench.ts";
-import type { RackAccess } from "../../../cluster/access.ts";
-import { asRoot } from "../../../cutters/hosts/as-root.ts";
-import { rackHosts } from "../../../cutters/hosts/command-host.ts";
-import { sessionOverSsh } from "../../../cutters/hosts/ssh.ts";
-
-/** The boards of a bench, as places for agents. */
-export type Sites = {
-  /** Copies the agent to a board. Returns the command that runs it there. @throws {UserError} if the board is out of reach */
-  install(board: string, run: string): Promise<readonly string[]>;
-  /** The way to agents whose standard input and output a cut would interrupt; `null` for those on this machine. */
-  readonly remote: {
-    send(board: string, payload: string): void;
-    /** Replaces the receiver of a board's payloads. */
-    listen(board: string, receive: (payload: string) => void): void;
-  } | null;
-  close(): Promise<unknown>;
-};
+import { Connection } from "../../../device/mqtt/connection.ts";
+import { controllerName, topicsOf } from "../../../device/transport/topics.ts";
+import type { Bench } from "../../../hardware/bench.ts";
+import { BenchFailure, type ExperimentBench, type Sites } from "../../bench.ts";
+import type { RackAccess } from "../../cluster/access.ts";
+import { asRoot } from "../../cutters/hosts/as-root.ts";
+import { rackHosts } from "../../cutters/hosts/command-host.ts";
+import { sessionOverSsh } from "../../cutters/hosts/ssh.ts";
 
 /** The boards of a local or netns bench. @param agent The agent's program. */
 export function localSites({ kind, placeOf }: ExperimentBench, agent: string): Sites {
@@ -46,9 +33,9 @@ const copyMsMax = 120_000;
 const root = `"\${ADRIFT_ROOT:-}"`;
 const folders = `${root}/var/lib/adrift-nodes`;
 
-/** The boards of a rack. Only a user who is root on them over SSH can start an agent. */
-export function rackSites(bench: Bench, { brokers, keys }: RackAccess, agent: string): Sites {
-  const hosts = rackHosts(bench);
+/** The boards of a rack. Only a user who is root on them over SSH can start an agent. @param folder that of the bench's file */
+export function rackSites(bench: Bench, folder: string, { brokers, keys }: RackAccess, agent: string): Sites {
+  const hosts = rackHosts(bench, folder);
   const topics = topicsOf(bench.cluster);
   const receivers = new Map<string, (payload: string) => void>();
   const message = (topic: string, payload: Buffer) => receivers.get(topic)?.(payload.toString());

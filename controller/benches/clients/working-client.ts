@@ -1,13 +1,13 @@
 /** A client of a run in real time: submits random operations at the workload's pace, and records their outcomes. */
 
-import type { CallOutcome } from "../../device/client/client.ts";
-import type { KeyValueOperation } from "../../device/client/key-value-call.ts";
-import type { Random } from "../../device/random.ts";
-import type { HistoryEvent } from "../../sim/cluster/history.ts";
-import { OperationSource } from "../../sim/cluster/workload.ts";
-import type { ServiceClient } from "../../sim/services/client.ts";
-import type { BenchClient, ExperimentWorkload } from "../bench.ts";
-import type { Time } from "./time.ts";
+import type { CallOutcome } from "../../../device/client/client.ts";
+import type { KeyValueOperation } from "../../../device/client/key-value-call.ts";
+import type { Random } from "../../../device/random.ts";
+import type { HistoryEvent } from "../../../sim/cluster/history.ts";
+import { OperationSource } from "../../../sim/cluster/workload.ts";
+import type { ServiceClient } from "../../../sim/services/client.ts";
+import type { BenchClient, ExperimentWorkload } from "../../bench.ts";
+import type { Time } from "../time.ts";
 
 /** The settings of a client. */
 export type WorkingClientSettings = {
@@ -55,6 +55,10 @@ export class WorkingClient implements ServiceClient {
   /** Starts no further operation. An open one continues. */
   stopWork(): void {
     this.#isWorking = false;
+  }
+
+  close(): Promise<void> {
+    return this.#settings.client.close();
   }
 
   async #work(): Promise<void> {

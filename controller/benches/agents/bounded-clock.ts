@@ -1,6 +1,6 @@
 /** The controller's time as a board knows it: an interval that certainly contains it. */
 
-import type { Echo } from "../protocol.ts";
+import type { Echo } from "./payloads.ts";
 
 /** Linux slews a clock by at most 500 parts per million, and a crystal is off by less than 100. */
 const rateDifferenceMax = 600e-6;

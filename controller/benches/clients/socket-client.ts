@@ -2,12 +2,12 @@
 
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { secureContextOf } from "../../device/mqtt/connection.ts";
-import { EventQueue } from "../../sim/kernel/queue.ts";
-import type { ClientEnd } from "../../sim/network/streams.ts";
-import type { ClientConnection, ClientPlace, ServiceClient } from "../../sim/services/client.ts";
-import type { PortAccess } from "../bench.ts";
-import { realTime } from "./time.ts";
+import { secureContextOf } from "../../../device/mqtt/connection.ts";
+import { EventQueue } from "../../../sim/kernel/queue.ts";
+import type { ClientEnd } from "../../../sim/network/streams.ts";
+import type { ClientConnection, ClientPlace, ServiceClient } from "../../../sim/services/client.ts";
+import type { PortAccess } from "../../bench.ts";
+import { realTime } from "../time.ts";
 
 /** Creates the pure client, with the parts of its place that sockets and timers provide. */
 export type CreateClient = (place: Pick<ClientPlace, "queue" | "open">) => ServiceClient;
@@ -16,6 +16,7 @@ export type CreateClient = (place: Pick<ClientPlace, "queue" | "open">) => Servi
 export class SocketClient implements ServiceClient {
   readonly name: string;
   readonly #access: PortAccess;
+  readonly #deliver: (input: () => void) => void;
   readonly #client: ServiceClient;
   readonly #queue = new EventQueue();
   readonly #zeroUs = realTime.nowUs();
@@ -24,7 +25,9 @@ export class SocketClient implements ServiceClient {
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(access: PortAccess, create: CreateClient) {
+  /** @param deliver Passes input from the sockets on, in order. Default: at once. */
+  constructor(access: PortAccess, create: CreateClient, deliver = (input: () => void): void => input()) {
+    this.#deliver = deliver;
     this.#access = access;
     this.#client = create({ queue: this.#queue, open: (board, end) => this.#open(board, end) });
     this.name = this.#client.name;
@@ -71,12 +74,13 @@ export class SocketClient implements ServiceClient {
       keys === null ? connect({ host, port }) : connectTls({ host, port, secureContext: secureContextOf(keys) });
     this.#sockets.add(socket);
     socket.setNoDelay();
+    const take = (input: () => unknown): void => this.#deliver(() => this.#handle(input));
     socket.on("data", (bytes: Uint8Array) =>
-      this.#handle(() => this.#sockets.has(socket) && end.received(bytes, this.#queue.nowUs)),
+      take(() => this.#sockets.has(socket) && end.received(bytes, this.#queue.nowUs)),
     );
     // An error is followed by `close`, and the client tries another board.
     socket.on("error", () => undefined);
-    socket.on("close", () => this.#handle(() => this.#sockets.delete(socket) && end.closed()));
+    socket.on("close", () => take(() => this.#sockets.delete(socket) && end.closed()));
     return {
       write: (bytes) => void socket.write(bytes),
       end: () => {
