@@ -36,6 +36,7 @@ const light = [
   "controller/benches/programs/boards/*.system.test.ts",
   "controller/setup/deploy/*.system.test.ts",
   "test/pull.system.test.ts",
+  "test/rack/first-day.system.test.ts",
   "test/page/live.system.test.ts",
   "test/upgrades/rolling.system.test.ts",
   "test/{redis,zookeeper}/faults.system.test.ts",
