@@ -47,6 +47,13 @@ describe("lost, repeated and late messages", () => {
     expect(cluster.board("b").state).toEqual(["x"]);
   });
 
+  test("given an answer for an earlier position, then the follower still returns its round", () => {
+    const cluster = parkedAtA();
+    const position = { prevIndex: 0, prevTerm: 0, entries: [], commit: 0, match: 0 };
+    cluster.inject({ type: "fetchReply", from: "a", to: "b", term: 1, ...position, round: 99 });
+    expect(theOne(cluster, { from: "b" })).toMatchObject({ type: "fetch", round: 99 });
+  });
+
   test("given an answer on its way, when the fetch is repeated, then the entries are not sent again", () => {
     const cluster = parkedAtA();
     cluster.propose("a", "x");
