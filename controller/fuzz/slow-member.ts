@@ -17,6 +17,8 @@ export function withSlowMember(random: Random, settings: Settings): Settings {
   const appendEntriesMax = random.pick([8, 512]);
   const slowestUs = Math.min(100_000, Math.floor(raft.electionTimeoutMinUs / 4));
   const delayUs = random.between(Math.floor(slowestUs / 2), slowestUs);
+  // With pull, a flushing follower may be silent for two and a half heartbeats.
+  const heartbeatUs = Math.min(raft.heartbeatUs, Math.floor(raft.electionTimeoutMinUs / 3));
   // The longest time that the slow member needs to acknowledge an entry, if its disk is idle.
   const tripUs = delayUs + disk.flushUs[1] + 4 * (network.hopUsMax + turnUs);
   return {
@@ -25,6 +27,7 @@ export function withSlowMember(random: Random, settings: Settings): Settings {
     written: { ...written, snapshotAfterEntries: random.between(8, 33), trailingEntries: random.pick([1, 5]) },
     raft: {
       ...raft,
+      heartbeatUs,
       ...{ entryBytesMax, appendEntriesMax, appendBytesMax, inFlightBytesMax, logBytesMax },
       promotionLagEntriesMax: random.pick([1, 64]),
     },
@@ -33,7 +36,7 @@ export function withSlowMember(random: Random, settings: Settings): Settings {
       delayUs,
       // Several commits overtake each of its saves, but it can take entries three times as fast as they come.
       writeEveryUs: Math.ceil(Math.max(delayUs / 3, (3 * tripUs) / appendEntriesMax)),
-      lagUsMax: 4 * tripUs + raft.batchIntervalUs + raft.heartbeatUs,
+      lagUsMax: 4 * tripUs + raft.batchIntervalUs + heartbeatUs,
       withinUs: 20 * second + 300 * tripUs,
     },
   };

@@ -10,7 +10,7 @@ type Transfer = {
   readonly index: LogIndex;
   /** Whether the leader was informed that the follower needs the first part. */
   needsFirst: boolean;
-  /** With pull, the furthest position from which the follower has fetched. A fetch from before it is late. */
+  /** With pull, the furthest position from which the follower has fetched. A fetch from before it is late, or its log diverges. */
   fetchedIndex: LogIndex;
 };
 
@@ -54,9 +54,11 @@ export class SnapshotChecks {
   /** Records a fetch that a leader receives. */
   fetched({ from, to, term, prevIndex, isFlushing, snapshotIndex, heldParts }: Fetch): void {
     const transfer = this.#transfers.get(`${to} ${from}`);
-    if (transfer?.term !== term || isFlushing || prevIndex < transfer.fetchedIndex) return;
-    transfer.fetchedIndex = prevIndex;
-    transfer.needsFirst = heldParts === 0 || snapshotIndex !== transfer.index;
+    if (transfer?.term !== term || isFlushing) return;
+    const holdsNone = heldParts === 0 || snapshotIndex !== transfer.index;
+    if (holdsNone && prevIndex < transfer.fetchedIndex) return;
+    transfer.fetchedIndex = Math.max(transfer.fetchedIndex, prevIndex);
+    transfer.needsFirst = holdsNone;
   }
 
   /** Records a reply that a leader receives. */
