@@ -137,7 +137,7 @@ describe("an invalid file", () => {
     const doubled = ["a: &a [x, x, x, x, x, x, x, x, x, x]"];
     for (const letter of "bcdefgh") doubled.push(`${letter}: &${letter} [${`*${doubled.at(-1)?.[0]}, `.repeat(9)}x]`);
     expect(complaintsAbout(doubled.join("\n"))).toMatchInlineSnapshot(
-      `"my-bench.yaml:1:1: The aliases in the file cannot be resolved: Excessive alias count indicates a resource exhaustion attack."`,
+      `"my-bench.yaml:1:1: The file has more than 50000 values, counting those that aliases repeat."`,
     );
   });
 

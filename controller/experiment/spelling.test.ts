@@ -126,6 +126,11 @@ describe("what has no single meaning is refused with its cause", () => {
     ["nesting", "[".repeat(5_000), /nested too deeply/],
     ["aliases", `a: &a 1\nb: [${"*a,".repeat(1_001)}]`, /more than 1000 aliases/],
     ["repetition", `a: &a []\nb: &b [${"*a,".repeat(300)}]\nc: [${"*b,".repeat(300)}]`, /more than 50000 values/],
+    [
+      "merges",
+      `%YAML 1.1\n---\n- &a { k: 1 }\n${"- &b { <<: [*a, *a] }\n- &a { <<: [*b, *b] }\n".repeat(20)}`,
+      /more than 50000 values/,
+    ],
     ["a list that contains itself", "faults: &f [*f]", /more than 50000 values/],
   ])("past the limit, by %s", (_, text, message) => {
     expect(() => parse(text)).toThrow(message);

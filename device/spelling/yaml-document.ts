@@ -137,11 +137,11 @@ export class YamlDocument {
 
   #plainValue(): unknown {
     try {
-      const value: unknown = this.#document.toJS();
-      if (!hasTooManyValues(value)) return value;
+      // The library's own limit on aliases takes cubic time.
+      if (countValues(this.#document.contents) <= valuesMax) return this.#document.toJS({ maxAliasCount: -1 });
       this.#add(0, `The file has more than ${valuesMax} values, counting those that aliases repeat.`);
     } catch (error) {
-      // The text is valid YAML, but aliases are undefined or expand without limit.
+      // The text is valid YAML, but an alias has no anchor.
       this.#add(0, `The aliases in the file cannot be resolved: ${messageOf(error)}.`);
     }
     return null;
@@ -175,14 +175,17 @@ function refusalOf(text: string): string | null {
   return isText ? null : "The file is a word processor's document, or binary. Save it as plain text.";
 }
 
-/** Also ends for an alias that contains itself. */
-function hasTooManyValues(root: unknown): boolean {
-  const values = [root];
-  for (const value of values) {
-    if (typeof value === "object" && value !== null) for (const inner of Object.values(value)) values.push(inner);
-    if (values.length > valuesMax) return true;
-  }
-  return false;
+/** The number of values in a node if its aliases were written out; infinite if one contains itself. */
+function countValues(node: unknown, anchors = new Map<string, { values: number }>()): number {
+  if (isAlias(node)) return anchors.get(node.source)?.values ?? 1;
+  // A plain key is no value.
+  if (isPair(node)) return countValues(node.key, anchors) - 1 + countValues(node.value, anchors);
+  if (!isNode(node)) return 1;
+  const counted = { values: Number.POSITIVE_INFINITY };
+  if (node.anchor !== undefined) anchors.set(node.anchor, counted);
+  const items: readonly unknown[] = isCollection(node) ? node.items : [];
+  counted.values = items.reduce((sum: number, item) => sum + countValues(item, anchors), 1);
+  return counted.values;
 }
 
 function pairIn(map: unknown, key: string): Pair | undefined {
