@@ -2,7 +2,7 @@
 
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, inject, test } from "vitest";
 import { prepare } from "../../controller/runs/prepare.ts";
 import { createTestShell } from "../../controller/shell.fixture.ts";
 import { enabledPorts } from "../../device/board/configuration/enabled-ports.ts";
@@ -11,7 +11,8 @@ import { openDataFolder } from "../../device/board/disk/data-folder.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { readStored, releases, unpack } from "./stored.fixture.ts";
 
-describe.each(releases)("given the files of %s", (release) => {
+// The oldest release differs most from this one.
+describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the files of %s", (release) => {
   const shell = createTestShell();
   const { adrift, folder } = shell;
   afterAll(() => shell.remove());

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, inject, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
@@ -26,6 +26,7 @@ function shortened(name: string): string {
     .replace("at: 4s, for: 4s", "at: 1s, for: 3s");
 }
 
+const thoroughly = it.runIf(inject("isThorough"));
 const bestEffort = shortened("cache-best-effort");
 const majority = shortened("cache-majority");
 const parse = (text: string) => parseExperiment(text, "mine.yaml");
@@ -80,14 +81,14 @@ describe("the cache's leader is cut off while clients count", () => {
     expect(figureOf(safe, "answerUsMedian")).toBeGreaterThan(1.5 * figureOf(quick, "answerUsMedian"));
   });
 
-  it("given no lagMax, then increments are lost for as long as the cut lasts", () => {
+  thoroughly("given no lagMax, then increments are lost for as long as the cut lasts", () => {
     const unlimited = run(bestEffort.replace("lagMax: 30", "lagMax: none"));
     expect(unlimited.judgement.verdict).toBe("valid");
     expect(figureOf(unlimited, "lost")).toBeGreaterThan(70);
     expect(lostAnswersOf(unlimited).at(-1)?.completedAtUs).toBeGreaterThan(3_900_000);
   });
 
-  it("given WAIT after every tenth increment, then only those after the last WAIT are lost", () => {
+  thoroughly("given WAIT after every tenth increment, then only those after the last WAIT are lost", () => {
     const waiting = run(bestEffort.replace("clients: 3", "clients: 3, waitEvery: 10"));
     expect(waiting.judgement.verdict).toBe("valid");
     expect(lostAnswersOf(waiting).filter(({ durable }) => durable)).toEqual([]);
@@ -95,7 +96,7 @@ describe("the cache's leader is cut off while clients count", () => {
     expect(figureOf(waiting, "waitUsMedian")).toBeGreaterThan(1.5 * figureOf(waiting, "answerUsMedian"));
   });
 
-  it("given a cut that lasts until the end, then the loss is still found", () => {
+  thoroughly("given a cut that lasts until the end, then the loss is still found", () => {
     const concluded = run(`
 duration: 3s
 workload: { kind: cache, clients: 3, operationsPerSecond: 60 }
@@ -105,7 +106,7 @@ faults: [{ fault: cut, target: cache-leader, at: 1s, for: 2s }]`);
     expect(figureOf(concluded, "lost")).toBeGreaterThan(25);
   });
 
-  it.each([
+  thoroughly.each([
     ["has-no-lag-limit", bestEffort],
     ["answers-before-the-log", majority],
   ])("given the mutant %s, then the promise is broken", (mutant, text) => {

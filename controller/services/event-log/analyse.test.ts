@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, inject, test } from "vitest";
 import { type ConcludedRun, lostAnswersOf } from "../../analysis/conclude.ts";
 import { judgeAny } from "../../check/any-verdict.ts";
 import { readAnyHistory } from "../../check/history/formats.ts";
@@ -20,6 +20,7 @@ async function checkStored({ run: { history } }: ConcludedRun) {
   return judgeAny(await readAnyHistory([bytes], "history.jsonl"), "history.jsonl", {}, () => 0);
 }
 
+const isThorough = inject("isThorough");
 const textOf = (concluded: ConcludedRun) => runText(concluded, { columns: 300, paint: painter(false), linesMax: 200 });
 
 describe("the ready experiments", () => {
@@ -47,20 +48,20 @@ describe("the ready experiments", () => {
     expect(verdictDocument(concluded)).toMatchObject({ verdict: "valid", services: { "event-log": { lost: 0 } } });
   });
 
-  test("log-last-replica loses records that acks=all has acknowledged", () => {
+  test.runIf(isThorough)("log-last-replica loses records that acks=all has acknowledged", () => {
     const concluded = run(shortened("log-last-replica", "14s"));
     expect(concluded.judgement.verdict).toBe("valid");
     expect(textOf(concluded)).toMatch(/records are gone: .* the last in-sync replica, lost power before a flush/);
   });
 
-  test("log-consumer-cut delivers records again", () => {
+  test.runIf(isThorough)("log-consumer-cut delivers records again", () => {
     const concluded = run(`${shortened("log-consumer-cut", "13s")}  - fails: read-once\n`);
     expect(concluded.judgement.verdict).toBe("valid");
     expect(figureOf(concluded, "redelivered")).toBeGreaterThan(10);
   });
 });
 
-describe("a broken rule makes the history invalid, also without the invariants", () => {
+describe.runIf(isThorough)("a broken rule makes the history invalid, also without the invariants", () => {
   const cut = "{ fault: cut, target: partition-leader, at: 2s, for: 3s }";
   const crash = "{ fault: crash, target: partition-leader, at: 4299ms, for: 2s }";
   const unfetched = `{ fault: noise, lossPercent: 100, at: 3s, for: 1300ms }, ${crash}`;

@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, inject, test } from "vitest";
 import { figureOf, run } from "./run.fixture.ts";
 
 /** `unanswered`: nothing is lost, because the leader has acknowledged nothing during the first fault. */
@@ -11,9 +11,11 @@ const columns = [
   "minIsr: 2, flushFirst: true",
 ];
 
+const quickRow = "the leader's cable is cut, and its client keeps writing";
+
 /** @param keys Further keys of the workload, for all columns or for each. */
 function row(title: string, fates: readonly Fate[], faults: readonly string[], keys: string | readonly string[] = "") {
-  describe(`when ${title}`, () => {
+  describe.runIf(inject("isThorough") || title === quickRow)(`when ${title}`, () => {
     for (const [place, column] of columns.entries()) {
       test(`with ${column}, records are ${fates[place]}`, () => {
         const more = typeof keys === "string" ? keys : keys[place];
@@ -51,7 +53,7 @@ row("the leader stops before a follower has fetched the record", onlyAcks1, [
   `fault: crash, ${leader}, at: 2399ms, for: 2s`,
 ]);
 
-row("the leader's cable is cut, and its client keeps writing", onlyAcks1, [`fault: cut, ${leader}, at: 2s, for: 3s`]);
+row(quickRow, onlyAcks1, [`fault: cut, ${leader}, at: 2s, for: 3s`]);
 
 row(
   "only the leader loses power, while its followers are a moment behind",
