@@ -13,6 +13,7 @@ import {
   blocksOf,
   commandsInText,
   commandsOf,
+  endlessCommands,
   fieldsPrintedBy,
   fileNameOf,
   hardwareCommands,
@@ -72,7 +73,9 @@ describe("the examples of all documents, in order", () => {
   test("every command in running text is also tested", () => {
     const untried = documents.flatMap(({ path, text }) =>
       commandsInText({ path, text })
-        .filter((command) => !tried.has(command) && !slowCommands.has(command) && !hardwareCommands.has(command))
+        .filter(
+          (command) => ![tried, slowCommands, endlessCommands, hardwareCommands].some((known) => known.has(command)),
+        )
         .map((command) => `${path}: ${command}`),
     );
     expect(untried).toEqual([]);

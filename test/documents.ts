@@ -112,6 +112,9 @@ export const realTimeCommands: ReadonlySet<string> = new Set([
   "npx adrift run my-labs/03-cut-the-leaders-cable/cut.yaml --bench local",
 ]);
 
+/** Commands that run until Ctrl-C. Their own system tests run them. */
+export const endlessCommands: ReadonlySet<string> = new Set(["npx adrift fuzz --watch"]);
+
 /** Commands that need hardware. Other tests run them with stand-ins. */
 export const hardwareCommands: ReadonlySet<string> = new Set([
   "npx adrift doctor",

@@ -167,6 +167,14 @@ export function createCommandLine(shell: Shell): CommandLine {
       "break a rule on purpose and look for a seed that catches it: the name of a mutant, or all",
     )
     .addOption(replicationOption("both"))
+    .option("--no-strength", "after a clean campaign, do not measure which mutants its seeds catch")
+    .addOption(
+      new Option("--watch", "run again whenever a source in device/ changes (default: 40 seeds)").conflicts([
+        "minutes",
+        "mutant",
+        "json",
+      ]),
+    )
     .option("--json", "print one JSON document and nothing else")
     .action((options: FuzzOptions) => exitWith(import("./fuzz.ts").then(({ fuzz }) => fuzz(shell, options))));
 

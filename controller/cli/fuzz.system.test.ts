@@ -19,6 +19,11 @@ describe("adrift fuzz", () => {
     expect(Object.keys(document.faults)).not.toEqual([]);
   });
 
+  it("given --no-strength, then the figures are the last that it prints", async () => {
+    const { status, out } = await adrift(["fuzz", "--seeds", "20", "--no-strength"]);
+    expect({ status, out }).toEqual({ status: 0, out: expect.stringMatching(/^CLEAN.*fingerprint +\w+\n$/s) });
+  });
+
   it("given a mutant, then it is caught, its faults are shrunk, and the run is stored and can be replayed", async () => {
     const mutant = "takes-half-for-a-majority";
     const { status, out } = await adrift(["fuzz", "--mutant", mutant, "--json"]);

@@ -31,6 +31,7 @@ describe("adrift fuzz", () => {
       /only pull replication has\. Use --replication pull/,
     ],
     ["an unknown mutant", ["--mutant", "takes-half"], /no mutant "takes-half" \(known: all, votes-/],
+    ["--watch with --json", ["--watch", "--json"], /cannot be used with/],
     ["no seeds", ["--seeds", "0"], /'0' is invalid\. It must be a whole number from 1/],
     ["a negative start", ["--from", "-5"], /'-5' is invalid/],
     ["no time", ["--minutes", "0"], /'0' is invalid\. It must be a number above 0/],

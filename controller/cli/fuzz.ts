@@ -6,9 +6,10 @@ import { mutantsFor } from "../../sim/mutants.ts";
 import { withFormerLosses } from "../report/former-fields.ts";
 import { painter } from "../report/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../shell.ts";
-import { runCampaign } from "./campaign/campaign.ts";
+import { type CampaignListener, runCampaign } from "./campaign/campaign.ts";
 import { testMutants } from "./campaign/test-mutants.ts";
-import { type Campaign, campaignText } from "./campaign/text.ts";
+import { type Campaign, campaignText, earlyFailureText, strengthText } from "./campaign/text.ts";
+import { watchCampaigns } from "./campaign/watch.ts";
 import { findMutant, requireRule } from "./mutant.ts";
 
 /** The options of `adrift fuzz`. */
@@ -18,10 +19,13 @@ export type FuzzOptions = {
   readonly minutes?: number;
   readonly mutant?: string;
   readonly replication?: Replication;
+  readonly strength: boolean;
+  readonly watch?: true;
   readonly json?: true;
 };
 
 const defaultSeeds = 100;
+const defaultWatchedSeeds = 40;
 
 /** Runs a campaign, or tests mutants, and prints the results. */
 export async function fuzz(shell: Shell, options: FuzzOptions): Promise<ExitStatus> {
@@ -33,17 +37,39 @@ export async function fuzz(shell: Shell, options: FuzzOptions): Promise<ExitStat
     return testMutants(shell, [named], options);
   }
   const { from, seeds, minutes } = options;
-  const campaign = await runCampaign(shell, {
+  if (options.watch === true) {
+    const kind = replication === undefined ? [] : ["--replication", replication];
+    return watchCampaigns(shell, [
+      "--seeds",
+      `${seeds ?? defaultWatchedSeeds}`,
+      "--from",
+      `${from}`,
+      ...kind,
+      "--no-strength",
+    ]);
+  }
+  const settings = {
     from,
     seedsMax: seeds ?? (minutes === undefined ? defaultSeeds : Number.POSITIVE_INFINITY),
     durationMs: minutes === undefined ? Number.POSITIVE_INFINITY : minutes * 60_000,
     mutant: null,
     replication,
-  });
+    measuresStrength: options.strength,
+  };
+  const campaign = await runCampaign(shell, settings, options.json === true ? {} : printerFor(shell));
+  const { strength, totals } = campaign;
   if (options.json === true) shell.out.write(`${JSON.stringify(documentOf(campaign), null, 2)}\n`);
-  else shell.out.write(campaignText(campaign, painter(shell.out.isColoured), shell.out.columns));
+  else if (strength !== null) shell.out.write(strengthText(strength, totals.seeds, shell.out.columns));
   if (campaign.failures.length > 0) return exitStatus.failed;
-  return campaign.totals.undecided.length > 0 || campaign.interrupted ? exitStatus.unknown : exitStatus.done;
+  return totals.undecided.length > 0 || campaign.interrupted ? exitStatus.unknown : exitStatus.done;
+}
+
+function printerFor({ out, err }: Shell): CampaignListener {
+  return {
+    firstFailure: (failure) => err.write(earlyFailureText(failure, painter(err.isColoured), err.columns)),
+    verdict: (campaign) => out.write(campaignText(campaign, painter(out.isColoured), out.columns)),
+    startsStrength: () => out.write("\nWhich mutants do these seeds catch? Ctrl-C skips this; the verdict stands.\n"),
+  };
 }
 
 /** What `--json` prints. */

@@ -11,6 +11,18 @@ export function isHostileSeed(seed: number): boolean {
   return seed % 4 === 0;
 }
 
+/** Within this many seeds of a campaign, the hostile ones run first. */
+const blockSize = 100;
+
+/** The seeds of a range in the order that finds a failure soonest: hostile seeds are cheap, and catch most broken rules of Raft. */
+export function* cheapSeedsFirst(from: number, count: number): Generator<number, void> {
+  for (let done = 0; done < count; done += blockSize) {
+    const block = Array.from({ length: Math.min(blockSize, count - done) }, (_, at) => from + done + at);
+    yield* block.filter(isHostileSeed);
+    yield* block.filter((seed) => !isHostileSeed(seed));
+  }
+}
+
 /** The replication of a seed in a campaign of both kinds. It changes after every four seeds, so hostile seeds have both too. */
 export function replicationOfSeed(seed: number): Replication {
   return Math.ceil(seed / 4) % 2 === 1 ? "push" : "pull";

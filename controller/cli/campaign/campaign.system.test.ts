@@ -25,11 +25,38 @@ const shell: Shell = {
   noteInterruption: () => ({ isRequested: false }),
 };
 
+const unlimited = { durationMs: Number.POSITIVE_INFINITY, measuresStrength: true };
+
+describe("a clean campaign", () => {
+  it("given Ctrl-C while it measures its strength, then the verdict was already told, and stands", async () => {
+    const interruption = { isRequested: false };
+    const told: unknown[] = [];
+    const campaign = await runCampaign(
+      { ...shell, noteInterruption: () => interruption },
+      { ...unlimited, from: 1, seedsMax: 20, mutant: null },
+      { verdict: (verdict) => told.push(verdict), startsStrength: () => (interruption.isRequested = true) },
+    );
+    expect([interruption.isRequested, told]).toEqual([true, [campaign]]);
+    expect(campaign).toMatchObject({ totals: { seeds: 20 }, failures: [], interrupted: false, strength: null });
+  });
+});
+
 describe("a campaign that finds something", () => {
+  it("tells the first failure while other seeds have not yet run", async () => {
+    const interruption = { isRequested: false };
+    const { totals, failures } = await runCampaign(
+      { ...shell, noteInterruption: () => interruption },
+      { ...unlimited, from: 1, seedsMax: 10_000, mutant: "takes-half-for-a-majority" },
+      { firstFailure: () => (interruption.isRequested = true) },
+    );
+    expect(failures).not.toEqual([]);
+    expect(totals.seeds).toBeLessThan(10_000);
+  });
+
   it("given a mutant, then the first failing seed is shrunk and stored, and the others are listed", async () => {
     // Its damage shows only when a board restarts, so the failure needs at least one fault.
     const mutant = "forgets-its-term";
-    const campaign = await runCampaign(shell, { from: 1, seedsMax: 4, durationMs: Number.POSITIVE_INFINITY, mutant });
+    const campaign = await runCampaign(shell, { ...unlimited, from: 2, seedsMax: 2, mutant });
     const [first, second] = campaign.failures;
     expect(first).toMatchObject({
       by: expect.any(String),
@@ -48,7 +75,7 @@ describe("a campaign that finds something", () => {
 
   it("given a hostile seed, then its schedule is shrunk and stored, and it can be opened and repeated", async () => {
     const mutant = "counts-itself-before-durable";
-    const campaign = await runCampaign(shell, { from: 4, seedsMax: 1, durationMs: Number.POSITIVE_INFINITY, mutant });
+    const campaign = await runCampaign(shell, { ...unlimited, from: 4, seedsMax: 1, mutant });
     const [{ by, faults, run } = {}] = campaign.failures;
     expect(by).toBe("what is committed is on the disks of a majority");
     expect(faults?.length).toBeLessThan(40);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { SeedSummary } from "../../fuzz/jobs.ts";
+import { cheapSeedsFirst } from "../../fuzz/seed.ts";
 import { Tally } from "../../fuzz/totals.ts";
 import { painter } from "../../report/paint.ts";
 import { type Campaign, campaignText } from "./text.ts";
@@ -33,6 +34,14 @@ describe("the figures of a campaign", () => {
     expect(totalsOf(1, 2, 3)).toEqual(totalsOf(3, 1, 2));
     expect(totalsOf(1, 2, 3)).toMatchObject({ seeds: 3, virtualSeconds: 6, operations: { ok: 9 }, faults: { cut: 6 } });
     expect(totalsOf(1, 2).fingerprint).not.toBe(totalsOf(1, 3).fingerprint);
+  });
+});
+
+describe("the order of a campaign's seeds", () => {
+  it("begins with the hostile ones, and has each seed of the range once", () => {
+    expect([...cheapSeedsFirst(3, 7)]).toEqual([4, 8, 3, 5, 6, 7, 9]);
+    const range = Array.from({ length: 250 }, (_, at) => 7 + at);
+    expect([...cheapSeedsFirst(7, 250)].sort((one, other) => one - other)).toEqual(range);
   });
 });
 

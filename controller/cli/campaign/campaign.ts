@@ -5,13 +5,14 @@ import type { Replication } from "../../../hardware/model.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
 import type { SeedSummary, ShrunkFailure } from "../../fuzz/jobs.ts";
 import { WorkerPool } from "../../fuzz/pool.ts";
-import { replicationOfMutant, replicationOfSeed } from "../../fuzz/seed.ts";
+import { cheapSeedsFirst, replicationOfMutant, replicationOfSeed } from "../../fuzz/seed.ts";
+import type { Failure } from "../../fuzz/seed-run.ts";
 import { Tally } from "../../fuzz/totals.ts";
 import { adrift } from "../../invocation.ts";
 import { createProgressBar } from "../../progress.ts";
 import type { Shell } from "../../shell.ts";
 import { keepSeed } from "./keep.ts";
-import { measureStrength } from "./strength.ts";
+import { isWorthMeasuring, measureStrength } from "./strength.ts";
 import type { Campaign, FailureReport } from "./text.ts";
 
 /** The seeds of a campaign. It ends after `seedsMax` seeds or after `durationMs`, whichever comes first. */
@@ -23,11 +24,26 @@ export type CampaignSettings = {
   readonly mutant: string | null;
   /** The replication of all seeds. Without one, each seed has its own. */
   readonly replication?: Replication | undefined;
+  /** Whether a clean campaign goes on to measure its strength. */
+  readonly measuresStrength: boolean;
+};
+
+/** Receives the results of a campaign as soon as each is known. */
+export type CampaignListener = {
+  /** The first seed that fails, before it is shrunk. */
+  firstFailure?(failure: FailureReport): void;
+  /** Everything but the strength. */
+  verdict?(campaign: Campaign): void;
+  startsStrength?(): void;
 };
 
 /** Runs a campaign. Ctrl-C ends it early, with the results so far. */
-export async function runCampaign(shell: Shell, settings: CampaignSettings): Promise<Campaign> {
-  const { from, seedsMax, durationMs, mutant, replication } = settings;
+export async function runCampaign(
+  shell: Shell,
+  settings: CampaignSettings,
+  listener: CampaignListener = {},
+): Promise<Campaign> {
+  const { from, seedsMax, durationMs, mutant, replication, measuresStrength } = settings;
   const replicationOf = (seed: number): Replication => replication ?? replicationOfSeed(seed);
   const interruption = shell.noteInterruption();
   const startedMs = performance.now();
@@ -36,7 +52,8 @@ export async function runCampaign(shell: Shell, settings: CampaignSettings): Pro
   const tally = new Tally();
   const failed: SeedSummary[] = [];
   const elapsedMs = (): number => performance.now() - startedMs;
-  let started = 0;
+  // A campaign that can end at any time must leave no gaps, or its range would not name the seeds that ran.
+  const seeds = Number.isFinite(durationMs) ? seedsInOrder(from, seedsMax) : cheapSeedsFirst(from, seedsMax);
   let ended = 0;
   // After the seeds, this also ends the shrinking of a failure, and the measurement of the strength.
   const watch = setInterval(() => {
@@ -45,15 +62,19 @@ export async function runCampaign(shell: Shell, settings: CampaignSettings): Pro
   try {
     await pool.work(
       () => {
-        if (started >= seedsMax || interruption.isRequested || elapsedMs() > durationMs) return null;
-        const seed = from + started;
-        started += 1;
-        return { kind: "seed", seed, mutant, replication: replicationOf(seed) };
+        if (interruption.isRequested || elapsedMs() > durationMs) return null;
+        const { done, value: seed } = seeds.next();
+        return done === true ? null : { kind: "seed", seed, mutant, replication: replicationOf(seed) };
       },
       (summary) => {
         ended += 1;
         tally.add(summary);
-        if (summary.failure !== null) failed.push(summary);
+        const { seed, failure } = summary;
+        if (failure !== null) failed.push(summary);
+        if (failure !== null && failed.length === 1) {
+          bar.clear();
+          listener.firstFailure?.(reportOf(seed, failure, replicationOf(seed), mutant));
+        }
         const failures = failed.length === 0 ? "none failed" : `${failed.length} failed`;
         bar.show(Math.max(ended / seedsMax, elapsedMs() / durationMs), `${ended} seeds, ${failures}`);
       },
@@ -61,30 +82,35 @@ export async function runCampaign(shell: Shell, settings: CampaignSettings): Pro
     const wallSeconds = elapsedMs() / 1_000;
     const interrupted = interruption.isRequested;
     const failures = await explainFailures(pool, failed, mutant, replicationOf, shell);
+    const totals = tally.totals();
+    const figures = { totals, failures, strength: null, interrupted, wallSeconds, cores: pool.size };
+    const campaign: Campaign = { from, replication: replication ?? "both", ...figures };
+    bar.clear();
+    listener.verdict?.(campaign);
     const isClean = failures.length === 0 && mutant === null;
-    const strength = isClean
-      ? await measureStrength(
-          pool,
-          { from, seeds: ended, replication },
-          () => interruption.isRequested,
-          (share) => bar.show(share, "measures which mutants these seeds catch"),
-        )
-      : null;
-    return {
-      from,
-      replication: replication ?? "both",
-      totals: tally.totals(),
-      failures,
-      strength,
-      interrupted,
-      wallSeconds,
-      cores: pool.size,
-    };
+    if (!measuresStrength || !isClean || !isWorthMeasuring(ended) || interruption.isRequested) return campaign;
+    listener.startsStrength?.();
+    const strength = await measureStrength(
+      pool,
+      { from, seeds: ended, replication },
+      () => interruption.isRequested,
+      (share) => bar.show(share, "mutants"),
+    );
+    return { ...campaign, strength };
   } finally {
     clearInterval(watch);
     bar.clear();
     await pool.close();
   }
+}
+
+function* seedsInOrder(from: number, count: number): Generator<number, void> {
+  for (let done = 0; done < count; done += 1) yield from + done;
+}
+
+/** The report on a seed that is neither shrunk nor stored. */
+function reportOf(seed: number, failure: Failure, replication: Replication, mutant: string | null): FailureReport {
+  return { seed, replication, ...failure, command: commandFor(seed, replication, mutant), faults: null, run: null };
 }
 
 /** All failures by seed. Only the first is shrunk and stored: the others mostly have the same cause. */
@@ -106,9 +132,8 @@ async function explainFailures(
       : await keepSeed(shell, first.seed, source, replicationOf(first.seed));
   return failed.flatMap(({ seed, failure }): readonly FailureReport[] => {
     if (failure === null) return [];
-    const replication = replicationOf(seed);
-    const report = { seed, replication, ...failure, command: commandFor(seed, replication, mutant) };
-    if (seed !== first?.seed || shrunk === null) return [{ ...report, faults: null, run: null }];
+    const report = reportOf(seed, failure, replicationOf(seed), mutant);
+    if (seed !== first?.seed || shrunk === null) return [report];
     const run = folder === null ? null : relative(shell.folder, folder);
     return [{ ...report, ...shrunk.failure, faults: shrunk.faults, run }];
   });

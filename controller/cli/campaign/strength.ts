@@ -17,15 +17,15 @@ export type Strength = {
   readonly seeds: number;
 };
 
-/** A campaign of fewer seeds is too weak to be worth measuring. */
-const seedsMin = 20;
 /** Most mutants are caught within a few seeds, so the first seeds of a long campaign suffice. */
 const seedsTriedMax = 300;
 
-/**
- * Measures the strength of these seeds, with each mutant as `--mutant` runs it. `null` if there are too few, or if the
- * caller stops the pool.
- */
+/** Whether a campaign has enough seeds for its strength to mean something. */
+export function isWorthMeasuring(seeds: number): boolean {
+  return seeds >= 20;
+}
+
+/** Measures the strength of these seeds, with each mutant as `--mutant` runs it. `null` if the caller stops the pool. */
 export async function measureStrength(
   pool: WorkerPool,
   {
@@ -36,7 +36,6 @@ export async function measureStrength(
   isInterrupted: () => boolean,
   show: (share: number) => void,
 ): Promise<Strength | null> {
-  if (seeds < seedsMin || isInterrupted()) return null;
   const seedsMax = Math.min(seeds, seedsTriedMax);
   const mutants = mutantsFor(replication);
   const left = [...mutants];

@@ -70,13 +70,9 @@ export function campaignText(campaign: Campaign, paint: Paint, columns: number):
       (part, at) => `  ${paint("dim", (at === 0 ? label : "").padEnd(labelWidth))}${part}`,
     ),
   );
-  const range = totals.seeds === 0 ? "" : `, from ${from} to ${from + totals.seeds - 1}`;
-  const lines = [
-    `${headline(campaign, paint)}  ${count(totals.seeds, "seed")}${range}`,
-    ...(campaign.strength === null ? [] : strengthLines(campaign.strength, totals.seeds, columns)),
-    "",
-    ...table,
-  ];
+  // After Ctrl-C, the seeds that ran can have gaps.
+  const range = totals.seeds === 0 || interrupted ? "" : `, from ${from} to ${from + totals.seeds - 1}`;
+  const lines = [`${headline(campaign, paint)}  ${count(totals.seeds, "seed")}${range}`, "", ...table];
   if (totals.undecided.length > 0) lines.push("", ...undecidedLines(totals.undecided, columns));
   if (interrupted) lines.push("", "Stopped before the end: these are the results so far.");
   if (failures.length > 0) lines.push("", ...failureLines(failures, paint, columns));
@@ -91,12 +87,28 @@ function headline({ totals, failures }: Campaign, paint: Paint): string {
 }
 
 /** The mutants that the same seeds catch and miss. */
-function strengthLines(strength: Strength, seeds: number, columns: number): readonly string[] {
+export function strengthText(strength: Strength, seeds: number, columns: number): string {
   const { mutants, caught, missed, seeds: tried } = strength;
   const which = tried < seeds ? `the first ${tried} of these seeds` : "these seeds";
   const known = `${which} catch ${caught} of ${mutants} mutants`;
   const text = missed.length === 0 ? `${known}.` : `${known}; they miss ${missed.join(", ")}.`;
-  return wrapped(capitalized(text), columns - 3).map((line) => `  ${line}`);
+  return `${indented(capitalized(text), columns).join("\n")}\n`;
+}
+
+/** The first failure, while the campaign still runs. */
+export function earlyFailureText(failure: FailureReport, paint: Paint, columns: number): string {
+  return `${[...findingLines(failure, paint, columns), "The campaign goes on, and then shrinks a failure."].join("\n")}\n\n`;
+}
+
+function findingLines(failure: FailureReport, paint: Paint, columns: number): readonly string[] {
+  return [
+    `${paint("red", `Seed ${failure.seed}`)}${withPull(failure)}: ${failure.by}`,
+    ...indented(failure.detail, columns),
+  ];
+}
+
+function indented(text: string, columns: number): readonly string[] {
+  return text.split("\n").flatMap((line) => wrapped(line, columns - 3).map((part) => `  ${part}`));
 }
 
 function situationsText({ situations }: Totals): string {
@@ -138,8 +150,7 @@ function failureLines(failures: readonly FailureReport[], paint: Paint, columns:
   const [first, ...others] = failures;
   if (first === undefined) return [];
   const lines = [
-    `${paint("red", `Seed ${first.seed}`)}${withPull(first)}: ${first.by}`,
-    ...first.detail.split("\n").flatMap((line) => wrapped(line, columns - 3).map((part) => `  ${part}`)),
+    ...findingLines(first, paint, columns),
     ...faultLines(first.seed, first.faults),
     "",
     `  ${first.command}`,
