@@ -86,7 +86,8 @@ function format(settings: EventLogSettings): Values {
     replicas,
     acks,
     idempotent: settings.idempotent && acks === "all",
-    minIsr,
+    // A campaign may draw more, which a partition takes as all its replicas. A file must not ask for more.
+    minIsr: Math.min(minIsr, replicas),
     flushFirst,
     uncleanElections,
     eligibleLeaders,
