@@ -1,13 +1,12 @@
 /** Real programs read the text that Adrift generates, with awkward names in it. */
 
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { commandText } from "../controller/command-text.ts";
 import { commandOverSsh } from "../controller/cutters/hosts/ssh.ts";
-import { firstBootFiles } from "../controller/setup/cards/first-boot.ts";
 import { lacks } from "./parts.fixture.ts";
 
 let folder: string;
@@ -37,19 +36,6 @@ test("bash reads the words of a suggested command as they were", () => {
   ];
   const printed = execFileSync("bash", ["-c", `printf '%s\\0' ${commandText(words)}`], { encoding: "utf8" });
   expect(printed.split("\0").slice(0, -1)).toEqual(words);
-});
-
-test("the script of the first boot writes every line of a key file as text", () => {
-  const sshKey = "ssh-ed25519 AAAA it's $HOME `pwd` %s \\n\nKEYS\necho text\n";
-  const system = { kind: "firstrun", commandLine: "", configuration: "" } as const;
-  const files = firstBootFiles(system, { hostname: "pi-1", address: null, sshKey, card: "0" });
-  const script = String(files.find(({ path }) => path === "firstrun.sh")?.content);
-  // The rest of the script would change this machine.
-  const [, writing = ""] = /^install -d .*\n([\s\S]*)^chown /m.exec(script) ?? [];
-  mkdirSync(join(folder, ".ssh"));
-
-  expect(execFileSync("sh", ["-c", writing], { env: { home: folder }, encoding: "utf8" })).toBe("");
-  expect(readFileSync(join(folder, ".ssh", "authorized_keys"), "utf8")).toBe(sshKey);
 });
 
 test.skipIf(lacks("ssh"))("ssh reads the path of its shared connection as it is", () => {

@@ -17,7 +17,10 @@ const settings: CardSettings = {
   program: Buffer.from("program"),
   node: { packing: "xz", content: Buffer.from("node") },
   founds: true,
-  ssh: { hostKey: "private", authorizedKeys: ["ssh-ed25519 AAAAC3Nz adrift", "ssh-ed25519 AAAAC3Ny laptop\r\n"] },
+  ssh: {
+    hostKey: "private",
+    authorizedKeys: ["ssh-ed25519 AAAAC3Nz adrift", "ssh-ed25519 AAAAC3Ny it's $HOME `pwd` %s\r\n"],
+  },
   id: "0123456789abcdef0123456789abcdef",
   now: new Date(0),
 };
@@ -71,7 +74,7 @@ describe("the files of a board", () => {
   ] as const)("given the system %s, then all keys log in as %s, and the host key is among the keys", (kind, user) => {
     expect(Object.fromEntries(textsOf({ ...cloudInit, kind }))).toMatchObject({
       "adrift/user": `${user}\n`,
-      "adrift/authorized_keys": "ssh-ed25519 AAAAC3Nz adrift\nssh-ed25519 AAAAC3Ny laptop\n",
+      "adrift/authorized_keys": "ssh-ed25519 AAAAC3Nz adrift\nssh-ed25519 AAAAC3Ny it's $HOME `pwd` %s\n",
       "adrift/keys/ssh-host.key": "private",
     });
   });

@@ -56,7 +56,11 @@ test("given another timing and quota, then the board gets them; a quota that the
 });
 
 test.each([
-  ["quotaMegabytes: 16", "protocols: { redis: { maxmemoryMegabytes: 100 } }", /would not start.*does not fit into the quota/],
+  [
+    "quotaMegabytes: 16",
+    "protocols: { redis: { maxmemoryMegabytes: 100 } }",
+    /would not start.*does not fit into the quota/,
+  ],
   ["raft: { leaseReads: true }", "timing: sd-card", /cannot change while it has "leaseReads"/],
   ["raft: { leaseReads: true }", "quotaMegabytes: 128", /^null$/],
 ])("given a board with %s and a bench with %s, then the obstacle is %s", (own, wanted, obstacle) => {
