@@ -34,6 +34,7 @@ const directWriters = [
   // They write only fixed text, or share the terminal with another process of Adrift.
   "controller/benches/netns/enter.ts",
   "controller/benches/netns/relays.ts",
+  "controller/cli/campaign/watch.ts",
   "controller/cutters/leases/guardian.ts",
   "controller/cutters/leases/guardian-duty.ts",
   "device/board/broker-main.ts",
