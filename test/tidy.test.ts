@@ -64,6 +64,13 @@ describe("house rules", () => {
     expect(linesMatching(tests, /(?<!const )\bretr[y]: /)).toEqual([]);
   });
 
+  test("signals that may be combined come from abortedAfter, whose timer survives a garbage collection", () => {
+    const combining = code.filter(
+      ({ path, text }) => path.startsWith("controller/cutters/") || text.includes("AbortSignal.any("),
+    );
+    expect(linesMatching(combining, /AbortSignal\.timeout\(/)).toEqual([]);
+  });
+
   test("no file contains a to-do", () => {
     expect(linesMatching(files, /\b(?:TO[D]O|FI[X]ME)\b/)).toEqual([]);
   });

@@ -1,6 +1,10 @@
+import { once } from "node:events";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { CutterFailure } from "./cutter.ts";
-import { callDevice } from "./deadline.ts";
+import { abortedAfter, callDevice } from "./deadline.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -20,4 +24,15 @@ test("given a driver that never ends, then the call fails nevertheless", async (
   );
   await vi.advanceTimersByTimeAsync(6_000);
   await failure;
+});
+
+test("given a deadline that only a combined signal refers to, then it aborts after a garbage collection too", async () => {
+  vi.useRealTimers();
+  setFlagsFromString("--expose-gc");
+  const combined = AbortSignal.any([abortedAfter(20)]);
+  const aborted = once(combined, "abort");
+  await nextTurn();
+  runInNewContext("gc")();
+  await aborted;
+  expect(combined.reason.name).toBe("TimeoutError");
 });

@@ -39,6 +39,13 @@ export function callDevice<Value>(
   });
 }
 
+/** Like `AbortSignal.timeout`, whose signal never aborts if only `AbortSignal.any` refers to it and it is garbage collected. */
+export function abortedAfter(ms: number): AbortSignal {
+  const deadline = new AbortController();
+  setTimeout(() => deadline.abort(new DOMException("The operation timed out", "TimeoutError")), ms).unref();
+  return deadline.signal;
+}
+
 /** Closes a cutter, within a limited time. */
 export async function closeCutter(cutter: OpenCutter): Promise<void> {
   await callDevice(cutter.name, deviceMsMax.cutter, () => cutter.close()).catch(() => undefined);

@@ -2,6 +2,7 @@
 
 import type { Cable } from "../../hardware/bench.ts";
 import type { OpenCutter } from "./cutter.ts";
+import { abortedAfter } from "./deadline.ts";
 
 /** A cable and its cutter. */
 export type WatchedCable = { readonly cable: Cable; readonly cutter: OpenCutter };
@@ -25,7 +26,7 @@ export function watchLinks(
   async function follow({ cable, cutter }: WatchedCable): Promise<void> {
     let previous: boolean | null = null;
     while (!isEnded && cutter.hasLink !== undefined) {
-      const up = await cutter.hasLink(cable, AbortSignal.timeout(answerMsMax)).catch(() => null);
+      const up = await cutter.hasLink(cable, abortedAfter(answerMsMax)).catch(() => null);
       if (isEnded) return;
       if (previous !== null && up !== null && up !== previous) onChange(cable.name, up);
       previous = up ?? previous;

@@ -9,6 +9,7 @@
 import type { Cable, Cutter, Port } from "../../../hardware/bench.ts";
 import { type CircuitState, CutterFailure, type OpenCutter } from "../cutter.ts";
 import type { CommandHost, CutterContext } from "../cutter-context.ts";
+import { abortedAfter } from "../deadline.ts";
 import { circuitOf, deleteTable, dropsAtEnd, parseSets, ruleset } from "./firewall-rules.ts";
 
 /** A cable's end at a board, where packets can be dropped. */
@@ -104,7 +105,7 @@ export function openFirewallCutter(
     },
     /** Removes the table from boards without cuts. The boards heal remaining cuts when the leases expire. */
     async close() {
-      const signal = AbortSignal.timeout(closeMsMax);
+      const signal = abortedAfter(closeMsMax);
       const removals = [...called.values()].map(async (host) => {
         const { exists, incoming, outgoing } = await run(host, listScript, [], "", signal);
         if (exists && incoming.size + outgoing.size === 0) await run(host, changeScript, [], deleteTable, signal);

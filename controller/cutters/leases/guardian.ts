@@ -7,6 +7,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { thisProcess } from "../../../device/board/disk/process-identity.ts";
+import { abortedAfter } from "../deadline.ts";
 
 const program = fileURLToPath(new URL("./guardian-entry.mjs", import.meta.url));
 
@@ -30,8 +31,7 @@ export class Guardian {
     const guardian = new Guardian([ledgerFolder, JSON.stringify(await thisProcess())]);
     const { stdout } = guardian.#child;
     // A guardian that becomes ready later still finds all cuts in the ledger, so a timeout is not an error.
-    const isReady =
-      stdout === null ? Promise.resolve() : once(stdout, "data", { signal: AbortSignal.timeout(startMsMax) });
+    const isReady = stdout === null ? Promise.resolve() : once(stdout, "data", { signal: abortedAfter(startMsMax) });
     await isReady.catch(() => undefined);
     stdout?.destroy();
     return guardian;

@@ -7,7 +7,7 @@
 import { thisProcess } from "../../../device/board/disk/process-identity.ts";
 import { messageOf } from "../../../device/errors.ts";
 import { CutterFailure } from "../cutter.ts";
-import { callDevice, retry } from "../deadline.ts";
+import { abortedAfter, callDevice, retry } from "../deadline.ts";
 import { type LeaseTarget, type Ledger, type LedgerEntry, nameOf, renewEntry, renewEveryMs } from "./ledger.ts";
 
 /** Something that can be cut and healed: a cable, the messages from one board to another, or the power of a board. */
@@ -83,7 +83,7 @@ export class LeaseKeeper {
       try {
         await circuit.cut(this.#leaseMs, signal);
       } catch (error) {
-        await this.#heal(circuit, AbortSignal.timeout(circuit.callMsMax)).catch((second) => {
+        await this.#heal(circuit, abortedAfter(circuit.callMsMax)).catch((second) => {
           this.#log(`${circuit.label}: ${messageOf(second)}`);
         });
         throw error;

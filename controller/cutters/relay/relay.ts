@@ -8,7 +8,7 @@ import type { Cable, Cutter } from "../../../hardware/bench.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { type CircuitState, CutterFailure, type CutterIdentity, type OpenCutter } from "../cutter.ts";
 import type { CutterContext } from "../cutter-context.ts";
-import { callDevice, openMsMax, untilAborted } from "../deadline.ts";
+import { abortedAfter, callDevice, openMsMax, untilAborted } from "../deadline.ts";
 import { adriftFirmware } from "./relay-adrift.ts";
 import { standardFirmata } from "./relay-firmata.ts";
 import type { RelayProtocol } from "./relay-protocol.ts";
@@ -117,7 +117,7 @@ class Relays implements OpenCutter {
   /** Opens the port, waits until the board answers, and heals its cables. */
   async #start(): Promise<SerialConnection> {
     const port = await connectSerial(this.#serialPort, this.#protocol.baudRate);
-    const signal = AbortSignal.timeout(this.#protocol.startMsMax);
+    const signal = abortedAfter(this.#protocol.startMsMax);
     await this.#answerOf(this.#protocol.start(port, signal, this.#channels), port, signal);
     for (const channel of this.#channels) await this.#answerOf(this.#set(port, channel, 0, signal), port, signal);
     return port;

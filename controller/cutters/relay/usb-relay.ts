@@ -4,6 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { abortedAfter } from "../deadline.ts";
 import type { RelayProtocol } from "./relay-protocol.ts";
 import { ask, type SerialConnection } from "./serial-port.ts";
 
@@ -82,8 +83,7 @@ export function lcusBoard(): RelayProtocol {
 
   /** Asks twice, because noise on the line can look like one answer. */
   async function speaks(port: SerialConnection, tried: Dialect, channel: number, signal: AbortSignal) {
-    const once = () =>
-      read(port, tried, channel, AbortSignal.any([signal, AbortSignal.timeout(pauseMs + answerMsMax)]));
+    const once = () => read(port, tried, channel, AbortSignal.any([signal, abortedAfter(pauseMs + answerMsMax)]));
     return await once()
       .then(once)
       .then(
