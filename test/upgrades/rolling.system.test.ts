@@ -13,7 +13,7 @@ import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import { freePort } from "../../device/mqtt/free-port.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { lacksHistory, Release } from "./release.fixture.ts";
-import { boards, ReleaseRack } from "./release-rack.fixture.ts";
+import { boards, ReleaseRack, until } from "./release-rack.fixture.ts";
 import { useServices } from "./services.fixture.ts";
 import { ballast, releases } from "./stored.fixture.ts";
 
@@ -29,7 +29,6 @@ describe.skipIf(isSkipped).each(releases)("given a rack with the program, keys a
   let today: string;
   /** The sum that the key `count` must have. */
   let count = 0;
-  const snapshotsReceived: string[] = [];
   const lacksServices = name === "22ce4df" || name === "6f41f11";
   let readServices: () => Promise<object>;
 
@@ -38,9 +37,6 @@ describe.skipIf(isSkipped).each(releases)("given a rack with the program, keys a
     running = await ReleaseRack.start(release);
     if (!lacksServices) readServices = await useServices(running);
     client = await running.connect("observer");
-    client.onEvent((board, { happening }) => {
-      if (JSON.stringify(happening).includes('"snapshotReceived"')) snapshotsReceived.push(board);
-    });
     for (const [key, value] of ballast) await client.write(key, value);
     clients = new WorkingClients([await running.connect("anna", release.library), await running.connect("ben")]);
   });
@@ -68,13 +64,15 @@ describe.skipIf(isSkipped).each(releases)("given a rack with the program, keys a
 
   async function leaveBehind(board: string, leader: string): Promise<void> {
     await running.lead(leader);
-    snapshotsReceived.length = 0;
     count += await running.leaveBehind(board, client);
   }
 
+  /** Reads the flight recorder: the board may publish the event before a client has reconnected to the board's own broker. */
   async function expectSnapshotAt(board: string): Promise<void> {
     await running.awaitCaughtUp();
-    await expect.poll(() => snapshotsReceived).toContain(board);
+    const { boot } = await until(`${board} answers`, () => running.cluster.askTime(board));
+    const ofThisBoot = async () => (await running.cluster.flightOf(board)).filter((record) => record.boot === boot);
+    await expect.poll(async () => JSON.stringify(await ofThisBoot())).toContain('"snapshotReceived"');
   }
 
   it("then today's client sees the status of all boards", async () => {
