@@ -98,14 +98,17 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
     },
   );
 
-  /** Runs an experiment until it is valid. Its clients must have run on the boards. */
-  async function runOnBoards(name: string, text: string) {
+  /** Runs an experiment until it is valid, and `losing` has lost writes. Its clients must have run on the boards. */
+  async function runOnBoards(name: string, text: string, losing?: string) {
     writeFileSync(join(rack.hardware.folder, `${name}.yaml`), text);
-    const document = await runUntilValid(async () => {
-      const { out, err } = await rack.adrift("run", `${name}.yaml`, "--bench", "rack:./bench.yaml", "--json");
-      expect(out, err).not.toBe("");
-      return JSON.parse(out);
-    });
+    const document = await runUntilValid(
+      async () => {
+        const { out, err } = await rack.adrift("run", `${name}.yaml`, "--bench", "rack:./bench.yaml", "--json");
+        expect(out, err).not.toBe("");
+        return JSON.parse(out);
+      },
+      ({ services }) => losing === undefined || services[losing].lost > 0,
+    );
     const record = JSON.parse(readFileSync(join(rack.hardware.folder, document.run, "run.json"), "utf8"));
     expect([document.verdict, record]).toMatchObject(["valid", { format: 4, clientsOnBoards: true }]);
     return document;
@@ -117,8 +120,8 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
     ["log-acks-all", "event-log", false],
     ["cache-majority", "cache", false],
   ])("given %s, then the cut leader's own client loses writes to the %s: %s", async (name, service, loses) => {
-    const { services } = await runOnBoards(name, condensedExperiment(name));
-    expect(services[service].lost > 0).toBe(loses);
+    const { services } = await runOnBoards(name, condensedExperiment(name), loses ? service : undefined);
+    expect(services[service].lost > 0, JSON.stringify(services)).toBe(loses);
   });
 
   it.each(["lock", "election", "queue"])(
