@@ -27,6 +27,7 @@ import type { BoardClock } from "./board-clock.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { enabledPorts } from "./configuration/enabled-ports.ts";
 import { replicaOptionsOf } from "./configuration/replica-options.ts";
+import { FreeSpace } from "./disk/free-space.ts";
 import { wrapDisk } from "./disk/wrapped-disk.ts";
 import { Gateways } from "./gateways/gateways.ts";
 import { Links } from "./links/links.ts";
@@ -111,7 +112,8 @@ export class Board {
   constructor(settings: BoardSettings) {
     const { configuration, boot, keys, ownBroker, clock, handlers } = settings;
     this.#settings = settings;
-    this.#options = replicaOptionsOf(configuration, defaultsForHeap(usableHeapBytes()));
+    const { reserveBytes } = new FreeSpace(settings.logFolder, () => 0);
+    this.#options = replicaOptionsOf(configuration, defaultsForHeap(usableHeapBytes(), reserveBytes));
     this.#recorder = new ReplicaRecorder({
       nowUs: () => clock.monotonicUs(),
       record: (happening) => this.record(happening),

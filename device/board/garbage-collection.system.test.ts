@@ -3,7 +3,7 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
 /** Holds a state of 150 MB, and continues to write until the space for new objects has grown. */
-const program = `
+const programWith = (memoryBytes: number) => `
   import { setImmediate as nextTurn } from "node:timers/promises";
   import { getHeapSpaceStatistics } from "node:v8";
   import { adaptGarbageCollection } from "./garbage-collection.ts";
@@ -13,7 +13,7 @@ const program = `
   const state = [];
   const write = (place) => { state[place % 3_000] = JSON.parse(JSON.stringify("v".repeat(50_000))); };
 
-  adaptGarbageCollection();
+  adaptGarbageCollection(${memoryBytes});
   for (let count = 0; count < 3_000; count += 1) write(count);
   console.log(megabytesForNew() < 8 ? "small" : "large");
   for (let count = 0; megabytesForNew() < 8; count += 1) {
@@ -24,8 +24,14 @@ const program = `
   process.exit();
 `;
 
-test("given a board with a large state, then the space for new objects grows, so that garbage is collected less often", async () => {
-  const options = ["--import", "tsx", "--input-type=module", "--eval", program];
-  const { stdout } = await promisify(execFile)(process.execPath, options, { cwd: import.meta.dirname });
-  expect(stdout).toBe("small\nlarge\n");
-});
+test.each([
+  [430e6, "small"],
+  [900e6, "large"],
+])(
+  "given %d bytes of memory, then the space for new objects is %s at first, and large with a large state",
+  async (memory, first) => {
+    const options = ["--import", "tsx", "--input-type=module", "--eval", programWith(memory)];
+    const { stdout } = await promisify(execFile)(process.execPath, options, { cwd: import.meta.dirname });
+    expect(stdout).toBe(`${first}\nlarge\n`);
+  },
+);

@@ -14,6 +14,7 @@ import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { defaultConfigurationPath, readBoardConfiguration } from "./configuration/read-configuration.ts";
 import { provision } from "./disk/data-folder.ts";
 import { adaptGarbageCollection } from "./garbage-collection.ts";
+import { memoryBytesHere } from "./memory.ts";
 import type { Order, OrderReport } from "./orders.ts";
 import { createLog, type Log } from "./telemetry/log.ts";
 import { version } from "./version.ts";
@@ -31,7 +32,7 @@ const usage = `Usage: node board.mjs [--config FILE]
 `;
 
 async function main(): Promise<void> {
-  adaptGarbageCollection();
+  adaptGarbageCollection(memoryBytesHere());
   const options = readOptions();
   if (options === null) return;
   const configuration = readConfiguration(options.config);

@@ -10,12 +10,21 @@ test.each([
   ["a process with a small heap", 16_000, 148, "--max-old-space-size=900 --max_old_space_size=100", 24],
 ])("the default quota of %s follows from its memory", (_, memory, heapLimit, nodeOptions, megabytes) => {
   const limits = { memoryBytes: memory * mebibytes, heapLimitBytes: heapLimit * mebibytes, nodeOptions };
-  expect(Math.floor(defaultsForHeap(usableHeapBytes(limits)).quotaBytes / 1e6)).toBe(megabytes);
+  expect(Math.floor(defaultsForHeap(usableHeapBytes(limits), 0).quotaBytes / 1e6)).toBe(megabytes);
 });
 
 test.each([100e6, 215e6, 4_000e6])("two states, the log of a transfer and the answers fit into %d bytes", (heap) => {
-  const { quotaBytes, trailingBytesMax, answerBytesMax, raft } = defaultsForHeap(heap);
+  const { quotaBytes, trailingBytesMax, answerBytesMax, raft } = defaultsForHeap(heap, 0);
   const logBytes = 2 * Math.max(raft.logBytesMax, trailingBytesMax) + raft.uncommittedBytesMax;
   expect(2 * quotaBytes + logBytes + answerBytesMax).toBeLessThan(heap - 30e6);
   expect(quotaBytes).toBeGreaterThan(heap / 5);
+});
+
+test.each([
+  ["a board with 512 MB", 215, 128, 2],
+  ["a board with 2 GB", 930, 128, 9],
+  ["a large machine", 4_000, 128, 16],
+  ["a large machine with a disk of 64 MB", 4_000, 8, 2],
+])("%s takes a snapshot of a small state when the log has grown by what it has room for", (_, heap, disk, log) => {
+  expect(Math.round(defaultsForHeap(heap * mebibytes, disk * mebibytes).snapshotAfterBytes / mebibytes)).toBe(log);
 });

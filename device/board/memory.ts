@@ -26,11 +26,15 @@ export function usableHeapBytes({ memoryBytes, heapLimitBytes, nodeOptions }: Me
 /** The heap that a board needs for its code, its connections and the payloads on their way. */
 const baseBytes = 32_000_000;
 
+/** Fewer snapshots of a small state leave more time for clients and spare the card, but a start must read this much log. */
+const snapshotAfterBytesMax = 16 * 2 ** 20;
+
 /**
- * The default settings for a board with a heap of this size. The state gets a third, because it exists twice while a
- * snapshot is received, or while it is overwritten during a snapshot. The log and the stored answers share the last third.
+ * The default settings for a board with a heap of this size, and `logRoomBytes` of its disk for the log. The state gets a third of
+ * the heap, because it exists twice while a snapshot is received, or while it is overwritten during a snapshot. The log and the
+ * stored answers share the last third.
  */
-export function defaultsForHeap(heapBytes: number): ReplicaOptions {
+export function defaultsForHeap(heapBytes: number, logRoomBytes: number): ReplicaOptions {
   const { raft } = defaultReplicaOptions;
   const share = (parts: number): number => Math.floor(Math.max(heapBytes - baseBytes, baseBytes / 4) / parts);
   // The largest command must always fit.
@@ -38,6 +42,10 @@ export function defaultsForHeap(heapBytes: number): ReplicaOptions {
   return {
     ...defaultReplicaOptions,
     raft: { ...raft, uncommittedBytesMax, logBytesMax: Math.min(raft.logBytesMax, share(10)) },
+    snapshotAfterBytes: Math.max(
+      defaultReplicaOptions.snapshotAfterBytes,
+      Math.min(snapshotAfterBytesMax, share(100), Math.floor(logRoomBytes / 8)),
+    ),
     quotaBytes: share(3),
     answerBytesMax: share(20),
     replayBytesMax: share(3),

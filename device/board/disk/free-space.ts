@@ -32,6 +32,12 @@ export class FreeSpace {
     return leftBytes >= this.#reserveBytes ? "scarce" : "none";
   }
 
+  /** The part of the disk that stays free for Raft's log. */
+  get reserveBytes(): number {
+    this.#measure();
+    return this.#reserveBytes;
+  }
+
   /** The kernel has these numbers in memory, so the call does not wait for the card. */
   #measure(): void {
     this.#measuredMs = performance.now();
