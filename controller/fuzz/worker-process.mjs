@@ -1,6 +1,10 @@
 // The process of one worker of a campaign. It is a process because V8 aborts all threads when one runs out of memory.
 // The jobs run on a second thread, so that this one can pass on a request to stop, and notice an endless run.
+import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
+
+// The profile is flat, so compiling takes much of a short campaign. With less inlining it ends about a sixth earlier.
+setFlagsFromString("--max-inlined-bytecode-size-cumulative=200");
 
 const [entry, runMsMax] = [new URL(process.argv[2]), Number(process.argv[3])];
 const stop = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
