@@ -7,16 +7,10 @@ import { viewOf } from "./bytes.ts";
 
 /** The CRC-32C of `bytes` from `start` up to `end`, as an unsigned 32-bit number. */
 export function crc32c(bytes: Uint8Array, start: number, end: number): number {
-  let crc = -1;
-  let position = start;
-  // Eight bytes per step, each with its own table. For a few bytes, creating the view would take longer.
-  if (end - start >= 32) {
-    const view = viewOf(bytes);
-    for (const last = Math.min(end, bytes.length) - 8; position <= last; position += 8) {
-      crc = remainderOf(crc ^ view.getInt32(position, true), 1_024) ^ remainderOf(view.getInt32(position + 4, true), 0);
-    }
-  }
-  for (; position < end; position += 1) {
+  // For a few bytes, creating the view would take longer.
+  const stepsEnd = end - start < 32 ? start : start + ((Math.min(end, bytes.length) - start) & ~7);
+  let crc = stepsEnd > start ? continuedInSteps(-1, viewOf(bytes), start, stepsEnd, remainders) : -1;
+  for (let position = Math.max(start, stepsEnd); position < end; position += 1) {
     crc = wordAt(remainders, (crc ^ byteAt(bytes, position)) & 0xff) ^ (crc >>> 8);
   }
   return ~crc >>> 0;
@@ -61,14 +55,23 @@ function multiplied(one: number, other: number): number {
   return product;
 }
 
-/** The remainder of four bytes, lowest first. `table` is the position in `remainders` for the last of them. */
-function remainderOf(word: number, table: number): number {
-  return (
-    wordAt(remainders, table + 768 + (word & 0xff)) ^
-    wordAt(remainders, table + 512 + ((word >>> 8) & 0xff)) ^
-    wordAt(remainders, table + 256 + ((word >>> 16) & 0xff)) ^
-    wordAt(remainders, table + (word >>> 24))
-  );
+/** Eight bytes per step, each with its own table. Calls nothing, so that its speed does not depend on what V8 inlines. */
+function continuedInSteps(before: number, view: DataView, start: number, end: number, tables: Int32Array): number {
+  let crc = before | 0;
+  for (let position = start; position < end; position += 8) {
+    const low = crc ^ view.getInt32(position, true);
+    const high = view.getInt32(position + 4, true);
+    crc =
+      (tables[1_792 + (low & 0xff)] ?? 0) ^
+      (tables[1_536 + ((low >>> 8) & 0xff)] ?? 0) ^
+      (tables[1_280 + ((low >>> 16) & 0xff)] ?? 0) ^
+      (tables[1_024 + (low >>> 24)] ?? 0) ^
+      (tables[768 + (high & 0xff)] ?? 0) ^
+      (tables[512 + ((high >>> 8) & 0xff)] ?? 0) ^
+      (tables[256 + ((high >>> 16) & 0xff)] ?? 0) ^
+      (tables[high >>> 24] ?? 0);
+  }
+  return crc;
 }
 
 function remainderOfByte(byte: number): number {

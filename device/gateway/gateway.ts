@@ -83,7 +83,11 @@ export type BoardAddress = { readonly board: string; readonly host: string; read
 export type GatewayMessage = { readonly header: Json; readonly body: Uint8Array };
 
 /** A message and the board that it is for. */
-export type AddressedMessage = GatewayMessage & { readonly to: string };
+export type AddressedMessage = GatewayMessage & {
+  readonly to: string;
+  /** Returns the CRC-32C of a body, if the sender can do that without reading all of it. */
+  readonly bodyChecksum?: (body: Uint8Array) => number;
+};
 
 /** A request for a resource of an HTTP server. */
 export type HttpGet = {

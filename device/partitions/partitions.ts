@@ -68,7 +68,11 @@ export type PartitionsHost = {
 /** What the board must do for its partitions. */
 export type PartitionsEffects = {
   /** To other boards. They may be lost, but must not be repeated or overtake each other. */
-  readonly messages: readonly (PartitionsMessage & { readonly to: string })[];
+  readonly messages: readonly (PartitionsMessage & {
+    readonly to: string;
+    /** Returns the CRC-32C of a body without reading all of it. */
+    readonly bodyChecksum?: (body: Uint8Array) => number;
+  })[];
   /** For the machine `topics`. Their results are not needed, and they may be dropped: they are repeated until applied. */
   readonly commands: readonly TopicsCommand[];
   /** A query for the machine `topics`, to be sent to Raft's leader at once. Its result is not needed. */

@@ -32,18 +32,12 @@ const firstLineBytesMax = 512 * 1_024;
 const lineFeed = 0x0a;
 
 /** The ASCII text that precedes the body in a payload, with its line feed. */
-export function encodeGatewayHead({
-  from,
-  boot,
-  connection,
-  seq,
-  to,
-  protocol,
-  header,
-  body,
-}: GatewayEnvelope): string {
+export function encodeGatewayHead(
+  { from, boot, connection, seq, to, protocol, header, body }: GatewayEnvelope,
+  bodyChecksum = crc32c(body, 0, body.length),
+): string {
   const covered = `${toAsciiJson({ from, boot, connection, seq, to, protocol, header }).slice(1)}\n`;
-  return beginningWith(combineCrc32c(crc32cOfText(covered, 0), crc32c(body, 0, body.length), body.length)) + covered;
+  return beginningWith(combineCrc32c(crc32cOfText(covered, 0), bodyChecksum, body.length)) + covered;
 }
 
 /** Decodes only the first line of a payload, for displays. The checksum is not verified, since it covers the body too. */

@@ -162,12 +162,13 @@ export class Links {
   }
 
   /** Sends a gateway's message to a board's inbox, behind Raft's messages. It may be lost. */
-  sendToGateway(protocol: string, { to, header, body }: AddressedMessage): void {
+  sendToGateway(protocol: string, { to, header, body, bodyChecksum }: AddressedMessage): void {
     const link = this.#linkToPeer.get(to);
     if (link === undefined || !this.olderBoards.takesGatewayMessages(to)) return;
     const isQueued = link.gatewayOutbox.add(body.length, () => {
       const { from, boot, seq } = this.#origin();
-      const head = encodeGatewayHead({ from, boot, seq, connection: link.number, to, protocol, header, body });
+      const envelope = { from, boot, seq, connection: link.number, to, protocol, header, body };
+      const head = encodeGatewayHead(envelope, bodyChecksum?.(body));
       const payload = Buffer.concat([Buffer.from(head, "latin1"), body]);
       this.#count(link.connection.publish(this.#topics.gateway(to, from), payload));
     });

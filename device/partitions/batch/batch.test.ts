@@ -2,7 +2,8 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { joinBytes, viewOf } from "../../bytes.ts";
-import { checksumOf, fieldAt } from "./header.ts";
+import { crc32c } from "../../crc32c.ts";
+import { checksumOf, checksumOfBatches, fieldAt } from "./header.ts";
 import {
   type Batch,
   type BatchRecord,
@@ -248,3 +249,21 @@ function withAttributes(attributes: number, records = plainRecords): Uint8Array 
     view.setInt32(fieldAt.length, joined.length - fieldAt.leaderEpoch);
   }, joined);
 }
+
+describe("the checksum of consecutive batches", () => {
+  const batchWith = (valueBytes: number) =>
+    writeBatch([{ timestamp: 1, key: null, value: Uint8Array.from({ length: valueBytes }, (_, at) => 7 * at) }]);
+
+  test("is that of their bytes, for any mix of small and large ones", () => {
+    const property = fc.property(fc.array(fc.nat(9_000), { maxLength: 6 }), (sizes) => {
+      const bytes = joinBytes(sizes.map(batchWith));
+      expect(checksumOfBatches(bytes)).toBe(crc32c(bytes, 0, bytes.length));
+    });
+    fc.assert(property, seeded);
+  });
+
+  test("reveals a large batch that was damaged in the sender's memory", () => {
+    const damaged = batchWith(9_000).fill(0, 5_000, 5_010);
+    expect(checksumOfBatches(damaged)).not.toBe(crc32c(damaged, 0, damaged.length));
+  });
+});

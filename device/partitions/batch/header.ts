@@ -1,7 +1,7 @@
 /** The header of a record batch in Kafka's format 2. A batch is the same in requests, on disk and in responses. */
 
 import { int64At, setInt64, viewOf } from "../../bytes.ts";
-import { crc32c } from "../../crc32c.ts";
+import { combineCrc32c, crc32c } from "../../crc32c.ts";
 
 /** The size of a header. The records follow it. */
 export const batchHeaderBytes = 61;
@@ -121,6 +121,29 @@ export function* batchesIn(bytes: Uint8Array): Generator<Batch, void> {
 /** Whether the checksum of exactly one batch is right. It covers neither the base offset nor the leader epoch. */
 export function hasValidChecksum(batch: Uint8Array): boolean {
   return batch.length >= batchHeaderBytes && viewOf(batch).getUint32(fieldAt.checksum) === checksumOf(batch);
+}
+
+/** For a smaller batch, combining checksums takes longer than reading it. */
+const combinedBytesMin = 4_096;
+
+/**
+ * The CRC-32C of consecutive valid batches. It uses the checksums in large ones instead of reading their records, so it is
+ * wrong if one is damaged.
+ */
+export function checksumOfBatches(bytes: Uint8Array): number {
+  let [checksum, covered, end] = [0, 0, 0];
+  const coverUntil = (position: number, ofPart = crc32c(bytes, covered, position)): void => {
+    checksum = combineCrc32c(checksum, ofPart, position - covered);
+    covered = position;
+  };
+  for (const { bytes: batch } of batchesIn(bytes)) {
+    end += batch.length;
+    if (batch.length < combinedBytesMin) continue;
+    coverUntil(end - batch.length + fieldAt.attributes);
+    coverUntil(end, viewOf(batch).getUint32(fieldAt.checksum));
+  }
+  coverUntil(bytes.length);
+  return checksum;
 }
 
 /** The checksum that a batch must have. */

@@ -16,6 +16,7 @@ export {
   batchesIn,
   batchHeaderBytes,
   type Compression,
+  checksumOfBatches,
   hasValidChecksum,
   readBatchHeader,
   sequenceAfter,

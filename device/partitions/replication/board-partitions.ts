@@ -1,6 +1,7 @@
 /** All replicas of one board: routes requests and messages to their roles, and collects the effects. */
 
 import type { BoardNumber, Heartbeat, IsrChange, TopicsCommand } from "../../machine/topics/index.ts";
+import { checksumOfBatches } from "../batch/index.ts";
 import type {
   Batches,
   DeleteRecords,
@@ -218,7 +219,7 @@ export class BoardPartitions implements Partitions {
       this.#responders.get(follower) ??
       new Responder(follower, {
         leader: (name) => this.#roles.leaders.get(name),
-        send: (header, body) => this.#messages.push({ to, header, body }),
+        send: (header, body) => this.#messages.push({ to, header, body, bodyChecksum: checksumOfBatches }),
         onRead: (replica, offset, read) => this.#roles.onRead(replica, offset, read),
       });
     this.#responders.set(follower, responder);
