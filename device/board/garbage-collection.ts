@@ -15,12 +15,12 @@ const smallMemoryBytes = 800_000_000;
 const largeHeapBytes = 100_000_000;
 
 /** The garbage that may gather between two full collections, unless the board is small. It includes the bytes of messages. */
-const garbageBytesMax = 64_000_000;
+const garbageBytesMax = 32_000_000;
 
 /** Adapts the collector to the board's memory, and from then on to the size of its heap. */
 export function adaptGarbageCollection(memoryBytes: number): void {
   const isSmall = memoryBytes < smallMemoryBytes;
-  const garbageBytes = isSmall ? 0 : Math.min(garbageBytesMax, memoryBytes / 32);
+  const garbageBytes = isSmall ? 0 : garbageBytesMax;
   let isLarge = false;
 
   function adapt(): void {

@@ -22,8 +22,8 @@ test.each([100e6, 215e6, 4_000e6])("two states, the log of a transfer and the an
 
 test.each([
   ["a board with 512 MB", 215, 128, 2],
-  ["a board with 2 GB", 930, 128, 9],
-  ["a large machine", 4_000, 128, 16],
+  ["a board with 1 GB", 450, 128, 4],
+  ["a large machine", 4_000, 128, 8],
   ["a large machine with a disk of 64 MB", 4_000, 8, 2],
 ])("%s takes a snapshot of a small state when the log has grown by what it has room for", (_, heap, disk, log) => {
   expect(Math.round(defaultsForHeap(heap * mebibytes, disk * mebibytes).snapshotAfterBytes / mebibytes)).toBe(log);

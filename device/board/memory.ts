@@ -27,7 +27,7 @@ export function usableHeapBytes({ memoryBytes, heapLimitBytes, nodeOptions }: Me
 const baseBytes = 32_000_000;
 
 /** Fewer snapshots of a small state leave more time for clients and spare the card, but a start must read this much log. */
-const snapshotAfterBytesMax = 16 * 2 ** 20;
+const snapshotAfterBytesMax = 8 * 2 ** 20;
 
 /**
  * The default settings for a board with a heap of this size, and `logRoomBytes` of its disk for the log. The state gets a third of
