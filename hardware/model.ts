@@ -23,6 +23,8 @@ export type Bench = {
   readonly delays?: Delays | undefined;
   /** The size beyond which the state may not grow. Missing: what the smallest board's memory allows. */
   readonly quotaMegabytes?: number | undefined;
+  /** Whether learners' programs on a rack may use its network. */
+  readonly allowNetwork?: boolean | undefined;
   /** The protocols of other systems that boards serve, by name; `null`: closed. Missing: the kind of bench decides. */
   readonly protocols?: Readonly<Record<string, ProtocolChoice | null>> | undefined;
   readonly boards: readonly Board[];

@@ -67,6 +67,7 @@ export function resolveBench(file: BenchFile, fileName: string, problems: Proble
     ...(file.raft === undefined ? {} : { raft: file.raft }),
     ...resolveDelays(file),
     ...quota,
+    ...(file.allowNetwork === undefined ? {} : { allowNetwork: file.allowNetwork }),
     ...protocols,
     ...parts,
     ...panel,

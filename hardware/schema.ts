@@ -212,6 +212,7 @@ export const benchFile = z
     quotaMegabytes: count(1, 1_000_000, "of megabytes")
       .optional()
       .describe("The size beyond which the state may not grow; by default what the smallest board's memory allows"),
+    allowNetwork: z.boolean().optional().describe("Whether your own nodes may use a rack's network, with --network"),
     protocols: protocolsEntry.optional(),
     boards: z
       .union([count(1, 32, "of boards"), z.array(board).min(1).max(32)], {

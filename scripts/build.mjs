@@ -20,7 +20,7 @@ execFileSync(process.execPath, [compiler, "-p", join(root, "scripts/tsconfig.bui
 for (const room of ["device", "hardware", "sim", "controller"]) {
   cpSync(join(root, room), join(dist, room), { recursive: true, filter: isReadAtRunTime });
 }
-for (const documents of ["docs/labs", "docs/guide/own-node"]) {
+for (const documents of ["docs/labs", "docs/guide/own-node", "docs/guide/real-servers"]) {
   cpSync(join(root, documents), join(dist, documents), { recursive: true, filter: isForUsers });
 }
 await bundlePrograms(dist);

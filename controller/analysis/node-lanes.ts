@@ -1,4 +1,4 @@
-/** The states of learners' nodes over time. Nodes have roles only if they send the reports of a Raft. */
+/** The states of learners' nodes over time. Nodes have roles only if they report them. */
 
 import { reachability } from "../../hardware/graph.ts";
 import type { Bench } from "../../hardware/model.ts";
@@ -15,9 +15,9 @@ export type NodeSpan = {
   readonly isCutOff: boolean;
 };
 
-/** Whether the nodes report as a Raft. */
+/** Whether the nodes report as a Raft, or that their servers lead. */
 export function hasReports(events: readonly NodeEvent[]): boolean {
-  return events.some(({ kind }) => kind === "report");
+  return events.some(({ kind }) => kind === "report" || kind === "leads");
 }
 
 /** The numeric `term` of a message; 0 without one. */
@@ -70,12 +70,11 @@ class Lane {
 
   apply(event: Extract<NodeEvent, { readonly node: string }>): void {
     if (event.kind === "report") {
-      if (event.report.type !== "raft_role") return;
-      const { role, term } = event.report;
-      this.#active = role;
-      // A report may leave after its node was paused.
-      const isStopped = this.now.state === "paused" || this.now.state === "down";
-      this.change(event.atUs, isStopped ? { term } : { state: role, term });
+      if (event.report.type === "raft_role") this.#takeRole(event.atUs, event.report.role, event.report.term);
+      return;
+    }
+    if (event.kind === "leads" || event.kind === "follows") {
+      this.#takeRole(event.atUs, event.kind === "leads" ? "leader" : "follower", this.now.term);
       return;
     }
     if (event.kind === "starts") this.#active = this.#stateAtStart;
@@ -87,6 +86,13 @@ class Lane {
       fails: "down",
     } as const;
     this.change(event.atUs, { state: states[event.kind] });
+  }
+
+  #takeRole(atUs: number, role: BoardState, term: number): void {
+    this.#active = role;
+    // A report may leave after its node was paused.
+    const isStopped = this.now.state === "paused" || this.now.state === "down";
+    this.change(atUs, isStopped ? { term } : { state: role, term });
   }
 
   change(atUs: number, changed: Partial<Lane["now"]>): void {

@@ -42,7 +42,9 @@ function whyNot({ fault, line }: Occurrence, bench: Bench, isVirtualTime: boolea
     return [`${missed}: a program in real time has this machine's clock.`];
   }
   const boards = bench.boards.map(({ name }) => name);
-  const surroundings = { bench, view: { boards, leader: null, voters: boards }, random: createRandom(0), times: 0 };
+  // A run that finds no leader reports that itself.
+  const view = { boards, leader: boards[0] ?? null, voters: boards };
+  const surroundings = { bench, view, random: createRandom(0), times: 0 };
   const { effects } = effectsOf(fault, surroundings, faultActions);
   return effects.length === 0 ? [`${missed}: this bench has nothing that it could affect.`] : [];
 }

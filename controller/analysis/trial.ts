@@ -184,7 +184,10 @@ function judgeAvailability(calls: readonly Call[], demanded: number, stalls: Mac
 const storyLinesMax = 24;
 
 /** Finds the messages of the calls that contradict each other, and those that carried the missing element. */
-function explain({ calls, about }: Judged, { events, nodes }: TrialResult): Pick<JudgedTrial, "story" | "advice"> {
+function explain(
+  { calls, about }: Judged,
+  { events, nodes, hasNetwork }: TrialResult,
+): Pick<JudgedTrial, "story" | "advice"> {
   const flights = events.filter((event) => event.kind === "message");
   const shown = new Set<Flight>();
   for (const { client, invokedAtUs, request } of calls) {
@@ -195,7 +198,7 @@ function explain({ calls, about }: Judged, { events, nodes }: TrialResult): Pick
     const answer = flights.find(({ message: { dest, body } }) => dest === client && body.in_reply_to === id);
     for (const flight of [sent, answer]) if (flight !== undefined) shown.add(flight);
   }
-  if (about === undefined) return { story: inOrder(shown), advice: null };
+  if (about === undefined || hasNetwork === true) return { story: inOrder(shown), advice: null };
   const carriers = flights.filter((flight) => carries(flight, nodes, about));
   const last = calls.at(-1);
   const receiver = last?.isFinal === true ? last.node : null;
@@ -204,9 +207,11 @@ function explain({ calls, about }: Judged, { events, nodes }: TrialResult): Pick
   for (const flight of [...toReceiver.slice(0, storyLinesMax / 4), ...carriers]) {
     if (shown.size < storyLinesMax) shown.add(flight);
   }
+  // The bench ends all programs after the final requests.
+  const before = events.filter(({ atUs }) => atUs <= (last?.invokedAtUs ?? 0));
   return {
     story: inOrder(shown),
-    advice: receiver === null ? null : adviceFor(receiver, keyOf(about), hadItself, toReceiver, events),
+    advice: receiver === null ? null : adviceFor(receiver, keyOf(about), hadItself, toReceiver, before),
   };
 }
 

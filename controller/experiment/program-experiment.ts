@@ -27,6 +27,8 @@ export type ProgramExperiment = Pick<
   readonly operationsPerSecond: number;
   /** The mean travel time of a message between two nodes, in addition to that of a fast network. */
   readonly latencyUs: number;
+  /** Set if the nodes may use the network. Missing limits have their defaults. */
+  readonly network?: { readonly memoryMib: number | undefined; readonly startSeconds: number | undefined };
 };
 
 /** Whether the text of an `experiment.yaml` names a program. The text may be invalid. */
@@ -42,7 +44,8 @@ export function hasProgram(text: string): boolean {
  */
 export function parseProgramExperiment(text: string, fileName: string, origin: Origin = {}): ProgramExperiment {
   const { value: file, problems } = readYamlFile(text, fileName, experimentFile, origin);
-  const { program = [], workload = {} } = file;
+  const { program = [], workload = {}, memoryLimit: memoryMib, startLimit } = file;
+  const startSeconds = startLimit === undefined ? undefined : parseDurationUs(startLimit) / 1_000_000;
   const head = resolveHead(file, fileName, problems);
   const experiment = {
     ...head,
@@ -54,10 +57,11 @@ export function parseProgramExperiment(text: string, fileName: string, origin: O
     operationsPerSecond: workload.operationsPerSecond ?? defaultWorkload.operationsPerSecond,
     latencyUs: file.latency === undefined ? 0 : parseDurationUs(file.latency),
     faults: resolveFaults(file, head.durationUs, problems),
+    ...(file.network === true && { network: { memoryMib, startSeconds } }),
   };
   refuseSettings(file, problems);
   for (const [position, scheduled] of experiment.faults.entries()) {
-    refuseFault(scheduled, ["faults", position], problems);
+    refuseFault(scheduled, ["faults", position], file.network === true, problems);
   }
   checkSize(experiment, problems);
   problems.throwIfAny();
@@ -77,6 +81,9 @@ function resolveKind(written: string | undefined, problems: Problems): WorkloadN
 function refuseSettings(file: ExperimentFile, problems: Problems): void {
   for (const key of ["raft", "protocols"] as const) {
     if (file[key] !== undefined) problems.add([key], `"${key}" does not apply: your program runs instead of Raft.`);
+  }
+  for (const key of ["memoryLimit", "startLimit"] as const) {
+    if (file[key] !== undefined && file.network !== true) problems.add([key], `"${key}" needs "network: true".`);
   }
   if (file.expect !== undefined) {
     problems.add(["expect"], '"expect" does not apply to your own nodes: the workload determines what must hold.');
@@ -107,10 +114,10 @@ const refusals: { readonly [Kind in FaultKind]?: string } = {
   "demote-member": ownDecision,
 };
 
-function refuseFault({ fault }: ScheduledFault, path: Path, problems: Problems): void {
+function refuseFault({ fault }: ScheduledFault, path: Path, hasNetwork: boolean, problems: Problems): void {
   const why = refusals[fault.kind];
   if (why !== undefined) problems.add(path, `The fault "${fault.kind}" does not apply: ${why}.`);
-  else if ("target" in fault && isRole(fault.target)) {
+  else if ("target" in fault && isUnknownRole(fault.target, hasNetwork)) {
     const message =
       `The target "${formatTarget(fault.target)}" does not apply: ${ownDecision}. Write a name such as n0, "the next board", ` +
       "minority, majority or all.";
@@ -118,6 +125,7 @@ function refuseFault({ fault }: ScheduledFault, path: Path, problems: Problems):
   }
 }
 
-function isRole({ kind }: Target): boolean {
-  return kind === "leader" || kind === "follower" || isRoleName(kind);
+/** A node with a network can report that its server leads. */
+function isUnknownRole({ kind }: Target, hasNetwork: boolean): boolean {
+  return kind === "leader" || kind === "follower" ? !hasNetwork : isRoleName(kind);
 }

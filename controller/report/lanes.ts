@@ -159,7 +159,8 @@ function withTerms(names: readonly MarkName[], spans: readonly BoardSpan[], cell
   for (const { state, term, fromUs, isCutOff } of spans) {
     const text = ` term ${term} `;
     const start = Math.ceil(fromUs / cellUs) + 1;
-    if (state !== "leader" || isCutOff) continue;
+    // Real servers report no terms.
+    if (state !== "leader" || isCutOff || term === 0) continue;
     if (!names.slice(start - 1, start + text.length + 1).every((name) => name === "leader")) continue;
     if (start + text.length < signs.length) signs.splice(start, text.length, ...text);
   }

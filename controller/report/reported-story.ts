@@ -67,6 +67,9 @@ class Narrator {
   add(event: NodeEvent): void {
     if (event.kind === "starts")
       this.#nodes.set(event.node, { role: "follower", term: 0, logLength: 0, campaign: null });
+    if (event.kind === "leads") this.lines.push({ atUs: event.atUs, kind: "elected", text: `${event.node} leads.` });
+    if (event.kind === "follows")
+      this.lines.push({ atUs: event.atUs, kind: "board", text: `${event.node} no longer leads.` });
     if (event.kind !== "report") return;
     const { report, node, atUs } = event;
     const before = this.#nodes.get(node);

@@ -81,7 +81,7 @@ export function trialCaveats({
   const { faults, failure, interrupted } = result;
   const caveats = [...shortfallOf(result)];
   const isCut = faults.some(({ kind }) => cutKinds.has(kind));
-  if (isCut) {
+  if (isCut && result.hasNetwork !== true) {
     const lostAtCuts = countLostAtCuts(result);
     caveats.push(
       lostAtCuts > 0

@@ -37,7 +37,7 @@ export function trialText(
   const rule = steps.length > 0 || judged.violation !== null ? "See Figure 2 of the Raft paper. " : "";
   if (advice !== null) lines.push("", ...wrapped(rule + advice, columns - 1));
   if (result.failure === null && result.stage === undefined && figures.requests > 0)
-    lines.push("", ...costLines(figures));
+    lines.push("", ...costLines(figures, result));
   for (const caveat of trialCaveats(trial)) lines.push("", ...wrapped(caveat, columns - 1));
   return `${lines.join("\n")}\n`;
 }
@@ -58,18 +58,19 @@ function summaryOf({ result, judged, seed, runs }: ReportedTrial, figures: Figur
   const { requests, messagesBetweenNodes: messages } = figures;
   const parts = [
     `${count(requests, "request")} to ${count(result.nodes.length, "node")}: ${outcomesText(figures)}`,
-    `${count(messages, "message")} between nodes`,
+    ...(result.hasNetwork === true ? [] : [`${count(messages, "message")} between nodes`]),
     ...(runs > 1 ? [`run ${runs}, with seed ${seed}`] : []),
   ];
   return result.nodes.length === 0 ? "The program did not start as a node." : `${parts.join("; ")}.`;
 }
 
 /** The figures by which efficiency is graded, under names close to Maelstrom's. */
-function costLines(figures: Figures): readonly string[] {
+function costLines(figures: Figures, { hasNetwork }: TrialResult): readonly string[] {
   const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs } = figures;
   const spread = ({ median, max }: Quantiles) => `median ${milliseconds(median)}, maximum ${milliseconds(max)}`;
+  const messages = `${messagesPerOperation} for each request, among nodes and services; ${allMessagesPerOperation} with those of clients`;
   return [
-    `  msgs-per-op      ${messagesPerOperation} for each request, among nodes and services; ${allMessagesPerOperation} with those of clients`,
+    ...(hasNetwork === true ? [] : [`  msgs-per-op      ${messages}`]),
     ...(requestLatencyMs === null ? [] : [`  request latency  ${spread(requestLatencyMs)}`]),
     ...(stableLatencyMs === null
       ? []

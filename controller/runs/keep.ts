@@ -113,7 +113,7 @@ type RunEnding = {
 function recordOf({ concluded, files, source, seed, startedAt, shell }: RunEnding): RunRecord {
   const { experiment, bench, run, chronicle } = concluded;
   const record = {
-    format: chronicle.targetWaits.length > 0 || "clientsOnBoards" in run ? 4 : 1,
+    format: chronicle.targetWaits.length > 0 || "clientsOnBoards" in run || "allowNetwork" in bench ? 4 : 1,
     experiment: experiment.name,
     bench: bench.name,
     experimentFile: basename(files.experimentFile.name),

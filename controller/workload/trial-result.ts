@@ -56,6 +56,8 @@ export type TrialResult = {
   readonly isCostly?: true;
   /** Set if the failure is that the nodes sent too many messages in a time. */
   readonly isFlooded?: true;
+  /** Set if the nodes used the network themselves. That traffic is not among the events. */
+  readonly hasNetwork?: true;
   /** Missing in real time. */
   readonly isVirtualTime?: true;
   /** Missing unless the trial was a run of a stage. */

@@ -50,6 +50,8 @@ export type NodeEvent =
   | Flight
   | ReportEvent
   | { readonly kind: "starts" | "dies" | "pauses" | "resumes"; readonly atUs: number; readonly node: string }
+  /** A node with a network has reported that its server leads, or no longer does. */
+  | { readonly kind: "leads" | "follows"; readonly atUs: number; readonly node: string }
   | { readonly kind: "fails"; readonly atUs: number; readonly node: string; readonly error: unknown }
   /** `direction`: the only one that is cut, if not both. */
   | { readonly kind: "cut"; readonly atUs: number; readonly cable: string; readonly direction?: CutDirection }

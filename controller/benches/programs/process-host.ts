@@ -10,7 +10,7 @@ import type { LogFile } from "../local/log-file.ts";
 import type { Warden } from "../local/warden.ts";
 import { parseMessage } from "./parse-message.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
-import { forStart, forTurn, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
+import { type Allowance, forStart, forTurn, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
 import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "./trial-types.ts";
 
 /** The dependencies of a process host. */
@@ -22,6 +22,12 @@ export type HostTools = {
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
   /** Called with each state that a node saves in real time, as the text that its next start must get as `saved`. */
   readonly onSave?: (state: string) => void;
+  /** Called when a node reports whether its server leads. */
+  readonly onLeader?: (leads: boolean) => void;
+  /** Further fields of `init`. */
+  readonly initFields?: Body | undefined;
+  /** Default: `forStart`. */
+  readonly startAllowance?: Allowance | undefined;
   /** Whether the start and the turns have no time limit, as needed for debugging. */
   readonly isPatient?: boolean;
 };
@@ -108,7 +114,7 @@ export class ProcessHost implements Host {
   #setLimit(begun: BegunTurn): void {
     const explain = (overrun: Overrun) =>
       this.#hasAnswered ? lateTurn(begun, overrun) : lateStart(begun.node, overrun);
-    if (begun.isFirst) this.#process.setLimit(forStart, explain);
+    if (begun.isFirst) this.#process.setLimit(this.#tools.startAllowance ?? forStart, explain);
     else if (this.#keepsTurns) this.#process.setLimit(forTurn, explain);
   }
 
@@ -117,7 +123,8 @@ export class ProcessHost implements Host {
     const state = typeof saved === "string" ? parseExact(saved) : null;
     // A program that has never saved gets Maelstrom's plain `init`.
     const additions = this.#keepsTurns ? { turns: true, seed, saved: state } : state === null ? {} : { saved: state };
-    return { src: initiator, dest: id, body: { type: "init", msg_id: 1, node_id: id, node_ids: ids, ...additions } };
+    const body = { type: "init", msg_id: 1, node_id: id, node_ids: ids, ...additions, ...this.#tools.initFields };
+    return { src: initiator, dest: id, body };
   }
 
   #receive(line: string): void {
@@ -157,6 +164,7 @@ export class ProcessHost implements Host {
   #receiveForBench(body: Body): void {
     if (typeof body["obstacle"] === "string") this.#fail(new OutsideWorld(body["obstacle"]));
     if (body.type === "save") this.#save(body);
+    if (body.type === "leader") this.#noteLeader(body);
     if (body.type !== "turn") return;
     const wake: unknown = body["wake"] ?? null;
     const askedMs = wake instanceof ExactNumber ? Number(wake.text) : wake;
@@ -171,6 +179,13 @@ export class ProcessHost implements Host {
     // The state is saved as a text, so that its numbers keep their digits.
     const save = "save" in body ? stringifyExact(body["save"]) : this.#open?.save;
     this.#end({ messages, wakeMs, ...(save !== undefined && { save }) });
+  }
+
+  #noteLeader({ leads }: Body): void {
+    const { onLeader } = this.#tools;
+    if (onLeader === undefined) return;
+    if (typeof leads === "boolean") onLeader(leads);
+    else this.#fail(new NodeFailure(`${this.#start.id} sent bench "leader", whose "leads" must be true or false.`));
   }
 
   /** Lines are read in order, so the state is safe before any later message leaves. */

@@ -35,7 +35,12 @@ export type TrialSettings = {
   readonly onMessage?: MessageLog | undefined;
   /** Replaces the load and the faults. The bench must have a cable between every two nodes. */
   readonly stageCase?: StageCase;
+  /** Set if the nodes may use their boards' cables themselves. */
+  readonly network?: NetworkLimits | undefined;
 };
+
+/** The limits of a node that starts a server. Missing: the default. */
+export type NetworkLimits = { readonly memoryMib?: number | undefined; readonly startSeconds?: number | undefined };
 
 /** The travel time of messages between nodes, in addition to that of a fast network. */
 export type Latency = { readonly meanMs: number; readonly distribution: LatencyDistribution };

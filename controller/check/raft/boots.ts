@@ -80,7 +80,7 @@ export function reportsOf(nodes: readonly string[], events: readonly NodeEvent[]
       const step = { event, boot, termMin: 0, termMax: 0, role: null, isLogSettled: true, isRestoring: false };
       boot.steps.push(step);
       steps.push(step);
-    } else if (event.kind !== "pauses" && event.kind !== "resumes") {
+    } else if (event.kind === "starts" || event.kind === "dies" || event.kind === "fails") {
       boot.endUs = Math.min(boot.endUs, atUs);
     }
   }

@@ -76,10 +76,7 @@ function checkEnd(
     const add = element.adds.find(({ call }) => call.outcome === "ok");
     const read = add === undefined ? element.firstRead : undefined;
     const why = read === undefined ? `${add?.call.node} acknowledged it` : `${read.node} had returned it`;
-    const where = finals.size > 1 ? ", counted on each node" : "";
-    const reason =
-      `${final.node} does not have ${element.key} in the end, although ${why}. ` +
-      `${missing.length === 1 ? "Everything else arrived" : `${missing.length} elements are missing${where}`}.`;
+    const reason = `${final.node} does not have ${element.key} in the end, although ${why}. ${extentOf(missing, finals.size)}.`;
     const changes = [...element.adds, ...element.removes].map(callOf);
     return overdue(name, reason, [...changes, read ?? final, final], element.value);
   }
@@ -96,6 +93,13 @@ function checkEnd(
     return (remove === undefined ? broken : overdue)(name, reason, shown, element.value);
   }
   return kept(name, `In the end, each of ${finals.size} nodes has all ${required} elements that it must have.`);
+}
+
+function extentOf(missing: readonly Wrong[], nodeCount: number): string {
+  if (missing.length === 1) return "Everything else arrived";
+  const { size } = new Set(missing.map(({ element }) => element));
+  if (missing.length < size * nodeCount) return `${missing.length} elements are missing, counted on each node`;
+  return size === 1 ? "No node has it" : `${size} elements are lost: no node has them`;
 }
 
 type Element = {

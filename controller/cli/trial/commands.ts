@@ -35,6 +35,7 @@ const notInStages = [
   "latency",
   "latencyDist",
   "availability",
+  "network",
 ];
 
 /** Adds `adrift test`. */
@@ -69,6 +70,13 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     )
     .option("--latency <ms>", "the mean travel time of messages between nodes", numberFrom(0, 100_000, "ms"), 0)
     .option("--latency-dist <name>", distributions.join(", "), oneOf(distributions), "constant")
+    .option("--network", "let nodes use their boards' cables, to run real servers; on netns benches and racks")
+    .option("--memory-limit <MiB>", "with --network: the memory of a node and its server", wholeNumber(16, 1_000_000))
+    .option(
+      "--start-limit <seconds>",
+      "with --network: how long a node may take to answer init (default: 30)",
+      numberFrom(1, day, "s"),
+    )
     .option("--topology <name>", "the neighbours that broadcast suggests", oneOf(topologyNames), "grid")
     .option(
       "--availability <fraction>",

@@ -43,6 +43,14 @@ export function findNodeBench(
   return { kind, file: file ?? { name: "own-nodes.yaml", text }, nodes: null };
 }
 
+/** For nodes that use the network themselves. @throws {UserError} if the bench cannot cut that traffic */
+export function requireCables({ kind }: NodeBench): void {
+  if (kind === "netns" || kind === "rack") return;
+  throw new UserError(
+    `A ${kind} bench cannot cut the traffic of nodes that use the network themselves. Add "--bench netns", which needs Linux and sudo, or use a rack.`,
+  );
+}
+
 /** The nodes and their cables: those of the bench or, without one, a cable between every two nodes. */
 export function benchOfNodes(file: TextFile | null, nodes: Nodes): Bench {
   if (file === null) return meshBench(nodes ?? nodeCountDefault);

@@ -4,11 +4,13 @@ import { resolve } from "node:path";
 import { parseBench } from "../../../hardware/bench.ts";
 import { packModule } from "../../benches/programs/boards/bundles.ts";
 import { faultsOnBoards, stepsOnBoards } from "../../benches/programs/boards/nemesis.ts";
+import { directBench, networkProblem } from "../../benches/programs/boards/network.ts";
 import type { Shipment } from "../../benches/programs/boards/protocol.ts";
 import { packCommand } from "../../benches/programs/boards/shipment.ts";
 import { systemProblems } from "../../benches/system-limits.ts";
 import { problemsOf } from "../../experiment/feasibility/problems.ts";
 import { cablesToPull } from "../../experiment/feasibility/rehearse.ts";
+import type { Fault } from "../../experiment/model.ts";
 import { type BoardBench, onBoards } from "../../runs/board-trials.ts";
 import { loadProgram } from "../../runs/load-program.ts";
 import { requirePerson } from "../../runs/real-time.ts";
@@ -44,6 +46,8 @@ export async function planOnBoards(
   const chosen = { kind, benchFile, bench: parseBench(benchFile.text, benchFile.name) };
   const simulated = planOf(onBoards(await pack(given), chosen, shell));
   const plan = { ...simulated, settings: { ...simulated.settings, bench: chosen.bench } };
+  const problem = plan.settings.network && networkProblem(kind, chosen.bench, benchFile.name);
+  if (problem) throw new UserError(problem);
   checkFaults(plan, chosen);
   const ended = kind === "netns" ? await enterNamespace(null) : null;
   return ended === null ? plan : { ended };
@@ -61,7 +65,8 @@ async function pack({ words, bin, folder }: ProgramWords): Promise<Shipment> {
   return packCommand([isChecked ? findCommand(bin, words, folder).file : name, ...args], folder);
 }
 
-function checkFaults({ settings, firstSeed, runs }: TrialPlan, { kind, bench }: BoardBench): void {
+function checkFaults({ settings, firstSeed, runs }: TrialPlan, { kind, bench: wired }: BoardBench): void {
+  const bench = settings.network === undefined ? wired : directBench(wired);
   if (settings.latency.meanMs > 0)
     throw new UserError(`The cables of a ${kind} bench have their own latency: give none.`);
   const kinds = [...settings.faults, ...settings.steps.map(({ occurrence }) => occurrence.fault.kind)];
@@ -74,10 +79,10 @@ function checkFaults({ settings, firstSeed, runs }: TrialPlan, { kind, bench }: 
   const seeds = Array.from({ length: Math.min(runs, seedsCheckedMax) }, (_, run) => firstSeed + run);
   const steps = seeds.flatMap((seed) => stepsOnBoards({ ...settings, seed }));
   const faults = [...new Set(steps.map(({ occurrence }) => occurrence.fault))];
-  const [problem] = faults.flatMap((fault) => [
-    ...problemsOf(fault, bench, kind).messages,
-    ...systemProblems(fault, kind),
-  ]);
+  const needsCutter = ({ kind }: Fault) => kind !== "one-way" || settings.network === undefined;
+  const [problem] = faults
+    .filter(needsCutter)
+    .flatMap((fault) => [...problemsOf(fault, bench, kind).messages, ...systemProblems(fault, kind)]);
   if (problem !== undefined) throw new UserError(problem);
   requirePerson(cablesToPull({ faults: faults.map((fault) => ({ fault })) }, bench, kind));
 }

@@ -32,6 +32,9 @@ export type TestOptions = {
   readonly nemesisInterval?: number;
   readonly latency: number;
   readonly latencyDist: LatencyDistribution;
+  readonly network?: true;
+  readonly memoryLimit?: number;
+  readonly startLimit?: number;
   readonly topology: TopologyName;
   readonly availability?: number;
   readonly consistencyModels?: readonly ConsistencyModel[];

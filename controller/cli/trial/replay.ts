@@ -113,6 +113,12 @@ async function replayOne(
 ): Promise<ExitStatus> {
   const { record } = trial;
   const options = record.options as Partial<TestOptions>;
+  const { experiment: file } = trial;
+  if ((options.network ?? (file && parseProgramExperiment(file.text, file.name, file).network)) != null) {
+    throw new UserError(
+      "The nodes of this run used the network, which is not recorded, so none can be repeated alone.",
+    );
+  }
   const folder = resolve(shell.folder, record.programFolder ?? "");
   const events = parseLines<NodeEvent>(trial, "events");
   const ids = [...new Set(events.flatMap((event) => (event.kind === "starts" ? [event.node] : [])))];

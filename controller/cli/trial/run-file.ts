@@ -14,7 +14,7 @@ import { type ExitStatus, type Shell, UserError } from "../../shell.ts";
 import { asOneLine } from "../../terminal.ts";
 import { workloads } from "../../workload/index.ts";
 import type { RunOptions } from "../options.ts";
-import { benchOfNodes, findNodeBench } from "./find-bench.ts";
+import { benchOfNodes, findNodeBench, requireCables } from "./find-bench.ts";
 import { runPlan } from "./run-plan.ts";
 import { usualWorkloadSettings } from "./settings.ts";
 import { planFor } from "./test.ts";
@@ -26,6 +26,7 @@ export async function runProgramFile(shell: Shell, file: TextFile, options: RunO
   refuseOptions(options);
   const experiment = parseProgramExperiment(file.text, file.name);
   const bench = findNodeBench(options.bench, experiment.nodeCount, shell.folder, experiment.bench);
+  if (experiment.network !== undefined) requireCables(bench);
   const folder = dirname(resolve(shell.folder, file.name));
   const seed = options.seed ?? experiment.seed ?? randomInt(1, randomSeedMax);
   const placed = bench.nodes === null ? { ...experiment, nodeCount: null } : experiment;
@@ -88,6 +89,7 @@ export function planOfFile(
     faults: [],
     steps: planExperiment(experiment),
     faultIntervalUs: 0,
+    network: experiment.network,
   };
   return { settings, demands: { ...settings, availability: null }, program, firstSeed: seed, runs: 1, isReal: false };
 }

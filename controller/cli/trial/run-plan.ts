@@ -17,7 +17,7 @@ import { statusOf } from "../status.ts";
 import { repetitionOf } from "./stage.ts";
 
 /** How a plan is shown and stored. */
-export type PlanOutput = Omit<TrialInputs, "startedAt" | "logFolder"> & {
+export type PlanOutput = Omit<TrialInputs, "startedAt" | "logFolder" | "allowNetwork"> & {
   readonly json: boolean;
   /** Whether to print what nodes write to standard error. */
   readonly showsErrors: boolean;
@@ -67,7 +67,8 @@ export async function runPlan(
   const finished = await runTrials(plan, watcher, (trials, logFolder) => {
     bar.clear();
     const { options } = repetitionOf(trials.result, inputs.words, inputs.options) ?? inputs;
-    kept.folder = keepTrial(trials, { ...inputs, options, startedAt, logFolder }, shell);
+    const { allowNetwork } = plan.settings.bench;
+    kept.folder = keepTrial(trials, { ...inputs, options, startedAt, logFolder, allowNetwork }, shell);
   });
   const repeat = repetitionOf(finished.result, inputs.words, inputs.options)?.command ?? null;
   if (json) {

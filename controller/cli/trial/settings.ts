@@ -36,7 +36,14 @@ export function settingsOf(
     latency,
     faults: options.nemesis,
     faultIntervalUs: Math.round((options.nemesisInterval ?? Math.min(10, options.timeLimit / 4)) * 1_000_000),
+    network: networkOf(options),
   };
+}
+
+function networkOf({ network, memoryLimit, startLimit }: TestOptions): TrialSettings["network"] {
+  if (network === true) return { memoryMib: memoryLimit, startSeconds: startLimit };
+  if ((memoryLimit ?? startLimit) === undefined) return undefined;
+  throw new UserError("--memory-limit and --start-limit are for nodes that start a server: add --network.");
 }
 
 /** The number of nodes or their names; `null` if no option gives them. */

@@ -5,7 +5,7 @@ import type { TextFile } from "../../ready.ts";
 import { loadProgram } from "../../runs/load-program.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../runs/trials.ts";
 import type { ExitStatus, Shell } from "../../shell.ts";
-import { findNodeBench, type NodeBench } from "./find-bench.ts";
+import { findNodeBench, type NodeBench, requireCables } from "./find-bench.ts";
 import { findCommand, isModule } from "./find-program.ts";
 import { nodeNamesOf } from "./node-names.ts";
 import type { ProgramWords } from "./on-boards.ts";
@@ -26,6 +26,7 @@ export async function test(
   const { testCount, ...others } = given;
   const options = { ...others, runs: testCount ?? given.runs, nodeNames: nodeNamesOf(given, shell.folder) };
   const found = findNodeBench(options.bench, nodesOf(options), shell.folder);
+  if (options.network === true) requireCables(found);
   const bench = found.file;
   const plan = await planFor(shell, found, { words, bin: options.bin, folder: shell.folder }, (program) =>
     planOf(program, options, bench, found.nodes),

@@ -235,6 +235,11 @@ export const experimentFile = z
       .optional()
       .describe("With `program`: the number of nodes, n0, n1 and so on. 5 by default"),
     latency: duration.optional().describe("With `program`: the mean travel time of a message between two nodes"),
+    network: z.boolean().optional().describe("With `program`: whether nodes may use their boards' cables themselves"),
+    memoryLimit: wholeNumber(16, 1_000_000).optional().describe("With `network`: the MiB for a node and its server"),
+    startLimit: duration
+      .optional()
+      .describe("With `network`: how long a node may take to answer `init`. 30s by default"),
     duration: duration.describe("How long clients work; then everything is healed"),
     seed: wholeNumber(0, 4_294_967_295).optional().describe("The seed of simulated runs; random by default"),
     workload: workload.optional(),

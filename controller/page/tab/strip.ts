@@ -138,7 +138,7 @@ function drawBar({ canvas, theme, fontSize, only }: Drawing, span: FilmSpan, { f
   }
   canvas.fillStyle = colour;
   canvas.fillRect(from, top, to - from, barHeight);
-  const text = only?.hasTerms === false ? "leads" : `leads in term ${span.term}`;
+  const text = only?.hasTerms === false || span.term === 0 ? "leads" : `leads in term ${span.term}`;
   canvas.font = font(fontSize, 700);
   const left = Math.max(from, 0) + 18;
   if (left + canvas.measureText(text).width > to - 40) return;

@@ -3,10 +3,13 @@
 import { messageOf } from "../../../../device/errors.ts";
 import { createRandom } from "../../../../device/random.ts";
 import { type Cable, controllerNode, reachability } from "../../../../hardware/bench.ts";
-import { BenchFailure, type ExperimentBench } from "../../../bench.ts";
+import { BenchFailure, type ClusterView, type ExperimentBench } from "../../../bench.ts";
 import type { BenchAction } from "../../../bench-action.ts";
+import { targetWaitUsMax } from "../../../experiment/agenda.ts";
 import { createFaultInjector, type FaultInjector } from "../../../experiment/fault-injector.ts";
-import type { Step } from "../../../experiment/schedule.ts";
+import { Roles } from "../../../experiment/roles.ts";
+import type { Occurrence, Step } from "../../../experiment/schedule.ts";
+import { Targets } from "../../../experiment/targets.ts";
 import { faultActions } from "../../../planner/fault-actions.ts";
 import { faultSentence, healSentence } from "../../../report/fault-words.ts";
 import { capitalized } from "../../../words.ts";
@@ -14,6 +17,7 @@ import type { NodeFault } from "../../../workload/trial-result.ts";
 import { ActionQueue } from "../../action-queue.ts";
 import { AgentRefusal } from "../../agents/remote-agent.ts";
 import { HardwareWatch, returnWithinUs } from "../../hardware-watch.ts";
+import { directActions, directBench } from "./network.ts";
 import type { Outage, Recording } from "./recording.ts";
 import type { RemoteNode } from "./remote-node.ts";
 import { completed, type Waiting } from "./waiting.ts";
@@ -24,6 +28,8 @@ export type BoardFaultParts = Waiting & {
   readonly nodes: readonly RemoteNode[];
   readonly seed: number;
   readonly recording: Recording;
+  /** Whether the nodes use the network themselves, instead of brokers. */
+  readonly isDirect: boolean;
   /** Called with a sentence when a fault begins or ends. */
   notify(sentence: string): void;
 };
@@ -40,6 +46,7 @@ const relaunchEveryUs = 1_000_000;
 export class BoardFaults {
   readonly #parts: BoardFaultParts;
   readonly #injector: FaultInjector;
+  readonly #targets: Targets;
   readonly #hardware: HardwareWatch;
   readonly #actions = new ActionQueue((action) => this.#carryOut(action));
   /** By the number of an occurrence, or the name of a cable or board that was observed. */
@@ -53,9 +60,11 @@ export class BoardFaults {
   #starts = 0;
 
   constructor(parts: BoardFaultParts) {
-    const { bench, seed, nowUs } = parts;
+    const { bench, seed, nowUs, isDirect } = parts;
+    const [planned, planner] = isDirect ? [directBench(bench.bench), directActions] : [bench.bench, faultActions];
     this.#parts = parts;
-    this.#injector = createFaultInjector(bench.bench, createRandom(seed).fork("faults"), faultActions);
+    this.#injector = createFaultInjector(planned, createRandom(seed).fork("faults"), planner);
+    this.#targets = new Targets(planned, planner, this.#injector, new Roles(undefined, false));
     this.#hardware = new HardwareWatch(bench, this.#injector, nowUs);
   }
 
@@ -77,8 +86,8 @@ export class BoardFaults {
   /** Resolves when a person or the hardware has carried out the step. @throws {BenchFailure} if that fails */
   async perform(step: Step): Promise<void> {
     const { id, fault, endUs } = step.occurrence;
-    const boards = this.#parts.nodes.map(({ name }) => name);
-    const { actions, targets } = this.#injector.perform(step, { boards, leader: null, voters: boards });
+    if (step.kind === "begin") await this.#awaitRole(step.occurrence);
+    const { actions, targets } = this.#injector.perform(step, this.#targets.viewFor(fault, this.#view));
     await this.#carryOutAll(actions, step.kind !== "turn");
     if (step.kind === "begin" && targets.length > 0) {
       this.#begin(id, fault.kind, faultSentence(fault, targets), healSentence(fault, targets));
@@ -135,6 +144,24 @@ export class BoardFaults {
       }
       this.#outages.push({ fromUs, toUs: atUs });
     }
+  }
+
+  get #view(): ClusterView {
+    const boards = this.#parts.nodes.map(({ name }) => name);
+    return { boards, leader: this.#parts.recording.leader, voters: boards };
+  }
+
+  /** Waits until a node has the role that a fault aims at. @throws {BenchFailure} if none gets it */
+  async #awaitRole(occurrence: Occurrence): Promise<void> {
+    const { fault, line } = occurrence;
+    const role = "target" in fault ? fault.target.kind : null;
+    if (role !== "leader" && role !== "follower") return;
+    const hasTarget = () => this.#view.leader !== null && this.#targets.lackOf(occurrence, this.#view) !== "role";
+    if (await this.#parts.until(hasTarget, targetWaitUsMax)) return;
+    throw new BenchFailure(
+      `The fault "${fault.kind}" of line ${line} did not happen: for ${targetWaitUsMax / 1_000_000} s there was no ${role} ` +
+        'that it could affect. Does a node send bench {"type":"leader","leads":true} when its server leads?',
+    );
   }
 
   /** Whether the steps' cuts leave the controller a view of this cable. Otherwise it only seems to be cut. */
@@ -201,6 +228,11 @@ export class BoardFaults {
       case "cut":
       case "heal":
         await this.#switchCable(action);
+        return;
+      case "withhold":
+      case "deliver":
+        if (this.#parts.isDirect) this.#node(action.from).setDropping(action.to, action.kind === "withhold");
+        else await this.#command(action);
         return;
       default:
         await this.#command(action);

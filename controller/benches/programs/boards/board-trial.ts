@@ -21,7 +21,8 @@ import { NodeFailure, type TrialSettings } from "../trial-types.ts";
 import { BoardClients } from "./board-clients.ts";
 import { BoardFaults } from "./board-faults.ts";
 import { stepsOnBoards } from "./nemesis.ts";
-import { type BoardRecord, boardOf, type Shipment } from "./protocol.ts";
+import { planNodeNetwork } from "./network.ts";
+import { type BoardRecord, boardOf, type NetworkSetup, type Shipment } from "./protocol.ts";
 import { Recording } from "./recording.ts";
 import { RemoteNode } from "./remote-node.ts";
 import { Stopped, type Waiting } from "./waiting.ts";
@@ -44,8 +45,10 @@ const connectUsMax = 30_000_000;
 const collectUsMax = 10_000_000;
 
 /** Runs a trial. An error of the program is part of the result. @throws {UserError} if the boards cannot run the program */
-export function runOnBoards(settings: TrialSettings, boards: Boards, tools: TrialTools): Promise<TrialResult> {
-  return new BoardTrial(settings, boards, tools).run();
+export async function runOnBoards(settings: TrialSettings, boards: Boards, tools: TrialTools): Promise<TrialResult> {
+  const { kind, bench } = boards.bench;
+  const networkOf = settings.network === undefined ? () => null : await planNodeNetwork(kind, bench, settings.network);
+  return await new BoardTrial(settings, boards, tools, networkOf).run();
 }
 
 class BoardTrial {
@@ -76,7 +79,12 @@ class BoardTrial {
   #error: unknown = null;
   #wake: NodeJS.Timeout | undefined;
 
-  constructor(settings: TrialSettings, boards: Boards, tools: TrialTools) {
+  constructor(
+    settings: TrialSettings,
+    boards: Boards,
+    tools: TrialTools,
+    networkOf: (board: string) => NetworkSetup | null,
+  ) {
     const { workload, workloadSettings, seed } = settings;
     const { bench, sites, program, notify } = boards;
     const { nowUs } = this.#waiting;
@@ -100,6 +108,7 @@ class BoardTrial {
           isRemote,
           mustConfine: bench.kind !== "local",
           setup,
+          network: networkOf(name),
         },
         {
           sites,
@@ -113,7 +122,15 @@ class BoardTrial {
     this.#nodes = nodes;
     this.#recording = recording;
     this.#clients = new BoardClients(settings, { nodes, recording, isRemote, quietSinceUs: () => this.#disturbedUs });
-    this.#faults = new BoardFaults({ ...this.#waiting, bench, nodes, seed, recording, notify });
+    this.#faults = new BoardFaults({
+      ...this.#waiting,
+      bench,
+      nodes,
+      seed,
+      recording,
+      notify,
+      isDirect: settings.network !== undefined,
+    });
   }
 
   async run(): Promise<TrialResult> {
@@ -238,6 +255,7 @@ class BoardTrial {
       lagUs: stalls.reduce((most, { lostUs }) => Math.max(most, lostUs), this.#lagUs),
       stalls,
       fingerprint: "",
+      ...(this.#settings.network !== undefined && { hasNetwork: true }),
     };
   }
 
@@ -268,7 +286,10 @@ class BoardTrial {
         this.#tools.onErrorLine?.(node, record.line);
         return;
       case "fails":
-        throw new NodeFailure(record.failure.message, record.failure.lastErrors);
+        // A server that is missing, or slow to start, is not wrong.
+        throw this.#settings.network !== undefined && (record.isLate === true || !this.#ready.has(node))
+          ? unstartedServer(node, record)
+          : new NodeFailure(record.failure.message, record.failure.lastErrors);
       case "overrun":
         throw new BenchFailure(record.reason);
       case "connection":
@@ -326,6 +347,13 @@ class BoardTrial {
   #fail(error: unknown): void {
     this.#error ??= error;
   }
+}
+
+function unstartedServer(node: string, { failure, isLate }: Extract<BoardRecord, { kind: "fails" }>): BenchFailure {
+  const lastLines = failure.lastErrors.slice(-3).join(" ");
+  const late = `${node} did not answer "init" in time. --start-limit, or startLimit in an experiment, gives it longer.`;
+  const what = isLate === true ? `${late}${lastLines && " Its last output:"}` : failure.message;
+  return new BenchFailure(`The server did not start: ${what} ${lastLines}`.trim());
 }
 
 function unconfinedWarning(why: string): string {

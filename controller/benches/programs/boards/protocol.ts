@@ -7,6 +7,7 @@ import type { Body, Message } from "../../../../device/node/message.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import type { ProgramFailure } from "../../../workload/trial-result.ts";
 import type { CommonSetup, Greeting } from "../../agents/payloads.ts";
+import type { NetworkLimits } from "../trial-types.ts";
 
 /** A program as it is sent to boards. Paths are relative, with `/`. */
 export type Shipment = {
@@ -27,6 +28,15 @@ export type AgentSetup = CommonSetup & {
   /** The workload's request to a node after each start. */
   readonly setup: Body | null;
   readonly handover: Handover;
+  /** `null` if the program has no network. */
+  readonly network: NetworkSetup | null;
+};
+
+/** The network among the nodes of one trial, as one board reaches it. */
+export type NetworkSetup = NetworkLimits & {
+  /** Separates it from those of other trials. */
+  readonly id: number;
+  readonly nodes: readonly { readonly name: string; readonly address: string; readonly boardAddress: string }[];
 };
 
 /** What an agent leaves for its successor, before its board loses power. */
@@ -49,6 +59,8 @@ export type Order =
   | { readonly kind: "kill" | "pause" | "resume" | "eraseCard" }
   /** `requestedAtUs` is set for a client's request. */
   | { readonly kind: "deliver"; readonly id: string; readonly message: Message; readonly requestedAtUs: number | null }
+  /** From now on, all that the node sends to these nodes is lost. */
+  | { readonly kind: "drop"; readonly to: readonly string[] }
   | ({ readonly kind: "stock" } & Stock)
   | { readonly kind: "leave"; readonly keepsFiles: boolean };
 
@@ -68,12 +80,13 @@ export type OwnCall = {
 export type Happening =
   | { readonly kind: "sent"; readonly id: string; readonly by: string; readonly message: Message }
   | { readonly kind: "arrived"; readonly id: string; readonly lost: Flight["lost"] }
-  | { readonly kind: "starts" | "ready" | "dies" | "pauses" | "resumes" }
+  | { readonly kind: "starts" | "ready" | "dies" | "pauses" | "resumes" | "leads" | "follows" }
   /** Whether the agent is connected to all inboxes. */
   | { readonly kind: "connection"; readonly isUp: boolean }
   | { readonly kind: "error line"; readonly line: string }
   | { readonly kind: "call"; readonly call: OwnCall }
-  | { readonly kind: "fails"; readonly failure: ProgramFailure }
+  /** `isLate`: it has exceeded a time limit. */
+  | { readonly kind: "fails"; readonly failure: ProgramFailure; readonly isLate?: boolean }
   /** The program exceeded what boards can carry or record. That is no proof of a mistake. */
   | { readonly kind: "overrun"; readonly reason: string }
   | { readonly kind: "left"; readonly handover: Handover };

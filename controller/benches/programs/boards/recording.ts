@@ -22,14 +22,24 @@ export class Recording {
   readonly #arrivals = new Map<string, Arrival>();
   readonly #reports: ReportReader;
   readonly #onMessage: MessageLog | undefined;
+  /** Since when each node has reported that it leads. A node is removed when it reports the opposite, or dies. */
+  readonly #leadsSinceUs = new Map<string, number>();
 
   constructor(nodes: readonly string[], onMessage?: MessageLog) {
     this.#reports = new ReportReader(nodes);
     this.#onMessage = onMessage;
   }
 
+  /** Of the nodes that believe that they lead, the one that began last. */
+  get leader(): string | null {
+    const [latest] = [...this.#leadsSinceUs].sort(([, oneUs], [, otherUs]) => otherUs - oneUs);
+    return latest?.[0] ?? null;
+  }
+
   add(event: NodeEvent): void {
     if (event.kind === "starts") this.#reports.restart(event.node);
+    if (event.kind === "leads") this.#leadsSinceUs.set(event.node, event.atUs);
+    if (event.kind === "follows" || event.kind === "dies") this.#leadsSinceUs.delete(event.node);
     this.#events.push(event);
   }
 

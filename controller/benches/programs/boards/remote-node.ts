@@ -19,6 +19,8 @@ export class RemoteNode {
   /** Whether the present agent has reported that it reaches all inboxes. */
   #reachesInboxes = false;
   #handover = noHandover;
+  /** The nodes to which its board drops all packets. A new agent must do so too. */
+  readonly #dropped = new Set<string>();
 
   constructor(name: string, setup: Omit<AgentSetup, "handover">, { onRecord, ...parts }: RemoteParts) {
     this.name = name;
@@ -57,7 +59,16 @@ export class RemoteNode {
   async launch(): Promise<string | null> {
     const setup: AgentSetup = { ...this.#setup, handover: this.#handover };
     this.#reachesInboxes = false;
-    return (await this.#agent.launch<AgentGreeting>(setup)).unconfined;
+    const { unconfined } = await this.#agent.launch<AgentGreeting>(setup);
+    if (this.#dropped.size > 0) this.order({ kind: "drop", to: [...this.#dropped] });
+    return unconfined;
+  }
+
+  /** Decides whether all that the node sends to another one is lost. */
+  setDropping(to: string, isDropped: boolean): void {
+    if (isDropped) this.#dropped.add(to);
+    else this.#dropped.delete(to);
+    this.order({ kind: "drop", to: [...this.#dropped] });
   }
 
   /** Sends an order. It waits while the board is cut off, and is lost while the board has no agent. */

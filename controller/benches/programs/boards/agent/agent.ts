@@ -39,6 +39,8 @@ export class Agent implements RunningAgent {
   readonly #clients: OwnClients;
   /** The messages that wait for the node's first start, or until it is ready after a start; `null` otherwise. */
   #held: (() => void)[] | null = [];
+  /** The nodes to which all messages are lost. */
+  #dropped: readonly string[] = [];
   readonly #counts: { clients: number; messages: number };
   #output = { bytes: 0, sinceMs: 0, messagesSince: 0 };
 
@@ -50,7 +52,7 @@ export class Agent implements RunningAgent {
     this.#counts = { clients: handover.clients, messages: handover.messages };
     this.link = new ControllerLink(run, toController, (line) => this.#carryOut(parseExact(line) as Order));
     this.#clock = this.link.clock;
-    this.#node = new RunningNode(board, boards, workspace, {
+    this.#node = new RunningNode(board, boards, workspace, setup.network, {
       record: (happening) => this.record(happening),
       send: (messages) => this.#send(messages),
       onReady: () => this.#prepare(),
@@ -121,6 +123,10 @@ export class Agent implements RunningAgent {
           this.#arrive(order.id, order.message);
         else this.record({ kind: "arrived", id: order.id, lost: "cut" });
         return;
+      case "drop":
+        this.#dropped = order.to;
+        this.#parts.workspace.overlay?.dropPacketsTo(order.to);
+        return;
       case "stock":
         this.#clients.stock = order;
         return;
@@ -178,7 +184,7 @@ export class Agent implements RunningAgent {
       const to = boardOf(message.dest, boards);
       const payload: PeerPayload = { run: this.#setup.run, atUs: this.#clock.stamp(), id, message };
       if (to === board) this.#arrive(id, message);
-      else if (to !== undefined) toBoard(to, stringifyExact(payload));
+      else if (to !== undefined && !this.#dropped.includes(to)) toBoard(to, stringifyExact(payload));
     }
   }
 

@@ -3,10 +3,10 @@
 import type { Readable } from "node:stream";
 import type { Message } from "../../../../../device/node/message.ts";
 import { messageIds } from "../../message-ids.ts";
-import { ProcessHost } from "../../process-host.ts";
-import { EndlessTurn, NodeFailure } from "../../trial-types.ts";
-import type { Happening } from "../protocol.ts";
-import type { Workspace } from "./workspace.ts";
+import { type HostTools, ProcessHost } from "../../process-host.ts";
+import { EndlessTurn, NodeFailure, Runaway } from "../../trial-types.ts";
+import type { Happening, NetworkSetup } from "../protocol.ts";
+import { dataFolder, type Workspace } from "./workspace.ts";
 
 /** What a node reports to its agent. */
 export type NodeListener = {
@@ -19,6 +19,8 @@ export type NodeListener = {
 
 const limitsCheckMs = 500;
 const errorBytesMax = 16 << 20;
+/** The time for the first answer of a node that starts a server. */
+const startSecondsDefault = 30;
 
 /** Starts, feeds, pauses and kills the program. A call whose effect already holds changes nothing. */
 export class RunningNode {
@@ -27,13 +29,16 @@ export class RunningNode {
   readonly #id: string;
   readonly #ids: readonly string[];
   readonly #workspace: Workspace;
+  readonly #network: NetworkSetup | null;
   readonly #listener: NodeListener;
   readonly #nextMessageId: () => number;
   /** `null` while the node is dead. */
   #host: ProcessHost | null = null;
   #pid: number | null = null;
   /** Whether the program acts in turns; `null` until its first answer to `init`. */
-  #keepsTurns: boolean | null = null;
+  #keepsTurns: boolean | null;
+  /** Whether its server leads, by its last report since its start. */
+  #leads = false;
   /** What waits for the end of a turn or of a pause: messages, and `null` for the timer. Empty after a kill. */
   #inputs: (Message | null)[] = [];
   /** From each launch until `init` is answered. */
@@ -44,10 +49,19 @@ export class RunningNode {
   #errorBytes = 0;
   #seed = "";
 
-  constructor(id: string, ids: readonly string[], workspace: Workspace, listener: NodeListener) {
+  constructor(
+    id: string,
+    ids: readonly string[],
+    workspace: Workspace,
+    network: NetworkSetup | null,
+    listener: NodeListener,
+  ) {
     this.#id = id;
     this.#ids = ids;
     this.#workspace = workspace;
+    this.#network = network;
+    // A server runs in real time, and an offer of turns would start it twice.
+    this.#keepsTurns = network === null ? null : false;
     this.#listener = listener;
     this.#nextMessageId = messageIds(id, ids);
     setInterval(() => this.#checkLimits(), limitsCheckMs).unref();
@@ -61,6 +75,7 @@ export class RunningNode {
     if (this.isAlive) return;
     this.#listener.record({ kind: "starts" });
     this.#seed = seed;
+    this.#leads = false;
     this.#launch();
   }
 
@@ -101,6 +116,7 @@ export class RunningNode {
         onSave: (state) => {
           this.saved = state;
         },
+        ...(this.#network !== null && this.#toolsForServer(this.#network)),
       },
       {
         onHandshake: ({ body }) => {
@@ -122,6 +138,18 @@ export class RunningNode {
     this.#host = host;
     this.#isStarting = true;
     this.#turn(host, null);
+  }
+
+  #toolsForServer({ nodes, startSeconds: seconds = startSecondsDefault }: NetworkSetup): Partial<HostTools> {
+    const addresses = Object.fromEntries(nodes.map(({ name, address }) => [name, address]));
+    return {
+      initFields: { addresses, folder: dataFolder },
+      startAllowance: { computing: seconds, working: seconds, waiting: seconds },
+      onLeader: (leads) => {
+        if (leads !== this.#leads) this.#listener.record({ kind: leads ? "leads" : "follows" });
+        this.#leads = leads;
+      },
+    };
   }
 
   /** A program that rejects or ignores the offer of turns starts again, with Maelstrom's `init`. */
@@ -187,7 +215,8 @@ export class RunningNode {
       return;
     }
     this.#end();
-    this.#listener.record({ kind: "fails", failure: { message: error.message, lastErrors: error.lastErrors } });
+    const { message, lastErrors } = error;
+    this.#listener.record({ kind: "fails", failure: { message, lastErrors }, isLate: error instanceof Runaway });
   }
 
   #end(): void {
@@ -203,11 +232,7 @@ export class RunningNode {
   }
 
   #signal(signal: "SIGSTOP" | "SIGCONT"): void {
-    try {
-      if (this.#pid !== null) process.kill(-this.#pid, signal);
-    } catch {
-      // The program has just ended, which its host reports.
-    }
+    if (this.#pid !== null) this.#workspace.signal(this.#pid, signal);
   }
 }
 

@@ -1,0 +1,99 @@
+"""Connects a real server to `adrift test --network`. Copy this file beside your adapter. See real-servers.md for an example."""
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import threading
+import time
+
+UNKNOWN, NOT_DONE, CONFLICT = 0, 11, 30  # after UNKNOWN, the request may still take effect
+NO_KEY, OTHER_VALUE = 20, 22  # answers of lin-kv: the checker treats them as reads
+_STARTED = os.path.expanduser("~/.started")
+
+
+class Refusal(Exception):
+    """Raised by a handler to answer with one of the codes above. Any other exception means UNKNOWN."""
+
+    def __init__(self, code, text=""):
+        super().__init__(str(text))
+        self.code = code
+
+
+def require(program, package):
+    """Returns the path of a program, or exits with the name of its Debian package."""
+    return shutil.which(program) or sys.exit(f"{program} is missing. Install it with: apt install {package}")
+
+
+class Adapter:
+    """Handles each request on a thread of its own, so a handler may wait for the server."""
+
+    def __init__(self):
+        self._handlers, self._printing = {}, threading.Lock()
+        self._init = json.loads(sys.stdin.readline())
+        body = self._init["body"]
+        if "addresses" not in body:
+            sys.exit("This adapter needs: adrift test --bench netns --network")
+        self.id, self.ids = body["node_id"], body["node_ids"]
+        self.addresses = body["addresses"]  # the IP address of each node, by its name
+        self.address = self.addresses[self.id]
+        self.folder = body["folder"]  # survives a crash
+        self.is_new = not os.path.exists(_STARTED)  # whether this is the node's first start
+
+    def start(self, *command):
+        """Starts a server in the folder. Its output goes to the node's log, and its end ends the node."""
+        server = subprocess.Popen(command, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=sys.stderr)
+
+        def watch():
+            print(f"{command[0]} has ended with the status {server.wait()}.", file=sys.stderr, flush=True)
+            os._exit(1)
+
+        threading.Thread(target=watch, daemon=True).start()
+
+    def on(self, type):
+        """Handles requests of this type: `handler(body)` returns the fields of the answer, if it has any."""
+        return lambda handler: self._handlers.setdefault(type, handler)
+
+    def run(self, is_ready, leads=None):
+        """Serves requests. `is_ready()`: whether the cluster works. `leads()`: whether this server believes that it leads."""
+        # After a crash the others may be cut off, so only the first start waits.
+        while self.is_new and not _is_true(is_ready):
+            time.sleep(0.1)
+        open(_STARTED, "w").close()
+        self._reply(self._init, {"type": "init_ok"})
+        if leads:
+            threading.Thread(target=self._report, args=[leads], daemon=True).start()
+        for line in sys.stdin:
+            threading.Thread(target=self._handle, args=[json.loads(line)], daemon=True).start()
+
+    def _handle(self, request):
+        body = request["body"]
+        try:
+            if body["type"] not in self._handlers:
+                raise Refusal(10, f"This adapter handles only {', '.join(self._handlers)}. Choose the workload with -w.")
+            answer = {"type": body["type"] + "_ok", **(self._handlers[body["type"]](body) or {})}
+        except Refusal as refusal:
+            answer = {"type": "error", "code": refusal.code, "text": str(refusal)}
+        except Exception as error:
+            answer = {"type": "error", "code": UNKNOWN, "text": repr(error)}
+        self._reply(request, answer)
+
+    def _report(self, leads):
+        while True:
+            self._send("bench", {"type": "leader", "leads": _is_true(leads)})
+            time.sleep(0.2)
+
+    def _reply(self, request, answer):
+        self._send(request["src"], {**answer, "in_reply_to": request["body"]["msg_id"]})
+
+    def _send(self, to, body):
+        with self._printing:
+            print(json.dumps({"src": self.id, "dest": to, "body": body}), flush=True)
+
+
+def _is_true(question):
+    try:
+        return bool(question())
+    except Exception:
+        return False

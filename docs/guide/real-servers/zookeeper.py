@@ -1,0 +1,90 @@
+"""ZooKeeper, for the workload lin-kv. With the argument `local`, reads are ZooKeeper's usual ones, which no leader confirms."""
+
+import json
+import os
+import socket
+import sys
+
+from adapter import NO_KEY, NOT_DONE, OTHER_VALUE, Adapter, Refusal
+
+try:
+    from kazoo.client import KazooClient
+    from kazoo.exceptions import BadVersionError, NodeExistsError, NoNodeError
+
+    os.stat("/usr/share/java/zookeeper.jar")
+except (ImportError, FileNotFoundError):
+    sys.exit("ZooKeeper or its client is missing. Install them with: apt install zookeeper python3-kazoo")
+
+local = sys.argv[1:] == ["local"]
+node = Adapter()
+settings = [f"dataDir={node.folder}", "clientPort=2181", "admin.enableServer=false", "tickTime=500", "initLimit=10", "syncLimit=4"]
+settings += [f"server.{at + 1}={node.addresses[id]}:2888:3888" for at, id in enumerate(node.ids)]
+for name, text in {"myid": str(node.ids.index(node.id) + 1), "zoo.cfg": "\n".join(settings)}.items():
+    with open(f"{node.folder}/{name}", "w") as file:
+        file.write(text)
+java = ["java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+jars = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"
+node.start(*java, "-cp", jars, "org.apache.zookeeper.server.quorum.QuorumPeerMain", "zoo.cfg")
+client = KazooClient("127.0.0.1:2181", connection_retry={"max_tries": -1, "max_delay": 0.3})
+client.start_async()
+
+
+def get(key):
+    """This server's value and version of a key. A node without data stands for a missing key."""
+    if not client.connected:
+        raise Refusal(NOT_DONE, "the server has no quorum")  # no change was sent yet
+    while True:
+        try:
+            data, stat = client.get(f"/{key}")
+            return json.loads(data or "null"), stat.version
+        except NoNodeError:
+            try:
+                client.create(f"/{key}")
+            except NodeExistsError:
+                pass
+
+
+def confirmed(key):
+    """The current value and version. A check passes through the log, whereas `sync` does not need a quorum."""
+    while True:
+        value, version = get(key)
+        transaction = client.transaction()
+        transaction.check(f"/{key}", version)
+        if transaction.commit() == [True]:
+            return value, version
+
+
+@node.on("read")
+def read(body):
+    value, _ = get(body["key"]) if local else confirmed(body["key"])
+    if value is None:
+        raise Refusal(NO_KEY)
+    return {"value": value}
+
+
+@node.on("write")
+def write(body):
+    get(body["key"])
+    client.set(f"/{body['key']}", json.dumps(body["value"]).encode())  # after a lost connection, the outcome is unknown
+
+
+@node.on("cas")
+def cas(body):
+    while True:
+        value, version = confirmed(body["key"])  # a refusal by a stale value would be a stale read
+        if value != body["from"]:
+            raise Refusal(NO_KEY if value is None else OTHER_VALUE)
+        try:
+            client.set(f"/{body['key']}", json.dumps(body["to"]).encode(), version)
+            return
+        except BadVersionError:
+            pass
+
+
+def leads():
+    with socket.create_connection(("127.0.0.1", 2181), timeout=2) as server:
+        server.sendall(b"srvr")
+        return "Mode: leader" in server.makefile().read()
+
+
+node.run(is_ready=lambda: client.connected, leads=leads)
