@@ -24,6 +24,8 @@ export const labSchema = z.strictObject({
   file: text,
   /** Present if a command in any language may replace `file`. `library` is copied beside the learner's files. */
   anyLanguage: z.strictObject({ library: text }).optional(),
+  /** Present in a lab with real servers: their adapters, which are copied beside the learner's file. */
+  adapters: z.array(text).optional(),
   question: z.strictObject({
     text,
     /** By key: `a`, `b`, `c`. */

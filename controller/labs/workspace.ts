@@ -8,12 +8,14 @@ import { readTextFile } from "../../device/board/text-file.ts";
 import { errorCode } from "../../device/errors.ts";
 import { plainText } from "../../device/spelling/words.ts";
 import { replaceFile } from "../whole-file.ts";
+import { hasProgram } from "../experiment/program-experiment.ts";
 import { bundle, bundleOfLab, codeBytesMax } from "./bundle.ts";
-import { secondRunFile } from "./experiment-bundle.ts";
+import { isExperiment, secondRunFile } from "./experiment-bundle.ts";
 import type { Lab } from "./lab.ts";
 import { readProgram } from "./lab-programs.ts";
 import type { Bundle, Mistake } from "./learner.ts";
 import type { SecondRun } from "./learners-experiment.ts";
+import { type RealRun, realRunsFile } from "./real-servers.ts";
 import type { Desk, Progress } from "./session.ts";
 import { stampOf } from "./stamp.ts";
 
@@ -95,6 +97,10 @@ export class Workspace implements Desk {
       return { problem, place: null };
     }
     if (source.trim() === "") return { problem: `${file} is empty. Did your editor save it?`, place: null };
+    if (isExperiment(file) && hasProgram(source) !== this.hasAdapters) {
+      const problem = this.hasAdapters ? 'must be valid YAML with "program: [python3, sentinel.py]"' : 'must have no "program"';
+      return { problem: `In this lab, ${file} ${problem}.`, place: null };
+    }
     return await bundle(this.path, file);
   }
 
@@ -107,7 +113,7 @@ export class Workspace implements Desk {
     if (!this.exists) return "";
     if (this.command !== null) return stampOf(this.path);
     const names = readdirSync(this.path).filter(
-      (name) => /\.[jt]sx?$/.test(name) || [this.#lab.file, secondRunFile].includes(name),
+      (name) => /\.[jt]sx?$/.test(name) || [this.#lab.file, secondRunFile, realRunsFile].includes(name),
     );
     return names.map((name) => `${name}\n${readText(join(this.path, name))}`).join("\n");
   }
@@ -135,6 +141,16 @@ export class Workspace implements Desk {
     replaceFile(join(this.path, secondRunFile), `${JSON.stringify(run)}\n`);
   }
 
+  /** Stores the learner's runs of real servers, which the judge compares with simulated ones. */
+  keepRealRuns(runs: readonly RealRun[]): void {
+    if (runs.length > 0) replaceFile(join(this.path, realRunsFile), `${JSON.stringify(runs)}\n`);
+  }
+
+  /** Whether the lab runs real servers. */
+  get hasAdapters(): boolean {
+    return this.#lab.adapters !== undefined;
+  }
+
   /** Stores a page with the picture of the latest failure. Returns its path. */
   storePicture(page: string): string {
     const path = join(this.path, "picture.html");
@@ -157,8 +173,9 @@ export class Workspace implements Desk {
   }
 
   #copyLibrary(folder: string): void {
-    const library = this.#lab.anyLanguage?.library;
-    if (library !== undefined) cpSync(join(this.#lab.path, library), join(folder, basename(library)), { force: false });
+    const { path, anyLanguage, adapters = [] } = this.#lab;
+    for (const file of anyLanguage === undefined ? adapters : [anyLanguage.library])
+      cpSync(join(path, file), join(folder, basename(file)), { force: false });
   }
 
   get #command(): string {

@@ -102,8 +102,8 @@ async function stagesOf(source: Source): Promise<Outcome> {
 function gradeOf(lab: Lab, { text }: Source): Outcome {
   const code = isExperiment(lab.file) ? experimentOf(lab.file, text) : translate(lab.file, text);
   if ("problem" in code) return "caught";
-  // A changed experiment has no run on a real bench, so this check would catch every change.
-  const checks = lab.checks.map(({ check }) => check).filter((check) => check !== "second-bench");
+  // A changed experiment has no run on a real bench, so these checks would catch every change.
+  const checks = lab.checks.map(({ check }) => check).filter((check) => !/^(?:second-bench|real-)/.test(check));
   const result = grade(allChecks, code, checks, null);
   if ("problem" in result || result.failure !== null) return "caught";
   const trials = request(allChecks, code, checks, 1, (tried) => tried < seeds);

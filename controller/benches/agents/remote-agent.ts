@@ -37,7 +37,8 @@ export class AgentRefusal extends UserError {}
 
 /** The greeting follows the transfer of up to 64 MiB to an SD card. */
 const greetingMsMax = 120_000;
-const exitMsMax = 3_000;
+/** An agent on this machine cannot be cut off, but may have many files to remove. */
+const exitMsMax = { remote: 3_000, local: 60_000 };
 
 /** One agent, from its greeting until `detach` or the end of its process. */
 type Link = { readonly channel: Channel; contactUs: number; echo: Echo | null };
@@ -114,7 +115,7 @@ export class RemoteAgent {
     if (process === null) return true;
     const { child, ended } = process;
     child.stdin.end();
-    if (await inTime(ended, exitMsMax)) return true;
+    if (await inTime(ended, this.#parts.sites.remote === null ? exitMsMax.local : exitMsMax.remote)) return true;
     child.unref();
     for (const stream of child.stdio) if (stream instanceof Socket) stream.unref();
     return false;

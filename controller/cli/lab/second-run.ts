@@ -13,10 +13,11 @@ import type { Workspace } from "../../labs/workspace.ts";
 import { findRunFolder, parseLines, readRunFolder, runFiles } from "../../runs/run-folder.ts";
 import { services } from "../../services/services.ts";
 import { UserError } from "../../shell.ts";
+import { findRealRuns } from "./real-runs.ts";
 
 /**
  * Returns a function that checks the latest run. If that is a run of the lab's experiment, the function stores its gap
- * in the learner's folder. Call it often: it reads only what has changed.
+ * in the learner's folder; in a lab with real servers, their runs. Call it often: it reads only what has changed.
  *
  * @param folder The folder that contains `runs/`.
  */
@@ -28,7 +29,8 @@ export function createRunWatch(workspace: Workspace, folder: string): () => void
       const changedMs = statSync(record, { throwIfNoEntry: false })?.mtimeMs ?? 0;
       if (changedMs === seenMs) return;
       seenMs = changedMs;
-      keepGap(workspace, folder);
+      if (workspace.hasAdapters) workspace.keepRealRuns(findRealRuns(folder));
+      else keepGap(workspace, folder);
     } catch (error) {
       // There may be no run yet, or one of another kind.
       if (!(error instanceof UserError)) throw error;

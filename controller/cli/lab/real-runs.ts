@@ -1,0 +1,31 @@
+/** Finds the learner's runs of real servers, for lab 20. */
+
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import type { RealRun } from "../../labs/real-servers.ts";
+import type { trialDocument } from "../../report/trial-document.ts";
+import type { TrialRecord } from "../../runs/keep-trial.ts";
+import { runFiles } from "../../runs/run-folder.ts";
+
+/** The finished runs of the lab's adapters, the oldest first. @param folder The folder that contains `runs/`. */
+export function findRealRuns(folder: string): readonly RealRun[] {
+  const runs = join(folder, "runs");
+  // The names begin with the time.
+  const names = readdirSync(runs).filter((name) => /^\d/.test(name));
+  return names.sort().flatMap((name) => realRunIn(join(runs, name)) ?? []);
+}
+
+function realRunIn(path: string): RealRun | null {
+  const read = (file: string) => (existsSync(join(path, file)) ? readFileSync(join(path, file), "utf8") : null);
+  const [recordText, verdictText] = [read(runFiles.record), read(runFiles.verdict)];
+  if (verdictText === null || recordText === null || !/(?:sentinel|zookeeper)\.py/.test(recordText)) return null;
+  const { words }: TrialRecord = JSON.parse(recordText);
+  const { verdict, promises, interrupted }: ReturnType<typeof trialDocument> = JSON.parse(verdictText);
+  const decisive = promises.find((each) => each.verdict !== "valid") ?? promises[0];
+  if (interrupted || decisive === undefined) return null;
+  const adapter = words
+    .slice(1)
+    .map((word) => basename(word))
+    .join(" ");
+  return { adapter, text: read(runFiles.experiment), verdict, promise: decisive.name, reason: decisive.reason };
+}

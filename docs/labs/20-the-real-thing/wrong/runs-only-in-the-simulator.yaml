@@ -1,0 +1,9 @@
+# fails: real-redis, hint: 1
+description: Redis with Sentinel on three nodes. The master is cut off.
+program: [python3, sentinel.py]
+network: true
+nodes: 3
+duration: 12s
+workload: { kind: g-set, operationsPerSecond: 50 }
+faults:
+  - { fault: cut, target: leader, at: 2s, for: 7s }
