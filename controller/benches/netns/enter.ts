@@ -13,7 +13,7 @@ import { Warden } from "../local/warden.ts";
 import { Commands } from "./ip.ts";
 import { sweepNetnsLeftovers, thisRun } from "./leftovers.ts";
 import { namespaceFolder, namespaceOf, namespacePrefix, parseNamespace, type RunId } from "./names.ts";
-import { checkRequirements } from "./requirements.ts";
+import { asOwnRoot, checkRequirements, isRoot } from "./requirements.ts";
 
 /** The environment variable with the namespace of the inner process. */
 const variable = "ADRIFT_NETNS";
@@ -39,11 +39,8 @@ export async function runInNamespace(listen: (() => Promise<Server>) | null = nu
   warden.removeNamespacesOf(namespacePrefix(run));
   const namespace = namespaceOf(run, controllerNode);
   try {
-    await sweepNetnsLeftovers();
-    await new Commands(warden).ip([`netns add ${namespace}`]).catch((error: BenchFailure) => {
-      throw new BenchFailure(`${error.message}\nIn a container, network namespaces need the option --privileged.`);
-    });
-    const { status, signal } = await runIn(namespace, { signals, warden, server });
+    const prefix = isRoot() ? await createAsRoot(namespace, warden) : createAsUser(namespace);
+    const { status, signal } = await runIn(namespace, prefix, { signals, warden, server });
     if (signal === null) {
       if (signals.isForced) await reportStop(warden);
       return status ?? 0;
@@ -61,6 +58,22 @@ export async function runInNamespace(listen: (() => Promise<Server>) | null = nu
   const [signal] = signals.received;
   if (signal !== undefined) process.kill(process.pid, signal);
   return new Promise(() => undefined);
+}
+
+/** Creates the namespace. Returns the prefix of a command that runs in it. */
+async function createAsRoot(namespace: string, warden: Warden): Promise<readonly string[]> {
+  await sweepNetnsLeftovers();
+  await new Commands(warden).ip([`netns add ${namespace}`]).catch((error: BenchFailure) => {
+    throw new BenchFailure(`${error.message}\nIn a container, network namespaces need the option --privileged.`);
+  });
+  // nsenter keeps the mounts, so that the names of further namespaces are visible outside.
+  return ["nsenter", `--net=${join(namespaceFolder, namespace)}`, "--"];
+}
+
+/** The prefix of a command that creates the namespace and runs in it. All names are in a private `/run`, and end with the run. */
+function createAsUser(namespace: string): readonly string[] {
+  const script = `mount -n -t tmpfs tmpfs /run; mkdir ${namespaceFolder}; ip netns attach "$0" $$; exec "$@"`;
+  return [...asOwnRoot, "sh", "-ec", script, namespace];
 }
 
 /** The server that `runInNamespace` has opened, in the inner process. A socket stays in the network in which it was opened. */
@@ -105,11 +118,14 @@ type End = { readonly status: number | null; readonly signal: NodeJS.Signals | n
 
 type Surroundings = { readonly signals: SignalForwarder; readonly warden: Warden; readonly server: Server | null };
 
-function runIn(namespace: string, { signals, warden, server }: Surroundings): Promise<End> {
+function runIn(
+  namespace: string,
+  [program = "", ...options]: readonly string[],
+  { signals, warden, server }: Surroundings,
+): Promise<End> {
   const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-  // nsenter keeps the mounts, so that the names of further namespaces are visible outside. Its own session, so that Ctrl-C
-  // reaches only this process, which forwards it once.
-  const child = spawn("nsenter", [`--net=${join(namespaceFolder, namespace)}`, "--", ...again], {
+  // Its own session, so that Ctrl-C reaches only this process, which forwards it once.
+  const child = spawn(program, [...options, ...again], {
     detached: true,
     stdio: ["inherit", "inherit", "inherit", ...(server === null ? [] : (["ipc"] as const))],
     env: { ...process.env, [variable]: namespace },
@@ -119,7 +135,7 @@ function runIn(namespace: string, { signals, warden, server }: Surroundings): Pr
   warden.watchChild(child);
   signals.forwardTo(child);
   return new Promise((resolve, reject) => {
-    child.once("error", (error) => reject(new BenchFailure(`"nsenter" cannot be started: ${error.message}.`)));
+    child.once("error", (error) => reject(new BenchFailure(`"${program}" cannot be started: ${error.message}.`)));
     child.once("exit", (status, signal) => resolve({ status, signal }));
   });
 }

@@ -1,17 +1,33 @@
 /** Checks that this computer supports a netns bench, before anything is created. */
 
+import { spawnSync } from "node:child_process";
 import { BenchFailure } from "../../bench.ts";
 import { requirePrograms } from "../system-limits.ts";
+
+/**
+ * Makes an ordinary user root of new namespaces. The user's subordinate ids are mapped too, since learners' programs run as
+ * users of their own.
+ */
+export const asOwnRoot = ["unshare", "--user", "--map-root-user", "--map-auto", "--mount", "--net"] as const;
+
+/** Whether this process may create network namespaces without `asOwnRoot`. */
+export function isRoot(): boolean {
+  return process.getuid?.() === 0;
+}
 
 /** @throws {BenchFailure} with what is missing, and what to do */
 export function checkRequirements(): void {
   if (process.platform !== "linux") {
     throw new BenchFailure("A netns bench needs Linux, for its network namespaces. Use a local bench: --bench local.");
   }
-  if (process.getuid?.() !== 0) {
+  const [program, ...options] = asOwnRoot;
+  if (!isRoot() && spawnSync(program, [...options, "mount", "-n", "-t", "tmpfs", "tmpfs", "/run"]).status !== 0) {
     throw new BenchFailure(
-      "Only root can create network namespaces. Run the same command with sudo, or use a local bench: --bench local.",
+      "Only root can create network namespaces here. Run the same command with sudo, or use a local bench: --bench local. " +
+        'Where the kernel allows user namespaces, "apt install uidmap" makes sudo unnecessary.',
     );
   }
+  // Debian has snmpd in a folder that only root has in its PATH.
+  process.env["PATH"] += ":/usr/sbin:/sbin";
   requirePrograms("netns", { ip: "iproute2", nsenter: "util-linux", snmpd: "snmpd" });
 }

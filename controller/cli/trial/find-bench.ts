@@ -47,7 +47,7 @@ export function findNodeBench(
 export function requireCables({ kind }: NodeBench): void {
   if (kind === "netns" || kind === "rack") return;
   throw new UserError(
-    `A ${kind} bench cannot cut the traffic of nodes that use the network themselves. Add "--bench netns", which needs Linux and sudo, or use a rack.`,
+    `A ${kind} bench cannot cut the traffic of nodes that use the network themselves. Add "--bench netns", which needs Linux, or use a rack.`,
   );
 }
 
