@@ -45,6 +45,7 @@ const light = [
 const alone = [
   "controller/benches/netns/netns.system.test.ts",
   "controller/benches/local/{experiments,one-client}.system.test.ts",
+  "test/real-servers.system.test.ts",
   "test/zookeeper/namespaces.system.test.ts",
 ];
 

@@ -74,3 +74,16 @@ test("a file with a program is recognized however its editor or a script has wri
   ).toHaveLength(3);
   expect(["description: |\n  program: raft.py", "program", ": ["].filter(hasProgram)).toEqual([]);
 });
+
+test("given a network, then the leader is a target and limits can be set; without one, limits are refused", () => {
+  const text =
+    "program: etcd.py\nduration: 9s\nstartLimit: 90s\nfaults: [{ fault: cut, target: leader, at: 1s, for: 1s }]\n";
+  expect(parseProgramExperiment(`${text}network: true\nmemoryLimit: 900`, "mine.yaml")).toMatchObject({
+    network: { memoryMib: 900, startSeconds: 90 },
+    faults: [{ fault: { target: { kind: "leader" } } }],
+  });
+  expect(complaintsAbout(text)).toEqual([
+    '3: "startLimit" needs "network: true".',
+    expect.stringContaining('"leader"'),
+  ]);
+});

@@ -4,7 +4,7 @@ import type { Flight } from "../../sim/nodes/nodes.ts";
 import { MachineStalls } from "../analysis/machine-stalls.ts";
 import type { JudgedTrial } from "../analysis/trial.ts";
 import { quantilesOf, type TrialCosts } from "../analysis/trial-costs.ts";
-import { count, grouped } from "../words.ts";
+import { count, grouped, seconds } from "../words.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
@@ -79,7 +79,7 @@ export function trialCaveats({
   difference,
 }: Pick<ReportedTrial, "result" | "realTime" | "difference">): readonly string[] {
   const { faults, failure, interrupted } = result;
-  const caveats = [...shortfallOf(result)];
+  const caveats = [...(result.hasNetwork === true ? outageOf(result) : []), ...shortfallOf(result)];
   const isCut = faults.some(({ kind }) => cutKinds.has(kind));
   if (isCut && result.hasNetwork !== true) {
     const lostAtCuts = countLostAtCuts(result);
@@ -117,6 +117,25 @@ export function trialCaveats({
   }
   if (interrupted && failure === null) caveats.push("The run was stopped early.");
   return caveats;
+}
+
+/** A server may need some seconds to recover from a fault. */
+const outageUsMin = 5_000_000;
+
+/** A caveat if nodes have stopped serving their clients until the end. That breaks no promise, but may be a deadlock. */
+function outageOf({ nodes, calls, faults, beganAtUs }: TrialResult): readonly string[] {
+  const isCalm = (atUs: number) => faults.every(({ fromUs, toUs }) => atUs < fromUs || atUs > toUs);
+  return nodes.flatMap((node) => {
+    const own = calls.filter((call) => call.node === node);
+    const lastOkUs = own.reduce((last, call) => (call.outcome === "ok" ? Math.max(last, call.invokedAtUs) : last), 0);
+    const later = own.filter(({ invokedAtUs }) => invokedAtUs > lastOkUs);
+    const isLasting = later.some(({ invokedAtUs }) => invokedAtUs > lastOkUs + outageUsMin && isCalm(invokedAtUs));
+    if (lastOkUs === 0 || !isLasting) return [];
+    return (
+      `None of the ${grouped(later.length)} requests to ${node} after ${seconds(lastOkUs - (beganAtUs ?? 0))} succeeded, although ` +
+      `faults had ended. Does its server hang? See ${node}.log. --availability makes that a part of the verdict.`
+    );
+  });
 }
 
 /** Fewer unsent requests than this are normal at the end of a short run. */

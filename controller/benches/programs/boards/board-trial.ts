@@ -166,7 +166,10 @@ class BoardTrial {
           "checks that. Brokers of an earlier release refuse these messages: update them, or write Mosquitto's rules again.",
       );
     }
-    for (const node of this.#nodes) this.#faults.start(node);
+    for (const node of this.#nodes) {
+      this.#log(node.name, "");
+      this.#faults.start(node);
+    }
   }
 
   async #work(): Promise<void> {
@@ -282,7 +285,7 @@ class BoardTrial {
         this.#ready.add(node);
         return;
       case "error line":
-        appendFileSync(join(this.#tools.logFolder, `${node}.log`), `${record.line}\n`);
+        this.#log(node, `${record.line}\n`);
         this.#tools.onErrorLine?.(node, record.line);
         return;
       case "fails":
@@ -300,6 +303,10 @@ class BoardTrial {
       default:
         this.#recording.add({ kind: record.kind, atUs, node });
     }
+  }
+
+  #log(node: string, text: string): void {
+    appendFileSync(join(this.#tools.logFolder, `${node}.log`), text);
   }
 
   #tick(): void {

@@ -45,7 +45,7 @@ home=$1 node=$2 user=$3 start=$4 threads=$5 bytes=$6
 shift 6
 if [ -d "$home/etc" ]; then
   for file in hosts passwd; do mount -n --bind "$home/etc/$file" /etc/$file; done
-  cat "$home/etc/hostname" >/proc/sys/kernel/hostname
+  hostname -F "$home/etc/hostname"
 fi
 mount -n --bind "$node" "$home/bin/node"
 mount -n --rbind "$home" ${inside}

@@ -1,0 +1,97 @@
+/** The commands of the guide "Real servers" and of lab 20, with Debian's servers. */
+
+import { execFile } from "node:child_process";
+import { cpSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { netnsParts } from "../controller/benches/netns/requirements.fixture.ts";
+import { builtCommand } from "../controller/command.fixture.ts";
+import { blocksOf, makeFolder, readDocument, root } from "./documents.ts";
+import { lacks } from "./parts.fixture.ts";
+
+const clients = ["kazoo", "redis", "psycopg2"].map((name) => `/usr/lib/python3/dist-packages/${name}`);
+const servers = ["etcd", "redis-server", "/usr/share/java/zookeeper.jar", "/usr/lib/postgresql"];
+const guide = commandsIn("docs/guide/real-servers.md");
+const lab = commandsIn("docs/labs/20-the-real-thing/README.md");
+const labFolder = "my-labs/20-the-real-thing";
+const runsMax = 5;
+
+function commandsIn(path: string): readonly string[] {
+  const lines = blocksOf(readDocument(path)).flatMap(({ text }) => text.trim().split("\n"));
+  return lines.map((line) => line.replace("sudo npx adrift ", ""));
+}
+
+describe.skipIf(lacks(...netnsParts, "python3", ...servers, ...clients))("real servers on a netns bench", () => {
+  const folder = makeFolder();
+  const readLatest = (name: string) => readFileSync(join(folder, "runs/latest", name), "utf8");
+  beforeAll(async () => {
+    cpSync(join(root, "docs/guide/real-servers"), folder, { recursive: true });
+    await adrift("lab 20 --once");
+    cpSync(join(folder, "master-cut.yaml"), join(folder, labFolder, "master-cut.yaml"));
+  });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  async function adrift(line: string): Promise<string> {
+    const words = [await builtCommand(), ...line.split(" ")];
+    return await new Promise((resolve) => {
+      execFile(process.execPath, words, { cwd: folder }, (_, out, err) => resolve(out + err));
+    });
+  }
+
+  /**
+   * Runs the guide's command with this ending, or the lab's, which differs only in its folder. An invalid run is never repeated.
+   * A busy machine may leave one undecided, and a weak setting need not show its damage in each.
+   */
+  async function verdictOf(ending: string, expected: "valid" | "invalid") {
+    const shown = guide.find((line) => line.endsWith(ending)) ?? "";
+    const line = lab.find((each) => each.replace(`${labFolder}/`, "") === shown) ?? shown;
+    for (let runs = 1; ; runs += 1) {
+      const text = await adrift(line);
+      expect(text).toContain("report.html");
+      const document = JSON.parse(readLatest("verdict.json"));
+      if (document.verdict !== expected && document.verdict !== "invalid" && runs < runsMax) continue;
+      expect(document.verdict, text).toBe(expected);
+      return { ...document, text };
+    }
+  }
+
+  test("etcd is linearizable under a cut, a crash and a pause, and its leaders and logs are in the run", async () => {
+    const { faults, text } = await verdictOf("etcd.py", "valid");
+    expect(faults.map(({ kind }: { kind: string }) => kind)).toEqual(expect.arrayContaining(["cut", "crash", "pause"]));
+    expect(text).toMatch(/█ leads[\s\S]* n\d leads\./);
+    expect(readLatest("n0.log")).toContain("etcdserver");
+    expect(JSON.parse(readLatest("run.json")).format).toBe(4);
+  });
+
+  test("ZooKeeper is linearizable with reads through its log", async () => {
+    expect((await verdictOf("zookeeper.py", "valid")).promises[0].name).toBe("linearizable");
+  });
+
+  test.each(["etcd.py serializable", "zookeeper.py local"])("%s returns a stale value", async (adapter) => {
+    const [{ name, verdict, calls }] = (await verdictOf(adapter, "invalid")).promises;
+    expect([name, verdict]).toEqual(["linearizable", "invalid"]);
+    expect(calls).toContainEqual(expect.objectContaining({ request: expect.objectContaining({ type: "read" }) }));
+  });
+
+  test("Redis loses what its master acknowledged during the cut, and the loss is counted", async () => {
+    const { promises, advice } = await verdictOf("master-cut.yaml --bench netns", "invalid");
+    expect([promises[0].reason, advice]).toEqual([
+      expect.stringMatching(/\d+ elements are lost: no node has them/),
+      null,
+    ]);
+  });
+
+  test("after these runs, lab 20 is passed", async () => {
+    expect(await adrift("lab 20 --once")).toMatch(/^ +Redis +\d+ elements are lost[\s\S]*✓ real ZooKeeper/m);
+  });
+
+  test("PostgreSQL is serializable at that level", async () => {
+    expect((await verdictOf("postgres.py serializable", "valid")).figures.ok).toBeGreaterThan(20);
+  });
+
+  test("at read committed, its anomaly is named", async () => {
+    expect((await verdictOf("postgres.py read-committed", "invalid")).promises[0].reason).toMatch(
+      /G-single|G2|G1|lost update|internal/i,
+    );
+  });
+});
