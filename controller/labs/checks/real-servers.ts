@@ -46,7 +46,7 @@ export const realZooKeeperCheck = checkOf(({ realRuns }) => {
   for (const { adapter, verdict, reads, shown } of zooKeeperCases) {
     const runs = realRuns.filter((run) => run.adapter === adapter);
     if (runs.some((run) => run.verdict === verdict && run.promise === "linearizable")) continue;
-    const command = `test --bench netns --network --node-count 3 --rate 100 --nemesis partition -- python3 ${folder}/${adapter}`;
+    const command = `test --bench netns --network --node-count 3 --concurrency 4n --rate 100 --nemesis partition -- python3 ${folder}/${adapter}`;
     return missing(`No run of a real ZooKeeper has shown yet that its ${reads} ${shown}.${lastReason(runs)}`, command);
   }
   const picture = zooKeeperCases.map(({ reads, shown }) => `ZooKeeper's ${reads} ${shown}.`);

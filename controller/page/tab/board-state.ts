@@ -24,7 +24,9 @@ export function boardAt({ bench, summary }: Film, board: number, atUs: number): 
   const own = summary.boards[board] ?? [];
   const span = spanAt(own, atUs);
   const { state, term, isCutOff } = span;
-  const hasLed = (each: FilmSpan): boolean => each.state === "leader" && each.term === term && each.fromUs <= atUs;
+  // Real servers report no terms, so only their present leaders count.
+  const counts = ({ fromUs, toUs }: FilmSpan): boolean => fromUs <= atUs && (term > 0 || toUs === null || atUs < toUs);
+  const hasLed = (each: FilmSpan): boolean => each.state === "leader" && each.term === term && counts(each);
   // A former leader of this term does not follow itself.
   const leaders = bench.boards.filter((_, place) => place !== board && summary.boards[place]?.some(hasLed));
   // Under a mutant, a term can have two leaders, and a board that is cut off can win.

@@ -25,17 +25,19 @@ for name, text in {"myid": str(node.ids.index(node.id) + 1), "zoo.cfg": "\n".joi
 java = ["java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
 jars = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"
 node.start(*java, "-cp", jars, "org.apache.zookeeper.server.quorum.QuorumPeerMain", "zoo.cfg")
-client = KazooClient("127.0.0.1:2181", connection_retry={"max_tries": -1, "max_delay": 0.3})
+# Reads have a session of their own: within one, they would wait behind the writes of other clients.
+client, reader = (KazooClient("127.0.0.1:2181", connection_retry={"max_tries": -1, "max_delay": 0.3}) for _ in range(2))
 client.start_async()
+reader.start_async()
 
 
 def get(key):
     """This server's value and version of a key. A node without data stands for a missing key."""
-    if not client.connected:
+    if not (client.connected and reader.connected):
         raise Refusal(NOT_DONE, "the server has no quorum")  # no change was sent yet
     while True:
         try:
-            data, stat = client.get(f"/{key}")
+            data, stat = reader.get(f"/{key}")
             return json.loads(data or "null"), stat.version
         except NoNodeError:
             try:
@@ -87,4 +89,4 @@ def leads():
         return "Mode: leader" in server.makefile().read()
 
 
-node.run(is_ready=lambda: client.connected, leads=leads)
+node.run(is_ready=lambda: client.connected and reader.connected, leads=leads)
