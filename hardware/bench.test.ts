@@ -151,7 +151,7 @@ describe("an invalid file", () => {
 describe("a wrong setting", () => {
   it("is reported with its line, its value, the allowed values, and a suggestion", () => {
     expect(complaintsAbout("bords: 5")).toMatchInlineSnapshot(
-      `"my-bench.yaml:1:1: \`bords\` is not a setting; use one of name, cluster, timing, raft, delays, quotaMegabytes, protocols, boards, brokers, switches, cables, cutters, powerSources, cutter, controller, panel. Did you mean "boards"?"`,
+      `"my-bench.yaml:1:1: \`bords\` is not a setting; use one of name, cluster, timing, raft, delays, quotaMegabytes, allowNetwork, protocols, boards, brokers, switches, cables, cutters, powerSources, cutter, controller, panel. Did you mean "boards"?"`,
     );
     expect(complaintsAbout("boards: 5\ntiming: lam")).toMatchInlineSnapshot(
       `"my-bench.yaml:2:9: \`timing\` is \`lam\`, but must be lan, sd-card, or a mapping with heartbeatMs, electionMinMs and electionMaxMs. Did you mean "lan"?"`,
@@ -205,8 +205,8 @@ cables:
 
   it("is reported if a key is a name of JavaScript's own", () => {
     expect(complaintsAbout("boards: 3\n__proto__: { name: x }\nconstructor: y")).toMatchInlineSnapshot(`
-      "my-bench.yaml:2:1: \`__proto__\` is not a setting; use one of name, cluster, timing, raft, delays, quotaMegabytes, protocols, boards, brokers, switches, cables, cutters, powerSources, cutter, controller, panel.
-      my-bench.yaml:3:1: \`constructor\` is not a setting; use one of name, cluster, timing, raft, delays, quotaMegabytes, protocols, boards, brokers, switches, cables, cutters, powerSources, cutter, controller, panel."
+      "my-bench.yaml:2:1: \`__proto__\` is not a setting; use one of name, cluster, timing, raft, delays, quotaMegabytes, allowNetwork, protocols, boards, brokers, switches, cables, cutters, powerSources, cutter, controller, panel.
+      my-bench.yaml:3:1: \`constructor\` is not a setting; use one of name, cluster, timing, raft, delays, quotaMegabytes, allowNetwork, protocols, boards, brokers, switches, cables, cutters, powerSources, cutter, controller, panel."
     `);
   });
 });

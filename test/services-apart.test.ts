@@ -7,7 +7,13 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 
 /** `own`: the files in or named like its folders, also for its lab and for its comparison of speed. */
 const services = [
-  { system: "Redis", own: /(?:^|[/-])(?:redis|cache)[/.-]/, folders: /\/(?:redis|cache)\//, namesakes: [] },
+  {
+    system: "Redis",
+    own: /(?:^|[/-])(?:redis|cache)[/.-]/,
+    folders: /\/(?:redis|cache)\//,
+    // Lab 20 runs the real one.
+    namesakes: ["controller/labs/real-servers.ts", "controller/labs/checks/real-servers.ts"],
+  },
   {
     system: "Kafka",
     own: /(?:^|[/-])(?:kafka|event-log)[/.-]|^device\/(?:partitions|machine\/topics|machine\/groups)\//,

@@ -2,16 +2,14 @@
 
 import { browserChecks } from "./browser-checks.ts";
 import { gapCheck, secondBenchCheck } from "./checks/experiment.ts";
-import { ourCacheCheck, realRedisCheck, realZooKeeperCheck } from "./checks/real-servers.ts";
+import { realServerChecks } from "./checks/real-servers.ts";
 
 /** The checks by name. */
 export const allChecks = {
   ...browserChecks,
   gap: gapCheck,
   "second-bench": secondBenchCheck,
-  "our-cache": ourCacheCheck,
-  "real-redis": realRedisCheck,
-  "real-zookeeper": realZooKeeperCheck,
+  ...realServerChecks,
 };
 
 /** Whether any of these checks can also generate larger random cases. */

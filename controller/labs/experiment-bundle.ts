@@ -8,12 +8,12 @@ import { unknownName } from "../../hardware/suggestion.ts";
 import { formatDurationUs } from "../../sim/kernel/duration.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { problems } from "../experiment/feasibility/problems.ts";
-import { hasProgram, parseProgramExperiment } from "../experiment/program-experiment.ts";
+import { hasProgram } from "../experiment/program-experiment.ts";
 import { defaultBench, readyBench, readyBenchNames } from "../ready.ts";
 import { capitalized } from "../words.ts";
 import type { Bundle, Mistake } from "./learner.ts";
 import type { LearnersExperiment, SecondRun } from "./learners-experiment.ts";
-import { realRunsFile, type ServerExperiment } from "./real-servers.ts";
+import { readServerExperiment, realRunsFile, type ServerExperiment } from "./real-servers.ts";
 
 /** The name of the file with a `SecondRun`. */
 export const secondRunFile = "second-run.json";
@@ -35,7 +35,7 @@ export function isExperiment(file: string): boolean {
 export function bundleExperiment(folder: string, file: string): Bundle | Mistake {
   try {
     const text = readTextFile(join(folder, file));
-    if (hasProgram(text)) return bundleServerExperiment(text, file, join(folder, dirname(file), realRunsFile));
+    if (hasProgram(text)) return bundleServerExperiment(text, file, join(folder, dirname(file)));
     const experiment = parseExperiment(text, file);
     const name = experiment.bench ?? defaultBench;
     const benchFile = readyBench(name);
@@ -47,8 +47,7 @@ export function bundleExperiment(folder: string, file: string): Bundle | Mistake
     const [problem] = problems(experiment, bench, "simulated");
     if (problem !== undefined) return { problem: problem.message, place: `${file}:${problem.line}` };
     const secondRun = readSecondRun(join(folder, dirname(file), secondRunFile), text);
-    const exported: LearnersExperiment = { file: basename(file), experiment, bench, secondRun };
-    return { code: `module.exports = ${JSON.stringify(exported)};`, map: withoutLines };
+    return scriptOf({ file: basename(file), experiment, bench, secondRun });
   } catch (error) {
     if (error instanceof FileTooLargeError) return { problem: `${file}: ${error.reason}.`, place: null };
     const [first] = error instanceof YamlFileError ? error.problems : [];
@@ -57,30 +56,14 @@ export function bundleExperiment(folder: string, file: string): Bundle | Mistake
   }
 }
 
-/** Our cache gets the same nodes and faults as Redis, and the same rate of writes: half of Redis's requests are reads. */
-function bundleServerExperiment(text: string, file: string, runsPath: string): Bundle | Mistake {
-  const real = parseProgramExperiment(text, file);
-  if (real.durationUs > durationUsMax) return tooLong;
-  const { nodeCount, operationsPerSecond, durationUs } = real;
-  if (nodeCount === null || nodeCount < 3 || nodeCount > 7 || real.program.join(" ") !== "python3 sentinel.py") {
-    return { problem: 'This lab needs "program: [python3, sentinel.py]", and "nodes" from 3 to 7.', place: null };
-  }
-  const names = Array.from({ length: nodeCount }, (_, node) => `n${node}`);
-  const bench = parseBench(`boards: [${names.join(", ")}]`, "own-nodes.yaml");
-  const [problem] = problems(real, bench, "netns");
-  if (problem !== undefined) return { problem: problem.message, place: `${file}:${problem.line}` };
-  const rate = Math.min(Math.ceil(operationsPerSecond / 2), 500);
-  const workload = `{ kind: cache, clients: ${nodeCount}, operationsPerSecond: ${rate} }`;
-  const ours = parseExperiment(
-    `duration: 1s\nworkload: ${workload}\nprotocols: { redis: { mode: best-effort } }`,
-    file,
-  );
-  const faults = real.faults.map(({ fault, ...scheduled }) => {
-    const isOfMaster = "target" in fault && fault.target.kind === "leader";
-    return { ...scheduled, fault: isOfMaster ? { ...fault, target: { kind: "cache-leader" } as const } : fault };
-  });
-  const realRuns = existsSync(runsPath) ? JSON.parse(readFileSync(runsPath, "utf8")) : [];
-  const exported: ServerExperiment = { text, imitation: { ...ours, durationUs, faults }, bench, realRuns };
+function bundleServerExperiment(text: string, file: string, folder: string): Bundle | Mistake {
+  const runsPath = join(folder, realRunsFile);
+  const read = readServerExperiment(text, file, existsSync(runsPath) ? JSON.parse(readFileSync(runsPath, "utf8")) : []);
+  if ("problem" in read) return read;
+  return read.imitation.durationUs > durationUsMax ? tooLong : scriptOf(read);
+}
+
+function scriptOf(exported: LearnersExperiment | ServerExperiment): Bundle {
   return { code: `module.exports = ${JSON.stringify(exported)};`, map: withoutLines };
 }
 

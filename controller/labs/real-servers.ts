@@ -1,8 +1,12 @@
 /** A learner's experiment with a real Redis, its counterpart on our cache, and the learner's runs of real servers. */
 
-import type { Bench } from "../../hardware/model.ts";
+import { type Bench, parseBench } from "../../hardware/bench.ts";
 import type { VerdictName } from "../check/check.ts";
+import { parseExperiment } from "../experiment/experiment.ts";
+import { problems } from "../experiment/feasibility/problems.ts";
 import type { Experiment } from "../experiment/model.ts";
+import { parseProgramExperiment } from "../experiment/program-experiment.ts";
+import type { Mistake } from "./learner.ts";
 
 /** The name of the file with a list of `RealRun`, next to the experiment. */
 export const realRunsFile = "real-runs.json";
@@ -29,3 +33,32 @@ export type RealRun = {
   readonly promise: string;
   readonly reason: string;
 };
+
+/** A higher rate would make the simulation too slow for feedback on each save. */
+const writesPerSecondMax = 500;
+
+/** Gives our cache the same nodes, faults and rate of writes as Redis. @throws {YamlFileError} if the text is invalid */
+export function readServerExperiment(
+  text: string,
+  file: string,
+  realRuns: readonly RealRun[],
+): ServerExperiment | Mistake {
+  const real = parseProgramExperiment(text, file);
+  const { nodeCount, operationsPerSecond, durationUs } = real;
+  if (nodeCount === null || nodeCount < 3 || nodeCount > 7 || real.program.join(" ") !== "python3 sentinel.py") {
+    return { problem: 'This lab needs "program: [python3, sentinel.py]", and "nodes" from 3 to 7.', place: null };
+  }
+  const names = Array.from({ length: nodeCount }, (_, node) => `n${node}`);
+  const bench = parseBench(`boards: [${names.join(", ")}]`, "own-nodes.yaml");
+  const [problem] = problems(real, bench, "simulated");
+  if (problem !== undefined) return { problem: problem.message, place: `${file}:${problem.line}` };
+  // Half of Redis's requests are reads.
+  const rate = Math.min(Math.ceil(operationsPerSecond / 2), writesPerSecondMax);
+  const workload = `workload: { kind: cache, clients: ${nodeCount}, operationsPerSecond: ${rate} }`;
+  const ours = parseExperiment(`duration: 1s\n${workload}\nprotocols: { redis: { mode: best-effort } }`, file);
+  const faults = real.faults.map(({ fault, ...scheduled }) => {
+    const isOfMaster = "target" in fault && fault.target.kind === "leader";
+    return { ...scheduled, fault: isOfMaster ? { ...fault, target: { kind: "cache-leader" } as const } : fault };
+  });
+  return { text, imitation: { ...ours, durationUs, faults }, bench, realRuns };
+}

@@ -7,8 +7,8 @@ import { z } from "zod";
 import { readTextFile } from "../../device/board/text-file.ts";
 import { errorCode } from "../../device/errors.ts";
 import { plainText } from "../../device/spelling/words.ts";
-import { replaceFile } from "../whole-file.ts";
 import { hasProgram } from "../experiment/program-experiment.ts";
+import { replaceFile } from "../whole-file.ts";
 import { bundle, bundleOfLab, codeBytesMax } from "./bundle.ts";
 import { isExperiment, secondRunFile } from "./experiment-bundle.ts";
 import type { Lab } from "./lab.ts";
@@ -98,7 +98,9 @@ export class Workspace implements Desk {
     }
     if (source.trim() === "") return { problem: `${file} is empty. Did your editor save it?`, place: null };
     if (isExperiment(file) && hasProgram(source) !== this.hasAdapters) {
-      const problem = this.hasAdapters ? 'must be valid YAML with "program: [python3, sentinel.py]"' : 'must have no "program"';
+      const problem = this.hasAdapters
+        ? 'must be valid YAML with "program: [python3, sentinel.py]"'
+        : 'must have no "program"';
       return { problem: `In this lab, ${file} ${problem}.`, place: null };
     }
     return await bundle(this.path, file);

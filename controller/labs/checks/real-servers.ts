@@ -18,7 +18,7 @@ const columns = 76;
 const folder = "my-labs/20-the-real-thing";
 
 /** The check that the learner's faults make our cache lose acknowledged writes. */
-export const ourCacheCheck = checkOf((learners) => {
+const ourCacheCheck = checkOf((learners) => {
   const run = imitate(learners);
   const picture = drawLanes(run, columns, painter(false));
   if (lostIn(run) > 0) return { summary: ourLoss(run), picture, failure: null };
@@ -26,7 +26,7 @@ export const ourCacheCheck = checkOf((learners) => {
 });
 
 /** The check that they do so to a real Redis. Shows both losses. */
-export const realRedisCheck = checkOf((learners) => {
+const realRedisCheck = checkOf((learners) => {
   const run = learners.realRuns.findLast(({ text }) => text === learners.text);
   const command = `run ${folder}/master-cut.yaml --bench netns`;
   if (run === undefined) return missing("This version of the experiment has not run on a real Redis yet.", command);
@@ -42,7 +42,7 @@ const zooKeeperCases = [
 ] as const;
 
 /** The check that a real ZooKeeper has run with both kinds of reads. */
-export const realZooKeeperCheck = checkOf(({ realRuns }) => {
+const realZooKeeperCheck = checkOf(({ realRuns }) => {
   for (const { adapter, verdict, reads, shown } of zooKeeperCases) {
     const runs = realRuns.filter((run) => run.adapter === adapter);
     if (runs.some((run) => run.verdict === verdict && run.promise === "linearizable")) continue;
@@ -52,6 +52,13 @@ export const realZooKeeperCheck = checkOf(({ realRuns }) => {
   const picture = zooKeeperCases.map(({ reads, shown }) => `ZooKeeper's ${reads} ${shown}.`);
   return { summary: "only reads through the log are linearizable", picture, failure: null };
 });
+
+/** The checks by name. */
+export const realServerChecks = {
+  "our-cache": ourCacheCheck,
+  "real-redis": realRedisCheck,
+  "real-zookeeper": realZooKeeperCheck,
+};
 
 /** The bundler has checked the file. */
 function checkOf(judge: (learners: ServerExperiment) => Outcome): Check {

@@ -7,8 +7,8 @@ const shell = createTestShell();
 afterAll(() => shell.remove());
 
 const benchOf = (text: string) => parseBench(text, "bench.yaml");
-const twoCables =
-  "switches: [a, b]\nboards: [pi-1]\ncables: [{ ends: [pi-1, a] }, { ends: [pi-1, b] }, { ends: [a, b] }]";
+const twoCables = `boards: [pi-1]
+cables: [{ name: one, ends: ["pi-1:eth0", "switch:1"] }, { name: two, ends: ["pi-1:eth1", "switch:2"] }]`;
 
 test.each([
   ["netns", "boards: 3", null],
