@@ -7,7 +7,7 @@ import { spawnSync } from "node:child_process";
 import { openSync } from "node:fs";
 import type { NetworkSetup } from "../protocol.ts";
 
-/** No route to a board has this address, so the tunnel drops frames for it without an error, as a cut cable does. */
+/** No node has this address, so the tunnel drops frames for it without an error, as a cut cable does. */
 const nowhere = "02:00:00:00:00:00";
 
 /** The namespace outlasts crashes of the node. Only this process refers to it, so the kernel removes it when that ends. */

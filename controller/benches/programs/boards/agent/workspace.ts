@@ -37,8 +37,8 @@ export const dataFolder = `${inside}/data`;
 
 /**
  * Runs as root, as the first process of new namespaces. It stays there as the program's parent: a process that changes its user
- * is no longer killed when its parent dies. The program has no writable folder of the board. The last
- * shell looks the command up as the user: `setpriv` itself still has the rights of root.
+ * is no longer killed when its parent dies. The program has no writable folder of the board. The last shell looks the command up
+ * as the user: `setpriv` itself still has the rights of root.
  */
 const enter = `
 home=$1 node=$2 user=$3 start=$4 threads=$5 bytes=$6
