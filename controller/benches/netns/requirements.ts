@@ -28,6 +28,6 @@ export function checkRequirements(): void {
     );
   }
   // Debian has snmpd in a folder that only root has in its PATH.
-  process.env["PATH"] += ":/usr/sbin:/sbin";
+  if (!isRoot()) process.env["PATH"] += ":/usr/sbin:/sbin";
   requirePrograms("netns", { ip: "iproute2", nsenter: "util-linux", snmpd: "snmpd" });
 }
