@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../../hardware/bench.ts";
@@ -17,7 +17,6 @@ import { type LocalBench, startLocalBench } from "./local-bench.ts";
 /** The length of each attack: several election timeouts. */
 const attackMs = 2_000;
 const attacksMax = 20;
-const boardMegabytesMax = 150;
 
 const attackerProgram = await builtProgram(new URL("./attacker.fixture.ts", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "adrift-attacks-"));
@@ -32,17 +31,9 @@ let alice: ConnectedClient;
 beforeAll(async () => {
   const subjects = rosterOf(bench, { clients: ["alice", "eve"], hosts: [] });
   await fillKeyFolder(keys, { authorityName: "attacks", subjects, days: 2, now: new Date() });
-  local = await startLocalBench({ bench, folder: null, forwarders: true, keys });
-  alice = await enter();
-  alice.onStatus(({ from, status }) => status !== null && terms.set(from, status.term));
-  await alice.write("large", "x".repeat(60_000));
 });
 
-afterAll(async () => {
-  await alice?.close();
-  await local?.close();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const attacks: readonly AttackName[] = [
   "flightRecords",
@@ -60,19 +51,40 @@ const attacks: readonly AttackName[] = [
   "subscriptions",
 ];
 
-test.each(attacks)(
-  "given one client that attacks with %s, then another client is served, and the leader stays",
-  async (attack) => {
-    // Other work on this machine may cause an election too, but not during each of many attacks.
-    let elections = await electionsDuring(attack);
-    for (let attacks = 1; elections > 0 && attacks < attacksMax; attacks += 1)
-      elections = await electionsDuring(attack);
-    expect(elections).toBe(0);
-  },
-);
+// A larger board also lets 32 MB of garbage gather, and has two spaces of 16 MB for new objects.
+describe.each([
+  { memory: "512 MB", memoryBytes: 450e6, megabytesMax: 150 },
+  { memory: "4 GB", memoryBytes: 4e9, megabytesMax: 150 + 64 },
+])("boards of $memory", ({ memoryBytes, megabytesMax }) => {
+  beforeAll(async () => {
+    vi.stubEnv("NODE_OPTIONS", `--import=data:text/javascript,process.constrainedMemory=()=>${memoryBytes}`);
+    local = await startLocalBench({ bench, folder: null, forwarders: true, keys });
+    vi.unstubAllEnvs();
+    terms.clear();
+    alice = await enter();
+    alice.onStatus(({ from, status }) => status !== null && terms.set(from, status.term));
+    await alice.write("large", "x".repeat(60_000));
+  });
+
+  afterAll(async () => {
+    await alice?.close();
+    await local?.close();
+  });
+
+  test.each(attacks)(
+    "given one client that attacks with %s, then another client is served, and the leader stays",
+    async (attack) => {
+      // Other work on this machine may cause an election too, but not during each of many attacks.
+      let elections = await electionsDuring(attack, megabytesMax);
+      for (let attacks = 1; elections > 0 && attacks < attacksMax; attacks += 1)
+        elections = await electionsDuring(attack, megabytesMax);
+      expect(elections).toBe(0);
+    },
+  );
+});
 
 /** Attacks once, and checks meanwhile that another client is served and that the boards' memory does not grow. */
-async function electionsDuring(attack: AttackName): Promise<number> {
+async function electionsDuring(attack: AttackName, megabytesMax: number): Promise<number> {
   const before = await settledTerm();
   const attacker = await begin(attack);
   try {
@@ -87,7 +99,7 @@ async function electionsDuring(attack: AttackName): Promise<number> {
     await another.close();
     const megabytes = local.machines.boards.map(({ pid }) => residentMegabytes(pid));
     console.log(`${attack}: slowest write ${Math.round(slowestMs)} ms, boards ${megabytes.join(", ")} MB`);
-    expect(Math.max(...megabytes)).toBeLessThan(boardMegabytesMax);
+    expect(Math.max(...megabytes)).toBeLessThan(megabytesMax);
   } finally {
     attacker.kill();
   }
