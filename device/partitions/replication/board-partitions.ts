@@ -93,8 +93,9 @@ export class BoardPartitions implements Partitions {
       this.#roles.onRead(leader.replica, offset, read);
       if (read.kind === "batches") return done({ error: null, batches: read.batches, ...this.#offsetsOf(leader) });
       if (read.kind !== "out-of-range") return done({ error: "storage" });
-      // A follower may still turn out to have a longer log.
-      const isCertain = leader.knowsHighWatermark || offset < leader.replica.log.startOffset;
+      // A follower may still turn out to have a longer log, or have taken over. This error makes a consumer start again.
+      const knowsEnd = leader.knowsHighWatermark && leader.isFollowed(this.#nowUs);
+      const isCertain = knowsEnd || offset < leader.replica.log.startOffset;
       return done({ error: isCertain ? "offsetOutOfRange" : "leaderNotAvailable" });
     });
   }

@@ -58,6 +58,15 @@ describe("producing and consuming", () => {
     expect(cluster.write("b", "x".repeat(50)).result).toEqual({ error: "tooLarge" });
   });
 
+  test("a leader that was replaced during a cut does not call its successor's offsets out of range", () => {
+    const cluster = Cluster.withTopic();
+    cluster.write("a", "x");
+    cluster.cut("a");
+    cluster.run(3_500);
+    cluster.write("b", "y");
+    expect(cluster.consume("a", 2)).toBe("leaderNotAvailable");
+  });
+
   test("a repeated batch gets its first offset; a gap and an old producer epoch are refused", () => {
     const cluster = Cluster.withTopic();
     const send = (value: string, producerEpoch: number, firstSequence: number) => {
