@@ -15,6 +15,7 @@ declare module "vitest" {
  * - "side by side": most files, because their processes mostly wait.
  * - "light": files with one cluster each, whose boards must keep promises of time. Together they leave a core idle.
  * - "alone": files that occupy both cores, or look at all benches of this machine.
+ * - "idle": files whose verdicts are `unknown` if the machine stalls, so nothing may run beside them.
  * - "unhurried": files whose processes need much processor time, but keep no promises of time.
  * - "computing": campaigns, and the quick tests that use `inject("isThorough")`, repeated with more cases.
  *
@@ -42,10 +43,10 @@ const light = [
   "test/{redis,zookeeper}/faults.system.test.ts",
   "test/kafka/safety/{faults,limits}.system.test.ts",
 ];
+const idle = ["test/real-servers.system.test.ts"];
 const alone = [
   "controller/benches/netns/netns.system.test.ts",
   "controller/benches/local/{experiments,one-client}.system.test.ts",
-  "test/real-servers.system.test.ts",
   "test/zookeeper/namespaces.system.test.ts",
 ];
 
@@ -82,7 +83,7 @@ export default defineConfig({
           ...usual,
           name: "side by side",
           include: [all],
-          exclude: ["**/node_modules/**", ...campaigns, ...unhurried, ...light, ...alone],
+          exclude: ["**/node_modules/**", ...campaigns, ...unhurried, ...light, ...alone, ...idle],
           maxWorkers: 3,
           sequence: { groupOrder: 0 },
         },
@@ -114,6 +115,7 @@ export default defineConfig({
       },
       { plugins, test: { ...usual, name: "light", include: light, maxWorkers: 3, sequence: { groupOrder: 1 } } },
       { plugins, test: { ...usual, name: "alone", include: alone, maxWorkers: 1, sequence: { groupOrder: 2 } } },
+      { plugins, test: { ...usual, name: "idle", include: idle, maxWorkers: 1, sequence: { groupOrder: 3 } } },
     ],
   },
 });
