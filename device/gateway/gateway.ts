@@ -153,8 +153,22 @@ export type GatewayHost = {
   readonly hasTime: () => boolean;
   /** Measures the board's process and disk. Too slow to call for each request. */
   readonly figures: () => BoardFigures;
+  /** Starts a program that lies beside the board's own, such as `lua`. Absent on a simulated board. */
+  readonly startThread?: (program: string) => Thread;
   /** Logs a warning. The same message is logged at most every ten seconds. */
   readonly warn: (message: string, details: Readonly<Record<string, string>>) => void;
+};
+
+/** A program in a thread of its own, for work that cannot pause. The board stops it at its own end. */
+export type Thread = {
+  send(message: Json): void;
+  /**
+   * Returns the thread's next message, after waiting at most a millisecond for it; otherwise `undefined`. If the thread
+   * could not start or has ended, returns `{ kind: "failed", reason }`.
+   */
+  receive(): Json | undefined;
+  /** Ends it at once, whatever it is doing, and frees its memory. */
+  stop(): void;
 };
 
 /** What a board also provides to a gateway that keeps data outside Raft's log. `replica/view.ts` has the last three. */

@@ -21,6 +21,7 @@ import { measureBoard } from "./figures.ts";
 import { GatewayStorage, type GatewayStorageSettings } from "./gateway-storage.ts";
 import { HttpWork } from "./http-work.ts";
 import { GatewayPort } from "./port.ts";
+import { Threads } from "./threads.ts";
 
 /** Settings of a board's gateways. */
 export type GatewaysSettings = {
@@ -63,6 +64,7 @@ export class Gateways {
   /** In the order in which they are served. The one that used up a turn's time comes last in the next. */
   readonly #open: OpenGateway[];
   readonly #http = new HttpWork();
+  readonly #threads = new Threads();
   /** When each message was last logged. */
   readonly #warnedAtUs = new Map<string, number>();
   /** Work waits from this time on, until the next `serve` or `settle`. */
@@ -118,6 +120,7 @@ export class Gateways {
     clearTimeout(this.#timer);
     this.#http.close();
     await Promise.all(this.#open.flatMap(({ port, storage }) => [port.close(), storage.close()]));
+    await this.#threads.close();
   }
 
   #create(enabled: EnabledPort): OpenGateway {
@@ -152,6 +155,7 @@ export class Gateways {
       isCongested: (connection, furtherBytes) => port.isCongested(connection, furtherBytes),
       hasTime: () => performance.now() < this.#workUntilMs,
       figures: () => measureBoard(replica(), nowUs(), logFolder),
+      startThread: this.#threads.start,
       warn,
       disk: this.#settings.settling(() => storage.disk),
       diskId: () => storage.id(),

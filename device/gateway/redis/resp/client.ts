@@ -2,7 +2,7 @@
 
 import { bytesOf } from "./binary.ts";
 import { Input } from "./input.ts";
-import { error, integer, map, nullArray, push, type Reply, status, verbatim } from "./reply.ts";
+import { error, integer, map, members, nullArray, push, type Reply, status, verbatim } from "./reply.ts";
 
 /** Encodes a command's name and arguments, which are binary strings. */
 export function encodeRequest(request: readonly string[]): Uint8Array {
@@ -44,9 +44,11 @@ export class ReplyParser {
       const rest = line.slice(1, -2);
       if (type === "+") return status(rest);
       if (type === "-") return error(rest);
+      if (type === "," || type === "(") return { kind: type === "," ? "double" : "bigNumber", text: rest };
+      if (type === "#") return { kind: "boolean", value: rest === "t" };
       if (line === "_\r\n" || line === "$-1\r\n") return null;
       if (line === "*-1\r\n") return nullArray;
-      if (!/^(?::-?|[$=*%>])\d+\r\n$/.test(line)) {
+      if (!/^(?::-?|[$=*%~>])\d+\r\n$/.test(line)) {
         throw new Error(`The server sent ${JSON.stringify(line.slice(0, 40))}, which is not a reply in RESP.`);
       }
       if (type === ":") return integer(BigInt(rest));
@@ -63,5 +65,6 @@ export class ReplyParser {
 
 function aggregate(type: string, items: readonly Reply[]): Reply {
   if (type === "%") return map(items);
+  if (type === "~") return members(items);
   return type === ">" ? push(items) : items;
 }

@@ -3,12 +3,14 @@
 export { bytesOf, textOf } from "./binary.ts";
 export { encodeRequest, ReplyParser } from "./client.ts";
 export {
+  double,
   type ErrorReply,
   error,
   integer,
   isError,
   lengthOf,
   map,
+  members,
   nullArray,
   ok,
   push,

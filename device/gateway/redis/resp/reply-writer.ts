@@ -11,6 +11,9 @@ const scratch = new Uint8Array(pieceBytesMax + 32);
 /** What `waitingBytes` counts for each reply and each item, beside its text. */
 const itemBytes = 8;
 
+/** The first bytes of the types that RESP2 writes as bulk strings or arrays. */
+const markers = { double: ",", bigNumber: "(", set: "~", push: ">" } as const;
+
 /** The replies of one connection that are not yet sent. Large values are not copied until they are taken. */
 export class ReplyWriter {
   /** Replies before `#next` are begun. Both lists are reset when all are begun. */
@@ -59,7 +62,7 @@ export class ReplyWriter {
     if (typeof reply === "number" || reply === null) return;
     if (typeof reply === "string") this.#waitingBytes += reply.length;
     else if ("text" in reply) this.#waitingBytes += reply.text.length;
-    else if (!("kind" in reply) || reply.kind !== "nullArray") {
+    else if (!("kind" in reply) || "items" in reply) {
       const items = "items" in reply ? reply.items : reply;
       this.#listedItems += items.length;
       for (const item of items) this.#count(item);
@@ -100,6 +103,13 @@ export class ReplyWriter {
         return this.#beginText("-", reply.text, at);
       case "integer":
         return this.#beginText(":", reply.text, at);
+      case "double":
+      case "bigNumber": {
+        const { kind, text } = reply;
+        return this.#beginText(isResp3 ? markers[kind] : `$${text.length}\r\n`, text, at);
+      }
+      case "boolean":
+        return this.#line(isResp3 ? `#${reply.value ? "t" : "f"}\r\n` : `:${Number(reply.value)}\r\n`, at);
       case "verbatim": {
         const { text } = reply;
         return this.#beginText(isResp3 ? `=${text.length + 4}\r\ntxt:` : `$${text.length}\r\n`, text, at);
@@ -108,8 +118,9 @@ export class ReplyWriter {
         const { items } = reply;
         return this.#beginItems(isResp3 ? `%${items.length / 2}\r\n` : `*${items.length}\r\n`, items, at);
       }
+      case "set":
       case "push":
-        return this.#beginItems(`${isResp3 ? ">" : "*"}${reply.items.length}\r\n`, reply.items, at);
+        return this.#beginItems(`${isResp3 ? markers[reply.kind] : "*"}${reply.items.length}\r\n`, reply.items, at);
       case "nullArray":
         return this.#line(isResp3 ? "_\r\n" : "*-1\r\n", at);
     }

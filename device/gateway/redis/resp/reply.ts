@@ -10,8 +10,9 @@ export type Reply =
   | null
   | readonly Reply[]
   | ErrorReply
-  | { readonly kind: "status" | "verbatim" | "integer"; readonly text: string }
-  | { readonly kind: "map" | "push"; readonly items: readonly Reply[] }
+  | { readonly kind: "status" | "verbatim" | "integer" | "double" | "bigNumber"; readonly text: string }
+  | { readonly kind: "map" | "set" | "push"; readonly items: readonly Reply[] }
+  | { readonly kind: "boolean"; readonly value: boolean }
   | { readonly kind: "nullArray" };
 
 /** An error. Clients identify it by the first word of its text, such as `ERR`. */
@@ -36,6 +37,16 @@ export function error(text: string): ErrorReply {
 /** An integer of 64 bits. */
 export function integer(value: number | bigint): Reply {
   return Number.isSafeInteger(Number(value)) ? Number(value) : { kind: "integer", text: String(value) };
+}
+
+/** A floating-point number, with the fewest digits that identify it. A bulk string in RESP2. */
+export function double(value: number): Reply {
+  return { kind: "double", text: String(value).replace("Infinity", "inf").replace("NaN", "nan") };
+}
+
+/** The members of a set. An array in RESP2. */
+export function members(items: readonly Reply[]): Reply {
+  return { kind: "set", items };
 }
 
 /** A map, from a list in which each name is followed by its value. An array in RESP2. */

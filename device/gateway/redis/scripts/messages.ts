@@ -1,0 +1,26 @@
+/** The messages between the cache's leader and the thread that runs Lua. All strings are binary strings. */
+
+import type { Reply, Request, RespVersion } from "../resp/index.ts";
+
+/** A script without its `#!` line, and the SHA-1 of its whole text, by which the thread keeps it compiled. */
+export type Source = { readonly sha: string; readonly body: string };
+
+/** The thread handles one `compile` or `run` at a time, and ends it with `done` or `failed`. */
+export type ToLua =
+  /** Ends with `done` and the SHA-1, or with the syntax error. */
+  | ({ readonly kind: "compile" } & Source)
+  /** `version` is that of the client's connection. */
+  | ({ readonly kind: "run"; readonly keys: Request; readonly values: Request; readonly version: RespVersion } & Source)
+  /** Answers a `call`. */
+  | { readonly kind: "reply"; readonly reply: Reply };
+
+/** What the thread sends. */
+export type FromLua =
+  /** Its first message. */
+  | { readonly kind: "ready" }
+  /** `redis.call` or `redis.pcall`. `version` is that of `redis.setresp`. */
+  | { readonly kind: "call"; readonly request: Request; readonly version: RespVersion }
+  /** The script has returned or raised an error. As in Redis, its changes stay. */
+  | { readonly kind: "done"; readonly reply: Reply }
+  /** The script has exceeded a limit. Its changes are undone, and the thread must be stopped. */
+  | { readonly kind: "failed"; readonly reason: string };
