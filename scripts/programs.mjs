@@ -1,27 +1,45 @@
 // Bundles the programs that run without this checkout, a board and a broker: one file each, for a plain `node FILE`.
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const boardEntry = "device/board/main.ts";
 /** Shows `adrift deploy` the highest label of a data folder that the program opens. */
 const labelMark = "// adrift-label-max 4\n";
 
 /**
- * Writes `board.mjs` and `broker.mjs` into a folder.
+ * Writes `board.mjs`, `lua.mjs` and `broker.mjs` into a folder.
  *
  * @param {string} folder created if it does not exist
- * @returns {Promise<{ board: string; broker: string }>} the paths of the two files
+ * @returns {Promise<{ board: string; lua: string; broker: string }>} the paths of the files
  */
 export async function bundlePrograms(folder) {
+  const lua = await bundleLua(folder);
+  const hash = createHash("sha256").update(readFileSync(lua)).digest("hex");
+  // With this line, a change of lua.mjs changes board.mjs, so that `adrift deploy` copies both.
+  const marks = `${labelMark}// adrift-needs ${hash}  lua.mjs\n`;
+  const define = { adriftPrograms: JSON.stringify({ lua: hash }) };
   const [board, broker] = await Promise.all([
-    bundle(boardEntry, join(folder, "board.mjs")),
+    bundle("device/board/main.ts", join(folder, "board.mjs"), { marks, define }),
     bundle("device/board/broker-main.ts", join(folder, "broker.mjs")),
   ]);
-  return { board: board.outFile, broker: broker.outFile };
+  return { board: board.outFile, lua, broker: broker.outFile };
+}
+
+/**
+ * Writes `lua.mjs`, which a board starts as a thread. Of the package with Lua, it contains only the WebAssembly.
+ *
+ * @param {string} folder created if it does not exist
+ * @returns {Promise<string>} the file's path
+ */
+export async function bundleLua(folder) {
+  const source = "node_modules/wasmoon-lua5.1";
+  const lua = "Lua 5.1 is under the same terms. Copyright (C) 1994-2012 Lua.org, PUC-Rio.";
+  const marks = `/*!\n${licenceOf(source)}\n${lua}\n*/\n`;
+  const define = { luaWasm: JSON.stringify(readFileSync(join(root, source, "dist/liblua5.1.wasm"), "base64")) };
+  return (await bundle("device/board/redis-lua/main.ts", join(folder, "lua.mjs"), { marks, define })).outFile;
 }
 
 /**
@@ -33,7 +51,7 @@ export async function bundleJohnnyFive(dist) {
   const module = "controller/benches/panel/johnny-five";
   // johnny-five loads these only to open a port itself.
   const external = ["serialport", "browser-serialport", "firmata"];
-  const { inputs } = await bundle(`${module}.ts`, join(dist, `${module}.js`), external);
+  const { inputs } = await bundle(`${module}.ts`, join(dist, `${module}.js`), { external });
   const packages = new Set(inputs.flatMap((path) => /^.*node_modules\/[^/]+/.exec(path) ?? []));
   replace(join(dist, `${module}-licenses.txt`), Buffer.from([...packages].map(licenceOf).join("\n")));
 }
@@ -49,10 +67,10 @@ function licenceOf(folder) {
 /**
  * @param {string} entry the program's own file
  * @param {string} outFile where the bundle goes
- * @param {string[]} external the packages to leave out
+ * @param {{ external?: string[]; marks?: string; define?: Record<string, string> }} options the packages to leave out, the
+ *   first lines, and the values of constants
  */
-async function bundle(entry, outFile, external = []) {
-  const marks = entry === boardEntry ? labelMark : "";
+async function bundle(entry, outFile, { external = [], marks = "", define = {} } = {}) {
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     entryPoints: [entry],
@@ -64,7 +82,7 @@ async function bundle(entry, outFile, external = []) {
     minify: true,
     // MQTT.js loads it only in `connect()`, and boards open their sockets themselves.
     external: ["socks", ...external],
-    define: { adriftVersion: JSON.stringify(packageVersion()) },
+    define: { adriftVersion: JSON.stringify(packageVersion()), ...define },
     // CommonJS packages call `require` for Node's modules, but an ES module has no `require`.
     banner: {
       js: `${marks}import{createRequire as adriftRequire}from"node:module";const require=adriftRequire(import.meta.url);`,

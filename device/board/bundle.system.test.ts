@@ -1,4 +1,5 @@
 import { type ChildProcess, execFileSync, fork, type StdioOptions, spawn, spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import { once } from "node:events";
 import {
   closeSync,
@@ -27,7 +28,7 @@ const bytesMax = 1_450_000;
 // Outside of this checkout, so that the programs cannot import its packages.
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-bundle-")));
 const children: ChildProcess[] = [];
-const programs = { board: join(folder, "board.mjs"), broker: join(folder, "broker.mjs") };
+const programs = { board: join(folder, "board.mjs"), lua: join(folder, "lua.mjs"), broker: join(folder, "broker.mjs") };
 
 beforeAll(() => {
   execFileSync(process.execPath, [fileURLToPath(new URL("../../bundle.mjs", import.meta.url)), folder]);
@@ -42,8 +43,15 @@ describe("given the bundled programs in a separate folder", () => {
     expect(readFileSync(programs.board, "utf8").split("\n", 1)).toEqual([`// adrift-label-max ${bootLabels.at(-1)}`]);
   });
 
+  test("then the board names the hash of lua.mjs, which begins with its licences", () => {
+    const lua = readFileSync(programs.lua, "utf8");
+    const [, line] = readFileSync(programs.board, "utf8").split("\n", 2);
+    expect(line).toBe(`// adrift-needs ${createHash("sha256").update(lua).digest("hex")}  lua.mjs`);
+    expect(lua.slice(0, lua.indexOf("*/"))).toMatch(/wasmoon-lua5\.1.*Permission is hereby granted.*PUC-Rio/s);
+  });
+
   test("then each is one JavaScript file of limited size, without native modules", () => {
-    expect(readdirSync(folder).toSorted()).toEqual(["board.mjs", "broker.mjs"]);
+    expect(readdirSync(folder).toSorted()).toEqual(["board.mjs", "broker.mjs", "lua.mjs"]);
     for (const file of Object.values(programs)) {
       expect(statSync(file).size).toBeLessThanOrEqual(bytesMax);
       expect(readFileSync(file, "utf8")).not.toMatch(/process\.dlopen|\.node["'`]/);

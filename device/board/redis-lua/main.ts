@@ -1,0 +1,53 @@
+/** The program `lua.mjs`: runs the cache's scripts in a thread of the board. It blocks whenever it waits for the gateway. */
+
+import { workerData } from "node:worker_threads";
+import { messageOf } from "../../errors.ts";
+import type { FromLua, ToLua } from "../../gateway/redis/scripts/messages.ts";
+import { type ChannelEnd, receive, send } from "../gateways/channel.ts";
+import { Interpreter } from "./interpreter.ts";
+import { LimitExceeded } from "./wasm.ts";
+
+const gateway: ChannelEnd = workerData;
+
+const interpreter = new Interpreter((request, version) => {
+  report({ kind: "call", request, version });
+  const message = next();
+  if (message.kind !== "reply") throw new Error(`"${message.kind}" has arrived instead of a reply`);
+  return message.reply;
+});
+
+report({ kind: "ready" });
+for (;;) report(handle(next()));
+
+function handle(message: ToLua): FromLua {
+  try {
+    switch (message.kind) {
+      case "compile":
+        return { kind: "done", reply: interpreter.compile(message) };
+      case "run":
+        return { kind: "done", reply: interpreter.run(message, message.keys, message.values) };
+      case "reply":
+        throw new Error("a reply has arrived without a call");
+    }
+  } catch (error) {
+    return { kind: "failed", reason: reasonOf(error) };
+  }
+}
+
+function reasonOf(error: unknown): string {
+  if (error instanceof LimitExceeded) return error.message;
+  const isOverflow = error instanceof RangeError && error.message.includes("call stack");
+  return isOverflow ? "The script has overflowed the C stack" : `Lua has failed: ${messageOf(error)}`;
+}
+
+function next(): ToLua {
+  for (;;) {
+    // The board checks that it was bundled together with this program.
+    const message = receive(gateway, Number.POSITIVE_INFINITY) as ToLua | undefined;
+    if (message !== undefined) return message;
+  }
+}
+
+function report(message: FromLua): void {
+  send(gateway, message);
+}
