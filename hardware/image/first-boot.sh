@@ -136,6 +136,8 @@ install_node() {
 # Installs the board's program, configuration and keys. Only the board's group can read the keys.
 install_board() {
   place board.mjs /opt/adrift/board.mjs
+  # A card written by an older version has none.
+  if [ -f "$card/lua.mjs" ]; then place lua.mjs /opt/adrift/lua.mjs; fi
   # The card may have been another board's.
   rm -rf "$root/etc/adrift/keys"
   install -d -m 750 "$root/etc/adrift" "$root/etc/adrift/keys"

@@ -3,13 +3,13 @@
 import { join } from "node:path";
 import { findBundle } from "../../bundled.ts";
 
-/** The paths of the two programs. */
-export type Programs = { readonly board: string; readonly broker: string };
+/** The paths of the programs. A board starts `lua` as a thread, from its own folder. */
+export type Programs = { readonly board: string; readonly lua: string; readonly broker: string };
 
 /** Returns the programs: each is one file that runs without this package. */
 export async function findPrograms(): Promise<Programs> {
-  const files = ["board.mjs", "broker.mjs"] as const;
-  const [board, broker] = files;
+  const files = ["board.mjs", "lua.mjs", "broker.mjs"] as const;
+  const [board, lua, broker] = files;
   const folder = await findBundle({ script: "bundle.mjs", files, sources: ["device", "scripts"], folder: "" });
-  return { board: join(folder, board), broker: join(folder, broker) };
+  return { board: join(folder, board), lua: join(folder, lua), broker: join(folder, broker) };
 }

@@ -48,6 +48,8 @@ export type EmulatedCard = {
   readonly image: string;
   /** The board's program. */
   readonly program: string;
+  /** Its `lua.mjs`. */
+  readonly lua: string;
   /** The folder that contains `keys/`. */
   readonly benchFolder: string;
   /** The folder for the card and the other `machineFiles`. */
@@ -150,6 +152,7 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
       founds,
       image,
       program: programs.board,
+      lua: programs.lua,
       benchFolder: folder,
       boardFolder: folderOf(board),
     });

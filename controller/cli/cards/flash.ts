@@ -7,7 +7,7 @@ import { BenchFailure } from "../../bench.ts";
 import { findPrograms } from "../../benches/local/programs.ts";
 import { recordSshLogin, sshKeyOf } from "../../keys/ssh-logins.ts";
 import { createProgressBar } from "../../progress.ts";
-import { boardFiles } from "../../setup/cards/board-files.ts";
+import { boardFiles, type CardSettings } from "../../setup/cards/board-files.ts";
 import { type DriveList, describeDrive, gigabytes, listDrives } from "../../setup/cards/drives.ts";
 import { titles, userOf } from "../../setup/cards/first-boot.ts";
 import { openDrive, openImageFile, type Target } from "../../setup/cards/target.ts";
@@ -44,12 +44,13 @@ export async function flash(
     shell.err.write("Nothing was written.\n");
     return exitStatus.failed;
   }
-  const program = readFileSync((await findPrograms()).board);
+  const paths = await findPrograms();
+  const programs = { program: readFileSync(paths.board), lua: readFileSync(paths.lua) };
   const interruption = shell.noteInterruption();
   const targets: Target[] = [];
   try {
     for (const { destination } of plan.cards) targets.push(await openDestination(destination, machine));
-    const results = await write(shell, plan, targets, { program, now: machine.now(), interruption });
+    const results = await write(shell, plan, targets, { programs, now: machine.now(), interruption });
     return report(shell, plan, results);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
@@ -112,13 +113,17 @@ function openDestination(destination: Destination, machine: FlashMachine): Promi
     : openImageFile(destination.path, destination.name);
 }
 
-type WriteSettings = { readonly program: Uint8Array; readonly now: Date; readonly interruption: Interruption };
+type WriteSettings = {
+  readonly programs: Pick<CardSettings, "program" | "lua">;
+  readonly now: Date;
+  readonly interruption: Interruption;
+};
 
 async function write(
   shell: Shell,
   plan: FlashPlan,
   targets: readonly Target[],
-  { program, now, interruption }: WriteSettings,
+  { programs, now, interruption }: WriteSettings,
 ): Promise<readonly CardResult[]> {
   const { folder, node, founding, image } = plan;
   const authorizedKeys = [`${sshKeyOf(folder, controllerName).publicKey} adrift`, plan.ssh?.key ?? ""];
@@ -126,7 +131,7 @@ async function write(
     const target = targets[at];
     if (target === undefined) return [];
     const ssh = { hostKey: sshKeyOf(folder, board.board).privateKey, authorizedKeys };
-    const settings = { card: board, program, node, founds, ssh, now, id: randomBytes(16).toString("hex") };
+    const settings = { card: board, ...programs, node, founds, ssh, now, id: randomBytes(16).toString("hex") };
     return [
       {
         target,

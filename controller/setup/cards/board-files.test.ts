@@ -15,6 +15,7 @@ const card: BoardCard = {
 const settings: CardSettings = {
   card,
   program: Buffer.from("program"),
+  lua: Buffer.from("lua"),
   node: { packing: "xz", content: Buffer.from("node") },
   founds: true,
   ssh: {

@@ -15,6 +15,8 @@ export type CardSettings = {
   readonly card: BoardCard;
   /** The bundle, `board.mjs`. */
   readonly program: Uint8Array;
+  /** The `lua.mjs` that was bundled with it. */
+  readonly lua: Uint8Array;
   /** Node for the board; `null`: the board installs the system's. */
   readonly node: NodeArchive | null;
   /** Whether the board founds the cluster, with a vote in its first log. */
@@ -92,11 +94,12 @@ export function refuseWithoutNode({ kind }: StockSystem, { board, address }: Boa
   }
 }
 
-function ownFiles({ card, program, node, founds, id, now }: CardSettings): readonly CardFile[] {
+function ownFiles({ card, program, lua, node, founds, id, now }: CardSettings): readonly CardFile[] {
   const names = [...systemFiles, ...(card.isSlow ? [slowCableFile] : []), ...(card.hasConsole ? [consoleFile] : [])];
   return [
     ...names.map((name) => ({ path: `${folder}/${name}`, content: readFileSync(`${images}${name}`) })),
     { path: `${folder}/board.mjs`, content: program },
+    { path: `${folder}/lua.mjs`, content: lua },
     text("board.yaml", card.configuration),
     text("name", `${card.board}\n`),
     text("card", `${id}\n`),

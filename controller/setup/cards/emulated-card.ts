@@ -33,6 +33,7 @@ export async function writeEmulatedCard(settings: EmulatedCard): Promise<void> {
   const files = boardFiles(await readSystem(boot), {
     card: boardCard(bench, benchFolder, board, founders, { ...settings.ports, raft, rejoinAfterDamage: true }),
     program: readFileSync(settings.program),
+    lua: readFileSync(settings.lua),
     node: null,
     founds,
     ssh: null,

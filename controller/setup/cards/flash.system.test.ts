@@ -222,6 +222,7 @@ describe.skipIf(isMissing)("the first boot", () => {
     expect(readdirSync(join(root, "etc", "adrift", "keys"))).toEqual(["authority.pem", "pi-1.key.pem", "pi-1.pem"]);
     expect(statSync(join(root, "etc", "adrift", "keys", "pi-1.key.pem")).mode & 0o007).toBe(0);
     expect(existsSync(join(root, "opt", "adrift", "board.mjs"))).toBe(true);
+    expect(existsSync(join(root, "opt", "adrift", "lua.mjs"))).toBe(true);
     expect(readFileSync(join(root, "etc", "fstab"), "utf8")).toContain(
       "/var/lib/adrift none bind,nodev,nosuid,noexec,noatime,nofail",
     );

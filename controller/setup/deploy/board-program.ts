@@ -5,7 +5,7 @@ import { BenchFailure } from "../../bench.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import { formatsOf, whyNotGoBack } from "./going-back.ts";
-import type { Program } from "./program.ts";
+import type { Program, ProgramFile } from "./program.ts";
 import { changedKeys, dataFolderIn, whyNotChange, withSettingsOf } from "./settings.ts";
 
 const commandMsMax = 30_000;
@@ -16,6 +16,8 @@ const enter = `cd "\${ADRIFT_ROOT:-}/opt/adrift"`;
 const settings = `"\${ADRIFT_ROOT:-}"/etc/adrift/board`;
 const stop = "systemctl stop adrift.service";
 const start = "sync; systemctl start --no-block adrift.service";
+/** Succeeds if the board has the `lua.mjs` that its program names, or its program names none. */
+const isComplete = `{ ! grep -q '^// adrift-needs ' board.mjs || sed -n 's|^// adrift-needs ||p' board.mjs | sha256sum --check --status; }`;
 
 /** Its methods throw a `BenchFailure` if a command fails, or the board cannot be reached. */
 export class BoardProgram {
@@ -29,9 +31,9 @@ export class BoardProgram {
     this.#bench = bench;
   }
 
-  /** The SHA-256 of the program that the board starts. */
+  /** The SHA-256 of the program that the board starts. Without its `lua.mjs`, as after a power cut in an update, another hash. */
   async sha256(): Promise<string> {
-    return (await this.#run("sha256sum <board.mjs")).slice(0, 64);
+    return (await this.#run(`{ cat board.mjs; ${isComplete} || echo incomplete; } | sha256sum`)).slice(0, 64);
   }
 
   /** The keys of the board's configuration that differ from the bench's settings. */
@@ -49,8 +51,8 @@ export class BoardProgram {
   }
 
   /** Copies a program and the bench's settings to the board, and keeps the present ones for `restore`. */
-  async copy({ text, sha256 }: Program): Promise<void> {
-    const obstacle = await this.whyNotChangeTo(text);
+  async copy(program: Program): Promise<void> {
+    const obstacle = await this.whyNotChangeTo(program.text);
     if (obstacle !== null) throw new BenchFailure(obstacle);
     const configuration = await this.#nextConfiguration();
     this.#changesSettings = configuration !== null;
@@ -59,8 +61,10 @@ export class BoardProgram {
       const copies = `cp -p ${settings}.yaml ${settings}.previous.yaml; cp -p ${settings}.yaml ${settings}.next.yaml`;
       await this.#run(`${copies}; cat >${settings}.next.yaml`, configuration.text);
     }
-    const check = `echo "${sha256}  board.next.mjs" | sha256sum --check --status`;
-    await this.#run(`cat >board.next.mjs; ${check}; cp board.mjs board.previous.mjs; sync`, text, copyMsMax);
+    await this.#upload("board.next.mjs", program);
+    if (program.lua !== null) await this.#upload("lua.next.mjs", program.lua);
+    const noLua = program.lua === null ? "rm -f lua.next.mjs; " : "";
+    await this.#run(`${noLua}${copyPrograms("", ".previous")}; sync`, "", copyMsMax);
   }
 
   /** Restarts the board with what was copied. */
@@ -73,9 +77,13 @@ export class BoardProgram {
     const previous = formatsOf(await this.#read("board.previous.mjs"));
     const obstacle = previous && whyNotGoBack(previous, null, await this.#label());
     const ports = this.#changesSettings ? `; cp -p ${settings}.previous.yaml ${settings}.next.yaml` : "";
-    const program = obstacle === null ? "board.previous.mjs" : "board.mjs";
-    await this.#run(`${stop}; cp ${program} board.next.mjs${ports}; ${this.#activate}; ${start}`);
+    const programs = copyPrograms(obstacle === null ? ".previous" : "", ".next");
+    await this.#run(`${stop}; ${programs}${ports}; ${this.#activate}; ${start}`);
     if (obstacle !== null) throw new BenchFailure(`It keeps the new program. ${obstacle}`);
+  }
+
+  async #upload(file: string, { text, sha256 }: ProgramFile): Promise<void> {
+    await this.#run(`cat >${file}; echo "${sha256}  ${file}" | sha256sum --check --status`, text, copyMsMax);
   }
 
   #read(program: "board.mjs" | "board.previous.mjs"): Promise<string> {
@@ -91,7 +99,9 @@ export class BoardProgram {
   }
 
   get #activate(): string {
-    return `mv board.next.mjs board.mjs${this.#changesSettings ? `; mv ${settings}.next.yaml ${settings}.yaml` : ""}`;
+    // A board that loses power between the two files refuses scripts, since it checks the hash of lua.mjs.
+    const lua = "if [ -e lua.next.mjs ]; then mv lua.next.mjs lua.mjs; else rm -f lua.mjs; fi";
+    return `${lua}; mv board.next.mjs board.mjs${this.#changesSettings ? `; mv ${settings}.next.yaml ${settings}.yaml` : ""}`;
   }
 
   /** The board's configuration with the bench's settings; `null` if it has them already. */
@@ -112,4 +122,12 @@ export class BoardProgram {
     const advice = reason.startsWith("sudo:") ? " Let this user use sudo without a password." : "";
     throw new BenchFailure(`${this.#host.name}: the board's program cannot be changed (${reason}).${advice}`);
   }
+}
+
+type Stage = "" | ".previous" | ".next";
+
+/** The commands that copy both programs. An older `board.mjs` has no `lua.mjs`. */
+function copyPrograms(from: Stage, to: Stage): string {
+  const lua = `if [ -e lua${from}.mjs ]; then cp lua${from}.mjs lua${to}.mjs; else rm -f lua${to}.mjs; fi`;
+  return `cp board${from}.mjs board${to}.mjs; ${lua}`;
 }

@@ -115,6 +115,15 @@ describe.skipIf(lacks(...rackParts))("given three boards that are updated over S
     expect(ended.err).toBe("");
   });
 
+  it("when a board has another lua.mjs than its program needs, then only that board is updated", async () => {
+    const luaOf = (board: string) => join(rack.folder, board, "opt/adrift/lua.mjs");
+    writeFileSync(luaOf("pi-2"), "other");
+    const ended = await deploy(join(rack.folder, "next.mjs"));
+    expect(outcomesOf(ended).map(({ outcome }) => outcome)).toEqual(["already", "updated", "already"]);
+    const lua = readFileSync(join(rack.folder, "lua.mjs"));
+    expect(names.map((board) => readFileSync(luaOf(board)).equals(lua))).toEqual([true, true, true]);
+  });
+
   it("when the bench's file changes a port, then the boards serve it, at the addresses that the open rack returns", async () => {
     // The boards share this machine, so each must keep its own host.
     for (const { name, address } of rack.bench.boards) {
@@ -175,6 +184,12 @@ describe.skipIf(lacks(...rackParts))("given three boards that are updated over S
   it("when a file is not a board's program, then no board changes", async () => {
     const { status, out } = await deploy(rack.bundle("text.mjs", () => "hello\n"));
     expect([status, JSON.parse(out).error]).toEqual([1, expect.stringContaining("is no board's program")]);
+  });
+
+  it("when a program needs another lua.mjs than the one beside it, then no board changes", async () => {
+    const other = (text: string) => text.replace(/adrift-needs \w+/, `adrift-needs ${"0".repeat(64)}`);
+    const { status, out } = await deploy(rack.bundle("other.mjs", other));
+    expect([status, JSON.parse(out).error]).toEqual([1, expect.stringContaining("lua.mjs does not belong to")]);
   });
 
   it("then the clients' history is valid, and each operation got its answer", async () => {

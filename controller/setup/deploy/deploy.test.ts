@@ -5,7 +5,7 @@ import { type DeployParts, deploy } from "./deploy.ts";
 import type { Program } from "./program.ts";
 
 const names = ["a", "b", "c"];
-const program: Program = { text: "new", sha256: "new", version: "2.0.0" };
+const program: Program = { text: "new", sha256: "new", version: "2.0.0", lua: null };
 
 /** Three boards of which `a` leads until it hands over. */
 class FakeRack {

@@ -113,7 +113,7 @@ async function restore(
     await awaitFollowing(board, parts);
     return { outcome: "undone", detail: failure };
   } catch (error) {
-    const advice = "Its previous program is in /opt/adrift/board.previous.mjs.";
+    const advice = "Its previous program is in /opt/adrift/board.previous.mjs and lua.previous.mjs.";
     return { outcome: "unknown", detail: `${failure} It could not be restored: ${reasonOf(error)} ${advice}` };
   }
 }

@@ -5,7 +5,16 @@
 
 import { type ChildProcess, execFile, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -133,6 +142,8 @@ export class RackOfProcesses {
   }
 
   async #start(origin: RackOrigin | null): Promise<void> {
+    // For the programs of `bundle`. The boards begin without it, as those of an older version do.
+    copyFileSync((await findPrograms()).lua, join(this.folder, "lua.mjs"));
     this.program = readFileSync(origin?.program ?? (await findPrograms()).board, "utf8");
     if (origin === null) {
       await this.#startBroker();
