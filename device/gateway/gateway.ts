@@ -133,8 +133,8 @@ export type GatewayHost = {
   readonly board: string;
   /** This board's current state machine of that name; `undefined` while its disk is being read. */
   readonly machine: (name: string) => Machine | undefined;
-  /** Why the leader would accept no command for a machine now: a member must be updated first. Otherwise `null`. */
-  readonly whyNotUsable?: (machine: string) => string | null;
+  /** Why the leader would accept no command for a machine now, or not this one: a member needs an update. Otherwise `null`. */
+  readonly whyNotUsable?: (machine: string, command?: Json) => string | null;
   /** The newest format that all members read: see `Machine.formatOf`. Absent if they all have this version. */
   readonly membersFormat?: () => number;
   readonly standing: () => Standing;
@@ -153,6 +153,8 @@ export type GatewayHost = {
   readonly hasTime: () => boolean;
   /** Measures the board's process and disk. Too slow to call for each request. */
   readonly figures: () => BoardFigures;
+  /** In hexadecimal digits. Absent on a simulated board. */
+  readonly sha1?: (bytes: Uint8Array) => string;
   /** Starts a program that lies beside the board's own, such as `lua`. Absent on a simulated board. */
   readonly startThread?: (program: string) => Thread;
   /** Logs a warning. The same message is logged at most every ten seconds. */

@@ -7,7 +7,13 @@ import { createRandom } from "../../device/random.ts";
 import { lacks } from "../parts.fixture.ts";
 import { benchWith, type CacheBench, startCache } from "./bench.fixture.ts";
 import { askAll, exchange, type RealServer, startRealServer } from "./compared-server.fixture.ts";
-import { connectionCommands, firstDifference, generate, usualCommands } from "./sequences.fixture.ts";
+import {
+  collectionCommands,
+  connectionCommands,
+  firstDifference,
+  generate,
+  usualCommands,
+} from "./sequences.fixture.ts";
 
 const seeds = Number(process.env["ADRIFT_SEEDS"] ?? 30);
 
@@ -42,6 +48,17 @@ describe.skipIf(lacks("redis-server"))("the cache and a real server", () => {
         const random = createRandom(`${version}/${seed}`);
         const drawn = generate(random, seed % 2 === 0 ? patterns : withTransactions, 300);
         const requests = [["FLUSHALL"], ...drawn];
+        const ours = await askAll(portFor(seed), version, requests);
+        expect(firstDifference(requests, ours, await askAll(real.port, version, requests)), `seed ${seed}`).toBeNull();
+      }
+    });
+
+    test.each([2, 3] as const)("reply alike for lists, sets and sorted sets in RESP%d", async (version) => {
+      for (let seed = 0; seed < seeds; seed += 1) {
+        const random = createRandom(`collections ${version}/${seed}`);
+        const patterns =
+          seed % 2 === 0 ? collectionCommands : [...collectionCommands, "MULTI", "EXEC", "EXEC", "WATCH any"];
+        const requests = [["FLUSHALL"], ...generate(random, patterns, 600)];
         const ours = await askAll(portFor(seed), version, requests);
         expect(firstDifference(requests, ours, await askAll(real.port, version, requests)), `seed ${seed}`).toBeNull();
       }

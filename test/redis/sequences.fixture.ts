@@ -20,6 +20,30 @@ export const usualCommands =
   HEXISTS key field, HLEN key, HKEYS key, HVALS key, HINCRBY key field number, HINCRBYFLOAT key field float,
   HSTRLEN key field, HSCAN key cursor COUNT 1000 scanOption*, seldom`.split(/,\s+/);
 
+/** The patterns for lists, sets and sorted sets. Members that are drawn at random cannot be compared. */
+export const collectionCommands =
+  `LPUSH list member member*, RPUSH list member member*, RPUSH list member member*, LPUSHX list member, RPUSHX list member, LLEN list,
+  LINDEX list place, LRANGE list place place, LRANGE list 0 -1, LSET list place member, LTRIM list place place,
+  LINSERT list side member member, LREM list place member, LPOS list member searchOption*, LPOP list count?, RPOP list count?,
+  LMOVE list list end end, RPOPLPUSH list list, LMPOP 2 list list end popOption?, BLPOP list list timeout, BRPOP list timeout,
+  BLMOVE list list end end timeout, BLMPOP timeout 1 list end popOption?,
+  SADD set member member*, SADD set member member*, SREM set member member?, SMOVE set set member, SCARD set, SISMEMBER set member,
+  SMISMEMBER set member member*, SMEMBERS set, SSCAN set cursor COUNT 1000 scanOption*, SUNION set set*, SINTER set set*,
+  SDIFF set set*, SUNIONSTORE set set set*, SINTERSTORE set set set*, SDIFFSTORE set set set*, SINTERCARD 2 set set limit?,
+  ZADD zset scored scored*, ZADD zset scored scored*, ZADD zset addOption* scored, ZINCRBY zset scored, ZREM zset member member?,
+  ZCARD zset, ZSCORE zset member, ZMSCORE zset member member*, ZSCAN zset cursor COUNT 1000 scanOption*,
+  ZRANGE zset place place rangeOption*, ZRANGE zset bound bound BYSCORE rangeOption*, ZREVRANGE zset place place rangeOption?,
+  ZRANGEBYSCORE zset bound bound rangeOption*, ZREVRANGEBYSCORE zset bound bound rangeOption*, ZCOUNT zset bound bound,
+  ZRANGESTORE zset zset place place rangeOption?, ZREMRANGEBYRANK zset place place, ZREMRANGEBYSCORE zset bound bound,
+  ZADD words 0 member 0 member, ZRANGEBYLEX words word word rangeOption?, ZREVRANGEBYLEX words word word rangeOption?,
+  ZLEXCOUNT words word word, ZREMRANGEBYLEX words word word, ZPOPMIN zset count?, ZPOPMAX zset count?,
+  ZMPOP 2 zset zset extreme popOption?, BZPOPMIN zset zset timeout, BZMPOP timeout 1 zset extreme popOption?,
+  ZUNION 2 zset set weighing*, ZINTER 2 zset zset weighing*, ZDIFF 2 zset set weighing?, ZUNIONSTORE zset 2 zset zset weighing*,
+  ZINTERSTORE zset 2 set zset weighing*, ZDIFFSTORE zset 2 zset zset, ZINTERCARD 2 zset zset limit?,
+  TYPE any, DEL any, RENAME any any, COPY any any REPLACE, EXPIRE any seconds, TTL any, GET any, HLEN any`.split(
+    /,\s+/,
+  );
+
 /** The patterns of commands that need a connection. */
 export const connectionCommands =
   `MULTI, EXEC, EXEC, EXEC, DISCARD, WATCH key key?, UNWATCH, SELECT database, PING value?,
@@ -40,6 +64,27 @@ const choices: Readonly<Record<string, readonly Choice[]>> = {
   key: ["a", "b", "a", "b", "ab", "A", "", "\0\xff\r\n", "[a]*", "__proto__"],
   field: ["f", "g", "", "\xe9\0", "constructor"],
   value: ["v", "w", "", "7", "\0\r\n\xff\"'\\", "0123456789".repeat(30)],
+  list: [...often("L1"), ...often("L2"), "any"],
+  set: [...often("S1"), ...often("S2"), "any"],
+  zset: [...often("Z1"), ...often("Z2"), "any"],
+  any: ["L1", "L2", "S1", "S2", "Z1", "Z2"],
+  member: ["a", "b", "c", "d", "e", "ab", "", "7", "\xe9\0"],
+  place: split("0 0 1 2 3 -1 -1 -2 -3 100 -100 x"),
+  count: split("0 1 2 3 100 -1 x"),
+  side: ["BEFORE", "AFTER"],
+  end: ["LEFT", "RIGHT"],
+  extreme: ["MIN", "MAX"],
+  timeout: ["0.002", "0.002", "0.002", "-1", "x"],
+  searchOption: ["RANK place", "COUNT count", "MAXLEN count"],
+  popOption: ["COUNT count"],
+  limit: ["LIMIT count"],
+  score: split("0 1 1 2 -1 2.5 -0.25 1e3 +3 inf -inf 0x10 1e400 nan x"),
+  scored: ["score member"],
+  bound: split("-inf -inf +inf +inf 0 1 (1 2.5 (2.5 (inf x"),
+  word: split("- - + + [a (a [c (c [ x"),
+  addOption: ["NX", "XX", "GT", "LT", "CH", "INCR"],
+  rangeOption: ["WITHSCORES", "WITHSCORES", "REV", "LIMIT place place"],
+  weighing: ["WEIGHTS 2 -0.5", "AGGREGATE extreme", "AGGREGATE SUM", "WITHSCORES", "WITHSCORES"],
   pair: ["key value"],
   fieldPair: ["field value"],
   number: split(`0 1 -1 2 -2 5 -5 100 -100 -0 +1 01 1.0 1e3 x \t1 999999999999999 9007199254740991 9007199254740993
@@ -132,13 +177,21 @@ function agree(name: string, ours: Reply, theirs: Reply): boolean {
     const isAbsolute = name.endsWith("time") && ours * unitMs >= 4e13;
     return typeof theirs === "number" && Math.abs(ours - theirs) * unitMs <= (isAbsolute ? 0 : 3_600_000);
   }
-  return isDeepStrictEqual(sorted(name, ours), sorted(name, theirs));
+  // A small sorted set of Redis has no negative zero, and a large one has.
+  const withoutSign = (reply: Reply): Reply =>
+    /^b?z/.test(name) ? JSON.parse(JSON.stringify(reply).replaceAll('"-0"', '"0"')) : reply;
+  return isDeepStrictEqual(sorted(name, ours), sorted(name, withoutSign(theirs)));
 }
 
 function sorted(name: string, reply: Reply): unknown {
-  if (typeof reply !== "object" || reply === null || !/^(?:h?keys|h?scan|hvals|hgetall)$/.test(name)) return reply;
+  if (
+    typeof reply !== "object" ||
+    reply === null ||
+    !/^(?:h?keys|[hsz]?scan|hvals|hgetall|smembers|sunion|sinter|sdiff)$/.test(name)
+  )
+    return reply;
   if ("kind" in reply) return "items" in reply ? { ...reply, items: sorted(name, reply.items) } : reply;
   if (Array.isArray(reply[1])) return [reply[0], sorted(name, reply[1])];
-  const isPairs = name === "hgetall" || name === "hscan";
+  const isPairs = name === "hgetall" || name === "hscan" || name === "zscan";
   return reply.map((item, at) => JSON.stringify(isPairs ? [reply[at - (at % 2)], at % 2, item] : item)).toSorted();
 }

@@ -1,6 +1,6 @@
 /** The gateways of a board's process: connects each enabled protocol with a TCP port, the replica and the clock. */
 
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { type DrivenGateway, GatewayDriver } from "../../gateway/driver.ts";
 import type { GatewayHost, Standing, StoringHost } from "../../gateway/gateway.ts";
@@ -138,9 +138,9 @@ export class Gateways {
       name,
       board: configuration.board,
       machine: (machine) => replica().machines?.machines.get(machine),
-      whyNotUsable: (machine) => {
+      whyNotUsable: (machine, command = null) => {
         const members = replica().raft?.configuration;
-        return members === undefined ? null : links.olderBoards.whyNotApplicable({ machine, command: null }, members);
+        return members === undefined ? null : links.olderBoards.whyNotApplicable({ machine, command }, members);
       },
       membersFormat: () => {
         const members = replica().raft?.configuration;
@@ -152,6 +152,7 @@ export class Gateways {
       wallMs: this.#settings.wallMs,
       random: createRandom(createSecret()),
       createSecret,
+      sha1: (bytes) => createHash("sha1").update(bytes).digest("hex"),
       isCongested: (connection, furtherBytes) => port.isCongested(connection, furtherBytes),
       hasTime: () => performance.now() < this.#workUntilMs,
       figures: () => measureBoard(replica(), nowUs(), logFolder),

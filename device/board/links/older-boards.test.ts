@@ -20,7 +20,7 @@ function cluster(): { older: OlderBoards; statuses: Map<string, Abilities>; repo
     ["unlisted", {}],
     ["listed", { machines: ["kv", "tree"] }],
     ["third", { machines }],
-    ["current", { machines, formatMax: 4 }],
+    ["current", { machines, formatMax: 5 }],
   ]);
   const reports: string[] = [];
   const report = (board: string): number => reports.push(board);
@@ -86,6 +86,6 @@ test("a snapshot of a later format goes only to boards that read it", () => {
 
 test("the members' format is that of the oldest one with a status", () => {
   const { older } = cluster();
-  expect(older.formatOf(simpleConfiguration(["current", "off"]))).toBe(4);
+  expect(older.formatOf(simpleConfiguration(["current", "off"]))).toBe(5);
   expect(older.formatOf({ ...simpleConfiguration(["current"]), learners: ["third.07"] })).toBe(3);
 });

@@ -1,6 +1,6 @@
 /** What a client's connection needs from the cache: the leader's answers, or those of a board between two leaders. */
 
-import type { Reply, Request } from "./resp/index.ts";
+import { error, type Reply, type Request, type RespVersion } from "./resp/index.ts";
 
 /** The cache, as the connections of one board see it. */
 export interface Backend {
@@ -8,16 +8,21 @@ export interface Backend {
    * Serves a new connection. `onSettled` is called after one of its `Pending` has got its reply, never from within a
    * method of a `Caller`. It must only note that the connection has work, and call no `Caller` itself.
    */
-  open(onSettled: () => void): Caller;
+  open(onSettled: () => void, runForScript: RunForScript): Caller;
   figures(): CacheFigures;
 }
+
+/** Executes a script's command that needs no keys, such as `PUBLISH`. Returns `undefined` for any other request. */
+export type RunForScript = (request: Request) => Reply | undefined;
 
 /** One connection's access to the cache. */
 export interface Caller {
   /** The selected database, 0 at first. */
   database: number;
+  /** 2 at first. */
+  version: RespVersion;
   /**
-   * Executes a command of the table in `commands`, or `WAIT`, `ONCE` or `FETCH`. Any other request, and one of the wrong
+   * Executes a command of the table in `commands`, or of `leaderCommands`. Any other request, and one of the wrong
    * length, gets Redis's error. Replies may settle in another order than that of their requests.
    */
   execute(request: Request): Reply | Pending;
@@ -31,6 +36,8 @@ export interface Caller {
   /** `WATCH`, in the selected database. */
   watch(keys: readonly string[]): void;
   unwatch(): void;
+  /** The client sends nothing more and may be gone, so no element may be popped for a command that waits. */
+  end(): void;
   /** The connection has ended. */
   close(): void;
 }
@@ -38,8 +45,8 @@ export interface Caller {
 /** A request for `execute`, or a command of the connection itself, such as `SELECT`, which is called in its turn. */
 export type TransactionStep = Request | (() => Reply);
 
-/** A published message of that size. `deliver` is called at most once, and calls no `Caller`. */
-export type Message = { readonly bytes: number; deliver(): void };
+/** A published message of that size. At most one of its methods is called, once. They call no `Caller`. */
+export type Message = { readonly bytes: number; deliver(): void; discard(): void };
 
 /** A reply that comes later, or never if the gateway closes the connection first. */
 export class Pending {
@@ -58,7 +65,15 @@ export const leaderCommands = [
   { name: "wait", arity: 3 },
   { name: "once", arity: -3 },
   { name: "fetch", arity: -2 },
+  { name: "eval", arity: -3 },
+  { name: "eval_ro", arity: -3 },
+  { name: "evalsha", arity: -3 },
+  { name: "evalsha_ro", arity: -3 },
+  { name: "script", arity: -2 },
 ] as const;
+
+/** The reply to a script's command that only a connection may send. */
+export const notFromScript = error("ERR This Redis command is not allowed from script");
 
 /** How a connection has reached the board that serves it. */
 export type Arrival = {

@@ -2,6 +2,7 @@
 
 import { CacheMachine } from "../../machine/cache/index.ts";
 import { createMachineHost, type MachineHost } from "../../machine/host.ts";
+import { formatOf } from "../../machine/labels.ts";
 import { encodeCommand, type LogCommand } from "../../machine/log-command.ts";
 import { createMachines } from "../../machine/machines.ts";
 import { refusalOf } from "../../machine/refusal.ts";
@@ -53,7 +54,9 @@ export class TestCluster {
   /** Why the cache cannot be used: a member must be updated. */
   obstacle: string | null = null;
   /** The newest format that all members read. */
-  membersFormat = 4;
+  membersFormat = 5;
+  /** What the boards that are restarted from now on have for scripts. */
+  scripting: Pick<GatewayHost, "sha1" | "startThread"> = {};
   /** Sees each request to the cluster, and returns `false` to lose it. */
   intercept: (request: Request) => boolean = () => true;
   /** Called before each turn of any board. */
@@ -251,8 +254,10 @@ export class TestCluster {
       name: `${name}.redis.${this.#boots}`,
       board: name,
       machine: (machine) => machines.machines.get(machine),
-      whyNotUsable: () => this.obstacle,
+      whyNotUsable: (machine, command = null) =>
+        this.obstacle ?? (formatOf(machine, command) > this.membersFormat ? "c needs an update" : null),
       membersFormat: () => this.membersFormat,
+      ...this.scripting,
       standing: () => "follower",
       cluster: () => ({
         voters: 3,

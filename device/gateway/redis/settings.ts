@@ -19,6 +19,8 @@ export type CacheSettings = {
   readonly eviction: "volatile-lru" | "allkeys-lru" | "noeviction";
   /** The URL below which `FETCH` gets missing keys. `null`: a missing key is an error. */
   readonly origin: string | null;
+  /** The version that `INFO` and `HELLO` report. It is not in `cacheDefaults`, because older releases refuse the key in files. */
+  readonly version?: string | undefined;
 };
 
 /** The defaults. */

@@ -3,7 +3,8 @@ import { describe, expect, test } from "vitest";
 import { type Json, toAsciiJson } from "../../json.ts";
 import { createMachineHost } from "../host.ts";
 import { decodeBytes, encodeBytes, isBytes } from "./bytes.ts";
-import { answerLifeMs, CacheMachine, Hash, Item, itemOperations, type Operation, pack } from "./index.ts";
+import { Hash } from "./hash.ts";
+import { answerLifeMs, CacheMachine, empty, Item, itemOperations, type Operation, pack } from "./index.ts";
 
 function entry(number: number, changes: readonly Json[], rest: { token?: number; nowMs?: number; more?: true } = {}) {
   const { token = 7 } = rest;
@@ -226,4 +227,18 @@ test("a scan of a hash returns each lasting field once, while the hash grows and
   }
   expect(seen.sort()).toEqual(lasting.sort());
   expect(hash.size).toBe(100);
+});
+
+test("lists, sets and sorted sets have format 5 in entries and snapshots, from which they are restored", () => {
+  const machine = new CacheMachine();
+  const values = [empty.list.splice(0, 0, "\xff"), empty.set.with("m", ""), empty.zset.with("m", "-Infinity")];
+  for (const [at, value] of values.entries()) {
+    const command = entry(2 * at + 1, [...itemOperations(0, "k", new Item(value, null, 1))]);
+    machine.apply(command);
+    const copy = restored(machine);
+    expect([machine.formatOf(command), copy.stateFormat()]).toEqual([5, 5]);
+    expect([...itemOperations(0, "k", copy.item(0, "k"))]).toEqual(command.changes);
+    machine.apply(entry(2 * at + 2, [set("k", "v")]));
+    expect(machine.stateFormat()).toBe(3);
+  }
 });

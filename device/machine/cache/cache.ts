@@ -139,8 +139,9 @@ export class CacheMachine implements Machine, Contents {
     return this.#answers.get(id);
   }
 
-  /** A snapshot has whole values, so only an upload is newer than format 3. */
+  /** A snapshot has whole values, so only an upload has format 4. */
   stateFormat(): number {
+    if (this.#draft.hasFormat5 || this.#databases.some((each) => (each?.keysOfFormat5 ?? 0) > 0)) return 5;
     return this.#draft.uploadBytes > 0 ? 4 : 3;
   }
 

@@ -1,8 +1,9 @@
 /** The changes of a batch that have not taken effect yet. Each entry is decoded when it arrives, so the last has little to do. */
 
 import { type Bytes, decodeBytes, encodeBytes, pieceBytes } from "./bytes.ts";
+import { empty, isOfFormat5 } from "./collections.ts";
 import { lengthOf, type Operation } from "./entry.ts";
-import { Hash, overheadBytes } from "./hash.ts";
+import { overheadBytes } from "./hash.ts";
 import { type Answer, bytesOf, Database, heapBytesPerKey, Item } from "./item.ts";
 import { answerOperations, itemOperations, uploadOperations } from "./operations.ts";
 
@@ -17,6 +18,18 @@ export type Databases = (Database | undefined)[];
 
 /** A batch with more keys is stored in a fork of the databases as it arrives. */
 const putsAtOnceMax = 2_048;
+
+/** What each operation creates, and the type that each one changes. */
+const created = { hash: empty.hash, list: empty.list, members: empty.set, scores: empty.zset };
+const assigned = { field: "hash", member: "set", score: "zset" };
+
+/** The heap that an operation adds beyond its length, unless it names a key. */
+const elementBytes: Readonly<Record<string, number>> = {
+  field: overheadBytes,
+  member: overheadBytes,
+  score: 2 * overheadBytes,
+  splice: overheadBytes,
+};
 
 /** One batch. Its flushes take effect first. */
 export class Draft {
@@ -46,6 +59,10 @@ export class Draft {
     let bytes = 0;
     for (const upload of this.#uploads.values()) bytes += upload.length;
     return bytes;
+  }
+
+  get hasFormat5(): boolean {
+    return this.puts.some(({ item }) => isOfFormat5(item?.value));
   }
 
   /** An upload counts as the pieces that it has in a snapshot. */
@@ -141,10 +158,13 @@ export class Draft {
         return;
       }
       case "hash":
+      case "list":
+      case "members":
+      case "scores":
       case "touch": {
         const [kind, database, name, expiresAtMs, write] = operation;
         const key = this.#take(0, name);
-        const value = kind === "hash" ? Hash.empty : this.#lookup(database, key)?.value;
+        const value = kind === "touch" ? this.#lookup(database, key)?.value : created[kind];
         this.puts.push({ database, key, item: value === undefined ? value : new Item(value, expiresAtMs, write) });
         return;
       }
@@ -164,9 +184,22 @@ export class Draft {
         this.#changeLast((value) => (typeof value === "string" ? patched(value, operation[1], bytes) : value));
         return;
       }
-      case "field": {
+      case "field":
+      case "member":
+      case "score": {
         const [field, text] = [this.#take(0, operation[1]), operation[2] === null ? null : this.#take(1, operation[2])];
-        this.#changeLast((value) => (typeof value === "string" ? value : value.with(field, text)));
+        const type = assigned[operation[0]];
+        this.#changeLast((value) =>
+          typeof value === "object" && "with" in value && value.type === type ? value.with(field, text) : value,
+        );
+        return;
+      }
+      case "splice": {
+        const [, start, count, bytes] = operation;
+        const element = bytes === null ? null : this.#take(1, bytes);
+        this.#changeLast((value) =>
+          typeof value === "object" && value.type === "list" ? value.splice(start, count, element) : value,
+        );
         return;
       }
       case "answer":
@@ -197,7 +230,7 @@ export class Draft {
 export function growthBytesMaxOf(operations: readonly Operation[]): number {
   let bytes = 0;
   for (const operation of operations) {
-    bytes += lengthOf(operation) + overheadBytes + (operation[0] === "field" ? 0 : heapBytesPerKey);
+    bytes += lengthOf(operation) + (elementBytes[operation[0]] ?? overheadBytes + heapBytesPerKey);
     if (operation[0] === "patch") bytes += operation[1].at(-1) ?? 0;
   }
   return bytes;

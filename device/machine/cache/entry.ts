@@ -22,8 +22,14 @@ export type Operation =
   | readonly ["flush", database: number]
   | readonly ["delete", database: number, key: Bytes]
   | readonly ["set", database: number, key: Bytes, value: Bytes, expiresAtMs: number | null, write: number]
-  /** `hash` replaces the key with a hash without fields. `touch` keeps its value. */
-  | readonly ["hash" | "touch", database: number, key: Bytes, expiresAtMs: number | null, write: number]
+  /** Replaces the key with an empty hash, or in format 5 an empty list, set or sorted set. `touch` keeps its value. */
+  | readonly [
+      "hash" | "list" | "members" | "scores" | "touch",
+      database: number,
+      key: Bytes,
+      expiresAtMs: number | null,
+      write: number,
+    ]
   /** Gives a key the value that another had before the batch. Format 4. */
   | readonly [
       "copy",
@@ -36,8 +42,10 @@ export type Operation =
     ]
   /** Overwrites ranges of the string that was named last. `bounds` has each start and end, in order. Format 4. */
   | readonly ["patch", bounds: readonly number[], bytes: Bytes]
-  /** Sets or deletes a field of the key that was named last. */
-  | readonly ["field", field: Bytes, value: Bytes | null]
+  /** Sets or deletes a field of the hash that was named last, or in format 5 a member of such a set or sorted set. */
+  | readonly ["field" | "member" | "score", name: Bytes, text: Bytes | null]
+  /** Removes `count` elements of the list that was named last, and inserts one in their place. Format 5. */
+  | readonly ["splice", start: number, count: number, element: Bytes | null]
   /** Saves the reply to a `ONCE`, in RESP3. */
   | readonly ["answer", id: Bytes, reply: Bytes, atMs: number]
   /** The next part of the first (0) or second (1) `Bytes` of the following change, which holds the last part. */
@@ -67,12 +75,20 @@ const boundMax = 16_777_216;
 /** The most uploads at a time. */
 const uploadsMax = 64;
 
-const kindsOfFormat4: ReadonlySet<Json | undefined> = new Set(["copy", "patch", "upload", "uploaded", "forget"]);
+/** The operations that came after format 3. */
+const formats: ReadonlyMap<Json | undefined, number> = new Map([
+  ...["copy", "patch", "upload", "uploaded", "forget"].map((kind) => [kind, 4] as const),
+  ...["list", "members", "scores", "member", "score", "splice"].map((kind) => [kind, 5] as const),
+]);
 
 /** The format of a command, which need not be valid. */
 export function formatOfEntry(command: Json): number {
   const changes = isObject(command) ? command["changes"] : null;
-  return isList(changes) && changes.some((each) => isList(each) && kindsOfFormat4.has(each[0])) ? 4 : 3;
+  let format = 3;
+  for (const change of isList(changes) ? changes : []) {
+    if (isList(change)) format = Math.max(format, formats.get(change[0]) ?? 3);
+  }
+  return format;
 }
 
 /** Returns what is wrong with a command, or `null`. */
@@ -98,13 +114,20 @@ export function isOperation(value: Json): value is Operation {
     case "set":
       return length === 6 && namesKey(value) && isBytes(value[3]) && isExpiry(value[4]) && isBounded(value[5]);
     case "hash":
+    case "list":
+    case "members":
+    case "scores":
     case "touch":
       return length === 5 && namesKey(value) && isExpiry(value[3]) && isBounded(value[4]);
     case "copy":
       return length === 7 && namesKey(value) && namesKey(value.slice(2)) && isExpiry(value[5]) && isBounded(value[6]);
     case "patch":
       return length === 3 && areBounds(value[1]) && isBytes(value[2]);
+    case "splice":
+      return length === 4 && isBounded(value[1]) && isBounded(value[2]) && (value[3] === null || isBytes(value[3]));
     case "field":
+    case "member":
+    case "score":
       return length === 3 && isBytes(value[1]) && (value[2] === null || isBytes(value[2]));
     case "answer":
       return length === 4 && isBytes(value[1]) && isBytes(value[2]) && isBounded(value[3]);

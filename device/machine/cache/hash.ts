@@ -5,8 +5,15 @@
  * fields' codes. The shape depends only on the fields, so it is the same after a snapshot.
  */
 
-/** What `maxmemory` counts for each key and each field, besides their bytes. */
+/** What `maxmemory` counts for each key, field, element and member, besides their bytes. */
 export const overheadBytes = 64;
+
+/**
+ * One step of an iteration, which begins with the cursor 0 and ends when `next` is 0. It returns each name that exists
+ * throughout exactly once, whatever changes meanwhile. So a name's page must depend only on the name, as a bucket of a hash
+ * table of a fixed size does. A page may be empty, and has a few thousand names at most. Any cursor is valid.
+ */
+export type Page = { readonly names: readonly string[]; readonly next: number };
 
 const listedMax = 128;
 const codeBits = 28;
@@ -32,9 +39,23 @@ export class Hash {
     this.bytes = bytes;
   }
 
+  get type(): "hash" {
+    return "hash";
+  }
+
   get(field: string): string | undefined {
     const pairs = this.#branches.length === 0 ? this.#pairs : this.#listAt(codeOf(field)).pairs;
     return pairs[placeOf(field, pairs) + 1];
+  }
+
+  /** The field at a position in `entries`. */
+  nameAt(position: number): string {
+    let rest = position;
+    for (const branch of this.#branches) {
+      if (rest < branch.size) return branch.nameAt(rest);
+      rest -= branch.size;
+    }
+    return this.#pairs[2 * rest] ?? "";
   }
 
   /** Returns the hash in which a field has this value, or with `null` is absent. */
@@ -43,7 +64,7 @@ export class Hash {
   }
 
   /** The fields from the code `cursor` to the end of its list, and the code after that; 0 at the end. */
-  scan(cursor: number): { readonly names: readonly string[]; readonly next: number } {
+  scan(cursor: number): Page {
     if (cursor >= 1 << codeBits) return { names: [], next: 0 };
     const { pairs, bits } = this.#listAt(cursor);
     const names = pairs.filter((name, at) => at % 2 === 0 && (cursor === 0 || codeOf(name) >= cursor));

@@ -1,8 +1,20 @@
 /** The machine `cache`: the part that its gateway and the simulator use. */
 
 export { answerLifeMs, CacheMachine, type Contents, outOfOrder } from "./cache.ts";
+export {
+  type Collections,
+  empty,
+  type Fields,
+  type List,
+  type MemberSet,
+  type Scored,
+  type SortedSet,
+  typeOf,
+  type Value,
+  type ValueType,
+} from "./collections.ts";
 export { type CacheEntry, countMax, databaseCount, jumpMaxMs, type Operation, rangesMax } from "./entry.ts";
-export { Hash } from "./hash.ts";
+export type { Hash, Page } from "./hash.ts";
 export { type Answer, bytesOf, type Database, heapBytesPerKey, Item, overheadBytes } from "./item.ts";
 export {
   answerOperations,
@@ -14,6 +26,8 @@ export {
   pack,
   patchOperations,
   type Range,
+  type Splice,
+  spliceOperations,
   touchOperations,
   type Uploaded,
   uploadOperations,

@@ -1,20 +1,21 @@
 /** The keys of the cache, and their sizes. All strings are binary strings. */
 
 import { CopyOnWriteMap } from "../copy-on-write-map.ts";
-import { type Hash, overheadBytes } from "./hash.ts";
+import { isOfFormat5, type Value } from "./collections.ts";
+import { overheadBytes } from "./hash.ts";
 
 export { overheadBytes };
 
 /** What a key holds. A change replaces it, so that a snapshot can share it. */
 export class Item {
-  readonly value: string | Hash;
+  readonly value: Value;
   readonly expiresAtMs: number | null;
   /** The number of the write that created this item. */
   readonly write: number;
   /** The same for its last use on this board. Reads are not logged, so this is not part of the replicated state. */
   use: number;
 
-  constructor(value: string | Hash, expiresAtMs: number | null, write: number) {
+  constructor(value: Value, expiresAtMs: number | null, write: number) {
     this.value = value;
     this.expiresAtMs = expiresAtMs;
     this.write = write;
@@ -41,12 +42,15 @@ export class Database {
   readonly expiring: CopyOnWriteMap<Item>;
   /** As counted for `maxmemory`. */
   bytes: number;
+  /** The number of lists, sets and sorted sets. */
+  keysOfFormat5: number;
 
   /** Starts empty, or with the keys of another database. */
   constructor(original?: Database) {
     this.items = original?.items.fork() ?? new CopyOnWriteMap();
     this.expiring = original?.expiring.fork() ?? new CopyOnWriteMap();
     this.bytes = original?.bytes ?? 0;
+    this.keysOfFormat5 = original?.keysOfFormat5 ?? 0;
   }
 
   get heapBytes(): number {
@@ -56,6 +60,7 @@ export class Database {
   put(key: string, item: Item | undefined): void {
     const before = this.items.get(key);
     this.bytes += bytesOf(key, item) - bytesOf(key, before);
+    this.keysOfFormat5 += Number(isOfFormat5(item?.value)) - Number(isOfFormat5(before?.value));
     if (item === undefined) this.items.delete(key);
     else this.items.set(key, item);
     if (item !== undefined && item.expiresAtMs !== null) this.expiring.set(key, item);

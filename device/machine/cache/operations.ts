@@ -1,6 +1,7 @@
 /** Encodes changes as operations, for entries and snapshots. Encoding is lazy, so a large value takes many short steps. */
 
 import { type Bytes, encodeBytes, pieceBytes } from "./bytes.ts";
+import type { Fields, List } from "./collections.ts";
 import { lengthOf, type Operation } from "./entry.ts";
 import type { Answer, Item } from "./item.ts";
 
@@ -13,11 +14,18 @@ export type Place = { readonly database: number; readonly key: string };
 /** The bytes of a string from `start` to before `end`. */
 export type Range = readonly [start: number, end: number];
 
+/** A change of a list, as in the operation `splice`. */
+export type Splice = readonly [start: number, count: number, element: string | null];
+
 /** The values that the machine has as uploads, by their ids. */
 export type Uploaded = readonly string[];
 
 /** A board applies an entry in one step, whose time depends on the number of operations more than on their length. */
 const operationsMax = 1_024;
+
+/** The operations that create a collection of each type, and those that change one of its names. */
+const creations = { hash: "hash", list: "list", set: "members", zset: "scores" } as const;
+const assignments = { hash: "field", set: "member", zset: "score" } as const;
 
 /** Divides operations that take effect together into parts of about `lengthMax`. There is at least one part. */
 export function* pack(operations: Iterable<Operation>, lengthMax: number): Generator<Part, void> {
@@ -72,9 +80,19 @@ export function* patchOperations(value: string, ranges: readonly Range[], upload
   yield ["patch", merged.flat(), yield* piecesOf(1, bytes, uploaded)];
 }
 
-/** The operations that set or delete a field of the key that was named last. */
-export function* fieldOperations(field: string, value: string | null, uploaded?: Uploaded): Generator<Operation> {
-  yield ["field", yield* piecesOf(0, field), value === null ? null : yield* piecesOf(1, value, uploaded)];
+/** The operations that set or delete a field or a member of the key that was named last. */
+export function* fieldOperations(
+  type: Fields["type"],
+  name: string,
+  text: string | null,
+  uploaded?: Uploaded,
+): Generator<Operation> {
+  yield [assignments[type], yield* piecesOf(0, name), text === null ? null : yield* piecesOf(1, text, uploaded)];
+}
+
+/** The operations that change the list that was named last. */
+export function* spliceOperations([start, count, element]: Splice, uploaded?: Uploaded): Generator<Operation> {
+  yield ["splice", start, count, element === null ? null : yield* piecesOf(1, element, uploaded)];
 }
 
 /** The operations that save a reply. */
@@ -100,8 +118,20 @@ function* anyItemOperations(
   } else if (typeof item.value === "string") {
     yield ["set", database, name, yield* piecesOf(1, item.value, uploaded), item.expiresAtMs, item.write];
   } else {
-    yield ["hash", database, name, item.expiresAtMs, item.write];
-    for (const [field, value] of item.value.entries()) yield* fieldOperations(field, value, uploaded);
+    yield [creations[item.value.type], database, name, item.expiresAtMs, item.write];
+    yield* contentOperations(item.value, uploaded);
+  }
+}
+
+function* contentOperations(value: Fields | List, uploaded?: Uploaded): Generator<Operation> {
+  if (value.type !== "list") {
+    for (const [name, text] of value.entries()) yield* fieldOperations(value.type, name, text, uploaded);
+    return;
+  }
+  let position = 0;
+  for (const element of value.elements.range(0, value.size)) {
+    yield* spliceOperations([position, 0, element], uploaded);
+    position += 1;
   }
 }
 

@@ -21,11 +21,18 @@ export type CampaignSettings = {
   readonly hasQuota: boolean;
 };
 
+/** Only some seeds have these, so that most keep the earlier formats. */
+const usesOfFormat5: readonly UseName[] = ["queue", "collections"];
+
 const servedWithinUs = 30_000_000;
 
 /** As with faults, a seed has only some uses, so that its clients meet on the same keys. */
 export function drawCampaign(random: Random, hasQuota: boolean, sessionMs: number): CampaignSettings {
-  const names = shuffled(useNames, random, random.between(2, 7));
+  const names = shuffled(
+    useNames.filter((name) => !usesOfFormat5.includes(name)),
+    random,
+    random.between(2, 7),
+  );
   const isSmall = names.includes("fill") || random.chance(1, 4);
   const cache: CacheSettings = {
     mode: random.chance(3, 5) ? "majority" : "best-effort",
@@ -41,7 +48,8 @@ export function drawCampaign(random: Random, hasQuota: boolean, sessionMs: numbe
   const always = ["once", "expiry", isSafe ? "news" : "wait"] as const;
   const only = [isSafe ? "reads" : "wait"] as const;
   const writers = Array.from({ length: 5 }, () => [...shuffled(names, random, 3), ...always]);
-  return { cache, clients: [...writers, only, only, ["work"], ["work"]], hasQuota };
+  const workers = random.fork("collections").chance(1, 4) ? [usesOfFormat5, usesOfFormat5] : [];
+  return { cache, clients: [...writers, only, only, ["work"], ["work"], ...workers], hasQuota };
 }
 
 /** The clients of a campaign. */

@@ -181,5 +181,13 @@ function isSame(one: Item | undefined, other: Item | undefined): boolean {
   if (one === undefined || other === undefined || one.expiresAtMs !== other.expiresAtMs) return false;
   const [first, second] = [one.value, other.value];
   if (typeof first === "string" || typeof second === "string") return first === second;
-  return first.size === second.size && [...first.entries()].every(([field, value]) => second.get(field) === value);
+  if (first.type !== second.type || first.size !== second.size) return false;
+  if (first.type !== "list" && second.type !== "list") {
+    return [...first.entries()].every(([name, text]) => second.get(name) === text);
+  }
+  return (
+    first.type === "list" &&
+    second.type === "list" &&
+    [...first.elements.range(0, first.size)].every((element, at) => second.elements.at(at) === element)
+  );
 }

@@ -40,7 +40,23 @@ export type User = {
 export const newsChannel = "news";
 
 /** All uses. */
-export const uses = { reads, counter, once, swap, transaction, hash, expiry, fill, large, work, wait, news, scratch };
+export const uses = {
+  reads,
+  counter,
+  once,
+  swap,
+  transaction,
+  hash,
+  expiry,
+  fill,
+  large,
+  work,
+  wait,
+  news,
+  scratch,
+  queue,
+  collections,
+};
 
 /** The name of a use. */
 export type UseName = keyof typeof uses;
@@ -201,6 +217,47 @@ function* scratch({ random, fresh }: User): Steps {
   const commands = Array.from({ length: random.between(1, 8) }, any);
   const steps = random.chance(1, 4) ? [command("MULTI"), ...commands, command("EXEC")] : commands;
   yield [command("SELECT", "1"), ...steps, command("SELECT", "0")];
+}
+
+/** Pushes a job and looks for it, while workers move jobs to another list. Only its own client removes a job. */
+function* queue({ random, fresh, settings, report }: User): Steps {
+  if (random.chance(1, 2)) {
+    yield [command("BLMOVE", "jobs", "taken", "LEFT", "RIGHT", random.pick(["0.05", "0.5"]))];
+    return;
+  }
+  const job = fresh();
+  const [length] = yield [command("RPUSH", "jobs", job)];
+  const removal = [
+    command("MULTI"),
+    command("LREM", "jobs", "0", job),
+    command("LREM", "taken", "0", job),
+    command("EXEC"),
+  ];
+  const counts = (yield removal).at(-1);
+  const isKept = settings.mode === "majority" && settings.eviction !== "allkeys-lru";
+  if (!isKept || typeof length !== "number" || !Array.isArray(counts) || counts[0] + counts[1] === 1) return;
+  report("an acknowledged push is in exactly one list", `${job} was found ${JSON.stringify(counts)} times`);
+}
+
+/** As `scratch`, for lists, sets and sorted sets. */
+function* collections({ random, fresh }: User): Steps {
+  const key = () => random.pick(["x", "y", "z"]);
+  const member = () => random.pick(["a", "b", "\xff"]);
+  const any = (): Command =>
+    random.pick([
+      command("LPUSH", key(), member(), fresh().padEnd(random.pick([0, 1_100]), ".")),
+      command("LREM", key(), "1", member()),
+      command("LMOVE", key(), key(), "RIGHT", "LEFT"),
+      command("LTRIM", key(), "1", "4"),
+      command("SADD", key(), member(), member()),
+      command("SPOP", key()),
+      command("ZINCRBY", key(), "0.5", member()),
+      command("ZPOPMIN", key()),
+      command("ZUNIONSTORE", key(), "2", key(), key()),
+      command("RENAME", key(), key()),
+      command("PEXPIRE", key(), random.pick(["0", "5", "500"])),
+    ]);
+  yield [command("SELECT", "1"), ...Array.from({ length: random.between(1, 8) }, any), command("SELECT", "0")];
 }
 
 function command(...request: readonly string[]): Command {

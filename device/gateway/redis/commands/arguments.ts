@@ -1,6 +1,7 @@
 /** Parses arguments as Redis does, with its errors. */
 
 import { type ErrorReply, error, type Request } from "../resp/index.ts";
+import { formatSum, parseLongDouble } from "./long-double.ts";
 
 /** Options may be repeated, but are parsed in one step. So a later argument is never an option. */
 const optionsMax = 1_000;
@@ -14,8 +15,11 @@ export const syntaxError = error("ERR syntax error");
 /** The reply to a text that `parseInteger` rejects. */
 export const notAnInteger = error("ERR value is not an integer or out of range");
 
-/** The reply to a command on strings for a hash, or the reverse. */
+/** The reply to a command for a key of another type. */
 export const wrongType = error("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+/** The reply to a command for which the cache has no room. */
+export const outOfMemory = error("OOM command not allowed when used memory > 'maxmemory'.");
 
 /** The reply to a request with too few or too many arguments. `name` is in lower case. */
 export function wrongArity(name: string): ErrorReply {
@@ -28,6 +32,26 @@ export function parseInteger(text: string): number | bigint | null {
   if (!/^-?[1-9]\d{15,18}$/.test(text)) return null;
   const value = BigInt(text);
   return fitsInteger(value) ? value : null;
+}
+
+/** Parses an integer of at least `min`. One of more than 15 digits is rounded. */
+export function parseCount(
+  text: string | undefined,
+  min = Number.NEGATIVE_INFINITY,
+  refusal = notAnInteger,
+): number | ErrorReply {
+  const count = parseInteger(text ?? "");
+  return count === null || count < min ? refusal : Number(count);
+}
+
+/** Parses what C's `strtod` accepts, except spaces, NaN, and numbers that are too large or too small. */
+export function parseDouble(text: string): number | null {
+  if (/^-?\d{1,15}(?:\.\d{1,30})?$/.test(text)) return Number(text);
+  const exact = parseLongDouble(text);
+  if (exact === null) return null;
+  if (exact === "infinite") return text.startsWith("-") ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+  const value = /x/i.test(text) ? Number(formatSum(exact, { digits: 0n, exponent: 0 })) : Number(text);
+  return Number.isFinite(value) && (value !== 0 || exact.digits === 0n) ? value : null;
 }
 
 /** Whether a number fits into Redis's integers. */

@@ -1,20 +1,14 @@
 /** The commands on hashes. */
 
+import type { Hash } from "../../../machine/cache/index.ts";
 import { type ErrorReply, isError, map, ok, type Reply, type Request } from "../resp/index.ts";
 import { eachArgument, optionAt, wrongArity, wrongType } from "./arguments.ts";
-import type { Hash, Keyspace, Steps } from "./keyspace.ts";
-
-const empty: Hash = { size: 0, get: () => undefined, scan: () => ({ names: [], next: 0 }) };
-
-/** A key's hash, which is empty if the key is absent. */
-export function hashAt(keyspace: Keyspace, key: string): Hash | ErrorReply {
-  const value = keyspace.get(key) ?? empty;
-  return typeof value === "string" ? wrongType : value;
-}
+import { collectionAt } from "./collections.ts";
+import type { Keyspace, Steps } from "./keyspace.ts";
 
 /** A field's value, or `null` if the field or its key is absent. */
 export function fieldAt(keyspace: Keyspace, key: string, field: string): string | null | ErrorReply {
-  const hash = hashAt(keyspace, key);
+  const hash = collectionAt(keyspace, key, "hash");
   return isError(hash) ? hash : (hash.get(field) ?? null);
 }
 
@@ -48,7 +42,7 @@ export function setIfAbsent(keyspace: Keyspace, [, key = "", field = "", value =
 /** `HDEL key field …` */
 export function* deleteFields(keyspace: Keyspace, request: Request): Steps {
   const [, key = ""] = request;
-  if (keyspace.typeOf(key) === "string") return wrongType;
+  if ((keyspace.typeOf(key) ?? "hash") !== "hash") return wrongType;
   let count = 0;
   yield* eachArgument(request, 2, 1, (field) => {
     if (fieldAt(keyspace, key, field) === null) return;
@@ -65,7 +59,7 @@ export function get(keyspace: Keyspace, [, key = "", field = ""]: Request): Repl
 
 /** `HMGET key field …` */
 export function* getSome(keyspace: Keyspace, request: Request): Steps {
-  const hash = hashAt(keyspace, request[1] ?? "");
+  const hash = collectionAt(keyspace, request[1] ?? "", "hash");
   if (isError(hash)) return hash;
   const items: Reply[] = [];
   yield* eachArgument(request, 2, 1, (field) => items.push(hash.get(field) ?? null));
@@ -96,7 +90,7 @@ export function exists(keyspace: Keyspace, [, key = "", field = ""]: Request): R
 
 /** `HLEN key` */
 export function size(keyspace: Keyspace, [, key = ""]: Request): number | ErrorReply {
-  const hash = hashAt(keyspace, key);
+  const hash = collectionAt(keyspace, key, "hash");
   return isError(hash) ? hash : hash.size;
 }
 
@@ -111,7 +105,7 @@ function* list(
   [, key = ""]: Request,
   itemsOf: (field: string, value: string) => readonly string[],
 ): Generator<undefined, readonly string[] | ErrorReply, undefined> {
-  const hash = hashAt(keyspace, key);
+  const hash = collectionAt(keyspace, key, "hash");
   if (isError(hash)) return hash;
   const items: string[] = [];
   yield* eachField(hash, (field, value) => items.push(...itemsOf(field, value)));

@@ -1,14 +1,23 @@
 /** A keyspace in memory, for tests of the commands. */
 
-import { overheadBytes } from "../../../machine/cache/index.ts";
+import {
+  bytesOf,
+  empty,
+  type Fields,
+  Item,
+  type Page,
+  typeOf,
+  type Value,
+  type ValueType,
+} from "../../../machine/cache/index.ts";
 import { createRandom } from "../../../random.ts";
 import type { Reply, Request } from "../resp/index.ts";
 import { wrongArity } from "./arguments.ts";
-import { type Hash, isSteps, type Keyspace, type Page } from "./keyspace.ts";
+import { isSteps, type Keyspace } from "./keyspace.ts";
 import { commands, hasArity } from "./table.ts";
 import { unknownCommand } from "./unknown.ts";
 
-type Entry = { value: string | Fields; expiresAtMs: number | null };
+type Entry = { value: Value; expiresAtMs: number | null };
 
 /** Database 0 of a new cache. Tests advance `clock.nowMs`. */
 export class MemoryKeyspace implements Keyspace {
@@ -53,7 +62,11 @@ export class MemoryKeyspace implements Keyspace {
     return this.#random.between(0, count);
   }
 
-  get(key: string): string | Hash | undefined {
+  respVersion(): 2 {
+    return 2;
+  }
+
+  get(key: string): Value | undefined {
     return this.#entry(key)?.value;
   }
 
@@ -61,17 +74,14 @@ export class MemoryKeyspace implements Keyspace {
     return this.#entry(key)?.expiresAtMs;
   }
 
-  typeOf(key: string): "string" | "hash" | undefined {
+  typeOf(key: string): ValueType | undefined {
     const value = this.get(key);
-    if (value === undefined) return undefined;
-    return typeof value === "string" ? "string" : "hash";
+    return value === undefined ? undefined : typeOf(value);
   }
 
   bytesOf(key: string): number | undefined {
     const value = this.get(key);
-    if (value === undefined) return undefined;
-    const entries = typeof value === "string" ? [[key, value]] : [[key], ...value];
-    return entries.reduce((sum, texts) => sum + overheadBytes + texts.join("").length, 0);
+    return value === undefined ? undefined : bytesOf(key, new Item(value, null, 0));
   }
 
   size(): number {
@@ -94,8 +104,7 @@ export class MemoryKeyspace implements Keyspace {
   copy(key: string, database: number, newKey: string): boolean {
     const entry = this.#entry(key);
     if (entry === undefined) return false;
-    const value = typeof entry.value === "string" ? entry.value : new Fields(entry.value);
-    this.database(database).#entries.set(newKey, { ...entry, value });
+    this.database(database).#entries.set(newKey, { ...entry });
     return true;
   }
 
@@ -109,15 +118,25 @@ export class MemoryKeyspace implements Keyspace {
     return this.#entry(key) !== undefined && this.#entries.delete(key);
   }
 
-  setField(key: string, field: string, value: string): void {
-    if (this.#entry(key) === undefined) this.#entries.set(key, { value: new Fields(), expiresAtMs: null });
-    this.#fields(key).set(field, value);
+  setField(key: string, field: string, value: string, type: Fields["type"] = "hash"): void {
+    this.#replace(key, ((this.get(key) ?? empty[type]) as Fields).with(field, value));
   }
 
   deleteField(key: string, field: string): void {
-    const fields = this.#fields(key);
-    if (!fields.delete(field)) throw new Error(`The field ${field} does not exist.`);
-    if (fields.size === 0) this.#entries.delete(key);
+    const fields = this.get(key) as Fields;
+    if (fields.get(field) === undefined) throw new Error(`The field ${field} does not exist.`);
+    this.#replace(key, fields.with(field, null));
+  }
+
+  splice(key: string, start: number, count: number, element: string | null): void {
+    this.#replace(key, ((this.get(key) ?? empty.list) as typeof empty.list).splice(start, count, element));
+  }
+
+  *store(key: string, value: Fields): Generator<undefined, boolean, undefined> {
+    yield;
+    this.delete(key);
+    this.#replace(key, value);
+    return true;
   }
 
   flush(): void {
@@ -129,16 +148,9 @@ export class MemoryKeyspace implements Keyspace {
     return this.#entries.get(key);
   }
 
-  #fields(key: string): Fields {
-    const value = this.#entry(key)?.value;
-    if (!(value instanceof Fields)) throw new Error(`The key ${key} holds no hash.`);
-    return value;
-  }
-}
-
-class Fields extends Map<string, string> implements Hash {
-  scan(cursor: number): Page {
-    return pageOf([...this.keys()], cursor);
+  #replace(key: string, value: Exclude<Value, string>): void {
+    if (value.size === 0) this.#entries.delete(key);
+    else this.#entries.set(key, { value, expiresAtMs: this.expiresAtMs(key) ?? null });
   }
 }
 

@@ -1,6 +1,7 @@
 /** What the commands on keys need from the cache's leader, and what it needs to know about each command. */
 
-import type { Reply, Request } from "../resp/index.ts";
+import type { Collections, Fields, Page, Value, ValueType } from "../../../machine/cache/index.ts";
+import type { ErrorReply, Reply, Request, RespVersion } from "../resp/index.ts";
 
 /**
  * One database of the cache. All strings are binary strings. An expired key is absent for every method except `size`.
@@ -17,13 +18,15 @@ export interface Keyspace {
   wallAheadMs(): number;
   /** Returns a random whole number from 0 to below `count`. */
   randomBelow(count: number): number;
+  /** That of the current command's client. Scores are nested differently in each. */
+  respVersion(): RespVersion;
 
   /** The key's value. Counts as a use of the key. */
-  get(key: string): string | Hash | undefined;
+  get(key: string): Value | undefined;
   /** When the key expires: `null` if never, `undefined` if it is absent. Does not count as a use. */
   expiresAtMs(key: string): number | null | undefined;
   /** The key's type, or `undefined` if it is absent. Does not count as a use. */
-  typeOf(key: string): "string" | "hash" | undefined;
+  typeOf(key: string): ValueType | undefined;
   /** What the key counts for the memory limit, or `undefined` if it is absent. Does not count as a use. */
   bytesOf(key: string): number | undefined;
   /** The number of keys. As in Redis, it may include expired keys that are not deleted yet. */
@@ -44,28 +47,17 @@ export interface Keyspace {
   expire(key: string, expiresAtMs: number | null): void;
   /** Returns whether the key existed. */
   delete(key: string): boolean;
-  /** Sets a field of a hash, which is created if the key is absent. The key must not hold a string. */
-  setField(key: string, field: string, value: string): void;
-  /** Deletes an existing field, and with the last field the key. */
+  /** Sets a field or a member. The key must hold that type, by default a hash, or is created. */
+  setField(key: string, field: string, value: string, type?: Fields["type"]): void;
+  /** Deletes an existing field or member, and with the last one the key. */
   deleteField(key: string, field: string): void;
+  /** Changes a list as `List.splice` does. An absent key is an empty list, and the reverse. */
+  splice(key: string, start: number, count: number, element: string | null): void;
+  /** Replaces whatever the key holds with a collection, which may be empty. Returns `false` if the cache has no room. */
+  store(key: string, value: Fields): Generator<undefined, boolean, undefined>;
   /** Deletes all keys of this database. */
   flush(): void;
 }
-
-/** The fields of a hash; never empty. Commands do not use it after they have changed its key. */
-export interface Hash {
-  readonly size: number;
-  get(field: string): string | undefined;
-  /** The fields at a cursor. */
-  scan(cursor: number): Page;
-}
-
-/**
- * One step of an iteration, which begins with the cursor 0 and ends when `next` is 0. It returns each name that exists
- * throughout exactly once, whatever changes meanwhile. So a name's page must depend only on the name, as a bucket of a hash
- * table of a fixed size does. A page may be empty, and has a few thousand names at most. Any cursor is valid.
- */
-export type Page = { readonly names: readonly string[]; readonly next: number };
 
 /** A row of the table of commands. */
 export type Command = {
@@ -77,9 +69,18 @@ export type Command = {
   readonly keys: { readonly first: number; readonly last: number; readonly step: number };
   /** Whether it may change keys. A full cache rejects one that `grows`, and a `RENAME` to a longer name. */
   readonly access: "reads" | "writes" | "grows";
+  /** The type that it works on, if that is newer than hashes. */
+  readonly type?: Exclude<keyof Collections, "hash">;
+  /** The position of an argument that counts the keys after it, in addition to `keys`. */
+  readonly keyCountAt?: number;
+  /** Present if the command waits, instead of replying with a null, until one of some keys has its `type`. */
+  readonly waitOf?: (request: Request) => Wait | ErrorReply;
   /** Executes a request of the right arity. A command that replies with an error has changed nothing. */
   readonly run: (keyspace: Keyspace, request: Request) => Reply | Steps;
 };
+
+/** The keys for which a command waits, and for how long; 0: indefinitely. */
+export type Wait = { readonly keys: readonly string[]; readonly timeoutMs: number };
 
 /**
  * A command whose work grows with the cache or the request, such as `KEYS`. It yields after each short step, so that the

@@ -1,10 +1,11 @@
 /** The commands that search keys or fields. They yield after each page, and within long names. */
 
+import type { Fields, Page } from "../../../machine/cache/index.ts";
 import { type ErrorReply, error, isError, type Request } from "../resp/index.ts";
 import { notAnInteger, optionAt, parseInteger, syntaxError } from "./arguments.ts";
+import { collectionAt } from "./collections.ts";
 import { Glob } from "./glob.ts";
-import { hashAt } from "./hashes.ts";
-import type { Keyspace, Page, Steps } from "./keyspace.ts";
+import type { Command, Keyspace, Steps } from "./keyspace.ts";
 
 const invalidCursor = error("ERR invalid cursor");
 
@@ -37,22 +38,26 @@ export function* scan(keyspace: Keyspace, request: Request): Steps {
   return [String(page.next), page.names];
 }
 
-/** `HSCAN key cursor [MATCH pattern] [COUNT count] [NOVALUES]` */
-export function* scanHash(keyspace: Keyspace, request: Request): Steps {
-  const cursor = parseCursor(request[2] ?? "");
-  if (cursor === null) return invalidCursor;
-  const hash = hashAt(keyspace, request[1] ?? "");
-  if (isError(hash)) return hash;
-  if (hash.size === 0) return ["0", []];
-  const search = parseSearch(request, 3, "novalues");
-  if (isError(search)) return search;
-  const items: string[] = [];
-  const page = yield* find(hash, cursor, search, (field) => {
-    items.push(field);
-    if (!search.omitsValues) items.push(hash.get(field) ?? "");
-    return false;
-  });
-  return [String(page.next), items];
+/** `HSCAN key cursor [MATCH pattern] [COUNT count] [NOVALUES]`, and `SSCAN` and `ZSCAN` without the last option. */
+export function scanFields(type: Fields["type"]): Command["run"] {
+  return function* (keyspace, request): Steps {
+    const cursor = parseCursor(request[2] ?? "");
+    if (cursor === null) return invalidCursor;
+    const fields = collectionAt(keyspace, request[1] ?? "", type);
+    if (isError(fields)) return fields;
+    if (fields.size === 0) return ["0", []];
+    const search = parseSearch(request, 3, type === "hash" ? "novalues" : null);
+    if (isError(search)) return search;
+    const items: string[] = [];
+    const page = yield* find(fields, cursor, search, (name) => {
+      const text = fields.get(name) ?? "";
+      items.push(name);
+      if (type === "zset") items.push(text.replace("Infinity", "inf"));
+      else if (type === "hash" && !search.omitsValues) items.push(text);
+      return false;
+    });
+    return [String(page.next), items];
+  };
 }
 
 /** `RANDOMKEY`: a key of the first page that has any, from a random cursor on. */
@@ -89,7 +94,7 @@ function parseCursor(text: string): number | null {
 }
 
 /** `ownOption` is the option that only this command has. */
-function parseSearch(request: Request, first: number, ownOption: "type" | "novalues"): Search | ErrorReply {
+function parseSearch(request: Request, first: number, ownOption: "type" | "novalues" | null): Search | ErrorReply {
   const search: Search = { glob: null, count: 10 };
   let pattern: string | null = null;
   for (let at = first; at < request.length; at += 1) {

@@ -1,18 +1,25 @@
 /** The table of the commands on keys. */
 
 import type { Request } from "../resp/index.ts";
+import * as combinations from "./combinations.ts";
 import * as expiry from "./expiry.ts";
 import * as hashes from "./hashes.ts";
 import * as keys from "./keys.ts";
 import type { Command } from "./keyspace.ts";
+import * as lists from "./lists.ts";
 import * as numbers from "./numbers.ts";
+import * as pops from "./pops.ts";
+import * as ranges from "./ranges.ts";
 import * as scans from "./scans.ts";
+import * as sets from "./sets.ts";
+import * as sortedSets from "./sorted-sets.ts";
 import * as values from "./values.ts";
 
 const noKey = { first: 0, last: 0, step: 0 };
 const oneKey = { first: 1, last: 1, step: 1 };
 const twoKeys = { first: 1, last: 2, step: 1 };
 const allKeys = { first: 1, last: -1, step: 1 };
+const allButLast = { first: 1, last: -2, step: 1 };
 const pairs = { first: 1, last: -1, step: 2 };
 
 type Row = readonly [
@@ -21,6 +28,7 @@ type Row = readonly [
   keys: Command["keys"],
   access: Command["access"],
   run: Command["run"],
+  rest?: Pick<Command, "keyCountAt" | "waitOf">,
 ];
 
 const rows: readonly Row[] = [
@@ -88,13 +96,99 @@ const rows: readonly Row[] = [
   ["hstrlen", 3, oneKey, "reads", hashes.length],
   ["hincrby", 4, oneKey, "grows", numbers.incrementField],
   ["hincrbyfloat", 4, oneKey, "grows", numbers.incrementFieldByFloat],
-  ["hscan", -3, oneKey, "reads", scans.scanHash],
+  ["hscan", -3, oneKey, "reads", scans.scanFields("hash")],
+];
+
+const listRows: readonly Row[] = [
+  ["lpush", -3, oneKey, "grows", lists.push("left", true)],
+  ["rpush", -3, oneKey, "grows", lists.push("right", true)],
+  ["lpushx", -3, oneKey, "grows", lists.push("left", false)],
+  ["rpushx", -3, oneKey, "grows", lists.push("right", false)],
+  ["llen", 2, oneKey, "reads", sets.size("list")],
+  ["lindex", 3, oneKey, "reads", lists.get],
+  ["lrange", 4, oneKey, "reads", lists.range],
+  ["lpos", -3, oneKey, "reads", lists.find],
+  ["lset", 4, oneKey, "grows", lists.set],
+  ["linsert", 5, oneKey, "grows", lists.insert],
+  ["lrem", 4, oneKey, "writes", lists.remove],
+  ["ltrim", 4, oneKey, "writes", lists.trim],
+  ["lpop", -2, oneKey, "writes", pops.popList("left")],
+  ["rpop", -2, oneKey, "writes", pops.popList("right")],
+  ["lmove", 5, twoKeys, "grows", pops.move],
+  ["rpoplpush", 3, twoKeys, "grows", pops.move],
+  ["lmpop", -4, noKey, "writes", pops.popMany("list", 1), { keyCountAt: 1 }],
+  ["blpop", -3, allButLast, "writes", pops.popFirst("left"), { waitOf: pops.waitOfFirst }],
+  ["brpop", -3, allButLast, "writes", pops.popFirst("right"), { waitOf: pops.waitOfFirst }],
+  ["blmove", 6, twoKeys, "grows", pops.move, { waitOf: pops.waitOfMove }],
+  ["brpoplpush", 4, twoKeys, "grows", pops.move, { waitOf: pops.waitOfMove }],
+  ["blmpop", -5, noKey, "writes", pops.popMany("list", 2), { keyCountAt: 2, waitOf: pops.waitOfMany }],
+];
+
+const setRows: readonly Row[] = [
+  ["sadd", -3, oneKey, "grows", sets.add],
+  ["srem", -3, oneKey, "writes", sets.remove("set")],
+  ["smove", 4, twoKeys, "grows", sets.move],
+  ["spop", -2, oneKey, "writes", sets.pop],
+  ["scard", 2, oneKey, "reads", sets.size("set")],
+  ["sismember", 3, oneKey, "reads", sets.has],
+  ["smismember", -3, oneKey, "reads", sets.hasEach],
+  ["smembers", 2, oneKey, "reads", sets.getAll],
+  ["srandmember", -2, oneKey, "reads", sets.sample("set")],
+  ["sscan", -3, oneKey, "reads", scans.scanFields("set")],
+  ["sunion", -2, allKeys, "reads", combinations.ofSets("union", "reply")],
+  ["sinter", -2, allKeys, "reads", combinations.ofSets("intersection", "reply")],
+  ["sdiff", -2, allKeys, "reads", combinations.ofSets("difference", "reply")],
+  ["sunionstore", -3, allKeys, "grows", combinations.ofSets("union", "store")],
+  ["sinterstore", -3, allKeys, "grows", combinations.ofSets("intersection", "store")],
+  ["sdiffstore", -3, allKeys, "grows", combinations.ofSets("difference", "store")],
+  ["sintercard", -3, noKey, "reads", combinations.countCommon, { keyCountAt: 1 }],
+];
+
+const sortedSetRows: readonly Row[] = [
+  ["zadd", -4, oneKey, "grows", sortedSets.add],
+  ["zincrby", 4, oneKey, "grows", sortedSets.increment],
+  ["zrem", -3, oneKey, "writes", sets.remove("zset")],
+  ["zcard", 2, oneKey, "reads", sets.size("zset")],
+  ["zscore", 3, oneKey, "reads", sortedSets.score],
+  ["zmscore", -3, oneKey, "reads", sortedSets.scores],
+  ["zrank", -3, oneKey, "reads", sortedSets.rank(false)],
+  ["zrevrank", -3, oneKey, "reads", sortedSets.rank(true)],
+  ["zrandmember", -2, oneKey, "reads", sets.sample("zset")],
+  ["zscan", -3, oneKey, "reads", scans.scanFields("zset")],
+  ["zrange", -4, oneKey, "reads", ranges.get({})],
+  ["zrevrange", -4, oneKey, "reads", ranges.get({ by: "rank", isReversed: true })],
+  ["zrangebyscore", -4, oneKey, "reads", ranges.get({ by: "score", isReversed: false })],
+  ["zrevrangebyscore", -4, oneKey, "reads", ranges.get({ by: "score", isReversed: true })],
+  ["zrangebylex", -4, oneKey, "reads", ranges.get({ by: "member", isReversed: false })],
+  ["zrevrangebylex", -4, oneKey, "reads", ranges.get({ by: "member", isReversed: true })],
+  ["zrangestore", -5, twoKeys, "grows", ranges.store],
+  ["zcount", 4, oneKey, "reads", ranges.count("score")],
+  ["zlexcount", 4, oneKey, "reads", ranges.count("member")],
+  ["zremrangebyrank", 4, oneKey, "writes", ranges.remove("rank")],
+  ["zremrangebyscore", 4, oneKey, "writes", ranges.remove("score")],
+  ["zremrangebylex", 4, oneKey, "writes", ranges.remove("member")],
+  ["zpopmin", -2, oneKey, "writes", pops.popSorted("min")],
+  ["zpopmax", -2, oneKey, "writes", pops.popSorted("max")],
+  ["zmpop", -4, noKey, "writes", pops.popMany("zset", 1), { keyCountAt: 1 }],
+  ["bzpopmin", -3, allButLast, "writes", pops.popFirst("min"), { waitOf: pops.waitOfFirst }],
+  ["bzpopmax", -3, allButLast, "writes", pops.popFirst("max"), { waitOf: pops.waitOfFirst }],
+  ["bzmpop", -5, noKey, "writes", pops.popMany("zset", 2), { keyCountAt: 2, waitOf: pops.waitOfMany }],
+  ["zunion", -3, noKey, "reads", combinations.ofSortedSets("union", "reply"), { keyCountAt: 1 }],
+  ["zinter", -3, noKey, "reads", combinations.ofSortedSets("intersection", "reply"), { keyCountAt: 1 }],
+  ["zdiff", -3, noKey, "reads", combinations.ofSortedSets("difference", "reply"), { keyCountAt: 1 }],
+  ["zunionstore", -4, oneKey, "grows", combinations.ofSortedSets("union", "store"), { keyCountAt: 2 }],
+  ["zinterstore", -4, oneKey, "grows", combinations.ofSortedSets("intersection", "store"), { keyCountAt: 2 }],
+  ["zdiffstore", -4, oneKey, "grows", combinations.ofSortedSets("difference", "store"), { keyCountAt: 2 }],
+  ["zintercard", -3, noKey, "reads", combinations.ofSortedSets("intersection", "count"), { keyCountAt: 1 }],
 ];
 
 /** The commands on keys, by their names in lower case. */
-export const commands: ReadonlyMap<string, Command> = new Map(
-  rows.map(([name, arity, keys, access, run]) => [name, { name, arity, keys, access, run }]),
-);
+export const commands: ReadonlyMap<string, Command> = new Map([
+  ...entriesOf(rows, {}),
+  ...entriesOf(listRows, { type: "list" }),
+  ...entriesOf(setRows, { type: "set" }),
+  ...entriesOf(sortedSetRows, { type: "zset" }),
+]);
 
 /** Whether a request has the number of arguments that its command needs. */
 export function hasArity({ arity }: Pick<Command, "arity">, request: Request): boolean {
@@ -102,7 +196,15 @@ export function hasArity({ arity }: Pick<Command, "arity">, request: Request): b
 }
 
 /** The arguments of a request that are keys. */
-export function keysOf({ keys: { first, last, step } }: Command, request: Request): readonly string[] {
-  if (first === 0) return [];
-  return request.slice(first, last < 0 ? undefined : last + 1).filter((_, at) => at % step === 0);
+export function keysOf({ keys: { first, last, step }, keyCountAt }: Command, request: Request): readonly string[] {
+  const fixed = first === 0 ? [] : request.slice(first, (last < 0 ? request.length + last : last) + 1);
+  const counted = keyCountAt === undefined ? [] : request.slice(keyCountAt + 1).slice(0, Number(request[keyCountAt]));
+  return fixed.filter((_, at) => at % step === 0).concat(counted);
+}
+
+function entriesOf(group: readonly Row[], shared: Pick<Command, "type">): readonly (readonly [string, Command])[] {
+  return group.map(([name, arity, keys, access, run, rest]) => [
+    name,
+    { name, arity, keys, access, run, ...shared, ...rest },
+  ]);
 }

@@ -4,20 +4,12 @@ import { type ErrorReply, error, type Request } from "../resp/index.ts";
 
 /** The commands of Redis 8 and Valkey 9 that the cache lacks, by what they belong to. */
 const lacking: Readonly<Record<string, string>> = {
-  lists: `blmove blmpop blpop brpop brpoplpush lindex linsert llen lmove lmpop lpop lpos lpush lpushx lrange lrem lset
-    ltrim rpop rpoplpush rpush rpushx sort sort_ro`,
-  sets: `sadd scard sdiff sdiffstore sinter sintercard sinterstore sismember smembers smismember smove spop srandmember
-    srem sscan sunion sunionstore`,
-  "sorted sets": `bzmpop bzpopmax bzpopmin zadd zcard zcount zdiff zdiffstore zincrby zinter zintercard zinterstore
-    zlexcount zmpop zmscore zpopmax zpopmin zrandmember zrange zrangebylex zrangebyscore zrangestore zrank zrem
-    zremrangebylex zremrangebyrank zremrangebyscore zrevrange zrevrangebylex zrevrangebyscore zrevrank zscan zscore zunion
-    zunionstore`,
   streams: `xack xackdel xadd xautoclaim xcfgset xclaim xdel xdelex xgroup xidmprecord xinfo xlen xnack xpending xrange
     xread xreadgroup xrevrange xsetid xtrim`,
   arrays: `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop
     arring arscan arseek arset`,
   "vector sets": "vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim",
-  scripts: "eval eval_ro evalsha evalsha_ro fcall fcall_ro function script",
+  functions: "fcall fcall_ro function",
   bitmaps: "bitcount bitfield bitfield_ro bitop bitpos getbit setbit",
   HyperLogLogs: "pfadd pfcount pfdebug pfmerge pfselftest",
   "geospatial indexes": `geoadd geodist geohash geopos georadius georadius_ro georadiusbymember georadiusbymember_ro
@@ -29,7 +21,7 @@ const lacking: Readonly<Record<string, string>> = {
     restore save slaveof sync waitaof`,
   users: "acl",
   "such command": `commandlog debug digest hgetdel hotkeys hrandfield increx latency lcs lolwut module monitor move
-    msetex object shutdown slowlog substr swapdb`,
+    msetex object shutdown slowlog sort sort_ro substr swapdb`,
 };
 
 const features = new Map(

@@ -63,6 +63,8 @@ export class TestBoard implements Backend {
   open(onSettled: () => void): Caller {
     const caller: Caller = {
       database: 0,
+      version: 2,
+      end: () => undefined,
       execute: (request) => {
         const reply = this.fixedReply ?? this.#run(caller.database, request);
         const blocks = this.holds[request[0] ?? ""];

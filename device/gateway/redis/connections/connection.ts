@@ -46,7 +46,6 @@ export class Connection {
   requests: Requests | null = new Requests();
   /** Whether the client has shut down its sending side. */
   hasEnded = false;
-  version: RespVersion = 2;
   name = "";
   readonly library = { name: "", version: "" };
   transaction: Transaction | null = null;
@@ -77,6 +76,10 @@ export class Connection {
     this.connectedUs = nowUs;
     this.activeUs = nowUs;
     this.readUs = nowUs;
+  }
+
+  get version(): RespVersion {
+    return this.caller.version;
   }
 
   get subscriptionCount(): number {

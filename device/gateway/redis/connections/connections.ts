@@ -7,7 +7,7 @@ import { error, type Reply } from "../resp/index.ts";
 import type { RedisRules } from "../rules.ts";
 import type { CacheSettings } from "../settings.ts";
 import { Connection } from "./connection.ts";
-import { dispatch } from "./dispatch.ts";
+import { dispatch, runForScript } from "./dispatch.ts";
 import { limits } from "./limits.ts";
 import { announceSwitch } from "./sentinel.ts";
 import type { Server } from "./server.ts";
@@ -64,7 +64,10 @@ export class Connections {
 
   connected(id: number, peer: Peer, nowUs: number, arrival: Arrival = {}): void {
     const { backend, rules } = this.#settings;
-    const caller = backend.open(() => this.#server.touch(connection));
+    const caller = backend.open(
+      () => this.#server.touch(connection),
+      (request) => runForScript(connection, request, this.#server),
+    );
     this.#server.counts.connections += 1;
     const clientId = this.#server.counts.connections;
     const connection: Connection = new Connection({ id, clientId, peer, caller, rules, nowUs, ...arrival });
@@ -97,6 +100,7 @@ export class Connections {
     const connection = this.#byId.get(id);
     if (connection === undefined) return;
     connection.hasEnded = true;
+    connection.caller.end();
     this.#withOutput.add(connection);
   }
 
@@ -230,6 +234,7 @@ export class Connections {
   #refuse(connection: Connection, reply: Reply | null): void {
     if (reply !== null && connection.requests !== null) connection.reply(reply);
     connection.requests = null;
+    connection.caller.end();
     endTransaction(connection);
     this.#server.subscriptions.removeAll(connection);
     this.#withOutput.add(connection);

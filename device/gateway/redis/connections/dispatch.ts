@@ -1,6 +1,6 @@
 /** Decides what happens to a request: it is rejected, queued in a transaction, executed here, or by the backend. */
 
-import { Pending } from "../backend.ts";
+import { notFromScript, Pending } from "../backend.ts";
 import { hasArity, unknownCommand, wrongArity } from "../commands/index.ts";
 import { type ErrorReply, error, type Reply, type Request } from "../resp/index.ts";
 import type { Connection } from "./connection.ts";
@@ -12,6 +12,8 @@ import { abort, endTransaction, queue } from "./transactions.ts";
 /** No command has a longer name, and errors quote no more of one. */
 const nameBytesMax = 128;
 
+const forScripts: ReadonlySet<string> = new Set(["ping", "echo", "select", "time", "info", "publish", "pubsub"]);
+
 /** Handles a request, and adds its replies to the connection. */
 export function dispatch(connection: Connection, request: Request, server: Server): void {
   server.counts.commands += 1;
@@ -19,6 +21,16 @@ export function dispatch(connection: Connection, request: Request, server: Serve
   const reply = replyTo(connection, request, server);
   if (reply instanceof Pending && reply.blocks) connection.blockingBytes = transactionBytes + sizeOf(request);
   if (reply !== undefined) connection.reply(reply);
+}
+
+/** See `RunForScript`. */
+export function runForScript(connection: Connection, request: Request, server: Server): Reply | undefined {
+  const first = wordAt(request, 0);
+  const name = containers.has(first) && request.length > 1 ? `${first}|${wordAt(request, 1)}` : first;
+  const command = serverCommands.get(name);
+  if (command === undefined) return undefined;
+  if (command.inTransaction !== undefined || !forScripts.has(first)) return notFromScript;
+  return refusalOf(connection, request, name, command) ?? command.run(connection, request, server);
 }
 
 function replyTo(connection: Connection, request: Request, server: Server): Reply | Pending | undefined {

@@ -28,7 +28,7 @@ function ping(connection: Connection, request: Request): Reply {
   return connection.isSubscriberOnly ? ["pong", request[1] ?? ""] : (request[1] ?? pong);
 }
 
-function hello(connection: Connection, request: Request, { backend }: Server): Reply {
+function hello(connection: Connection, request: Request, { backend, settings }: Server): Reply {
   const version = parseInteger(request[1] ?? String(connection.version));
   if (version === null) return error("ERR Protocol version is not an integer or out of range");
   if (version !== 2 && version !== 3) return error("NOPROTO unsupported protocol version");
@@ -47,10 +47,11 @@ function hello(connection: Connection, request: Request, { backend }: Server): R
     }
   }
   connection.name = name;
-  connection.version = version;
+  connection.caller.version = version;
   const role = backend.figures().isLeader ? "master" : "replica";
   const { clientId: id } = connection;
-  const fields = { server: "redis", version: redisVersion, proto: version, id, mode: "standalone", role, modules: [] };
+  const reported = settings.version ?? redisVersion;
+  const fields = { server: "redis", version: reported, proto: version, id, mode: "standalone", role, modules: [] };
   return map(Object.entries(fields).flat());
 }
 
@@ -83,7 +84,7 @@ function reset(connection: Connection, _: Request, { subscriptions }: Server): R
   endTransaction(connection);
   subscriptions.removeAll(connection);
   connection.caller.database = 0;
-  connection.version = 2;
+  connection.caller.version = 2;
   connection.name = "";
   return status("RESET");
 }

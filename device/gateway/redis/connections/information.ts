@@ -37,7 +37,7 @@ function sectionsOf(connection: Connection, server: Server): Readonly<Record<str
   ]);
   return {
     Server: {
-      redis_version: redisVersion,
+      redis_version: settings.version ?? redisVersion,
       server_name: "adrift",
       redis_mode: "standalone",
       arch_bits: 64,

@@ -34,12 +34,15 @@ function publish(connection: Connection, request: Request, server: Server): Repl
   if (audience.length === 0) return 0;
   const bytes = sizeOf(request) + listedBytes * audience.length;
   connection.publishedBytes += bytes;
-  const deliver = (): void => {
+  const discard = (): void => {
     connection.publishedBytes -= bytes;
     server.touch(connection);
+  };
+  const deliver = (): void => {
+    discard();
     for (const subscription of audience) server.subscriptions.send(subscription, channel, text);
   };
-  connection.caller.publish({ bytes, deliver });
+  connection.caller.publish({ bytes, deliver, discard });
   return audience.length;
 }
 

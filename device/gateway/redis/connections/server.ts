@@ -6,7 +6,7 @@ import type { CacheSettings } from "../settings.ts";
 import type { Connection } from "./connection.ts";
 import type { Subscriptions } from "./subscriptions.ts";
 
-/** The version that clients see. Some of them select features by it. */
+/** The version that clients see, unless the settings name another. Some of them select features by it. */
 export const redisVersion = "7.2.0";
 
 /** The board, as the commands of a connection see it. */

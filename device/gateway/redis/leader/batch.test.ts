@@ -1,10 +1,16 @@
 import { expect, test } from "vitest";
+import type { Value } from "../../../machine/cache/index.ts";
 import { contentLabels } from "../../../machine/labels.ts";
 import { createRandom } from "../../../random.ts";
 import { TestCluster } from "../cluster.fixture.ts";
 import { MemoryKeyspace } from "../commands/keyspace.fixture.ts";
 
 /** Returns the entries that commands add to a cache with a string and a hash of 100 kB each. */
+function contentOf(value: Value | undefined): unknown {
+  if (typeof value !== "object") return value;
+  return [value.type, ...(value.type === "list" ? value.elements.range(0, value.size) : value.entries())];
+}
+
 function entriesOf(commands: readonly string[], membersFormat: number): readonly string[] {
   const cluster = new TestCluster();
   cluster.membersFormat = membersFormat;
@@ -66,6 +72,17 @@ test.each([1, 2, 3])("after batches of random differences, the log has what a pl
         ["SETRANGE", key(), String(random.between(0, 3_000)), text()],
         ["SETRANGE", key(), String(random.between(0, 3_000)), "\xff"],
         ["HSET", key(), key(), text()],
+        random.pick([
+          ["LPUSH", key(), text(), text()],
+          ["RPOP", key()],
+          ["LMOVE", key(), key(), "LEFT", "RIGHT"],
+        ]),
+        random.pick([
+          ["SADD", key(), key(), text()],
+          ["SREM", key(), key()],
+          ["ZINCRBY", key(), "1", text()],
+          ["ZPOPMIN", key()],
+        ]),
         ["RENAME", key(), key()],
         ["COPY", key(), key(), "REPLACE", "DB", random.pick(["0", "1"])],
         random.pick([["DEL", key()], ["HDEL", key(), key()], ["SET", key(), text()], ["FLUSHDB"]]),
@@ -78,9 +95,7 @@ test.each([1, 2, 3])("after batches of random differences, the log has what a pl
       for (const name of ["a", "b", "c"]) {
         const logged = cluster.cache.item(index, name)?.value;
         const expected = model.database(index).get(name);
-        expect(typeof logged === "object" ? [...logged.entries()] : logged).toEqual(
-          expected instanceof Map ? [...expected] : expected,
-        );
+        expect(contentOf(logged)).toEqual(contentOf(expected));
       }
     }
   }

@@ -11,6 +11,8 @@ import {
   type Place,
   patchOperations,
   type Range,
+  type Splice,
+  spliceOperations,
   touchOperations,
   type Uploaded,
 } from "../../../machine/cache/index.ts";
@@ -33,11 +35,18 @@ export type Change = {
   ranges: Range[] | null;
   /** The changed fields, and whether each was deleted at some point. A created field moves to the end. */
   fields: Map<string, boolean> | null;
+  /** The changes of a list, in order. */
+  splices: Splice[] | null;
   /** Its estimated share of the batch's bytes. */
   bytes: number;
   /** Whether a later batch has changed the key again. */
   isReplaced: boolean;
 };
+
+/** Copies what a change has collected, so that another change can continue from there. */
+export function differencesOf({ ranges, fields, splices }: Change): Pick<Change, "ranges" | "fields" | "splices"> {
+  return { ranges: ranges && [...ranges], fields: fields && new Map(fields), splices: splices && [...splices] };
+}
 
 /** One batch. Those of a token are numbered from 1. */
 export class Batch {
@@ -63,7 +72,7 @@ export class Batch {
     const { uploaded } = this;
     yield* this.uploads;
     for (const database of this.flushes) yield ["flush", database];
-    for (const { database, key, item, isWhole, base, ranges, fields } of this.changes) {
+    for (const { database, key, item, isWhole, base, ranges, fields, splices } of this.changes) {
       if (isWhole || item === undefined) {
         yield* itemOperations(database, key, item, uploaded);
         continue;
@@ -72,10 +81,12 @@ export class Batch {
       else if (base === "empty") yield* itemOperations(database, key, new Item("", item.expiresAtMs, item.write));
       else yield* copyOperations(database, key, item, base);
       if (ranges !== null && typeof item.value === "string") yield* patchOperations(item.value, ranges, uploaded);
+      for (const splice of splices ?? []) yield* spliceOperations(splice, uploaded);
+      if (typeof item.value === "string" || item.value.type === "list") continue;
       for (const [field, wasDeleted] of fields ?? []) {
-        const value = typeof item.value === "string" ? undefined : item.value.get(field);
-        if (wasDeleted) yield* fieldOperations(field, null);
-        if (value !== undefined) yield* fieldOperations(field, value, uploaded);
+        const text = item.value.get(field);
+        if (wasDeleted) yield* fieldOperations(item.value.type, field, null);
+        if (text !== undefined) yield* fieldOperations(item.value.type, field, text, uploaded);
       }
     }
     for (const answer of this.answers) yield* answerOperations(answer);

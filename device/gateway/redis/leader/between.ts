@@ -47,8 +47,10 @@ export class Between implements Executor {
     if (call.kind === "error") return call;
     if (call.kind === "fetch" && between === "work")
       return this.#works.join(caller, call.key, request, this.#clock.nowMs);
-    if (between !== "stale" || call.kind === "wait") return this.#refusal();
-    const layer = this.view().database(caller.database);
+    if (between !== "stale" || call.kind === "wait" || call.kind === "script") return this.#refusal();
+    const view = this.view();
+    view.respVersion = caller.version;
+    const layer = view.database(caller.database);
     if (call.kind === "fetch") return stringAt(layer, call.key) ?? this.#refusal();
     if (call.command.access !== "reads" || call.id !== null) return this.#refusal();
     const result = call.command.run(layer, request);

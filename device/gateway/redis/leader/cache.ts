@@ -4,7 +4,7 @@ import { type Client, createClient } from "../../../client/client.ts";
 import { lockIsLost } from "../../../machine/fence.ts";
 import type { Reply, Request } from "../../../transport/protocol.ts";
 import type { AddressedMessage, GatewayMessage, HttpGet, HttpResult } from "../../gateway.ts";
-import type { Backend, CacheFigures, Caller, Candidate } from "../backend.ts";
+import type { Backend, CacheFigures, Caller, Candidate, RunForScript } from "../backend.ts";
 import { maxmemoryBytesOf } from "../settings.ts";
 import { Between } from "./between.ts";
 import { CacheCaller, type Executor } from "./caller.ts";
@@ -83,8 +83,8 @@ export class Cache implements Backend {
     return machineOf(this.#context).token !== 0;
   }
 
-  open(onSettled: () => void): Caller {
-    return new CacheCaller(this.#executor, onSettled);
+  open(onSettled: () => void, runForScript: RunForScript): Caller {
+    return new CacheCaller(this.#executor, onSettled, runForScript);
   }
 
   figures(): CacheFigures {
@@ -223,6 +223,7 @@ export class Cache implements Backend {
   #depose(): void {
     if (this.#leader === null) return;
     const { node, copy } = this.#leader;
+    this.#leader.end();
     this.#leader = null;
     this.#isServing = false;
     this.#formerCopy = this.#context.rules.discardsCopy() ? null : copy;

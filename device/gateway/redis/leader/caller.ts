@@ -1,7 +1,7 @@
 /** A connection's state in the backend, and its replies that come later. */
 
-import { type Caller, type Message, Pending, type TransactionStep } from "../backend.ts";
-import type { Reply, Request } from "../resp/index.ts";
+import { type Caller, type Message, Pending, type RunForScript, type TransactionStep } from "../backend.ts";
+import type { Reply, Request, RespVersion } from "../resp/index.ts";
 
 /** What answers a board's callers: its leader, or else the rules for the time between two leaders. */
 export interface Executor {
@@ -15,7 +15,10 @@ export interface Executor {
 /** A connection. It may begin before this board leads, but is closed when the board stops leading. */
 export class CacheCaller implements Caller {
   database = 0;
+  version: RespVersion = 2;
   isClosed = false;
+  /** Whether its client may be gone. */
+  hasEnded = false;
   /** Whether a watched key has changed, so that the next `EXEC` fails. */
   isDirty = false;
   /** Whether a leader has executed one of its commands on keys. */
@@ -23,16 +26,20 @@ export class CacheCaller implements Caller {
   /** The last batch that its commands have made or seen, and the number of all changes up to its last command. */
   batch = 0;
   changes = 0;
-  /** The messages of its running transaction; `null` outside of one. */
+  /** The messages of its running transaction or script; `null` outside of one. */
   messages: Message[] | null = null;
   /** The jobs to which it last added a command. */
   queuedAt: { cancel(caller: CacheCaller): void } | null = null;
+  /** Ends the wait of its blocked command soon; `null` unless it has one. */
+  interrupt: (() => void) | null = null;
   readonly onSettled: () => void;
+  readonly runForScript: RunForScript;
   readonly #executor: () => Executor;
   /** The executor that has this connection's watches, if it ever had any. */
   #watchedAt: Executor | null = null;
 
-  constructor(executor: () => Executor, onSettled: () => void) {
+  constructor(executor: () => Executor, onSettled: () => void, runForScript: RunForScript) {
+    this.runForScript = runForScript;
     this.#executor = executor;
     this.onSettled = onSettled;
   }
@@ -60,7 +67,13 @@ export class CacheCaller implements Caller {
     this.isDirty = false;
   }
 
+  end(): void {
+    this.hasEnded = true;
+    this.interrupt?.();
+  }
+
   close(): void {
+    this.end();
     this.#watchedAt?.unwatch(this);
     this.queuedAt?.cancel(this);
     this.isClosed = true;

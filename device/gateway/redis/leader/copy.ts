@@ -13,8 +13,10 @@ import {
   type Item,
   type Uploaded,
 } from "../../../machine/cache/index.ts";
+import type { RespVersion } from "../resp/index.ts";
 import { Batch, type Change } from "./batch.ts";
 import type { Moment } from "./clock.ts";
+import { Journal } from "./journal.ts";
 import { type CopySettings, Layer, type Shared } from "./layer.ts";
 
 /** A batch of this size takes no further commands, so that it usually fits into one entry. */
@@ -30,6 +32,8 @@ export class Copy implements Contents, Shared {
   nowMs = 0;
   wallAheadMs = 0;
   isReading = false;
+  respVersion: RespVersion = 2;
+  journal: Journal | null = null;
   /** The last batch whose changes the current command has made or seen. */
   shown = 0;
   open = new Batch(1);
@@ -96,6 +100,23 @@ export class Copy implements Contents, Shared {
     this.wallAheadMs = wallAheadMs;
     this.shown = 0;
     this.#changesBefore = this.changes;
+  }
+
+  /** Runs steps whose changes are kept only if `keeps` accepts their result. */
+  *attempt<Result>(
+    steps: Generator<undefined, Result, undefined>,
+    keeps: (result: Result) => boolean,
+  ): Generator<undefined, Result, undefined> {
+    const { changes } = this;
+    const journal = new Journal();
+    this.journal = journal;
+    const result = yield* steps;
+    if (!keeps(result)) {
+      yield* journal.undo();
+      this.changes = changes;
+    }
+    this.journal = null;
+    return result;
   }
 
   show(batch: number): void {

@@ -2,11 +2,23 @@
 
 import { overheadBytes } from "../../../machine/cache/index.ts";
 import type { HttpResult } from "../../gateway.ts";
-import type { Message, Pending, TransactionStep } from "../backend.ts";
-import { isSteps, type Steps } from "../commands/index.ts";
+import { leaderCommands, type Message, notFromScript, type Pending, type TransactionStep } from "../backend.ts";
+import { optionAt } from "../commands/arguments.ts";
+import { commands, hasArity, isSteps, outOfMemory, type Steps } from "../commands/index.ts";
 import { stringAt } from "../commands/values.ts";
-import { type ErrorReply, error, isError, lengthOf, nullArray, type Reply, type Request } from "../resp/index.ts";
+import {
+  type ErrorReply,
+  error,
+  isError,
+  lengthOf,
+  nullArray,
+  type Reply,
+  type Request,
+  type RespVersion,
+} from "../resp/index.ts";
+import type { Scripts } from "../scripts/scripts.ts";
 import { maxmemoryBytesOf } from "../settings.ts";
+import type { Blocked } from "./blocked.ts";
 import type { CacheCaller, Executor } from "./caller.ts";
 import type { Clock } from "./clock.ts";
 import type { Context } from "./context.ts";
@@ -15,7 +27,15 @@ import type { Job, Jobs } from "./jobs.ts";
 import type { Growth, Memory } from "./memory.ts";
 import type { HeldMessages } from "./messages.ts";
 import { once } from "./once.ts";
-import { type Call, dependsOnKeys, fetchExpiryOf, growthOf, outdatesAtMsOf, parseCall } from "./requests.ts";
+import {
+  type Call,
+  type CommandCall,
+  dependsOnKeys,
+  fetchExpiryOf,
+  growthOf,
+  outdatesAtMsOf,
+  parseCall,
+} from "./requests.ts";
 import type { Uploads } from "./uploads.ts";
 import type { Waits } from "./waits.ts";
 import type { Watches } from "./watches.ts";
@@ -31,15 +51,16 @@ export type ExecutionParts = {
   readonly messages: HeldMessages;
   readonly uploads: Uploads;
   readonly watches: Watches;
+  readonly blocked: Blocked;
+  readonly scripts: Scripts;
   readonly waits: Waits;
   readonly works: Works;
   /** Ends the copy's current command. Returns its reply, or holds it. */
   readonly finish: (caller: CacheCaller, steps: readonly TransactionStep[], reply: Reply) => Reply | Pending;
 };
 
-type CommandCall = Extract<Call, { kind: "command" }>;
-
-const outOfMemory = error("OOM command not allowed when used memory > 'maxmemory'.");
+/** A command that boards before format 5 cannot apply. */
+const ofFormat5 = { changes: [["list"]] };
 
 /** A transaction that copies its own keys can grow beyond any estimate. It gets errors from this much above the limit. */
 const excessBytesMax = 32_000_000;
@@ -67,7 +88,11 @@ export class LeaderExecutor implements Executor {
         return waits.add(caller, call.replicas, call.timeoutMs, clock.nowUs);
       case "fetch":
         return jobs.run(caller, this.#fetch(caller, call.key, request));
+      case "script":
+        return jobs.run(caller, this.#script(caller, request));
       case "command": {
+        if (call.command.waitOf !== undefined && call.id === null)
+          return jobs.run(caller, this.#popOrWait(caller, call));
         if (call.command.access !== "reads" && uploads.isNeededFor(request)) {
           return uploads.add(caller, [request], this.#runWithRoom(caller, call, request));
         }
@@ -114,8 +139,21 @@ export class LeaderExecutor implements Executor {
     if (work !== undefined) this.#parts.jobs.add(this.#keep(work, replyOf(result)));
   }
 
-  #run(caller: CacheCaller, { command, request, id }: CommandCall): Reply | Steps {
-    const { copy, memory, works } = this.#parts;
+  /** Runs the command of a blocked connection again, as the last step of its wait. */
+  *retry(caller: CacheCaller, call: CommandCall): Job {
+    const { copy, clock, finish } = this.#parts;
+    copy.begin(clock);
+    const reply = yield* this.#runIfRoom(caller, call, this.#growthOf(caller, call));
+    return finish(caller, [call.request], reply ?? nullArray);
+  }
+
+  #run(caller: CacheCaller, { command, request, id }: CommandCall, version = caller.version): Reply | Steps {
+    const { context, copy, memory, works } = this.#parts;
+    if (command.type !== undefined && command.access === "grows") {
+      const obstacle = context.host.whyNotUsable?.("cache", ofFormat5) ?? null;
+      if (obstacle !== null) return error(`ERR lists, sets and sorted sets cannot be used yet: ${obstacle}`);
+    }
+    copy.respVersion = version;
     const layer = copy.database(caller.database);
     copy.isReading = command.access === "reads";
     if (!works.isIdle) works.outdate(layer.index, request[1] ?? "", outdatesAtMsOf(command, request, layer));
@@ -134,9 +172,51 @@ export class LeaderExecutor implements Executor {
     return finish(caller, [request], yield* this.#runIfRoom(caller, call, this.#growthOf(caller, call)));
   }
 
-  *#runIfRoom(caller: CacheCaller, call: CommandCall, growth: Growth): Steps {
-    const result = (yield* this.#makeRoom(growth)) ? this.#run(caller, call) : outOfMemory;
+  *#runIfRoom(caller: CacheCaller, call: CommandCall, growth: Growth, version = caller.version): Steps {
+    const result = (yield* this.#makeRoom(growth)) ? this.#run(caller, call, version) : outOfMemory;
     return isSteps(result) ? yield* result : result;
+  }
+
+  *#popOrWait(caller: CacheCaller, call: CommandCall): Job {
+    const { copy, clock, blocked, finish } = this.#parts;
+    copy.begin(clock);
+    const reply = yield* this.#runIfRoom(caller, call, this.#growthOf(caller, call));
+    const wait = reply === null || reply === nullArray ? call.command.waitOf?.(call.request) : undefined;
+    if (wait === undefined || isError(wait)) return finish(caller, [call.request], wait ?? reply);
+    return blocked.add(caller, call, wait, clock.nowUs);
+  }
+
+  *#script(caller: CacheCaller, request: Request): Job {
+    const { copy, clock, finish } = this.#parts;
+    copy.begin(clock);
+    const messages: Message[] = [];
+    caller.messages = messages;
+    const reply = yield* this.#runScript(caller, request);
+    caller.messages = null;
+    const result = finish(caller, [request], reply);
+    for (const message of messages) this.publish(caller, message);
+    return result;
+  }
+
+  #runScript(caller: CacheCaller, request: Request): Steps {
+    return this.#parts.scripts.execute(caller, request, (inner, version, mayWrite) =>
+      this.#runForScript(caller, inner, version, mayWrite),
+    );
+  }
+
+  *#runForScript(caller: CacheCaller, request: Request, version: RespVersion, mayWrite: boolean): Steps {
+    const command = commands.get(optionAt(request, 0));
+    if (command === undefined) {
+      const isOwn = leaderCommands.some(({ name }) => name === optionAt(request, 0));
+      return isOwn
+        ? notFromScript
+        : (caller.runForScript(request) ?? error("ERR Unknown Redis command called from script"));
+    }
+    if (!hasArity(command, request)) return error("ERR Wrong number of args calling Redis command from script");
+    if (!mayWrite && command.access !== "reads")
+      return error("ERR Write commands are not allowed from read-only scripts.");
+    const call: CommandCall = { kind: "command", command, request, id: null };
+    return yield* this.#runIfRoom(caller, call, this.#growthOf(caller, call), version);
   }
 
   /** A command that needs no room must run in a full cache too: `DEL`, or a `ONCE` that has its reply. */
@@ -200,6 +280,8 @@ export class LeaderExecutor implements Executor {
         return copy.ownChanges > 0 ? 0 : waits.count(caller);
       case "fetch":
         return error("ERR FETCH is not allowed in a transaction");
+      case "script":
+        return this.#runScript(caller, call.request);
       case "command": {
         const isFarOver = copy.usedBytes > maxmemoryBytesOf(context.settings) + excessBytesMax;
         if (isFarOver && call.command.access === "grows") return outOfMemory;

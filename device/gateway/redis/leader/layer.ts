@@ -1,10 +1,24 @@
 /** One database of the leader's copy, as the commands use it. */
 
-import { bytesOf, type CacheMachine, countMax, Hash, Item, rangesMax } from "../../../machine/cache/index.ts";
+import {
+  bytesOf,
+  type CacheMachine,
+  countMax,
+  empty,
+  type Fields,
+  Item,
+  type Page,
+  rangesMax,
+  typeOf,
+  type Value,
+  type ValueType,
+} from "../../../machine/cache/index.ts";
 import { bucketCount, CopyOnWriteMap } from "../../../machine/copy-on-write-map.ts";
 import type { Random } from "../../../random.ts";
-import type { Keyspace, Page } from "../commands/index.ts";
-import type { Batch, Change } from "./batch.ts";
+import type { Keyspace } from "../commands/index.ts";
+import type { RespVersion } from "../resp/index.ts";
+import { type Batch, type Change, differencesOf } from "./batch.ts";
+import type { Journal } from "./journal.ts";
 
 /** Settings of a copy. */
 export type CopySettings = {
@@ -19,6 +33,8 @@ export type CopySettings = {
   readonly onWrite?: (database: number, key: string | null) => void;
   /** Called when a key is found to have expired. */
   readonly onExpired: ((database: number, key: string, expiresAtMs: number) => void) | undefined;
+  /** Evicts keys until a further one of this size fits. Returns whether it does. */
+  readonly makeRoom?: (bytes: number) => Generator<undefined, boolean, undefined>;
   readonly onSealed?: (batch: number) => void;
 };
 
@@ -30,6 +46,9 @@ export interface Shared {
   readonly nowMs: number;
   readonly wallAheadMs: number;
   readonly isReading: boolean;
+  readonly respVersion: RespVersion;
+  /** Present while changes may have to be undone. The open batch is not sealed meanwhile. */
+  readonly journal: Journal | null;
   /** The batch that collects changes, and the number of the last one that the machine has. */
   readonly open: Batch;
   readonly logged: number;
@@ -90,7 +109,11 @@ export class Layer implements Keyspace {
     return this.#copy.settings.random.between(0, count);
   }
 
-  get(key: string): string | Hash | undefined {
+  respVersion(): RespVersion {
+    return this.#copy.respVersion;
+  }
+
+  get(key: string): Value | undefined {
     const item = this.find(key);
     const { isReading, counts } = this.#copy;
     if (item === undefined) {
@@ -106,10 +129,9 @@ export class Layer implements Keyspace {
     return this.find(key)?.expiresAtMs;
   }
 
-  typeOf(key: string): "string" | "hash" | undefined {
+  typeOf(key: string): ValueType | undefined {
     const item = this.find(key);
-    if (item === undefined) return undefined;
-    return typeof item.value === "string" ? "string" : "hash";
+    return item === undefined ? undefined : typeOf(item.value);
   }
 
   bytesOf(key: string): number | undefined {
@@ -160,10 +182,9 @@ export class Layer implements Keyspace {
     this.#copy.changes += 1;
     if (open?.isWhole === true || !this.#isWorthDifference(bytesOf("", source) - key.length)) return true;
     // The machine copies the source as it was before the batch, so its changes in this batch must be repeated.
-    const { base = "same key", ranges = null, fields = null, bytes = key.length } = open ?? {};
+    const { base = "same key", bytes = key.length } = open ?? {};
     this.#rebase(change, base === "same key" ? { database: this.index, key } : base);
-    change.ranges = ranges && [...ranges];
-    change.fields = fields && new Map(fields);
+    if (open !== undefined) Object.assign(change, differencesOf(open));
     this.#resize(change, change.bytes + bytes);
     return true;
   }
@@ -183,12 +204,34 @@ export class Layer implements Keyspace {
     return true;
   }
 
-  setField(key: string, field: string, value: string): void {
-    this.#changeField(key, field, value);
+  setField(key: string, field: string, value: string, type: Fields["type"] = "hash"): void {
+    this.#changeField(key, field, value, empty[type]);
   }
 
   deleteField(key: string, field: string): void {
-    this.#changeField(key, field, null);
+    this.#changeField(key, field, null, empty.hash);
+  }
+
+  splice(key: string, start: number, count: number, element: string | null): void {
+    const before = this.find(key);
+    const list = typeof before?.value === "object" && before.value.type === "list" ? before.value : empty.list;
+    const change = this.#changeCollection(key, before, list.splice(start, count, element));
+    if (change.isWhole) return;
+    change.splices ??= [];
+    change.splices.push([start, count, element]);
+    this.#grow(change, operationBytes + (element?.length ?? 0));
+  }
+
+  *store(key: string, value: Fields): Generator<undefined, boolean, undefined> {
+    if (value.size === 0) {
+      this.delete(key);
+      return true;
+    }
+    const bytes = bytesOf(key, new Item(value, null, 0)) - bytesOf(key, this.peek(key));
+    if (bytes > 0 && (yield* this.#copy.settings.makeRoom?.(bytes) ?? []) === false) return false;
+    this.put(key, new Item(value, null, this.#nextUse()));
+    this.#copy.changes += 1;
+    return true;
   }
 
   flush(): void {
@@ -197,10 +240,8 @@ export class Layer implements Keyspace {
     copy.settings.onWrite?.(this.index, null);
     if (this.keyCount === 0) return;
     copy.settings.onChange?.(this.index, null);
-    copy.keyCount -= this.keyCount;
-    copy.usedBytes -= this.#bytes;
-    this.keyCount = 0;
-    this.#bytes = 0;
+    copy.journal?.add(this.#undoOfFlush());
+    this.#count(-this.keyCount, -this.#bytes);
     this.#changes = new CopyOnWriteMap();
     this.#flushedIn = copy.open.number;
     copy.open.flushes.add(this.index);
@@ -241,7 +282,7 @@ export class Layer implements Keyspace {
     const copy = this.#copy;
     this.put(key, undefined);
     copy.counts[reason] += 1;
-    if (copy.ownChanges === 0) copy.sealIfLarge();
+    if (copy.ownChanges === 0 && copy.journal === null) copy.sealIfLarge();
   }
 
   /** Appends the keys of one bucket to `found`, including expired ones. */
@@ -290,23 +331,31 @@ export class Layer implements Keyspace {
     return machine.lastUse;
   }
 
-  #changeField(key: string, field: string, value: string | null): void {
+  #changeField(key: string, field: string, text: string | null, ifAbsent: Fields): void {
     const before = this.find(key);
-    const hashBefore = before?.value instanceof Hash ? before.value : Hash.empty;
-    const hash = hashBefore.with(field, value);
-    const item = hash.size === 0 ? undefined : new Item(hash, before?.expiresAtMs ?? null, this.#nextUse());
-    const change = this.#change(key, item, before === undefined || item === undefined);
-    this.#copy.changes += 1;
+    const former = typeof before?.value === "object" && before.value.type !== "list" ? before.value : ifAbsent;
+    const value = former.with(field, text);
+    const change = this.#changeCollection(key, before, value);
     if (change.isWhole) return;
     change.fields ??= new Map();
     const wasDeleted = change.fields.get(field);
-    if (hash.size > hashBefore.size) change.fields.delete(field);
-    change.fields.set(field, wasDeleted === true || value === null);
-    const ownBytes = operationBytes + field.length + (value?.length ?? 0);
-    this.#resize(
-      change,
-      change.bytes + (wasDeleted === undefined ? ownBytes : Math.max(0, hash.bytes - hashBefore.bytes)),
-    );
+    if (value.size > former.size) change.fields.delete(field);
+    change.fields.set(field, wasDeleted === true || text === null);
+    const ownBytes = operationBytes + field.length + (text?.length ?? 0);
+    this.#grow(change, wasDeleted === undefined ? ownBytes : Math.max(0, value.bytes - former.bytes));
+  }
+
+  #changeCollection(key: string, before: Item | undefined, value: Exclude<Value, string>): Change {
+    const item = value.size === 0 ? undefined : new Item(value, before?.expiresAtMs ?? null, this.#nextUse());
+    const change = this.#change(key, item, before === undefined || item === undefined);
+    this.#copy.changes += 1;
+    return change;
+  }
+
+  /** A difference that has become much longer than the value is replaced by it. */
+  #grow(change: Change, bytes: number): void {
+    this.#resize(change, change.bytes + bytes);
+    if (change.bytes > savedBytesMin + 2 * bytesOf(change.key, change.item)) this.put(change.key, change.item);
   }
 
   /** Records that a key now holds `item`. Returns its change in the open batch. */
@@ -316,13 +365,9 @@ export class Layer implements Keyspace {
     copy.settings.onWrite?.(this.index, key);
     const latest = this.#changeOf(key);
     const before = latest === undefined ? this.#stored?.items.get(key) : latest.item;
-    const keys = Number(item !== undefined) - Number(before !== undefined);
-    const bytes = bytesOf(key, item) - bytesOf(key, before);
-    this.keyCount += keys;
-    this.#bytes += bytes;
-    copy.keyCount += keys;
-    copy.usedBytes += bytes;
-    const change = latest?.batch === copy.open.number ? latest : this.#addChange(key, latest);
+    const change = latest?.batch === copy.open.number ? latest : this.#addChange(key, before, latest);
+    if (copy.journal?.isFirstUseOf(change) === true) copy.journal.add(this.#undoOf(change));
+    this.#count(Number(item !== undefined) - Number(before !== undefined), bytesOf(key, item) - bytesOf(key, before));
     change.item = item;
     change.isWhole ||= isWhole;
     if (change.isWhole) this.#resize(change, Math.max(operationBytes + key.length, bytesOf(key, item)));
@@ -330,18 +375,19 @@ export class Layer implements Keyspace {
     return change;
   }
 
-  #addChange(key: string, earlier: Change | undefined): Change {
+  #addChange(key: string, item: Item | undefined, earlier: Change | undefined): Change {
     const { open } = this.#copy;
     const change: Change = {
       database: this.index,
       key,
       batch: open.number,
       owner: this.#changes,
-      item: undefined,
+      item,
       isWhole: false,
       base: "same key",
       ranges: null,
       fields: null,
+      splices: null,
       bytes: 0,
       isReplaced: false,
     };
@@ -350,6 +396,37 @@ export class Layer implements Keyspace {
     open.changes.push(change);
     this.#resize(change, operationBytes + key.length);
     return change;
+  }
+
+  #count(keys: number, bytes: number): void {
+    this.keyCount += keys;
+    this.#bytes += bytes;
+    this.#copy.keyCount += keys;
+    this.#copy.usedBytes += bytes;
+  }
+
+  /** A change that was added for this stays in the batch, and then leaves its key as it is. */
+  #undoOf(change: Change): () => void {
+    const saved = { item: change.item, isWhole: change.isWhole, base: change.base, ...differencesOf(change) };
+    const [ownBytes, keyCount, bytes] = [change.bytes, this.keyCount, this.#bytes];
+    return () => {
+      Object.assign(change, saved);
+      this.#resize(change, ownBytes);
+      this.#count(keyCount - this.keyCount, bytes - this.#bytes);
+    };
+  }
+
+  #undoOfFlush(): () => void {
+    const { open } = this.#copy;
+    const [changes, flushedIn, keyCount, bytes] = [this.#changes, this.#flushedIn, this.keyCount, this.#bytes];
+    return () => {
+      // The seal drops the changes that followed the flush only from a batch that has one.
+      open.changes = open.changes.filter(({ owner }) => owner !== this.#changes);
+      if (flushedIn !== open.number) open.flushes.delete(this.index);
+      this.#changes = changes;
+      this.#flushedIn = flushedIn;
+      this.#count(keyCount - this.keyCount, bytes - this.#bytes);
+    };
   }
 
   #isWorthDifference(savedBytes: number): boolean {
@@ -362,6 +439,7 @@ export class Layer implements Keyspace {
     change.base = base;
     change.ranges = null;
     change.fields = null;
+    change.splices = null;
     this.#resize(change, operationBytes + change.key.length);
   }
 

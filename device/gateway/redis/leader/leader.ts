@@ -7,6 +7,8 @@ import type { AddressedMessage, GatewayMessage } from "../../gateway.ts";
 import type { Candidate, Pending, TransactionStep } from "../backend.ts";
 import type { Execution } from "../observer.ts";
 import type { Reply } from "../resp/index.ts";
+import { Scripts } from "../scripts/scripts.ts";
+import { Blocked } from "./blocked.ts";
 import type { CacheCaller } from "./caller.ts";
 import type { Clock } from "./clock.ts";
 import { type Context, machineOf, sessionUsOf } from "./context.ts";
@@ -53,6 +55,8 @@ export class Leader {
   readonly #uploads: Uploads;
   readonly #memory: Memory;
   readonly #waits: Waits;
+  readonly #blocked: Blocked;
+  readonly #scripts: Scripts;
   readonly #patienceUs: number;
   #sealAtUs = 0;
   #expireAtUs: number;
@@ -70,7 +74,11 @@ export class Leader {
       random: host.random,
       deletesExpired: rules.logsExpiry(),
       logsDifferences: () => hasFormat4(host),
-      onChange: (database, key) => watches.changing(copy, database, key),
+      onChange: (database, key) => {
+        watches.changing(copy, database, key);
+        if (key !== null) this.#blocked.changing(database, key);
+      },
+      makeRoom: (bytes) => this.#memory.makeRoom({ bytes, keys: 1 }),
       onWrite: (database, key) => works.outdate(database, key),
       onExpired: observer?.expired,
       onSealed: (batch) => observer?.sealed?.(token, batch, copy),
@@ -86,6 +94,8 @@ export class Leader {
     this.#uploads = new Uploads(copy, this.#jobs);
     this.#memory = new Memory(context, copy);
     this.#waits = new Waits(context, token, copy);
+    this.#blocked = new Blocked(copy, this.#jobs, (caller, call) => this.executor.retry(caller, call));
+    this.#scripts = new Scripts(host, copy, clock);
     this.#patienceUs = sessionsOfPatience * sessionUsOf(context);
     this.#expireAtUs = clock.nowUs;
     this.#changed = { changes: 0, atUs: clock.nowUs };
@@ -98,6 +108,8 @@ export class Leader {
       messages: this.#messages,
       uploads: this.#uploads,
       watches,
+      blocked: this.#blocked,
+      scripts: this.#scripts,
       waits: this.#waits,
       works,
       finish: (caller, steps, reply) => this.#finish(caller, steps, reply),
@@ -109,7 +121,7 @@ export class Leader {
   get nextWakeUs(): number {
     if (this.#jobs.canContinue) return this.clock.nowUs;
     const sealAtUs = this.#writer.isIdle && this.copy.open.bytes > 0 ? this.#sealAtUs : Number.POSITIVE_INFINITY;
-    return Math.min(sealAtUs, this.#expireAtUs, this.#waits.nextWakeUs);
+    return Math.min(sealAtUs, this.#expireAtUs, this.#waits.nextWakeUs, this.#blocked.nextWakeUs);
   }
 
   /**
@@ -159,8 +171,10 @@ export class Leader {
     this.clock.advance(nowUs);
     this.copy.sweep();
     this.#uploads.continue();
+    this.#blocked.expire(nowUs);
     this.#jobs.continue();
     if (!this.#jobs.isRunning) {
+      this.#scripts.endIfIdle();
       this.copy.begin(this.clock);
       if (nowUs >= this.#expireAtUs) this.#expire(nowUs);
       if (this.#writer.isIdle && this.copy.open.bytes > 0 && (nowUs >= this.#sealAtUs || this.#isUrgent())) {
@@ -171,6 +185,11 @@ export class Leader {
     this.#writer.send(nowUs);
     this.#held.ask(nowUs);
     this.#waits.settle(candidates, nowUs, messages);
+  }
+
+  /** Frees what outlives the last reference to this leader. */
+  end(): void {
+    this.#scripts.end();
   }
 
   /** Whether replies wait for the open batch, or soon will. */
@@ -210,6 +229,7 @@ export class Leader {
     caller.hasUsedKeys = true;
     const execution = this.#context.observer === undefined ? null : this.#observe(caller, steps, reply);
     copy.sealIfLarge();
+    this.#blocked.schedule();
     return this.#held.pass(caller, reply, this.#writer.firstUnsent, execution);
   }
 

@@ -18,9 +18,18 @@ import { type ErrorReply, error, isError, type Request, valueBytesMax } from "..
 import type { Layer } from "./layer.ts";
 import type { Growth } from "./memory.ts";
 
-/** A request that can be executed. `id` is that of a `ONCE`, and `request` is then the command within it. */
+/** A command on keys. `id` is that of a `ONCE`, and `request` is then the command within it. */
+export type CommandCall = {
+  readonly kind: "command";
+  readonly command: Command;
+  readonly request: Request;
+  readonly id: string | null;
+};
+
+/** A request that can be executed. */
 export type Call =
-  | { readonly kind: "command"; readonly command: Command; readonly request: Request; readonly id: string | null }
+  | CommandCall
+  | { readonly kind: "script"; readonly request: Request }
   | { readonly kind: "wait"; readonly replicas: number; readonly timeoutMs: number }
   | { readonly kind: "fetch"; readonly key: string; readonly request: Request };
 
@@ -43,6 +52,12 @@ export function parseCall(request: Request): Call | ErrorReply {
   switch (own.name) {
     case "wait":
       return parseWait(request);
+    case "eval":
+    case "eval_ro":
+    case "evalsha":
+    case "evalsha_ro":
+    case "script":
+      return { kind: "script", request };
     case "once":
       return parseOnce(request);
     case "fetch":
@@ -84,14 +99,15 @@ export function dependsOnKeys({ name }: Command): boolean {
 
 /** About the most that a command adds to the cache. */
 export function growthOf(command: Command, request: Request, layer: Layer): Growth {
-  const { name, access, keys } = command;
+  const { name, access, keys, type } = command;
   if (name === "rename" || name === "renamenx") {
     const [, key = "", newKey = ""] = request;
     return { bytes: Math.max(0, newKey.length - key.length), keys: 0 };
   }
   if (access !== "grows") return { bytes: 0, keys: 0 };
   const pairs = Math.floor(request.length / 2);
-  let bytes = overheadBytes * (keys.step === 2 || name.startsWith("h") ? pairs : 1);
+  const parts = keys.step === 2 || name.startsWith("h") ? pairs : 1;
+  let bytes = overheadBytes * (type === undefined ? parts : request.length - 1);
   for (let at = 1; at < request.length; at += 1) bytes += request[at]?.length ?? 0;
   if (dependsOnKeys(command)) {
     const [, key = "", offset] = request;

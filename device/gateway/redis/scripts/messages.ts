@@ -9,8 +9,7 @@ export type Source = { readonly sha: string; readonly body: string };
 export type ToLua =
   /** Ends with `done` and the SHA-1, or with the syntax error. */
   | ({ readonly kind: "compile" } & Source)
-  /** `version` is that of the client's connection. */
-  | ({ readonly kind: "run"; readonly keys: Request; readonly values: Request; readonly version: RespVersion } & Source)
+  | ({ readonly kind: "run"; readonly keys: Request; readonly values: Request } & Source)
   /** Answers a `call`. */
   | { readonly kind: "reply"; readonly reply: Reply };
 
