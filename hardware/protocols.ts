@@ -8,6 +8,8 @@ import type { Problems } from "./yaml-file.ts";
 const port = count(1_024, 65_535, "a port, 1024 to 65535");
 const flag = z.boolean({ error: "true or false" });
 const aLag = "a whole number of changes, 1 to 1000000, or none";
+const aVersion = "a version of three numbers, such as 4.0.0";
+const version = z.string({ error: aVersion }).regex(/^\d{1,3}\.\d{1,3}\.\d{1,3}$/, { error: aVersion });
 const anOrigin = "an http:// or https:// URL without a user, a query or a fragment";
 const origin = z
   .string({ error: anOrigin })
@@ -31,6 +33,7 @@ export const protocolsEntry = z
       ),
       eviction: word(["volatile-lru", "allkeys-lru", "noeviction"]).describe("Which keys a full cache evicts"),
       origin: origin.nullable().describe("The URL below which FETCH gets missing keys"),
+      version: version.describe("The version of Redis that INFO and HELLO report; by default 7.2.0"),
     }),
     kafka: protocol({
       autoCreateTopics: flag.describe("Whether the first use of an unknown topic creates it"),

@@ -46,6 +46,7 @@ test.each([
   ["redis: { sessionMs: 1s }", /must be a whole number of milliseconds, 1000 to 60000/],
   ["redis: { maxmemory: 64 }", /is not a setting; use one of port, mode, .*maxmemoryMegabytes/],
   ["redis: { origin: 'file:///pages' }", /must be an http:\/\/ or https:\/\/ URL/],
+  ["redis: { version: 4 }", /must be a version of three numbers, such as 4.0.0/],
 ])("given %s in the file, then the error says what is allowed", (entries, message) => {
   expect(() => benchWith(entries)).toThrow(message);
 });

@@ -67,6 +67,7 @@ export const boardFile = mapping({
     maxmemoryMegabytes: z._default(count(1, 1_000_000, "of megabytes"), cacheDefaults.maxmemoryMegabytes),
     eviction: z._default(word(["volatile-lru", "allkeys-lru", "noeviction"]), cacheDefaults.eviction),
     origin: orNull(origin),
+    version: z.optional(text("a version of three numbers, such as 4.0.0", /^\d{1,3}\.\d{1,3}\.\d{1,3}$/)),
   }),
   kafka: protocolPort({
     autoCreateTopics: z._default(flag(), kafkaDefaults.autoCreateTopics),
