@@ -29,6 +29,7 @@ const documents = readDocuments()
   }))
   .filter(({ examples }) => examples.some(({ block, lines }) => lines.length > 0 || fileNameOf(block) !== null));
 
+const redisPy = "/usr/lib/python3/dist-packages/redis";
 const attemptsMax = 5;
 const missedDeadline = /within \d+ ms|Never sent|No board leads|No board serves|in time|has no leader|knows no leader/;
 
@@ -113,6 +114,7 @@ exec "${process.execPath}" "$command" "$@"`;
       .replaceAll(/\b1883\b/g, port)
       .replaceAll("127.0.0.1:8000", `127.0.0.1:${this.#webPort}`)
       .replaceAll(/-b 127\.0\.0\.1:(\d+)/g, (_, usual) => `-b 127.0.0.1:${kafkaPorts[usual - 9_092] ?? 0}`)
+      .replaceAll('("127.0.0.1", 6379)', `("127.0.0.1", ${redisPorts[0] ?? 0})`)
       .replaceAll(/redis-cli(?: -p (\d+))?/g, (_, usual = 6_379) => `redis-cli -p ${redisPorts[usual - 6_379] ?? 0}`);
   }
 
@@ -160,7 +162,7 @@ exec "${process.execPath}" "$command" "$@"`;
 }
 
 // One document at a time: an idle cluster uses a third of a core for as long as its commands wait for the others.
-describe.skipIf(lacks("mosquitto_pub", "mosquitto_sub", "redis-cli", "kcat", "python3"))(
+describe.skipIf(lacks("mosquitto_pub", "mosquitto_sub", "redis-cli", "kcat", "python3", redisPy))(
   "the live examples of each document",
   () => {
     for (const { path, examples } of documents) {
@@ -187,9 +189,11 @@ function testBlock(block: Block, lines: readonly string[], shell: DocumentShell)
   }
 }
 
-/** redis-cli and kcat succeed with wrong output too. So their lines have it as their comment, separated by commas. */
+/** redis-cli, kcat and scripts succeed with wrong output too. So their lines have it as their comment, separated by commas. */
 function repliesAfter(line: string, { text }: Block): readonly string[] | undefined {
-  const written = /redis-cli|kcat/.test(line) ? text.split("\n").find((each) => each.startsWith(line)) : undefined;
+  const written = /redis-cli|kcat|^\/usr\/bin\/python3/.test(line)
+    ? text.split("\n").find((each) => each.startsWith(line))
+    : undefined;
   return written?.split(/\s+# /)[1]?.split(", ");
 }
 
