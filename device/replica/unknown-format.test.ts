@@ -43,8 +43,8 @@ function unknownRecord(): Uint8Array {
   return bytes;
 }
 
-const withLabel5 = (bytes: Uint8Array) => asciiBytes(readAscii(bytes, 0, bytes.length).replace(" 1\n", " 5\n"));
-const withOtherChecksum = (bytes: Uint8Array) => withLabel5(bytes).fill(0x30, 0, 8);
+const withLabel9 = (bytes: Uint8Array) => asciiBytes(readAscii(bytes, 0, bytes.length).replace(" 1\n", " 9\n"));
+const withOtherChecksum = (bytes: Uint8Array) => withLabel9(bytes).fill(0x30, 0, 8);
 
 describe("given a board that rejoins after damage", () => {
   const changes: readonly (readonly [what: string, file: string, change: (bytes: Uint8Array) => Uint8Array])[] = [
@@ -75,7 +75,7 @@ describe("given a board that rejoins after damage", () => {
 
   test("when only a bit of the label has flipped, then that is damage", () => {
     const disk = usedDisk();
-    disk.files.set("boot", withLabel5(disk.files.get("boot") ?? expect.unreachable()));
+    disk.files.set("boot", withLabel9(disk.files.get("boot") ?? expect.unreachable()));
     expect(openAndRejoin(disk)).toEqual(["damaged", "reborn", "ready"]);
   });
 });

@@ -57,6 +57,19 @@ describe("with the default version", () => {
     expect((await limiters[0]?.get("anna"))?.consumedPoints).toBe(30);
   });
 
+  test.for([
+    "while true do end",
+    "while true do redis.call('incr', 'greed') end",
+    "local all = {} while true do all[#all + 1] = string.rep('x', 1e6) .. #all end",
+    "string.find(string.rep('a', 9999), string.rep('a*', 99) .. 'b')",
+  ])("the script %j ends with an error, under the same leader", async (script) => {
+    const client = connectAt(1);
+    const token = async () => /^token:\d+/m.exec(await client.info("adrift"))?.[0];
+    const before = await token();
+    await expect(client.eval(`redis.call('set', 'greed', 0) ${script}`, 0)).rejects.toThrow("has changed nothing");
+    expect([await client.eval("return redis.call('exists', 'greed')", 0), await token()]).toEqual([0, before]);
+  });
+
   test.skipIf(lacks("redis-benchmark")).for([0, 1])("redis-benchmark without -t, through address %i", async (at) => {
     const lines = await linesOf("redis-benchmark", ["-p", `${portAt(at)}`, "-n", "200", "--csv"]);
     const names = lines.map((line) => /^"(\w+)/.exec(line)?.[1]);

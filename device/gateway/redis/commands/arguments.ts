@@ -1,7 +1,7 @@
 /** Parses arguments as Redis does, with its errors. */
 
 import { type ErrorReply, error, type Request } from "../resp/index.ts";
-import { formatSum, parseLongDouble } from "./long-double.ts";
+import { parseLongDouble } from "./long-double.ts";
 
 /** Options may be repeated, but are parsed in one step. So a later argument is never an option. */
 const optionsMax = 1_000;
@@ -46,12 +46,12 @@ export function parseCount(
 
 /** Parses what C's `strtod` accepts, except spaces, NaN, and numbers that are too large or too small. */
 export function parseDouble(text: string): number | null {
-  if (/^-?\d{1,15}(?:\.\d{1,30})?$/.test(text)) return Number(text);
-  const exact = parseLongDouble(text);
-  if (exact === null) return null;
-  if (exact === "infinite") return text.startsWith("-") ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
-  const value = /x/i.test(text) ? Number(formatSum(exact, { digits: 0n, exponent: 0 })) : Number(text);
-  return Number.isFinite(value) && (value !== 0 || exact.digits === 0n) ? value : null;
+  if (text.length > 5_000) return null;
+  if (/^[+-]?inf(?:inity)?$/i.test(text))
+    return text.startsWith("-") ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+  const value = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i.test(text) ? Number(text) : parseHexadecimal(text);
+  const hasUnderflown = value === 0 && /^[^e]*[1-9]/i.test(text);
+  return Number.isFinite(value) && !hasUnderflown ? value : null;
 }
 
 /** Whether a number fits into Redis's integers. */
@@ -79,4 +79,12 @@ export function* eachArgument(
     bytes = 0;
     yield;
   }
+}
+
+/** Returns NaN for any other text, and for a power of two beyond about 1,000. */
+function parseHexadecimal(text: string): number {
+  const exact = /^[+-]?0x/i.test(text) ? parseLongDouble(text) : null;
+  if (exact === null || exact === "infinite" || Math.abs(exact.exponent) > 1_023) return Number.NaN;
+  const scale = Number(1n << BigInt(Math.abs(exact.exponent)));
+  return exact.exponent < 0 ? Number(exact.digits) / scale : Number(exact.digits) * scale;
 }

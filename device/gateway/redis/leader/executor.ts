@@ -27,15 +27,7 @@ import type { Job, Jobs } from "./jobs.ts";
 import type { Growth, Memory } from "./memory.ts";
 import type { HeldMessages } from "./messages.ts";
 import { once } from "./once.ts";
-import {
-  type Call,
-  type CommandCall,
-  dependsOnKeys,
-  fetchExpiryOf,
-  growthOf,
-  outdatesAtMsOf,
-  parseCall,
-} from "./requests.ts";
+import { type Call, type CommandCall, fetchExpiryOf, growthOf, outdatesAtMsOf, parseCall } from "./requests.ts";
 import type { Uploads } from "./uploads.ts";
 import type { Waits } from "./waits.ts";
 import type { Watches } from "./watches.ts";
@@ -285,8 +277,8 @@ export class LeaderExecutor implements Executor {
       case "command": {
         const isFarOver = copy.usedBytes > maxmemoryBytesOf(context.settings) + excessBytesMax;
         if (isFarOver && call.command.access === "grows") return outOfMemory;
-        if (!dependsOnKeys(call.command)) return this.#run(caller, call);
-        // An entry that the quota refuses would end the leadership.
+        if (call.command.access !== "grows") return this.#run(caller, call);
+        // Copies and scripts can exceed the estimate, and an entry that the quota refuses would end the leadership.
         const growth = this.#growthOf(caller, call);
         return memory.fitsQuota(growth) ? this.#run(caller, call) : this.#runIfRoom(caller, call, growth);
       }

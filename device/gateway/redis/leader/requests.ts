@@ -92,11 +92,6 @@ export function outdatesAtMsOf({ name, access, keys }: Command, request: Request
   return isError(atMs) ? 0 : atMs;
 }
 
-/** Whether a command's growth depends on what its key holds, which an earlier command of a transaction may change. */
-export function dependsOnKeys({ name }: Command): boolean {
-  return name === "copy" || name === "setrange";
-}
-
 /** About the most that a command adds to the cache. */
 export function growthOf(command: Command, request: Request, layer: Layer): Growth {
   const { name, access, keys, type } = command;
@@ -109,7 +104,7 @@ export function growthOf(command: Command, request: Request, layer: Layer): Grow
   const parts = keys.step === 2 || name.startsWith("h") ? pairs : 1;
   let bytes = overheadBytes * (type === undefined ? parts : request.length - 1);
   for (let at = 1; at < request.length; at += 1) bytes += request[at]?.length ?? 0;
-  if (dependsOnKeys(command)) {
+  if (name === "copy" || name === "setrange") {
     const [, key = "", offset] = request;
     const present = bytesOf(key, layer.peek(key));
     bytes += name === "copy" ? present : Math.max(0, (Number(offset) <= valueBytesMax ? Number(offset) : 0) - present);
