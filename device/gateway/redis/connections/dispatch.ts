@@ -26,7 +26,7 @@ export function dispatch(connection: Connection, request: Request, server: Serve
 /** See `RunForScript`. */
 export function runForScript(connection: Connection, request: Request, server: Server): Reply | undefined {
   const first = wordAt(request, 0);
-  const name = containers.has(first) && request.length > 1 ? `${first}|${wordAt(request, 1)}` : first;
+  const name = nameOf(first, request);
   const command = serverCommands.get(name);
   if (command === undefined) return undefined;
   if (command.inTransaction !== undefined || !forScripts.has(first)) return notFromScript;
@@ -36,7 +36,7 @@ export function runForScript(connection: Connection, request: Request, server: S
 function replyTo(connection: Connection, request: Request, server: Server): Reply | Pending | undefined {
   const { transaction, caller } = connection;
   const first = wordAt(request, 0);
-  const name = containers.has(first) && request.length > 1 ? `${first}|${wordAt(request, 1)}` : first;
+  const name = nameOf(first, request);
   const command = descriptions.has(first) ? serverCommands.get(name) : undefined;
   const refusal = refusalOf(connection, request, name, command);
   if (refusal !== null) return reject(connection, name, refusal);
@@ -85,6 +85,11 @@ function reject(connection: Connection, name: string, refusal: ErrorReply): Erro
   }
   endTransaction(connection);
   return error(`EXECABORT Transaction discarded because of: ${refusal.text.replace(/^ERR /, "")}`);
+}
+
+/** A subcommand has a name such as `client|id`. */
+function nameOf(first: string, request: Request): string {
+  return containers.has(first) && request.length > 1 ? `${first}|${wordAt(request, 1)}` : first;
 }
 
 function wordAt(request: Request, at: number): string {

@@ -98,7 +98,7 @@ export class Blocked {
     return null;
   }
 
-  /** Also a timeout runs the command again: in `majority` its null is a read, which needs the same proof as any other. */
+  /** Runs the command again, even after a timeout: in `majority` a null reply is a read, so the leader must be confirmed. */
   *#answer({ pending, call }: Waiter): Job {
     pending.settle(pending.caller.hasEnded ? nullArray : yield* this.#retry(pending.caller, call));
     return null;

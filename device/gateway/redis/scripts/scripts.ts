@@ -123,7 +123,7 @@ export class Scripts {
         this.#library = new Library();
         return ok;
       case "kill":
-        // It has waited for the running script, as any command does.
+        // Commands run one at a time, so no script is running now.
         return error("NOTBUSY No scripts in execution right now.");
       default:
         return error(
