@@ -122,7 +122,10 @@ test.skipIf(lacks(...rackParts))(
     expect(await asAnna("add", "x", "1")).toMatchObject({ out: "2\n" });
 
     appendFileSync(rack.benchFile, "raft: { replication: pull }\n");
-    expect(await onRack("deploy", "--yes")).toMatchObject({ status: 0 });
+    // The boards lack lua.mjs, so each restarts once while the leader still pushes.
+    const { status, out, err } = await onRack("deploy", "--yes");
+    expect(status, err + out).toBe(0);
+    expect(err).toContain("pi-3: restarting");
     expect((await asAnna("status")).out).toContain("The boards use pull replication.");
     expect(await asAnna("get", "x")).toMatchObject({ out: "2\n" });
   },

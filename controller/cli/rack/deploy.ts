@@ -53,8 +53,7 @@ export async function deployToRack(
     const program = await readProgram(file);
     cluster = await ClusterObserver.connect({ bench: rack.bench, ...rack.access });
     const switchTo = replicationToSwitchTo(rack, await cluster.statuses());
-    // While the cluster uses the other replication, each board keeps it, so that it can follow after its update.
-    const rolling = switchTo === null ? rack : { ...rack, bench: { ...rack.bench, raft: undefined } };
+    const rolling = switchTo === null ? rack : withOtherReplication(rack, switchTo);
     if (switchTo !== null) shell.err.write(switchText(switchTo));
     if (options.dryRun === true) return await showPlan(shell, rolling, program, cluster, options);
     if (options.yes !== true && !(await isConfirmed(shell, rack, program))) {
@@ -116,6 +115,11 @@ function replicationToSwitchTo({ bench, boards }: Rack, statuses: BoardStatuses)
   throw new UserError(
     `The bench's file asks for ${wanted} replication, to which all boards must change together: name no boards.`,
   );
+}
+
+/** Until all boards switch, each needs the cluster's replication to follow after its update, even one that differs now. */
+function withOtherReplication(rack: Rack, wanted: Replication): Rack {
+  return { ...rack, bench: { ...rack.bench, raft: { replication: wanted === "pull" ? "push" : "pull" } } };
 }
 
 function switchText(replication: Replication): string {
