@@ -30,12 +30,12 @@ describe.skipIf(isSkipped).each(releases)("given a rack with the program, keys a
   /** The sum that the key `count` must have. */
   let count = 0;
   const lacksServices = name === "22ce4df" || name === "6f41f11";
-  let readServices: () => Promise<object>;
+  let services: Awaited<ReturnType<typeof useServices>>;
 
   beforeAll(async () => {
     [release, { board: today }] = await Promise.all([Release.build(name), findPrograms()]);
     running = await ReleaseRack.start(release);
-    if (!lacksServices) readServices = await useServices(running);
+    if (!lacksServices) services = await useServices(running);
     client = await running.connect("observer");
     for (const [key, value] of ballast) await client.write(key, value);
     clients = new WorkingClients([await running.connect("anna", release.library), await running.connect("ben")]);
@@ -87,6 +87,20 @@ describe.skipIf(isSkipped).each(releases)("given a rack with the program, keys a
     await leaveBehind("pi-3", "pi-1");
     await expectSnapshotAt("pi-3");
   });
+
+  it.runIf(!lacksServices)(
+    "when that board leads the cache, then it refuses a list, and names an old board",
+    async () => {
+      const ask = (line: string) => running.ask("pi-3", services.redisPort, line).catch(() => "");
+      await until("pi-3 leads the cache", async () => {
+        const leader = /leader:(\S+)/.exec(await ask("INFO adrift"))?.[1];
+        if (leader !== undefined && leader !== "pi-3") await running.restart(leader);
+        return leader === "pi-3" || null;
+      });
+      await expect.poll(() => ask("RPUSH jobs first")).toMatch(/^-.*pi-[12] runs an older version/);
+      expect(await ask("EXISTS jobs")).toBe(":0");
+    },
+  );
 
   it.runIf(lacksServices)(
     "given the cache's port on that board, then its clients get an error that names the old boards, whichever board leads",
@@ -174,7 +188,8 @@ describe.skipIf(isSkipped).each(releases)("given a rack with the program, keys a
         const refused = { status: 1, out: expect.stringContaining("Its data folder has format 3") };
         expect(await shell.adrift([...words, option])).toMatchObject(refused);
       }
-      expect(await readServices()).toEqual({ node: true, key: "$5\r\nhello", record: true, offset: 1 });
+      expect(await services.read()).toEqual({ node: true, key: "$5\r\nhello", record: true, offset: 1 });
+      await expect.poll(() => running.ask("pi-1", services.redisPort, "SADD colours red")).toMatch(/^:[01]$/);
     });
   }
 

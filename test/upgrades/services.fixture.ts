@@ -8,7 +8,7 @@ import { boards, type ReleaseRack, until } from "./release-rack.fixture.ts";
 
 const offsets = [{ name: "orders", partitions: [{ partition: 0, offset: 1 }] }];
 
-/** Opens the ports of a rack, and stores a node, a key, a record and a group's offset. Returns a function that reads them. */
+/** Opens the ports of a rack, and stores a node, a key, a record and a group's offset. Returns the cache's port, and `read`. */
 export async function useServices(running: ReleaseRack) {
   const [redis, kafka] = [await freePort(), await freePort()];
   for (const board of boards) {
@@ -43,11 +43,12 @@ export async function useServices(running: ReleaseRack) {
   await call("offsetCommit", 2, { groupId: "shop", generation: -1, memberId: "", topics: offsets }, isDone);
 
   const first = (response) => isDone(response) && response.topics[0].partitions[0];
-  return async () => ({
+  const read = async () => ({
     node: (await client.tree.list("/")).includes("node"),
     key: await ask("GET greeting"),
     record: Buffer.from((await call("fetch", 4, fetchOf("orders"), first)).records).includes("tea"),
     offset: (await call("offsetFetch", 1, { groupId: "shop", topics: [{ name: "orders", partitions: [0] }] }, first))
       .offset,
   });
+  return { redisPort: redis, read };
 }
