@@ -116,11 +116,15 @@ export function drawContradiction(drawing: Drawing, { operations }: FilmContradi
     canvas.fillStyle = theme.paper;
     canvas.fillText(String(place + 1), at, y + fontSize * 0.32);
     const text = `${operation.client}: ${operation.text}`;
-    const isLeft = at + discRadius + 8 + canvas.measureText(text).width > width - 30;
-    canvas.textAlign = isLeft ? "right" : "left";
-    canvas.fillStyle = theme.ink;
-    canvas.fillText(text, at + (isLeft ? -1 : 1) * (discRadius + 8), y + fontSize * 0.32);
+    const textWidth = canvas.measureText(text).width;
+    const isLeft = at + discRadius + 8 + textWidth > width - 30;
+    const left = isLeft ? at - discRadius - 8 - textWidth : at + discRadius + 8;
+    // Clears the bars of other operations behind the text.
+    canvas.fillStyle = theme.paper;
+    canvas.fillRect(left - 4, y - fontSize / 2 - 1, textWidth + 8, fontSize + 2);
     canvas.textAlign = "left";
+    canvas.fillStyle = theme.ink;
+    canvas.fillText(text, left, y + fontSize * 0.32);
   }
 }
 
