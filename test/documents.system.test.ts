@@ -91,7 +91,8 @@ describe("the examples of all documents, in order", () => {
 });
 
 describe("commands with --json", () => {
-  for (const text of readDocument("docs/reference/commands.md").text.split(/^## /m)) {
+  const sections = readDocument("docs/reference/commands.md").text.split(/^## /m);
+  for (const text of [...sections, readDocument("docs/reference/own-nodes.md").text]) {
     const blocks = blocksOf({ path: "commands.md", text });
     for (const block of blocks) {
       const fields = fieldsPrintedBy(block);

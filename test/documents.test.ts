@@ -22,6 +22,7 @@ import {
 const documents = readDocuments();
 const files = readDocument("docs/reference/files.md");
 const commands = readDocument("docs/reference/commands.md");
+const ownNodes = readDocument("docs/reference/own-nodes.md");
 const invariants = readDocument("docs/reference/invariants.md");
 
 const folder = makeFolder();
@@ -129,7 +130,7 @@ describe("the reference of commands agrees with the command", () => {
     async (name, section) => {
       const { out } = await runCommand(`npx adrift ${name} --help`, folder);
       const options = Array.from(out.matchAll(/^ {2}(--[a-z-]+(?: <[\w.]+>)?)/gm), ([, option = ""]) => option);
-      expect(optionsOf(name, section)).toEqual(options.sort());
+      expect(optionsOf(name, name === "test" ? ownNodes.text : section)).toEqual(options.sort());
     },
   );
 });

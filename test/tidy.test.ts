@@ -149,8 +149,8 @@ describe("documents", () => {
     expect(documents.map(({ path }) => path).filter((path) => !reached.has(path))).toEqual([]);
   });
 
-  test("every test in docs/parity.md exists", () => {
-    const parity = documents.find(({ path }) => path === "docs/parity.md")?.text ?? "";
+  test("every test in sim/parity/README.md exists", () => {
+    const parity = documents.find(({ path }) => path === "sim/parity/README.md")?.text ?? "";
     const missing = parity.split(/^In (?=`)/m).flatMap((table) => {
       const [, usualPath = ""] = /^`([^`]+)`/.exec(table) ?? [];
       return Array.from(table.matchAll(/(?:`([^`]+\.test\.ts)` )?› `([^`]+)`/g))
@@ -160,8 +160,8 @@ describe("documents", () => {
     expect(missing).toEqual([]);
   });
 
-  test("every row of docs/parity.md names a test or a reason", () => {
-    const parity = documents.find(({ path }) => path === "docs/parity.md")?.text ?? "";
+  test("every row of sim/parity/README.md names a test or a reason", () => {
+    const parity = documents.find(({ path }) => path === "sim/parity/README.md")?.text ?? "";
     expect(
       tableRows(parity).filter((cells) => cells.length < 2 || cells.slice(1).every((cell) => cell === "")),
     ).toEqual([]);
