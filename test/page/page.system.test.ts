@@ -365,10 +365,10 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   test("given any run, when the user breaks a rule, then a run that fails is opened, also from its address", async () => {
     const page = await open(`${address}#play`);
     await button(page, "break a rule").click();
-    await button(page, /^takes-half-for-a-majority wrong answer/).click();
+    await button(page, /takes-half-for-a-majority: wrong answer$/).click();
     await headline(page, "wrong answer").waitFor();
     await button(page, "break a rule").click();
-    await button(page, /^keeps-half-a-multi broken invariant/).click();
+    await button(page, /keeps-half-a-multi: broken invariant$/).click();
     await headline(page, "a multi takes effect completely or not at all").waitFor();
     await expect.poll(() => page.url()).toContain("mutant=keeps-half-a-multi");
     const other = await open(page.url());

@@ -56,9 +56,11 @@ export function Rules({ player, branch, ready, onOpen }: PageProps) {
         {failingStarts.map((start) => (
           <li key={start.mutant}>
             <button type="button" aria-pressed={wanted === start} onClick={() => setWanted(start)}>
-              <strong>{start.mutant}</strong> <small>{start.shows}</small>
-              <br />
               {ready.mutants.find(({ name }) => name === start.mutant)?.consequence}
+              <br />
+              <small>
+                {start.mutant}: {start.shows}
+              </small>
             </button>
             {wanted === start && <p role="status">{statusOf(progress)}</p>}
           </li>
