@@ -72,7 +72,8 @@ export class LogChecks {
     }
     const key = firstDifference(beginning.items, itemsOf(copy));
     if (key === undefined) return;
-    this.#report("a new leader starts with the state of the log", board, `${JSON.stringify(key)} differs`);
+    const detail = `its copy and the log disagree about ${describeKey(key)}`;
+    this.#report("a new leader starts with the state of the log", board, detail);
   }
 
   /** Checks a machine that may come from a snapshot, and has applied the log up to `index`. */
@@ -129,7 +130,7 @@ export class LogChecks {
     const key = firstDifference(this.#items, logged.copies.get(batch) ?? new Map());
     logged.copies.delete(batch);
     if (key !== undefined) {
-      const detail = `${JSON.stringify(key)} differs after batch ${batch} under the token ${token}`;
+      const detail = `the log and the leader disagree about ${describeKey(key)} after batch ${batch} under the token ${token}`;
       this.#report("a batch gives the state that its leader had", board, detail);
     }
     this.#checkAnswers(board, index, changes);
@@ -170,6 +171,12 @@ function itemsOf(contents: Contents): Items {
   const items = new Map<string, Item>();
   for (const [database, key, item] of contents.entries()) items.set(`${database} ${key}`, item);
   return items;
+}
+
+/** Puts a key of `itemsOf` into words. */
+function describeKey(key: string): string {
+  const space = key.indexOf(" ");
+  return `the key ${JSON.stringify(key.slice(space + 1))} in database ${key.slice(0, space)}`;
 }
 
 function firstDifference(one: Items, other: Items): string | undefined {
