@@ -1,6 +1,6 @@
 /** Splits the bytes that a client sends into frames. */
 
-import { joinBytes, viewOf } from "../../bytes.ts";
+import { FrameSplitter } from "../frames.ts";
 
 /** What the received bytes contain. */
 export type Received =
@@ -12,52 +12,23 @@ export type Received =
 
 /** The received bytes of one connection. */
 export class FrameBuffer {
-  readonly #bytesMax: number;
-  #chunks: Uint8Array[] = [];
-  #length = 0;
-  #isFirst = true;
+  readonly #splitter: FrameSplitter;
+  /** Whether a frame was complete. Never reset. */
+  #hasFrame = false;
 
-  /** `bytesMax`: the maximum length of a frame. */
+  /** `bytesMax`: the maximum length of a frame, below a billion. */
   constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+    this.#splitter = new FrameSplitter(bytesMax);
   }
 
   /** Adds received bytes and returns the frames that are now complete. */
   add(chunk: Uint8Array): Received {
-    this.#chunks.push(chunk);
-    this.#length += chunk.length;
-    const frames: Uint8Array[] = [];
-    while (this.#length >= 4) {
-      const bytes = this.#peek(4);
-      const length = viewOf(bytes).getInt32(0);
-      if (this.#isFirst && isWord(bytes)) return { kind: "word", word: String.fromCharCode(...bytes.subarray(0, 4)) };
-      if (length < 0 || length > this.#bytesMax) return { kind: "malformed" };
-      if (this.#length < 4 + length) break;
-      frames.push(this.#take(4 + length).subarray(4));
-      this.#isFirst = false;
-    }
-    return { kind: "frames", frames };
+    const frames = this.#splitter.add(chunk);
+    this.#hasFrame ||= frames.length > 0;
+    const length = this.#splitter.refusedLength;
+    if (length === null) return { kind: "frames", frames };
+    // Four letters are always refused as a length: as a number, they exceed a billion.
+    const word = String.fromCharCode(...[24, 16, 8, 0].map((shift) => (length >>> shift) & 0xff));
+    return !this.#hasFrame && /^[a-z]{4}$/.test(word) ? { kind: "word", word } : { kind: "malformed" };
   }
-
-  /** Returns at least `count` contiguous bytes from the start. */
-  #peek(count: number): Uint8Array {
-    const [first] = this.#chunks;
-    if (first !== undefined && first.length >= count) return first;
-    const joined = joinBytes(this.#chunks);
-    this.#chunks = [joined];
-    return joined;
-  }
-
-  #take(count: number): Uint8Array {
-    const bytes = this.#peek(count);
-    if (bytes.length > count) this.#chunks[0] = bytes.subarray(count);
-    else this.#chunks.shift();
-    this.#length -= count;
-    return bytes.subarray(0, count);
-  }
-}
-
-/** Four letters cannot be mistaken for a frame length: as a number, they exceed a billion. */
-function isWord(bytes: Uint8Array): boolean {
-  return bytes.subarray(0, 4).every((byte) => byte >= 0x61 && byte <= 0x7a);
 }

@@ -1,6 +1,6 @@
 /** ZooKeeper's records: big-endian numbers, and buffers with their length. */
 
-import { viewOf } from "../../bytes.ts";
+import { ByteReader } from "../../byte-reader.ts";
 import { dataLengthOf, type NodeData } from "../../machine/tree/index.ts";
 import { decodeUtf8, encodeUtf8 } from "../../utf8.ts";
 import { dataOf, writeData } from "./text.ts";
@@ -12,48 +12,41 @@ const two32 = 4_294_967_296;
  * callers can read all fields and check once at the end.
  */
 export class RecordReader {
-  readonly #bytes: Uint8Array;
-  readonly #view: DataView;
-  #at = 0;
-  #isMalformed = false;
+  readonly #reader: ByteReader;
 
   constructor(bytes: Uint8Array) {
-    this.#bytes = bytes;
-    this.#view = viewOf(bytes);
+    this.#reader = new ByteReader(bytes);
   }
 
   /** Whether a field was missing or impossible. */
   get isMalformed(): boolean {
-    return this.#isMalformed;
+    return this.#reader.isMalformed;
   }
 
   /** The number of bytes not read yet. */
   get left(): number {
-    return this.#bytes.length - this.#at;
+    return this.#reader.left;
   }
 
   int(): number {
-    const at = this.#take(4);
-    return at === null ? 0 : this.#view.getInt32(at);
+    return this.#reader.int32();
   }
 
   /** A 64-bit integer. Values above 2^53 lose their lowest bits, but Adrift's numbers are never that large. */
   long(): number {
-    const at = this.#take(8);
-    return at === null ? 0 : this.#view.getInt32(at) * two32 + this.#view.getUint32(at + 4);
+    return this.#reader.int64();
   }
 
   bool(): boolean {
-    const at = this.#take(1);
-    return at !== null && this.#view.getUint8(at) !== 0;
+    return this.#reader.int8() !== 0;
   }
 
   /** The bytes of a buffer, which share memory with the record; `null` if its length is -1. */
   bytes(): Uint8Array | null {
     const length = this.int();
     if (length === -1) return null;
-    const at = this.#take(length);
-    return at === null ? null : this.#bytes.subarray(at, at + length);
+    const bytes = this.#reader.bytes(length);
+    return this.isMalformed ? null : bytes;
   }
 
   data(): NodeData {
@@ -71,17 +64,8 @@ export class RecordReader {
   list<Item>(read: (reader: this) => Item): Item[] {
     const items: Item[] = [];
     const count = this.int();
-    for (let i = 0; i < count && !this.#isMalformed; i += 1) items.push(read(this));
+    for (let i = 0; i < count && !this.isMalformed; i += 1) items.push(read(this));
     return items;
-  }
-
-  /** Advances by `length` bytes and returns where they start; `null` if too few are left. */
-  #take(length: number): number | null {
-    if (length < 0 || length > this.left) this.#isMalformed = true;
-    if (this.#isMalformed) return null;
-    const at = this.#at;
-    this.#at += length;
-    return at;
   }
 }
 

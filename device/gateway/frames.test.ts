@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { joinBytes } from "../../../bytes.ts";
-import { FrameSplitter } from "./index.ts";
+import { joinBytes } from "../bytes.ts";
+import { FrameSplitter } from "./frames.ts";
 
 test("frames arrive whole and in order, wherever the stream is cut", () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 20 }));

@@ -1,6 +1,6 @@
 /** Splits the bytes of a connection into frames: an int32 length, then that many bytes. */
 
-import { viewOf } from "../../../bytes.ts";
+import { viewOf } from "../bytes.ts";
 
 const lengthBytes = 4;
 const nothing = new Uint8Array(0);
