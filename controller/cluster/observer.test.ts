@@ -4,7 +4,7 @@ import { Connection } from "../../device/mqtt/connection.ts";
 import { usePatientClock } from "../../device/mqtt/patient-clock.fixture.ts";
 import type { BoardStatus, FlightRecord } from "../../device/transport/envelope.ts";
 import { encodeEvent } from "../../device/transport/event-codec.ts";
-import { encodeReplies } from "../../device/transport/reply-codec.ts";
+import { encodeReplies } from "../../device/transport/replies.fixture.ts";
 import { decodeRequests } from "../../device/transport/request-codec.ts";
 import { encodeStatus } from "../../device/transport/status-codec.ts";
 import { parseTopic, topicsOf } from "../../device/transport/topics.ts";

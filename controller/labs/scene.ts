@@ -9,8 +9,8 @@ import {
   type Rules,
   simpleConfiguration,
 } from "../../device/raft/index.ts";
-import { diskOf } from "../../device/raft/scripted/absent-boards.ts";
 import { Cluster } from "../../device/raft/scripted/cluster.ts";
+import { diskOf } from "../../device/raft/scripted/memory-disk.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import { type LogRow, picturedLogs } from "../report/figure.ts";
 import type { Failure, Sentence } from "./check.ts";

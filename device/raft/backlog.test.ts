@@ -3,7 +3,7 @@ import { simpleConfiguration } from "./configuration.ts";
 import { defaultRaftOptions } from "./options.ts";
 import { Raft } from "./raft.ts";
 import { rules } from "./rules.ts";
-import { diskOf } from "./scripted/absent-boards.ts";
+import { diskOf } from "./scripted/memory-disk.ts";
 
 test("given a long backlog, when it is committed, then it is applied in portions, and the next deadline is immediate until all of it is applied", () => {
   const { hardState, log } = diskOf([1, 1, 1, 1, 1]);

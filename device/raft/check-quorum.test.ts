@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
-import { accepted, aLeads } from "./scripted/absent-boards.ts";
+import { accepted, aLeads } from "./scripted/absent-boards.fixture.ts";
 import { Cluster } from "./scripted/cluster.ts";
 
 const three = ["a", "b", "c"];

@@ -3,8 +3,9 @@ import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
 import { entriesOf } from "./messages.ts";
 import { type ReplicationKind, replicationKinds } from "./options.ts";
-import { diskOf, electA } from "./scripted/absent-boards.ts";
+import { electA } from "./scripted/absent-boards.fixture.ts";
 import { Cluster } from "./scripted/cluster.ts";
+import { diskOf } from "./scripted/memory-disk.ts";
 import type { Term } from "./types.ts";
 
 /** Replicates the log of leader a to follower b and returns the `prevIndex` of each message with entries. */

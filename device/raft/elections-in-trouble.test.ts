@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
-import { onlyA } from "./scripted/absent-boards.ts";
+import { onlyA } from "./scripted/absent-boards.fixture.ts";
 import { Cluster } from "./scripted/cluster.ts";
 import type { Message } from "./types.ts";
 

@@ -3,8 +3,9 @@ import { simpleConfiguration } from "./configuration.ts";
 import { defaultRaftOptions, type RaftOptions } from "./options.ts";
 import { Raft } from "./raft.ts";
 import { rules } from "./rules.ts";
-import { accepted, aLeads, diskOf, electA, onlyA } from "./scripted/absent-boards.ts";
+import { accepted, aLeads, electA, onlyA } from "./scripted/absent-boards.fixture.ts";
 import { Cluster } from "./scripted/cluster.ts";
+import { diskOf } from "./scripted/memory-disk.ts";
 import type { Message, RoleName } from "./types.ts";
 
 const three = ["a", "b", "c"];

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { createRandom } from "../random.ts";
 import { simpleConfiguration } from "./configuration.ts";
-import { accepted, aLeads, diskOf, electA, onlyA } from "./scripted/absent-boards.ts";
+import { accepted, aLeads, electA, onlyA } from "./scripted/absent-boards.fixture.ts";
 import { Cluster } from "./scripted/cluster.ts";
+import { diskOf } from "./scripted/memory-disk.ts";
 import type { RoleName } from "./types.ts";
 
 const three = ["a", "b", "c"];

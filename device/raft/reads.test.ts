@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { createRandom } from "../random.ts";
 import { simpleConfiguration } from "./configuration.ts";
 import { rules } from "./rules.ts";
-import { accepted, aLeads } from "./scripted/absent-boards.ts";
+import { accepted, aLeads } from "./scripted/absent-boards.fixture.ts";
 import { Cluster } from "./scripted/cluster.ts";
 import type { Heartbeat } from "./types.ts";
 

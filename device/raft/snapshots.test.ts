@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
 import type { RaftOptions } from "./options.ts";
-import { accepted, aLeads, diskOf, onlyA } from "./scripted/absent-boards.ts";
+import { accepted, aLeads, onlyA } from "./scripted/absent-boards.fixture.ts";
 import { Cluster } from "./scripted/cluster.ts";
+import { diskOf } from "./scripted/memory-disk.ts";
 import type { Append, Configuration, SnapshotPart } from "./types.ts";
 
 const three = ["a", "b", "c"];

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
 import { replicationKinds } from "./options.ts";
-import { accepted } from "./scripted/absent-boards.ts";
+import { accepted } from "./scripted/absent-boards.fixture.ts";
 import { Cluster } from "./scripted/cluster.ts";
 import type { ClusterSettings } from "./scripted/cluster-settings.ts";
 

@@ -6,7 +6,8 @@ import type { PeerEnvelope } from "./envelope.ts";
 import { eventEnvelope, peerEnvelope, replyEnvelope, requestEnvelope, statusEnvelope } from "./envelopes.suite.ts";
 import { decodeEvent, encodeEvent } from "./event-codec.ts";
 import { decodePeer, encodePeer, peerBytesMax } from "./peer-codec.ts";
-import { decodeReplies, encodeReplies } from "./reply-codec.ts";
+import { encodeReplies } from "./replies.fixture.ts";
+import { decodeReplies } from "./reply-codec.ts";
 import { decodeRequests, encodeRequests, requestBytesMax } from "./request-codec.ts";
 import { decodeStatus, encodeStatus } from "./status-codec.ts";
 

@@ -16,11 +16,6 @@ const repliesMax = 16_384;
 
 const kinds = ["ok", "refused", "retry", "sessionExpired"] as const;
 
-/** Encodes a payload. */
-export function encodeReplies({ replies, ...origin }: ReplyEnvelope): string {
-  return joinReplies(origin, replies.map(encodeReply));
-}
-
 /** Encodes one reply, for `joinReplies`. */
 export function encodeReply({ request, outcome }: Reply): string {
   return toAsciiJson({ request, outcome });

@@ -10,7 +10,7 @@ import { createMachines } from "../../device/machine/machines.ts";
 import { Connection } from "../../device/mqtt/connection.ts";
 import type { AnyRequest, BoardStatus } from "../../device/transport/envelope.ts";
 import type { Outcome, Reply } from "../../device/transport/protocol.ts";
-import { encodeReplies } from "../../device/transport/reply-codec.ts";
+import { encodeReplies } from "../../device/transport/replies.fixture.ts";
 import { decodeRequests } from "../../device/transport/request-codec.ts";
 import { encodeStatus } from "../../device/transport/status-codec.ts";
 import { parseTopic, topicsOf } from "../../device/transport/topics.ts";

@@ -2,8 +2,8 @@
 
 import type { Json } from "../../../device/json.ts";
 import { type Rules, rules, simpleConfiguration } from "../../../device/raft/index.ts";
-import { diskOf } from "../../../device/raft/scripted/absent-boards.ts";
 import { Cluster } from "../../../device/raft/scripted/cluster.ts";
+import { diskOf } from "../../../device/raft/scripted/memory-disk.ts";
 import { picturedLogs } from "../../report/figure.ts";
 import { count, listed } from "../../words.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "../configuration.ts";
 import { LostEntries } from "../invariant.ts";
-import { diskOf } from "../scripted/absent-boards.ts";
 import type { Cluster } from "../scripted/cluster.ts";
+import { diskOf } from "../scripted/memory-disk.ts";
 import { parkedAtA, pass, pulling, theOne } from "./cluster.fixture.ts";
 
 function matchOf(cluster: Cluster, id: string): number | undefined {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { diskOf } from "../scripted/absent-boards.ts";
+import { diskOf } from "../scripted/memory-disk.ts";
 import { parkedAtA, pulling } from "./cluster.fixture.ts";
 
 test("a write is fetched, flushed, acknowledged by the next fetch, and committed", async () => {

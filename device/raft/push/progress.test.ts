@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { createProgress } from "../progress.ts";
-import { accepted, aLeads } from "../scripted/absent-boards.ts";
+import { accepted, aLeads } from "../scripted/absent-boards.fixture.ts";
 import type { Cluster } from "../scripted/cluster.ts";
 import type { Append } from "../types.ts";
 import { beginProbe, beginReplicate, type PushProgress, releaseAcknowledged, track } from "./progress.ts";

@@ -2,7 +2,7 @@
 
 import type { Save } from "../effects.ts";
 import type { RecoveredLog } from "../log.ts";
-import type { Entry, HardState, Message, Snapshot, SnapshotPart } from "../types.ts";
+import type { Entry, HardState, Message, Snapshot, SnapshotPart, Term } from "../types.ts";
 
 /** A pending save and the messages that wait for it. */
 export type PendingSave = { readonly save: Save | null; readonly id: number; readonly held: readonly Message[] };
@@ -71,4 +71,15 @@ export function withPart(before: string, { part, data }: SnapshotPart): string {
 /** Splits a scripted board's state into its commands. */
 export function commandsOf(state: string): string[] {
   return state === "" ? [] : state.split(";");
+}
+
+/** Creates a disk with one command for each of `terms`. `term` is the saved term, by default that of the last entry. */
+export function diskOf(
+  terms: readonly Term[],
+  term?: Term,
+): { readonly hardState: HardState; readonly log: RecoveredLog } {
+  const entries = terms.map((ofTerm, place): Entry => {
+    return { kind: "command", index: place + 1, term: ofTerm, data: `${place + 1}of${ofTerm}` };
+  });
+  return { hardState: { term: term ?? terms.at(-1) ?? 0, votedFor: null }, log: { snapshot: null, entries } };
 }

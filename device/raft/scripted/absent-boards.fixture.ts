@@ -1,21 +1,9 @@
 /** Set-ups with one real board; the test injects the messages of all others. */
 
 import { simpleConfiguration } from "../configuration.ts";
-import type { RecoveredLog } from "../log.ts";
-import type { AppendAccepted, Entry, HardState, MemberId, Term } from "../types.ts";
+import type { AppendAccepted, MemberId } from "../types.ts";
 import { Cluster } from "./cluster.ts";
 import type { ClusterSettings } from "./cluster-settings.ts";
-
-/** Creates a disk with one command for each of `terms`. `term` is the saved term, by default that of the last entry. */
-export function diskOf(
-  terms: readonly Term[],
-  term?: Term,
-): { readonly hardState: HardState; readonly log: RecoveredLog } {
-  const entries = terms.map((ofTerm, place): Entry => {
-    return { kind: "command", index: place + 1, term: ofTerm, data: `${place + 1}of${ofTerm}` };
-  });
-  return { hardState: { term: term ?? terms.at(-1) ?? 0, votedFor: null }, log: { snapshot: null, entries } };
-}
 
 /** Creates a cluster of `voters` in which only board a exists. */
 export function onlyA(voters: readonly MemberId[], settings: Partial<ClusterSettings> = {}): Cluster {
