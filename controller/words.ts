@@ -46,3 +46,8 @@ export function megabytesOf(usedBytes: number, quotaBytes: number): string {
   const rounded = (bytes: number): string => (quotaBytes < 1e8 ? (bytes / 1e6).toFixed(1) : grouped(bytes / 1e6));
   return `${rounded(usedBytes)} of ${rounded(quotaBytes)} MB`;
 }
+
+/** Cuts a text to `lengthMax` characters, of which the last is then `…`. */
+export function shortened(text: string, lengthMax: number): string {
+  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
+}

@@ -4,7 +4,7 @@ import type { Flight } from "../../sim/nodes/nodes.ts";
 import { MachineStalls } from "../analysis/machine-stalls.ts";
 import type { JudgedTrial } from "../analysis/trial.ts";
 import { quantilesOf, type TrialCosts } from "../analysis/trial-costs.ts";
-import { count, grouped, seconds } from "../words.ts";
+import { count, grouped, seconds, shortened } from "../words.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
@@ -111,8 +111,8 @@ export function trialCaveats({
   if (difference !== null) {
     caveats.push(
       "Two runs with the same seed were different, so this program cannot be repeated exactly. The usual causes: a clock, randomness, a thread, or the order of a map.",
-      `first run:  ${shortened(difference.first)}`,
-      `second run: ${shortened(difference.second)}`,
+      `first run:  ${eventText(difference.first)}`,
+      `second run: ${eventText(difference.second)}`,
     );
   }
   if (interrupted && failure === null) caveats.push("The run was stopped early.");
@@ -161,7 +161,6 @@ function shortfallOf(result: TrialResult): readonly string[] {
   ];
 }
 
-function shortened(event: string | null): string {
-  if (event === null) return "(it had ended)";
-  return event.length <= 300 ? event : `${event.slice(0, 299)}…`;
+function eventText(event: string | null): string {
+  return event === null ? "(it had ended)" : shortened(event, 300);
 }

@@ -5,6 +5,7 @@
 
 import { isDeeperThan, isObject, type Json } from "../../../device/json.ts";
 import { printable } from "../../../device/printable.ts";
+import { shortened } from "../../words.ts";
 import { largeNumberIn } from "./large-number.ts";
 import { isOnLog } from "./log-operations.ts";
 import { isTerms, type Terms } from "./terms.ts";
@@ -118,16 +119,16 @@ export function parseEvent(text: string, place: string, line: number): HistoryEv
 
 /** A value, shortened for a message or a diagram. */
 export function show(value: Json | undefined, lengthMax = 40): string {
-  return shortened(value === undefined ? "nothing" : JSON.stringify(value), lengthMax);
+  return excerpt(value === undefined ? "nothing" : JSON.stringify(value), lengthMax);
 }
 
 /** The name of a key or a client, shortened likewise. */
 export function showName(name: string): string {
-  return shortened(name, 40);
+  return excerpt(name, 40);
 }
 
-function shortened(text: string, lengthMax: number): string {
-  return printable(text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`);
+function excerpt(text: string, lengthMax: number): string {
+  return printable(shortened(text, lengthMax));
 }
 
 /** The fields of an event, before they are checked. */
@@ -139,12 +140,12 @@ function parseObject(text: string, refuse: (problem: string) => HistoryError): F
     parsed = JSON.parse(text) as Json;
   } catch {
     throw refuse(
-      `${shortened(text, 60)} is not JSON; each line must be one whole JSON object. ` +
+      `${excerpt(text, 60)} is not JSON; each line must be one whole JSON object. ` +
         "If the run was interrupted while it wrote its last line, delete that line.",
     );
   }
   if (!isObject(parsed)) {
-    throw refuse(`${shortened(text, 60)} is not a JSON object; an event looks like ${example}.`);
+    throw refuse(`${excerpt(text, 60)} is not a JSON object; an event looks like ${example}.`);
   }
   return parsed;
 }

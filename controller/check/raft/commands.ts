@@ -3,6 +3,7 @@
 import { errorCodes } from "../../../device/node/message.ts";
 import type { ReportedEntry } from "../../../device/node/raft-reports.ts";
 import { printable } from "../../../device/printable.ts";
+import { shortened } from "../../words.ts";
 import type { Call } from "../workloads/calls.ts";
 
 type Command = ReportedEntry["command"];
@@ -34,17 +35,17 @@ export function valueText(value: unknown): string {
 
 /** A command in a few words. */
 export function commandText(command: Command): string {
-  return shortened(command === null ? "no command" : (storeText(command) ?? JSON.stringify(operationOf(command))));
+  return excerpt(command === null ? "no command" : (storeText(command) ?? JSON.stringify(operationOf(command))));
 }
 
 /** The answer to a request of `lin-kv` in a few words. */
 export function answerText({ request, answer }: Call): string {
   if (answer === null) return "no answer";
-  if (answer.type !== "error") return request.type === "read" ? shortened(valueText(answer["value"])) : "ok";
+  if (answer.type !== "error") return request.type === "read" ? excerpt(valueText(answer["value"])) : "ok";
   const code: unknown = answer["code"];
   return code === errorCodes.keyDoesNotExist ? '"no such key"' : `error ${valueText(code ?? errorCodes.timeout)}`;
 }
 
-function shortened(text: string): string {
-  return printable(text.length <= textLengthMax ? text : `${text.slice(0, textLengthMax - 1)}…`);
+function excerpt(text: string): string {
+  return printable(shortened(text, textLengthMax));
 }
