@@ -18,6 +18,7 @@ import {
   reportPage,
   storyLineHtml,
 } from "./report-html.ts";
+import { faultLines } from "./reported-story.ts";
 import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
 import { trialPlots } from "./trial-plots.ts";
 
@@ -83,10 +84,8 @@ function figuresTable(trial: ReportedTrial): Markup {
 function faults({ result: { faults: all, beganAtUs } }: ReportedTrial): Markup {
   if (all.length === 0) return markup`<p>None.</p>`;
   const at = (us: number) => Math.max(0, us - (beganAtUs ?? 0));
-  return markup`<ol class="story">${all.flatMap(({ text, endText, fromUs, toUs }) => [
-    storyLineHtml({ atUs: at(fromUs), kind: "fault", text }),
-    storyLineHtml({ atUs: at(toUs), kind: "heal", text: endText }),
-  ])}</ol>`;
+  const lines = faultLines(all, Infinity).map((line) => storyLineHtml({ ...line, atUs: at(line.atUs) }));
+  return markup`<ol class="story">${lines}</ol>`;
 }
 
 const rowHeight = 34;

@@ -10,6 +10,7 @@ import type { TrialResult } from "../workload/trial-result.ts";
 import { bodyText } from "./body-text.ts";
 import { trialExplanationOf } from "./explanation/trial.ts";
 import type { Paint } from "./paint.ts";
+import { faultLines } from "./reported-story.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "./text.ts";
 import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
 
@@ -83,10 +84,10 @@ function storyLines(result: TrialResult, story: readonly Flight[], columns: numb
   const [first, last] = [story[0]?.atUs ?? 0, story.at(-1)?.atUs ?? 0];
   const events = [
     ...story.map((flight) => ({ atUs: flight.atUs, text: messageLine(flight, columns - 14, paint) })),
-    ...result.faults.flatMap(({ text, endText, fromUs, toUs }) => [
-      { atUs: fromUs, text: paint("red", text) },
-      { atUs: toUs, text: paint("green", endText) },
-    ]),
+    ...faultLines(result.faults, Infinity).map(({ atUs, kind, text }) => ({
+      atUs,
+      text: paint(kind === "fault" ? "red" : "green", text),
+    })),
   ];
   return events
     .filter(({ atUs }) => atUs >= first && atUs <= last)
