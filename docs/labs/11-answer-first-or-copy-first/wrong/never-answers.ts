@@ -1,6 +1,0 @@
-// fails: few-lost, hint: never-answers
-import type { Write } from "adrift-raft/labs";
-
-export function mayAnswer({ key, uncopied }: Write): boolean {
-  return false;
-}
