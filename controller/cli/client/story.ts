@@ -3,6 +3,7 @@
  */
 
 import type { BoardRow, BoardTable } from "../../cluster/board-table.ts";
+import { seconds } from "../../words.ts";
 
 /** A link that went up or down: where it was observed, and whether a program had cut it. */
 export type LinkChange = {
@@ -62,7 +63,7 @@ export class Story {
       this.#out.delete(cable);
       if (board !== null) this.#lostMs.delete(board);
       this.#emit(
-        `cable of ${board ?? cable} ${isCommanded ? "healed" : "plugged in"} after ${seconds(nowMs - sinceMs)}`,
+        `cable of ${board ?? cable} ${isCommanded ? "healed" : "plugged in"} after ${seconds((nowMs - sinceMs) * 1_000)}`,
       );
       return;
     }
@@ -76,7 +77,7 @@ export class Story {
 
   /** A board that is back has recorded, by its own clock, for how long its cable was out. */
   wasOut(board: string, outMs: number): void {
-    this.#emit(`${board} recorded that its cable was out for ${seconds(outMs)}`);
+    this.#emit(`${board} recorded that its cable was out for ${seconds(outMs * 1_000)}`);
   }
 
   /** The role and term that a board writes to its serial console. */
@@ -91,12 +92,14 @@ export class Story {
 
   /** A client that kept retrying got an answer after `waitedMs`. */
   clientsWaited(waitedMs: number): void {
-    this.#emit(`clients waited ${seconds(waitedMs)}`);
+    this.#emit(`clients waited ${seconds(waitedMs * 1_000)}`);
   }
 
   #sinceLoss(before: Leader, nowMs: number): string {
     const lostMs = this.#lostMs.get(before.board);
-    return lostMs === undefined ? `; ${before.board} led term ${before.term}` : ` after ${seconds(nowMs - lostMs)}`;
+    return lostMs === undefined
+      ? `; ${before.board} led term ${before.term}`
+      : ` after ${seconds((nowMs - lostMs) * 1_000)}`;
   }
 
   #observePresence({ board, presence }: BoardRow, nowMs: number): void {
@@ -116,8 +119,4 @@ export class Story {
     this.#lostMs.set(board, nowMs);
     this.#emit(`${board} is silent: its cable, its power, or its process`);
   }
-}
-
-function seconds(ms: number): string {
-  return `${(ms / 1_000).toFixed(2)} s`;
 }
