@@ -16,7 +16,7 @@ import { encodeStatus } from "../../device/transport/status-codec.ts";
 import { parseTopic, topicsOf } from "../../device/transport/topics.ts";
 
 /** The state machines that all stand-ins share. */
-export class SharedState {
+class SharedState {
   readonly #machines: MachineHost = createMachineHost({ machines: createMachines });
   #index = 0;
   term = 0;
@@ -66,7 +66,7 @@ export class SharedState {
 }
 
 /** A stand-in for one board. */
-export class StandInBoard {
+class StandInBoard {
   readonly name: string;
   readonly #cluster: string;
   readonly #state: SharedState;
@@ -199,11 +199,7 @@ export type StandIns = {
 };
 
 /** Starts stand-ins on running brokers. The first one leads. */
-export async function standInsOn(
-  cluster: string,
-  names: readonly string[],
-  urls: readonly string[],
-): Promise<StandIns> {
+async function standInsOn(cluster: string, names: readonly string[], urls: readonly string[]): Promise<StandIns> {
   const state = new SharedState();
   const boards = names.map((name) => new StandInBoard(cluster, name, urls, state));
   await Promise.all(boards.map((board) => board.ready));

@@ -38,7 +38,7 @@ export function pop(L: State, count = 1): void {
 }
 
 /** Calls `use` with the address of a copy that ends with a zero byte. If Lua raises an error, the copy stays until the script ends. */
-export function withCopy(text: string | Uint8Array, use: (address: number) => number): number {
+function withCopy(text: string | Uint8Array, use: (address: number) => number): number {
   const address = c.malloc(text.length + 1);
   if (typeof text === "string") memory.write(text, address, "latin1");
   else memory.set(text, address);
