@@ -6,56 +6,22 @@
  * timers, so the host alone determines the order of events.
  */
 
-import { messageOf } from "../errors.ts";
-import {
-  createMachineHost,
-  type MachineHost,
-  type RestorePart,
-  type StatePart,
-  UnknownMachine,
-} from "../machine/host.ts";
-import {
-  type Effects,
-  type Entry,
-  InvariantViolation,
-  LostEntries,
-  Raft,
-  type Save,
-  simpleConfiguration,
-} from "../raft/index.ts";
+import { createMachineHost, type MachineHost, type StatePart, UnknownMachine } from "../machine/host.ts";
+import { type Effects, type Entry, InvariantViolation, LostEntries, type Raft, type Save } from "../raft/index.ts";
 import { type BootRecord, declareIncomplete, type Recovered, type Storage } from "../storage/index.ts";
 import { boardOf } from "../transport/message-codec.ts";
-import type { Administration, JoinRequest, PeerMessage, Request } from "../transport/protocol.ts";
-import { CommitNotices } from "./commit-notices.ts";
-import { Compaction } from "./compaction.ts";
-import { Forwarding } from "./forwarding.ts";
+import type { Administration, PeerMessage, Request } from "../transport/protocol.ts";
+import type { CommitNotices } from "./commit-notices.ts";
+import { HeldMessages } from "./held-messages.ts";
 import type { ReplicaEvent, Status, Via } from "./host.ts";
 import { type BoardId, createIncarnation } from "./identity.ts";
-import { Joining } from "./joining.ts";
-import { answerJoin, promoteLearners } from "./members.ts";
+import { IncomingSnapshot } from "./incoming-snapshot.ts";
+import { onBoardGone, onForward, onMessage, onWake } from "./inputs.ts";
+import { promoteLearners } from "./members.ts";
 import { open } from "./opening.ts";
-import { OutgoingSnapshots } from "./outgoing-snapshots.ts";
-import { Quota } from "./quota.ts";
-import { Requests } from "./requests.ts";
+import type { Quota } from "./quota.ts";
+import { assemble, type Running } from "./running.ts";
 import type { ReplicaSettings } from "./settings.ts";
-import { Upkeep } from "./upkeep.ts";
-
-/** The parts of a replica that exist once storage is open. */
-type Running = {
-  readonly raft: Raft;
-  readonly storage: Storage;
-  readonly requests: Requests;
-  readonly quota: Quota;
-  readonly compaction: Compaction;
-  readonly outgoingSnapshots: OutgoingSnapshots;
-  readonly joining: Joining;
-  readonly upkeep: Upkeep;
-  readonly commitNotices: CommitNotices;
-  readonly forwarding: Forwarding;
-};
-
-/** Messages that wait until a save is durable. */
-type Held = { readonly saveId: number; readonly messages: Effects["held"] };
 
 /** Counts that all return to 0 in a quiet, healthy cluster. */
 type Pending = Readonly<Record<string, number> & { requests: number }>;
@@ -69,21 +35,19 @@ export class Replica {
   readonly #machines: MachineHost;
   /** The last quota that each other board has reported during this boot. It still counts while that board is down. */
   readonly #reportedQuotas = new Map<BoardId, number>();
-  /** Receives the parts of a snapshot that is being read or received; `null` if there is none. */
-  #restorePart: RestorePart | null = null;
+  readonly #incomingSnapshot: IncomingSnapshot;
+  readonly #held = new HeldMessages();
   #running: Running | null = null;
   #stopped: string | null = null;
-  #held: Held[] = [];
   #acceptsRequests = false;
   #isBatching = false;
-  /** The highest commit index in a message of this boot. */
-  #announcedCommit = 0;
   #published: Published = { role: "opening", term: 0, leader: null };
 
   constructor(settings: ReplicaSettings) {
     this.#settings = settings;
     const { machines, options, sessionRules } = settings;
     this.#machines = createMachineHost({ machines, limits: options.sessions, sessionRules, isComplete: true });
+    this.#incomingSnapshot = new IncomingSnapshot(this.#machines);
   }
 
   /** Opens the disk, then joins the cluster. */
@@ -94,7 +58,7 @@ export class Replica {
       cluster,
       board,
       storage: options.storage,
-      onPart: (number: number, part: StatePart) => this.#guard(() => this.#restore(number, part)),
+      onPart: (number: number, part: StatePart) => this.#guard(() => this.#incomingSnapshot.restore(number, part)),
       createMember: () => createIncarnation(board, random.between(1, 0x1_0000_0000)),
       rejoinAfterDamage: options.rejoinAfterDamage,
     };
@@ -134,7 +98,7 @@ export class Replica {
 
   /** The highest index that is known to be committed. This board's log may end before it. */
   get knownCommitIndex(): number {
-    return Math.max(this.#announcedCommit, this.raft?.commitIndex ?? 0);
+    return Math.max(this.#running?.announcedCommit ?? 0, this.raft?.commitIndex ?? 0);
   }
 
   /** What this replica holds beside the core's `pending`; `null` until the disk is open. */
@@ -143,8 +107,8 @@ export class Replica {
     return {
       ...this.#running.requests.pending,
       outgoingSnapshots: this.#running.outgoingSnapshots.size,
-      snapshotsBeingRestored: Number(this.#restorePart !== null),
-      savesWithHeldMessages: this.#held.length,
+      snapshotsBeingRestored: Number(this.#incomingSnapshot.isUnfinished),
+      savesWithHeldMessages: this.#held.size,
     };
   }
 
@@ -186,12 +150,12 @@ export class Replica {
 
   /** Handles expired deadlines. After a pause of this board, first pass in the messages that arrived meanwhile. */
   wake(): void {
-    this.#input(this.#onWake, null);
+    this.#input(onWake, null);
   }
 
   /** Handles a message from another board. */
   receive(message: PeerMessage): void {
-    this.#input(this.#onMessage, message);
+    this.#input(onMessage, message);
   }
 
   /** Handles a request from a client or an operator. */
@@ -266,72 +230,11 @@ export class Replica {
   }
 
   #run(storage: Storage, boot: BootRecord, recovered: Recovered): void {
-    this.#running = this.#assemble(storage, boot, recovered);
+    const opened = { machines: this.#machines, reportedQuotas: this.#reportedQuotas, storage, boot, recovered };
+    this.#running = assemble(this.#settings, opened);
     const { raft } = this.#running;
     this.#emit({ type: "opened", member: boot.member, lastIndex: raft.lastIndex, tornTail: recovered.tornTail });
     this.wake();
-  }
-
-  /** Creates all parts from the recovered state. */
-  #assemble(storage: Storage, boot: BootRecord, recovered: Recovered): Running {
-    const { board, boards, founders, options, random, clock, rules, wire } = this.#settings;
-    const machines = this.#machines;
-    const raft = new Raft({
-      id: boot.member,
-      initial: simpleConfiguration(founders),
-      hardState: recovered.hardState,
-      log: { snapshot: recovered.snapshot, entries: recovered.entries },
-      options: options.raft,
-      random,
-      now: clock.monotonicUs(),
-      rules,
-    });
-    if (recovered.snapshot !== null) this.#settings.observer.restored(recovered.snapshot);
-    const upkeep = new Upkeep({
-      raft,
-      machines,
-      clock,
-      wire,
-      rules: this.#settings.upkeepRules,
-      onActive: (session, silentUs) => this.#settings.observer.sessionActive?.(session, silentUs),
-    });
-    const quota = new Quota(raft, machines, options, this.#reportedQuotas);
-    const forwarding = new Forwarding(raft, this.#settings);
-    const requests = new Requests({
-      raft,
-      machines,
-      quota,
-      wire,
-      reply: (via, reply) => forwarding.reply(via, reply),
-      recordActivity: (query) => upkeep.recordActivity(query),
-      wallMs: () => clock.wallMs(),
-      pending: { requestsMax: options.pendingRequestsMax, bytesMax: options.raft.uncommittedBytesMax },
-    });
-    const compaction = new Compaction(raft, machines, storage, options);
-    const partsInFlight = options.raft.snapshotPartsInFlightMax;
-    const outgoingSnapshots = new OutgoingSnapshots(raft, machines, options.snapshotPartBytes, partsInFlight);
-    const joining = new Joining(
-      {
-        raft,
-        others: boards.filter((other) => other !== board),
-        send: (other, request) => wire.send(other, request),
-        everyUs: options.raft.electionTimeoutMinUs,
-      },
-      clock.monotonicUs(),
-    );
-    const commitNotices = new CommitNotices(raft);
-    return {
-      raft,
-      storage,
-      requests,
-      quota,
-      compaction,
-      outgoingSnapshots,
-      joining,
-      upkeep,
-      commitNotices,
-      forwarding,
-    };
   }
 
   /** Executes the effects of an input. This creates no new input for the core, so one drain is enough. */
@@ -342,7 +245,7 @@ export class Replica {
     if (effects !== null) this.#execute(running, effects);
     if (commitNotices.areNeeded) this.#informFollowers(commitNotices, effects?.send ?? []);
     running.outgoingSnapshots.release();
-    if (!raft.isReceivingSnapshot) this.#restorePart = null;
+    if (!raft.isReceivingSnapshot) this.#incomingSnapshot.abandon();
     const leads = raft.role === "leader";
     if (leads !== this.#acceptsRequests) {
       this.#acceptsRequests = leads;
@@ -364,7 +267,7 @@ export class Replica {
     }
     if (effects.save !== null) this.#save(running, effects.save);
     for (const event of effects.events) observer.event(event);
-    if (effects.held.length > 0) this.#held.push({ saveId: effects.heldUntil, messages: effects.held });
+    if (effects.held.length > 0) this.#held.hold(effects.heldUntil, effects.held);
     if (effects.restore !== null) {
       observer.restored(effects.restore);
       compaction.restored();
@@ -387,38 +290,18 @@ export class Replica {
 
   #save(running: Running, save: Save): void {
     this.#settings.observer.saving(save);
-    for (const part of save.parts) this.#restore(part.part, part);
+    for (const part of save.parts) this.#incomingSnapshot.restore(part.part, part);
     running.storage.save(save, (result) => {
       if (result.ok) this.#input(this.#onSaved, save.id);
       else this.#stop(result.error.message);
     });
   }
 
-  /** Restores the next part of a snapshot. The machines keep their current state until the last part. */
-  #restore(number: number, part: StatePart): void {
-    if (number === 0) this.#restorePart = this.#machines.restore();
-    try {
-      this.#restorePart?.(part);
-    } catch (error) {
-      const detail = messageOf(error);
-      throw new InvariantViolation("a snapshot contains one state", detail);
-    }
-    if (part.isLast) this.#restorePart = null;
-  }
-
   readonly #onSaved = ({ raft }: Running, saveId: number): void => {
     this.#settings.observer.saved(saveId);
-    this.#release(saveId);
+    this.#held.release(saveId, this.#settings.wire);
     raft.saved(saveId);
   };
-
-  /** Sends the messages that waited for this save. */
-  #release(saveId: number): void {
-    for (let next = this.#held[0]; next !== undefined && next.saveId <= saveId; next = this.#held[0]) {
-      this.#held.shift();
-      for (const message of next.messages) this.#settings.wire.send(boardOf(message.to), message);
-    }
-  }
 
   #apply({ requests, upkeep }: Running, entry: Entry): void {
     const applied = entry.kind === "command" ? this.#machines.apply(entry.index, entry.data) : null;
@@ -444,44 +327,6 @@ export class Replica {
     this.#settings.wire.publishStatus(this.status);
   }
 
-  readonly #onWake = ({ raft, joining, upkeep }: Running): void => {
-    const nowUs = this.#settings.clock.monotonicUs();
-    raft.tick(nowUs);
-    joining.wake(nowUs);
-    upkeep.wake(nowUs);
-  };
-
-  readonly #onMessage = (running: Running, message: PeerMessage): void => {
-    const { raft, joining, requests, commitNotices, forwarding } = running;
-    switch (message.type) {
-      case "join":
-        this.#answerJoin(raft, message);
-        return;
-      case "joinOffer":
-        joining.accept(message);
-        return;
-      case "forward":
-        // With pull, the leader answers every parked fetch when the commit index moves.
-        if (this.#settings.options.raft.replication === "push")
-          commitNotices.requested(message.from, this.#settings.clock.monotonicUs());
-        requests.handle(message.request, forwarding.viaOf(boardOf(message.from)));
-        return;
-      case "forwardReply":
-        this.#settings.wire.forwardReply?.(message.reply);
-        return;
-      default:
-        if ("commit" in message) this.#announcedCommit = Math.max(this.#announcedCommit, message.commit);
-        raft.step(message);
-    }
-  };
-
-  #answerJoin(raft: Raft, request: JoinRequest): void {
-    const { wire, options, clock, memberRules: rules } = this.#settings;
-    const terms = { nowUs: clock.monotonicUs(), offerValidUs: options.raft.electionTimeoutMinUs, rules };
-    const offer = answerJoin(raft, request, terms);
-    if (offer !== null) wire.send(boardOf(offer.to), offer);
-  }
-
   get #role(): Status["role"] {
     if (this.#stopped !== null) return "stopped";
     if (this.#running === null) return "opening";
@@ -490,11 +335,3 @@ export class Replica {
 }
 
 function noInput(): void {}
-
-function onForward({ forwarding, requests }: Running, request: Request): void {
-  forwarding.forward(request, requests);
-}
-
-function onBoardGone({ raft }: Running, board: BoardId): void {
-  if (raft.leader !== null && boardOf(raft.leader) === board) raft.forgetLeader(raft.leader);
-}
