@@ -1,12 +1,12 @@
 // Builds the published package: the JavaScript of every room, the files that it reads (benches, experiments, schemas) at their
-// paths in the source, and the bundles of the board, the broker, johnny-five and the web page.
+// paths in the source, and the bundles of the board, the broker, the web page and a few clients.
 // `node scripts/build.mjs FOLDER` writes the package's files to another folder.
 import { execFileSync } from "node:child_process";
 import { cpSync, rmSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { bundlePage } from "./page.mjs";
-import { bundleJohnnyFive, bundlePrograms } from "./programs.mjs";
+import { bundleClients, bundlePrograms } from "./programs.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const folder = resolve(process.argv[2] ?? root);
@@ -24,7 +24,7 @@ for (const documents of ["docs/labs", "docs/guide/own-node", "docs/guide/real-se
   cpSync(join(root, documents), join(dist, documents), { recursive: true, filter: isForUsers });
 }
 await bundlePrograms(dist);
-await bundleJohnnyFive(dist);
+await bundleClients(dist);
 await bundlePage(join(dist, "page"));
 if (folder !== resolve(root)) {
   for (const file of ["package.json", "bin"]) cpSync(join(root, file), join(folder, file), { recursive: true });

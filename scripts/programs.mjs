@@ -43,16 +43,25 @@ export async function bundleLua(folder) {
 }
 
 /**
- * Replaces the package's module that imports johnny-five by a bundle, with the licences of its contents beside it.
+ * Replaces the package's modules that import large, rarely used packages by bundles, with the licences of their contents.
  *
  * @param {string} dist the package's folder of JavaScript
  */
-export async function bundleJohnnyFive(dist) {
-  const module = "controller/benches/panel/johnny-five";
+export async function bundleClients(dist) {
   // johnny-five loads these only to open a port itself.
-  const external = ["serialport", "browser-serialport", "firmata"];
+  await bundleModule(dist, "controller/benches/panel/johnny-five", ["serialport", "browser-serialport", "firmata"]);
+  await bundleModule(dist, "controller/benches/speed/load/etcd-client");
+  await bundleModule(dist, "controller/benches/speed/load/zookeeper-client");
+}
+
+/**
+ * @param {string} dist the package's folder of JavaScript
+ * @param {string} module its path without an extension
+ * @param {string[]} external the packages to leave out
+ */
+async function bundleModule(dist, module, external = []) {
   const { inputs } = await bundle(`${module}.ts`, join(dist, `${module}.js`), { external });
-  const packages = new Set(inputs.flatMap((path) => /^.*node_modules\/[^/]+/.exec(path) ?? []));
+  const packages = new Set(inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []));
   replace(join(dist, `${module}-licenses.txt`), Buffer.from([...packages].map(licenceOf).join("\n")));
 }
 

@@ -5,7 +5,6 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
-import { Admin } from "@platformatic/kafka";
 import { afterAll, beforeAll, describe, type TestContext, test } from "vitest";
 import { assignmentPayload } from "../../device/gateway/kafka/codec/index.ts";
 import { lacks } from "../parts.fixture.ts";
@@ -18,6 +17,7 @@ import {
   kcat,
   kcatOptions,
   libraries,
+  loadPlatformatic,
   type Member,
   platformatic,
   platformaticOptions,
@@ -244,7 +244,8 @@ describe.concurrent("administration", () => {
     await expect.poll(() => admin.listTopics(), slowly).not.toContain(topic);
   });
 
-  test("@platformatic/kafka", async ({ expect, onTestFinished }) => {
+  test.skipIf(platformatic.isMissing)("@platformatic/kafka", async ({ expect, onTestFinished }) => {
+    const { Admin } = await loadPlatformatic();
     const admin = new Admin(platformaticOptions(log));
     onTestFinished(() => admin.close());
     const name = `platformatic-${Date.now()}`;

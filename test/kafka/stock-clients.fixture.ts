@@ -5,8 +5,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
-import { Admin, Consumer, Producer, stringDeserializers, stringSerializers } from "@platformatic/kafka";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import kafkajsModule from "kafkajs";
 import type { keyFiles } from "../../device/mqtt/read-keys.ts";
 import type { Compression } from "../../device/partitions/batch/index.ts";
@@ -187,18 +186,24 @@ export const kafkajs: Library = {
   },
 };
 
+/** Loads `@platformatic/kafka`. It is installed apart, in `clients`, because its dependencies demand Node 22. */
+export function loadPlatformatic() {
+  return import(pathToFileURL(createRequire(scriptPath("package.json")).resolve("@platformatic/kafka")).href);
+}
+
 /** The options with which `@platformatic/kafka` reaches the boards. */
-export function platformaticOptions(target: Target): ConstructorParameters<typeof Admin>[0] {
+export function platformaticOptions(target: Target) {
   const tls = tlsOf(target);
   return { clientId: "platformatic", bootstrapBrokers: [...target.servers], ...(tls && { tls }) };
 }
 
 export const platformatic: Library = {
   name: "@platformatic/kafka",
-  isMissing: false,
+  isMissing: lacks(scriptPath("node_modules/@platformatic/kafka")),
   // It takes zstd from Node, which has it from version 22 on.
   compressions: all.slice(0, 4),
   async write(target, topic, records, writing = plain) {
+    const { Producer, stringSerializers } = await loadPlatformatic();
     const producer = new Producer({ ...platformaticOptions(target), ...writing, serializers: stringSerializers });
     const messages = records.map(({ key, value, timestamp, headers }) => {
       return { topic, headers, timestamp: BigInt(timestamp), ...(key && { key }), ...(value !== null && { value }) };
@@ -206,6 +211,7 @@ export const platformatic: Library = {
     await producer.send({ messages }).finally(() => producer.close());
   },
   async join(target, groupId, topic) {
+    const { Consumer, stringDeserializers } = await loadPlatformatic();
     const consumer = new Consumer({ ...platformaticOptions(target), groupId, deserializers: stringDeserializers });
     const records: Received[] = [];
     const stream = await consumer.consume({ topics: [topic], mode: "committed", fallbackMode: "earliest" });
@@ -216,11 +222,13 @@ export const platformatic: Library = {
     return { records, close: () => Promise.resolve(consumer.close(true)) };
   },
   async find(target, name, timestamp) {
+    const { Admin } = await loadPlatformatic();
     const admin = new Admin(platformaticOptions(target));
     const topics = [{ name, partitions: [{ partitionIndex: 0, timestamp: BigInt(timestamp) }] }];
     return Number((await admin.listOffsets({ topics }).finally(() => admin.close()))[0]?.partitions[0]?.offset);
   },
   async transact(target) {
+    const { Producer } = await loadPlatformatic();
     const producer = new Producer({ ...platformaticOptions(target), idempotent: true, transactionalId: "t" });
     await producer.beginTransaction().finally(() => producer.close());
   },

@@ -8,7 +8,7 @@ import { netnsParts } from "./requirements.fixture.ts";
 
 /**
  * Complete runs with a person who pulls the cables. `ADRIFT_HANDS=all` also runs every ready experiment that a person can carry
- * out, which takes about ten minutes.
+ * out.
  */
 const isSkipped = lacks(...netnsParts, "script");
 
