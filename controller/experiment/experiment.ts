@@ -69,8 +69,14 @@ function resolveRaft(file: ExperimentFile, problems: Problems): RaftSettings {
     const message = 'This applies only to lease reads, which are off: write "leaseReads: true" too.';
     problems.add(["raft", "clockDriftPercentMax"], message);
   }
+  if (written.paper === true && written.leaseReads === true) {
+    const message =
+      "Lease reads are unsafe in the paper's Raft, whose followers vote at any time. Remove one of the two.";
+    problems.add(["raft", "paper"], message);
+  }
   return {
     ...(written.replication === undefined ? {} : { replication: written.replication }),
+    ...(written.paper === true && { paper: true }),
     leaseReads: written.leaseReads ?? false,
     clockDriftPpmMax: written.clockDriftPercentMax === undefined ? null : percentToPpm(written.clockDriftPercentMax),
     snapshotAfterEntries: written.snapshotAfterEntries ?? null,

@@ -28,6 +28,8 @@ export type Experiment = {
 export type RaftSettings = {
   /** Missing: the bench's setting, or else push. */
   readonly replication?: Replication;
+  /** Present for the paper's Raft (`sim/cluster/paper.ts`), which only the simulator has. */
+  readonly paper?: true;
   /** Whether the leader answers lease reads by its own clock (§6.4.1). */
   readonly leaseReads: boolean;
   /** With lease reads: the largest clock drift to allow for, in parts per million. */

@@ -84,6 +84,8 @@ export class Session {
   readonly #injector: FaultInjector;
   readonly #options: SimulatedBenchOptions;
   readonly #faults: Partial<Record<FaultKind, number>> = {};
+  /** False for the paper's Raft in a campaign, where a board that is left out can depose one leader after another. */
+  readonly #mustRecover: boolean;
   readonly #agenda: Agenda;
   readonly #roles: Roles;
   /** `null` in a campaign. */
@@ -110,6 +112,7 @@ export class Session {
     this.#random = createRandom(seed).fork("faults");
     this.#injector = createFaultInjector(bench, this.#random.fork("targets"), parts.planner);
     this.#options = { sparesQuorum: adversarial };
+    this.#mustRecover = !(adversarial && experiment.raft.paper === true);
     this.#agenda = new Agenda(experiment);
     this.#roles = new Roles(serviceOf(parts.services, experiment.workload), Boolean(experiment.workload.besideBoards));
     this.#targets = adversarial ? null : new Targets(bench, parts.planner, this.#injector, this.#roles);
@@ -121,6 +124,7 @@ export class Session {
       record: (event) => this.history.push(event),
       stopsAtViolation: !showsDamage && !expectsWrongAnswer(experiment.expect),
       laws: showsDamage ? unprotected(laws) : laws,
+      isPaper: experiment.raft.paper === true,
       readsAtFollowers: adversarial,
       shortensAppends: adversarial,
       hasCarelessClient: adversarial,
@@ -215,7 +219,8 @@ export class Session {
   /** Completes the experiment, heals the bench and demands liveness. */
   finish(): SimulatedRun {
     while (this.isRunning) this.advance();
-    return this.#result(this.isOver ? null : this.#demandLiveness(), this.nowUs >= this.#failsUs);
+    const liveness = this.isOver ? null : this.#demandLiveness();
+    return this.#result(this.#mustRecover ? liveness : null, this.nowUs >= this.#failsUs);
   }
 
   /** The run so far, as one that a person stopped. */

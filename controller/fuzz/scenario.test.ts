@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { triggers } from "../experiment/model.ts";
 import { drawScenario } from "./scenario.ts";
+import { runSeed } from "./seed-run.ts";
 
 test("given applications with sessions, then more than one entry fits into a round trip", () => {
   const scenarios = Array.from({ length: 1_000 }, (_, seed) => drawScenario(seed));
@@ -9,6 +10,14 @@ test("given applications with sessions, then more than one entry fits into a rou
   for (const { raft } of withSessions) {
     expect((raft.appendEntriesMax ?? 0) * (raft.inFlightAppendsMax ?? 0)).toBeGreaterThan(1);
   }
+});
+
+test("given 1,000 seeds, then a few run the paper's Raft, never with lease reads, and are safe", () => {
+  const scenarios = Array.from({ length: 1_000 }, (_, seed) => drawScenario(seed));
+  const papers = scenarios.filter(({ experiment }) => experiment.raft.paper);
+  expect(papers.length).toBeGreaterThan(30);
+  expect(papers.filter(({ experiment }) => experiment.raft.leaseReads)).toEqual([]);
+  for (const { seed } of papers.slice(0, 2)) expect(runSeed(seed).failure).toBeNull();
 });
 
 test("given the event log, then no quota refuses its topic or its group", () => {

@@ -63,6 +63,7 @@ export function drawScenario(seed: number, replication: Replication = "push"): S
     ...(service === null ? [] : drawSessionFaults(random.fork("sessions"), draw, durationUs, service)),
     ...(service === null ? [] : drawWrongClocks(random.fork("clocks"), bench, durationUs)),
   ];
+  const isPaper = service === null && !endsUnderLoad && !written.leaseReads && random.fork("paper").chance(1, 8);
   const experiment: Experiment = {
     name: `seed-${seed}`,
     description: "Drawn at random.",
@@ -71,7 +72,7 @@ export function drawScenario(seed: number, replication: Replication = "push"): S
     seed,
     workload: service?.runsWorkload === true ? { ...workload, ...service.workload } : workload,
     // Stored runs are recognized by their files, which name only pull.
-    raft: replication === "push" ? written : { ...written, replication },
+    raft: { ...written, ...(replication === "pull" && { replication }), ...(isPaper && { paper: true }) },
     faults: inOrder(faults.filter((fault) => firstStartUs(fault) < durationUs)),
     expect: [],
   };

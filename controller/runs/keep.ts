@@ -110,10 +110,15 @@ type RunEnding = {
   readonly shell: Pick<Shell, "commandLine" | "err">;
 };
 
+function hasContentOfFormat4({ experiment, bench, run, chronicle }: ConcludedRun): boolean {
+  const hasNewSetting = "allowNetwork" in bench || "paper" in experiment.raft;
+  return hasNewSetting || "clientsOnBoards" in run || chronicle.targetWaits.length > 0;
+}
+
 function recordOf({ concluded, files, source, seed, startedAt, shell }: RunEnding): RunRecord {
-  const { experiment, bench, run, chronicle } = concluded;
+  const { experiment, bench, run } = concluded;
   const record = {
-    format: chronicle.targetWaits.length > 0 || "clientsOnBoards" in run || "allowNetwork" in bench ? 4 : 1,
+    format: hasContentOfFormat4(concluded) ? 4 : 1,
     experiment: experiment.name,
     bench: bench.name,
     experimentFile: basename(files.experimentFile.name),

@@ -6,7 +6,7 @@ import type { BenchKind } from "../bench.ts";
 import { forEmulatedBoards } from "../benches/qemu/emulation.ts";
 import { systemProblems } from "../benches/system-limits.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
-import { problems, workloadProblem } from "../experiment/feasibility/problems.ts";
+import { problems, settingsProblem } from "../experiment/feasibility/problems.ts";
 import { preferNames } from "../experiment/file/target.ts";
 import type { Experiment } from "../experiment/model.ts";
 import { withReplication } from "../experiment/replication.ts";
@@ -38,9 +38,9 @@ export function prepare(
   const benchFile = benchFileOf(written);
   const bench = parseBench(benchFile.text, benchFile.name, benchFile);
   const experiment = withReplication(preferNames(written, bench), replication);
-  const workload = workloadProblem(experiment, kind);
+  const settings = settingsProblem(experiment, kind);
   const found = [
-    ...(workload === null ? [] : [{ line: 1, message: workload }]),
+    ...(settings === null ? [] : [{ line: 1, message: settings }]),
     ...problems(experiment, bench, kind).filter(({ isWiring }) => !(dryRun && isWiring)),
     ...experiment.faults.flatMap(({ fault, line }) =>
       systemProblems(fault, kind).map((message) => ({ line, message })),

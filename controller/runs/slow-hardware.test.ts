@@ -4,7 +4,7 @@ import { type Bench, parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
-import { problems, workloadProblem } from "../experiment/feasibility/problems.ts";
+import { problems, settingsProblem } from "../experiment/feasibility/problems.ts";
 import type { Experiment } from "../experiment/model.ts";
 import { simulate } from "../experiment/simulate.ts";
 import { readyExperiment, readyExperimentNames } from "../ready.ts";
@@ -36,7 +36,7 @@ describe("a simulated bench with realistic delays", () => {
   const names = isThorough ? readyExperimentNames() : ["cut-leader", "flapping-cable", "power-cut-all"];
   const cases = names.flatMap((name) => {
     const experiment = ready(name);
-    if (workloadProblem(experiment, "rack") !== null) return [];
+    if (settingsProblem(experiment, "rack") !== null) return [];
     const bench = racks.find((each) => problems(experiment, each, "rack").length === 0);
     return bench === undefined ? [] : [{ name, on: bench.name, experiment, bench }];
   });

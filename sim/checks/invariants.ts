@@ -18,16 +18,16 @@ import {
   type Term,
 } from "../../device/raft/index.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
-import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { PeerMessage, Reply, Request } from "../../device/transport/protocol.ts";
 import { checkCarelessReply } from "../cluster/careless-client.ts";
 import type { SimBoard } from "../cluster/sim-board.ts";
+import type { WorldSettings } from "../cluster/world-settings.ts";
 import { AnswerChecks, checkReply } from "./answer-checks.ts";
 import { CommitChecks } from "./commit-checks.ts";
 import { situationsAtElection } from "./election-situations.ts";
 import { checkKind, FetchChecks } from "./fetch-checks.ts";
 import { HeartbeatChecks } from "./heartbeat-checks.ts";
-import type { LimitWatch, WatchLimits } from "./limit-watch.ts";
+import type { LimitWatch } from "./limit-watch.ts";
 import { LogChecks } from "./log-checks.ts";
 import { LogMirror } from "./log-mirror.ts";
 import { checkMemberChange } from "./member-change-checks.ts";
@@ -58,21 +58,22 @@ export class Invariants {
   readonly #heartbeats: HeartbeatChecks;
   readonly #limits: LimitWatch | undefined;
   readonly #leadershipTransfers: TransferChecks;
-  readonly #resignations: ResignationChecks;
+  /** `null` for the paper's Raft, whose leaders do not resign. */
+  readonly #resignations: ResignationChecks | null;
   readonly #fetches: FetchChecks;
   readonly #snapshotTransfers = new SnapshotChecks();
   #violation: Violation | null = null;
 
   constructor(
     founders: readonly string[],
-    { replica: options, watchLimits }: { readonly replica: ReplicaOptions; readonly watchLimits?: WatchLimits },
+    { replica: options, watchLimits, isPaper = false }: Pick<WorldSettings, "replica" | "watchLimits" | "isPaper">,
     boards: () => readonly SimBoard[],
     nowUs: () => number,
   ) {
     this.#heartbeats = new HeartbeatChecks(options.raft);
     this.#limits = watchLimits?.(options.raft, this.situations);
     this.#leadershipTransfers = new TransferChecks(options.raft);
-    this.#resignations = new ResignationChecks(options.raft);
+    this.#resignations = isPaper ? null : new ResignationChecks(options.raft);
     this.#fetches = new FetchChecks(options.raft);
     this.#replication = options.raft.replication;
     this.#leaseReads = options.raft.leaseReads;
@@ -186,7 +187,7 @@ export class Invariants {
       this.#limits?.sent(message, raft);
       if (startedRoundOf(message) > 0) {
         this.#reportIfBroken(board, this.#leadershipTransfers.heartbeatSent(raft, clockUs));
-        this.#reportIfBroken(board, this.#resignations.roundSent(raft, clockUs));
+        this.#reportIfBroken(board, this.#resignations?.roundSent(raft, clockUs) ?? null);
       }
       this.#reportIfBroken(board, this.#fetches.sent(message, clockUs));
     }
@@ -209,7 +210,7 @@ export class Invariants {
       this.#fetches.received(message);
     }
     this.#votes.received(message);
-    this.#resignations.received(message);
+    this.#resignations?.received(message);
   }
 
   saving(board: SimBoard, save: Save): void {
@@ -220,7 +221,7 @@ export class Invariants {
       this.#reportIfBroken(board, this.#votes.saving(member, raft.term, raft.votedFor, log));
     }
     this.#commits.saving(save);
-    this.#resignations.saving(save.entries);
+    this.#resignations?.saving(save.entries);
     for (const part of save.parts) this.#snapshotTransfers.saving(part);
     this.#reportIfBroken(board, this.#logs.saving(member, save, raft));
   }

@@ -16,6 +16,8 @@ export type SimClientSettings = {
   readonly workload: Workload;
   /** The maximum number of pending operations. Each is of another process in the history. */
   readonly pendingMax: number;
+  /** A session that needs no entry in the log. Without one, the client registers. */
+  readonly session?: number | undefined;
   readonly publish: (request: Request) => void;
   readonly record: (event: HistoryEvent) => void;
 };
@@ -64,6 +66,7 @@ export class SimClient {
     this.#client = createClient({
       name,
       random,
+      session: settings.session,
       options: {
         deadlineUs: workload.timeoutUs,
         attemptTimeoutUs: workload.retryAfterUs,

@@ -34,6 +34,8 @@ export type WorldSettings = {
   readonly pendingPerClientMax?: number;
   /** The rules of the boards. Default: `lawful`, the correct ones. */
   readonly laws?: Laws;
+  /** Whether the rules of `paper.ts` replace some of these. Default: false. */
+  readonly isPaper?: boolean;
   /** Whether the run ends at the first violation. Default: true. If false, clients can observe the consequences. */
   readonly stopsAtViolation?: boolean;
   /** Also sends some linearizable reads to a follower (§6.4). */

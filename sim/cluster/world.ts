@@ -19,6 +19,7 @@ import { BoardWiring, besideVia, viaBase, type WorldPayloads } from "./board-wir
 import { Inbound } from "./inbound.ts";
 import { LostDisks } from "./lost-disks.ts";
 import { Operator } from "./operator.ts";
+import { firstUnloggedSession, paperSettingsOf } from "./paper.ts";
 import { RunningServices } from "./running-services.ts";
 import type { SimBoard } from "./sim-board.ts";
 import { SimClient, type SimClientSettings } from "./sim-client.ts";
@@ -57,7 +58,8 @@ export class World {
   #spareClient: SimClient | null = null;
 
   /** Creates a bench with empty disks and without power. Call `powerOn` to start it. */
-  constructor(settings: WorldSettings) {
+  constructor(given: WorldSettings) {
+    const settings = given.isPaper === true ? paperSettingsOf(given) : given;
     const { bench, seed, workload } = settings;
     const random = createRandom(seed);
     this.#settings = settings;
@@ -343,6 +345,7 @@ export class World {
       queue: this.queue,
       workload: this.#settings.workload,
       pendingMax: pendingMax ?? this.#settings.pendingPerClientMax ?? 1,
+      session: this.#settings.isPaper === true ? firstUnloggedSession + index : undefined,
       publish: (request) => this.network.publishRequest(this.boards.length + index, request),
       record: (event) => this.#settings.record?.(event),
     };

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { problems, workloadProblem } from "../../experiment/feasibility/problems.ts";
+import { problems, settingsProblem } from "../../experiment/feasibility/problems.ts";
 import { readyExperiment, readyExperimentNames } from "../../ready.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
 import { runUntilValid } from "../runs.fixture.ts";
@@ -67,7 +67,7 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
   it("accepts these ready experiments", () => {
     const isAccepted = (name: string): boolean => {
       const experiment = parseExperiment(readyExperiment(name)?.text ?? "", name);
-      return workloadProblem(experiment, "rack") === null && problems(experiment, rack.bench, "rack").length === 0;
+      return settingsProblem(experiment, "rack") === null && problems(experiment, rack.bench, "rack").length === 0;
     };
     expect(readyExperimentNames().filter(isAccepted).toSorted()).toEqual([...accepted, withOtherSettings].toSorted());
   });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { problems, workloadProblem } from "../../experiment/feasibility/problems.ts";
+import { problems, settingsProblem } from "../../experiment/feasibility/problems.ts";
 import { readyBench, readyBenchNames, readyExperiment, readyExperimentNames } from "../../ready.ts";
 import { createTestShell } from "../../shell.fixture.ts";
 
@@ -171,7 +171,7 @@ describe("adrift run --dry-run", () => {
         .flatMap((rack) => {
           const bench = parseBench(readyBench(rack)?.text ?? "", rack);
           const found = problems(experiment, bench, "rack");
-          if (workloadProblem(experiment, "rack") !== null || found.some(({ isWiring }) => !isWiring)) return [];
+          if (settingsProblem(experiment, "rack") !== null || found.some(({ isWiring }) => !isWiring)) return [];
           return [`${name} on ${rack}: ${found.length > 0 ? "impossible" : "possible"}`];
         });
     });

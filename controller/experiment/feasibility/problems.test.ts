@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { BenchKind } from "../../bench.ts";
 import { parseExperiment } from "../experiment.ts";
-import { limitations, problems, workloadProblem } from "./problems.ts";
+import { limitations, problems, settingsProblem } from "./problems.ts";
 
 const relays = `
 boards:
@@ -124,14 +124,14 @@ describe("clients that share a lock", () => {
     const locks = (fault = "") =>
       parseExperiment(`duration: 1h\nworkload: { kind: lock }\nfaults: [${fault}]`, "tried.yaml");
     const powerCut = locks("{ fault: power-cut, target: holder, at: 1s, for: 1s }");
-    expect(workloadProblem(locks(), "rack")).toBeNull();
-    expect(workloadProblem(powerCut, "rack")).toMatch(/^On a rack with the fault "power-cut", no client can run/);
+    expect(settingsProblem(locks(), "rack")).toBeNull();
+    expect(settingsProblem(powerCut, "rack")).toMatch(/^On a rack with the fault "power-cut", no client can run/);
     const rack = parseBench("boards: [{ name: a, address: 10.0.0.1 }]", "bench.yaml");
     const pauses = ["30m", "31m"].map((time) => locks(`{ fault: pause, target: a, at: 1s, for: ${time} }`));
     expect(pauses.map((each) => problems(each, rack, "rack"))).toMatchObject([
       [],
       [{ message: expect.stringContaining("watchdog") }],
     ]);
-    expect(workloadProblem(powerCut, "netns")).toBeNull();
+    expect(settingsProblem(powerCut, "netns")).toBeNull();
   });
 });

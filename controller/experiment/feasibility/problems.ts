@@ -55,8 +55,11 @@ function whyNotBeside({ faults }: Pick<Experiment, "faults">, kind: BenchKind): 
     : null;
 }
 
-/** Why this kind of bench does not support the workload; `null` if it does. */
-export function workloadProblem(experiment: Experiment, kind: BenchKind): string | null {
+/** Why this kind of bench does not support the workload or the settings of Raft; `null` if it does. */
+export function settingsProblem(experiment: Experiment, kind: BenchKind): string | null {
+  if (experiment.raft.paper === true && kind !== "simulated") {
+    return `Only the simulator has the paper's Raft: use a simulated bench, or remove "paper" under "raft".`;
+  }
   const { workload } = experiment;
   const where = whyNotBeside(experiment, kind);
   if (workload.besideBoards !== true || where === null) return null;

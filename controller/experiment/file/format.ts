@@ -22,6 +22,7 @@ export function formatExperiment(experiment: Experiment): string {
     workload: formatWorkload(workload),
     raft: {
       ...(raft.replication === undefined ? {} : { replication: raft.replication }),
+      ...(raft.paper && { paper: true }),
       leaseReads,
       ...(leaseReads && clockDriftPpmMax !== null ? { clockDriftPercentMax: percent(clockDriftPpmMax) } : {}),
       ...(snapshotAfterEntries === null ? {} : { snapshotAfterEntries }),

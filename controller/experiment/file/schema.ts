@@ -104,6 +104,9 @@ const workload = z.strictObject({
 
 const raft = z.strictObject({
   replication: replication.optional(),
+  paper: flag
+    .optional()
+    .describe("Raft as in the paper: no pre-vote, no resignation of leaders, no entries for sessions. Only simulated"),
   leaseReads: flag.optional().describe("Let the leader answer lease reads by its own clock"),
   clockDriftPercentMax: number(0, 99).optional().describe("With lease reads: the largest clock drift to allow for"),
   snapshotAfterEntries: wholeNumber(1, 1_000_000)

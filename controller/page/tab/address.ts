@@ -20,6 +20,8 @@ export type RunAddress = {
   readonly electionMs: number | null;
   /** `null`: as the experiment or the bench sets it. */
   readonly replication: Replication | null;
+  /** `raft=paper`. Left out: as the experiment sets it. */
+  readonly paper?: boolean;
   readonly mutant: string | null;
   readonly acts: readonly Act[];
 };
@@ -70,6 +72,7 @@ function formatRun(run: RunAddress, view: readonly string[]): string {
     ...(isNew ? [`seed=${seed}`] : []),
     ...(isNew && electionMs !== null ? [`election=${electionMs}`] : []),
     ...(isNew && replication !== null ? [`replication=${replication}`] : []),
+    ...(isNew && run.paper === true ? ["raft=paper"] : []),
     ...(mutant === null ? [] : [`mutant=${mutant}`]),
     ...(acts.length === 0 ? [] : [`do=${acts.map(formatAct).join(",")}`]),
     ...view,
@@ -115,6 +118,7 @@ function parseRun(text: string, usual: RunAddress): RunAddress | null {
     seed: Number.isSafeInteger(seed) && seed >= 0 ? seed : usual.seed,
     electionMs: parseElection(words.get("election")),
     replication: parseReplication(words.get("replication")),
+    ...(words.get("raft") === "paper" && { paper: true }),
     mutant: words.get("mutant"),
     acts: parseActs(query),
   };

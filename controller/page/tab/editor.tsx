@@ -3,6 +3,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../../../device/errors.ts";
 import type { Experiment } from "../../experiment/model.ts";
+import { withPaper } from "../../experiment/paper.ts";
 import { withReplication } from "../../experiment/replication.ts";
 import type { EditorProgram } from "../editor/program.ts";
 import { Dialog } from "./dialog.tsx";
@@ -58,8 +59,9 @@ export function Editor({ player, branch }: RunProps) {
           onClick={() => {
             if (experiment === null) return;
             player.ui.dialog(null);
-            // The replication chosen on the page stays, unless the text names one.
-            const next = withReplication(experiment, experiment.raft.replication ?? shown.raft.replication);
+            // The choices made on the page stay, unless the text makes them.
+            const { replication, paper } = { ...shown.raft, ...experiment.raft };
+            const next = withPaper(withReplication(experiment, replication), paper);
             setDraft({ ...draft, shown: next });
             player.open({ ...branch.run, experiment: next, acts: [] }, null);
           }}

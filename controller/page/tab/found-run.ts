@@ -1,5 +1,6 @@
 /** Converts between addresses and runs. */
 
+import { withPaper } from "../../experiment/paper.ts";
 import { withReplication } from "../../experiment/replication.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 import type { RunAddress } from "./address.ts";
@@ -26,7 +27,7 @@ export function findRun(address: RunAddress, ready: Ready): FoundRun {
   const bench = benches.find(({ name }) => name === address.bench) ?? benches[0];
   const named = experiments.find(({ name }) => name === address.experiment) ?? experiments[0];
   if (bench === undefined || named === undefined) throw new Error("The page contains no bench or no experiment.");
-  const experiment = withReplication(named, address.replication ?? undefined);
+  const experiment = withPaper(withReplication(named, address.replication ?? undefined), address.paper);
   const timed = electionMs === null ? bench : withElectionTimeout(bench, electionMs);
   const conditions = ready.conditions?.[experiment.name];
   return { run: { bench: timed, experiment, seed, mutant, acts, ...(conditions && { conditions }) }, film: null };
@@ -46,6 +47,7 @@ export function addressOf({ bench, experiment, name, seed, mutant, acts }: RunDe
     acts,
     electionMs: isOwn ? null : electionMinMs,
     replication: experiment.raft.replication ?? null,
+    ...(experiment.raft.paper && { paper: true }),
   };
 }
 

@@ -18,7 +18,7 @@ export type Ready = {
   /** By the name of an experiment from a campaign: the conditions under which it runs. */
   readonly conditions?: { readonly [Name in string]?: Conditions | undefined };
   /** The rules that can be broken, and what follows from that. */
-  readonly mutants: readonly { readonly name: string; readonly consequence: string }[];
+  readonly mutants: readonly { readonly name: string; readonly consequence: string; readonly service?: string }[];
   /** The stored runs that the page contains: none, one, or two to compare. */
   readonly contained: readonly FoundRun[];
 };
@@ -31,6 +31,7 @@ export type OpenRun = (choice: {
   readonly mutant?: string | null;
   readonly electionMs?: number;
   readonly replication?: Replication | null;
+  readonly paper?: boolean;
 }) => void;
 
 /** Reads what the page offers. Benches and experiments of contained runs come first, since an address may name them. */

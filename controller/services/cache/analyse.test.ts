@@ -6,7 +6,7 @@ import { Chronicler } from "../../analysis/chronicler.ts";
 import { type ConcludedRun, concludeRun, lostAnswersOf } from "../../analysis/conclude.ts";
 import { judgeAny } from "../../check/any-verdict.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { limitations, workloadProblem } from "../../experiment/feasibility/problems.ts";
+import { limitations, settingsProblem } from "../../experiment/feasibility/problems.ts";
 import { formatExperiment } from "../../experiment/file/format.ts";
 import { simulate } from "../../experiment/simulate.ts";
 import { summaryOf } from "../../page/film/summary.ts";
@@ -122,9 +122,9 @@ describe("the workload in a file", () => {
   });
 
   it("runs on emulated boards with its clients on the controller, unless it insists on the boards", () => {
-    expect(workloadProblem(parse(majority), "qemu")).toBeNull();
+    expect(settingsProblem(parse(majority), "qemu")).toBeNull();
     expect(limitations(parse(majority), "qemu").join()).toContain("the clients run on this machine");
-    expect(workloadProblem(parse(majority.replace("clients: 3", "besideBoards: true")), "qemu")).not.toBeNull();
+    expect(settingsProblem(parse(majority.replace("clients: 3", "besideBoards: true")), "qemu")).not.toBeNull();
   });
 
   it.each([

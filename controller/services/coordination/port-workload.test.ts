@@ -3,7 +3,7 @@ import { parseBench } from "../../../hardware/bench.ts";
 import { mutants } from "../../../sim/mutants.ts";
 import { checkHistory } from "../../check/check-events.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { workloadProblem } from "../../experiment/feasibility/problems.ts";
+import { settingsProblem } from "../../experiment/feasibility/problems.ts";
 import { formatExperiment } from "../../experiment/file/format.ts";
 import type { SimulationSettings } from "../../experiment/session.ts";
 import { simulate } from "../../experiment/simulate.ts";
@@ -63,8 +63,8 @@ faults: [{ fault: cut, target: a follower, at: 2s, every: 1500ms, for: 700ms, ti
   });
 
   it("runs on emulated boards unless the clients are beside the boards", () => {
-    expect(workloadProblem(parse(ready), "qemu")).toContain('write "besideBoards: false"');
-    expect(workloadProblem(parse(ready.replace("besideBoards: true", "besideBoards: false")), "qemu")).toBeNull();
+    expect(settingsProblem(parse(ready), "qemu")).toContain('write "besideBoards: false"');
+    expect(settingsProblem(parse(ready.replace("besideBoards: true", "besideBoards: false")), "qemu")).toBeNull();
   });
 
   it.each([

@@ -16,6 +16,7 @@ const aspects: readonly ((run: RunDescription, other: RunDescription) => string)
   ({ experiment }) => experiment.name,
   ({ bench }) => bench.name,
   ({ experiment, bench }) => replicationTexts[replicationOf(experiment, bench)],
+  ({ experiment }) => (experiment.raft.paper ? "the paper's Raft" : "with pre-vote and resignation"),
   ({ mutant }) => (mutant === null ? "all rules followed" : `broken rule: ${mutant}`),
   ({ bench: { timing } }) => `elections after ${timing.electionMinMs} ms`,
   (run, other) => ownActs(run, other) || (ownActs(other, run) && "without that"),

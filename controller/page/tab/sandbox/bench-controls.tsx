@@ -16,6 +16,8 @@ export function BenchControls(props: BenchControlsProps) {
   const { bench, experiment } = branch.run;
   const { length } = bench.boards;
   const isLive = player.live !== null;
+  const { raft, workload } = (player.run ?? branch.run).experiment;
+  const whyFixedRaft = isLive ? "Only the simulator has it." : raft.leaseReads ? "Lease reads are unsafe in it." : null;
   const open: typeof onOpen = (choice) => {
     onNote(null);
     onOpen(choice);
@@ -52,10 +54,21 @@ export function BenchControls(props: BenchControlsProps) {
         <input
           type="checkbox"
           disabled={isLive}
-          checked={(player.run ?? branch.run).experiment.workload.clients > 0}
+          checked={workload.clients > 0}
           onChange={({ currentTarget }) => open({ experiment: currentTarget.checked ? "free" : "quiet" })}
         />{" "}
         other clients
+      </label>
+      <label
+        title={whyFixedRaft ?? "No pre-vote, no resignation of leaders, no entries for sessions. Starts a new run"}
+      >
+        <input
+          type="checkbox"
+          disabled={whyFixedRaft !== null}
+          checked={raft.paper === true}
+          onChange={({ currentTarget }) => open({ paper: currentTarget.checked })}
+        />{" "}
+        paper's Raft
       </label>
     </div>
   );

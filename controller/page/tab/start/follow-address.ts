@@ -7,6 +7,7 @@ import { withExtras } from "../extras.ts";
 import { hasRunOf } from "../found-run.ts";
 import type { Player } from "../player.ts";
 import type { FoundRun, Ready } from "../ready.ts";
+import { sandboxSeed } from "../sandbox/split.ts";
 import { openStory } from "../stories/loader.tsx";
 import picture from "./first-picture.json" with { type: "json" };
 
@@ -57,14 +58,15 @@ function visit(hash: string, navigation: Navigation): void {
   if (wanted === links.play) player.isPlaying.value = true;
   // The run is still there, with its branches and edits.
   if (isReturn) return;
-  if (wanted === links.play) open({ ...usualAddress, experiment: "quiet", spanUs: playSpanUs });
+  if (wanted === links.play) open({ ...usualAddress, ...sandbox });
   else if (wanted === links.election) showElection(navigation);
   else if (wanted === links.kept && contained !== undefined) show(contained, null, beside);
   else open(address);
 }
 
 const screens: { readonly [Hash in string]?: ScreenName } = { [links.start]: "start", [links.gallery]: "gallery" };
-const playSpanUs = 3_200_000;
+/** A bench that can split in any way. */
+const sandbox = { bench: "boards-5", experiment: "quiet", seed: sandboxSeed, spanUs: 3_200_000 } as const;
 
 /** Opens the run of the first screen's picture, and explains its election when the film has arrived. */
 function showElection({ player, open }: Navigation): void {
