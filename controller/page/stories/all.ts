@@ -7,17 +7,21 @@ import { election } from "./election.ts";
 import { acks } from "./event-log/acks.ts";
 import { figure8 } from "./figure-8.ts";
 import type { StoryId } from "./list.ts";
+import { preVote } from "./pre-vote.ts";
 import { pull } from "./pull.ts";
 import { split } from "./split.ts";
+import { splitVote } from "./split-vote.ts";
 import type { Story } from "./story.ts";
 import { write } from "./write.ts";
 
 export const stories: Readonly<Record<StoryId, Story>> = {
   copies,
   election,
+  "split-vote": splitVote,
   write,
   split,
   "figure-8": figure8,
+  "pre-vote": preVote,
   lock,
   cache,
   acks,

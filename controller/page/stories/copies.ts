@@ -21,6 +21,7 @@ export const copies: Story = {
     one: {
       bench: "one-board",
       experiment: "quiet",
+      paper: true,
       seed: 1,
       untilUs: 5 * second,
       acts: [
@@ -32,6 +33,7 @@ export const copies: Story = {
     three: {
       bench: "three-boards",
       experiment: "quiet",
+      paper: true,
       seed: 1,
       untilUs: 12 * second,
       acts: [
@@ -151,7 +153,7 @@ export const copies: Story = {
     },
     {
       title: "This is Raft",
-      text: "Copies, one leader, and a majority for every decision: this is Raft. But what if the leader itself fails?",
+      text: "Copies, one leader, and a majority for every decision: this is Raft, as its paper describes it. But what if the leader itself fails?",
     },
   ],
 };

@@ -25,9 +25,9 @@ const first = (run: Scene): string =>
     "candidate",
   );
 /** The boards whose yes has reached it. */
-const supporters = (run: Scene, kind: "preVote" | "vote"): readonly string[] =>
+const supporters = (run: Scene): readonly string[] =>
   run
-    .messages({ kind, to: first(run), isGranted: true, fate: "arrived" }, cutUs)
+    .messages({ kind: "vote", to: first(run), isGranted: true, fate: "arrived" }, cutUs)
     .flatMap(({ from, endUs }) => (endUs <= run.nowUs ? [from] : []));
 const follow = (run: Scene, leader: string, boards: readonly string[]): boolean =>
   boards.every((name) => name === leader || run.board(name).words === `follows ${leader}`);
@@ -37,7 +37,8 @@ export const election: Story = {
     only: {
       bench: "five-boards",
       experiment: "quiet",
-      seed: 6,
+      paper: true,
+      seed: 14,
       untilUs: 7_000_000,
       acts: [
         { atUs: cutUs, name: "cut", target: old },
@@ -57,7 +58,7 @@ export const election: Story = {
       title: "Heartbeats",
       at: ({ nowUs }) => nowUs + spansUs.heartbeats,
       text: ({ film }) =>
-        `Each board now leaves a line as time passes. Every ${film.bench.timing.heartbeatMs} ms the leader sends the others a small message, a heartbeat: “I am still here.”`,
+        `Each board now leaves a line as time passes. Every ${film.bench.timing.heartbeatMs} ms the leader sends the others a small message, a heartbeat: “I am still here.” (In the paper it is a list of new entries that is empty; here it is a message of its own.)`,
       claims: (run) => ({
         "heartbeats arrive": others(run).every(
           (to) => run.messages({ kind: "heartbeat", from: old, to }, run.nowUs - spansUs.heartbeats).length >= 3,
@@ -112,20 +113,11 @@ export const election: Story = {
       focus: (run) => [first(run)],
     },
     {
-      title: "A trial question",
-      at: (run) => run.when((now) => now.board(first(now)).term === 2),
-      from: timeoutUs,
-      text: (run) =>
-        `In slow motion: ${first(run)} first checks its chances, a step called pre-vote. Boards that also miss the leader answer yes: the dotted arrows.`,
-      claims: (run) => ({ "two say yes": supporters(run, "preVote").length >= 2 }),
-      show: ["strip", "boards"],
-      messages: ["preVote"],
-    },
-    {
       title: "A new term",
       at: (run) => run.when((now) => others(now).every((name) => now.board(name).term === 2)),
+      from: timeoutUs,
       text: (run) =>
-        `Now the real election. Each election has a number, its term, shown in the circles: ${first(run)} starts term 2, votes for itself, and asks the others for their votes.`,
+        `Each election has a number, its term, shown in the circles. In slow motion: ${first(run)} starts term 2, votes for itself, and asks the others for their votes.`,
       claims: (run) => ({ "the old term is 1": run.board(old).term === 1 }),
       show: ["strip", "boards", "terms"],
       spanUs: spansUs.votes / 2,
@@ -137,13 +129,13 @@ export const election: Story = {
         question: (run) => `How many votes does ${first(run)} need to win, its own included?`,
         choices: [2, 3, 4, 5].map((votes) => ({
           text: `${votes} of 5`,
-          happens: (run) => supporters(run, "vote").length + 1 === votes,
+          happens: (run) => supporters(run).length + 1 === votes,
         })),
       },
       at: electedUs,
       text: (run) =>
-        `${supporters(run, "vote").toSorted().join(" and ")} vote for ${run.leader}. With its own vote that is 3 of 5, a majority: it leads, without waiting for the rest.`,
-      claims: (run) => ({ "it has three votes": supporters(run, "vote").length === 2 }),
+        `${supporters(run).toSorted().join(" and ")} vote for ${run.leader}. With its own vote that is 3 of 5, a majority: it leads, without waiting for the rest.`,
+      claims: (run) => ({ "it has three votes": supporters(run).length === 2 }),
       spanUs: spansUs.votes,
       messages: ["vote"],
     },
@@ -168,13 +160,15 @@ export const election: Story = {
             happens: (run) => run.board(old).state === "leader" && run.board(old).term === 1,
           },
           { text: "It elects itself again", happens: (run) => run.board(old).term > 1 },
-          { text: "It gives up, and cannot win", happens: (run) => run.board(old).words === "asks in vain" },
+          { text: "It gives up", happens: (run) => run.board(old).state !== "leader" },
         ],
       },
       at: () => healUs - 100_000,
-      text: `No board answers ${old}, so it stops leading. It asks for votes, but alone it is 1 of 5: no majority.`,
-      claims: (run) => ({ "it asks": run.messages({ kind: "preVote", from: old, fate: "lost" }, cutUs).length > 0 }),
+      text: `${old} knows of no newer term, so it still believes that it leads. That does no harm: alone it is 1 of 5, and can decide nothing without a majority.`,
+      claims: (run) => ({ "two boards lead": run.boardsThatAre("leader").length === 2 }),
       spanUs: 1_200_000,
+      messages: ["heartbeat"],
+      hidesReplies: true,
       focus: [old],
     },
     {

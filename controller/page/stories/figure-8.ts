@@ -16,6 +16,7 @@ const storedUs = 30_000;
 const untilTerm3: StoryRun = {
   bench: "two-and-three",
   experiment: "one-entry-at-a-time",
+  paper: true,
   seed: 1,
   acts: [
     { atUs: 100_000, name: "timeOut", target: "pi-1" },

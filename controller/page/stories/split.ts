@@ -18,6 +18,7 @@ export const split: Story = {
     only: {
       bench: "two-and-three",
       experiment: "quiet",
+      paper: true,
       seed: 1,
       untilUs: 9_000_000,
       acts: [
@@ -130,10 +131,10 @@ export const split: Story = {
     {
       title: "No answer",
       at: (run) => run.nextAnswer('write x "2"').toUs,
-      text: "Your write of x = 2 times out, without an answer. pi-1 has stopped leading because too few boards answered it, and asks in vain for votes: two cannot elect a leader.",
+      text: "Your write of x = 2 times out, without an answer. pi-1 still believes that it leads term 1, and goes on sending the entry. That does no harm, because it can commit nothing.",
       claims: (now) => ({
         "the outcome is unknown": now.lastAnswer().outcome === "unknown",
-        "only pi-4 leads": are(now.boardsThatAre("leader"), "pi-4"),
+        "both lead": are(now.boardsThatAre("leader"), "pi-1", "pi-4"),
       }),
       focus: two,
     },

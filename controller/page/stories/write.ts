@@ -13,6 +13,7 @@ export const write: Story = {
     only: {
       bench: "five-boards",
       experiment: "quiet",
+      paper: true,
       seed: 1,
       untilUs: 6_000_000,
       acts: [
@@ -30,10 +31,10 @@ export const write: Story = {
     {
       title: "The log",
       at: (run) => run.nextAct("writeAt").atUs - 1,
-      text: "Each board keeps a log: a numbered list of entries, one for each change. The first two are only housekeeping: pi-1 became the leader, and you said hello as a client.",
+      text: "Each board keeps a log: a numbered list of entries, one for each change. The first one is empty: a new leader adds it. That is an extension of the basic rules, from section 8 of the paper.",
       claims: (now) => ({
         "pi-1 leads": now.leader === "pi-1",
-        "all boards have two entries": areLogsSettled(now) && entriesOf(now, "pi-1").length === 2,
+        "all boards have one entry": areLogsSettled(now) && entriesOf(now, "pi-1").length === 1,
       }),
       show: ["logs", "boards", "client"],
       without: beforeCommits,
