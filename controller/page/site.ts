@@ -142,7 +142,7 @@ export function readOffered(): { readonly benches: readonly Bench[]; readonly ex
 }
 
 function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
-  const brokenRules = mutants.map(({ name, consequence }) => ({ name, consequence }));
+  const brokenRules = mutants.map(({ name, consequence, service }) => ({ name, consequence, service }));
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

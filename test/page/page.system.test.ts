@@ -365,9 +365,11 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   test("given any run, when the user breaks a rule, then a run that fails is opened, also from its address", async () => {
     const page = await open(`${address}#play`);
     await button(page, "break a rule").click();
-    await button(page, /takes-half-for-a-majority: wrong answer$/).click();
+    await page.getByText(/^Raft \(\d+\)$/).click();
+    await button(page, /counts-itself-before-durable: wrong answer$/).click();
     await headline(page, "wrong answer").waitFor();
     await button(page, "break a rule").click();
+    await page.getByText("The coordination service").click();
     await button(page, /keeps-half-a-multi: broken invariant$/).click();
     await headline(page, "a multi takes effect completely or not at all").waitFor();
     await expect.poll(() => page.url()).toContain("mutant=keeps-half-a-multi");
@@ -384,7 +386,8 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await page.route("**/whole-worker.js", () => undefined);
     await button(page, "break a rule").click();
     const dialog = page.getByRole("dialog");
-    await dialog.getByRole("listitem").getByRole("button").first().click();
+    await dialog.getByText("The cache service").click();
+    await button(page, /answers-before-the-log/).click();
     await dialog.getByRole("status").waitFor();
     await page.keyboard.press("Escape");
     await button(page, "break a rule").click();

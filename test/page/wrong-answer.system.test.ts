@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
-import { button, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
 
 describe.skipIf(lacksBrowser)("the explanation of a wrong answer in a browser", () => {
@@ -22,6 +22,31 @@ describe.skipIf(lacksBrowser)("the explanation of a wrong answer in a browser", 
       const [strip, sentences] = [await page.locator(".strip").boundingBox(), await panel.boundingBox()];
       expect(sentences?.y).toBeGreaterThanOrEqual((strip?.y ?? 0) + (strip?.height ?? 0));
       await (await barrierFinder(page))("the explanation");
+      expect(errors).toEqual([]);
+    } finally {
+      await browser.close();
+      await server.close();
+    }
+  });
+
+  test("given a rule of Raft, then a switch shows its run with the rule broken and intact, also from its address", async () => {
+    const [browser, server] = await Promise.all([launchBrowser(), readSite(null).then((site) => servePage(site, 0))]);
+    try {
+      const errors: string[] = [];
+      const page = await visit(browser, `http://127.0.0.1:${server.port}/#play`, errors);
+      const findBarriers = await barrierFinder(page);
+      await button(page, "break a rule").click();
+      await button(page, "A board votes only once in each term.").click();
+      await headline(page, "pi-2 gives you a wrong answer").waitFor();
+      await button(page, "What went wrong?").click();
+      await button(page, /although it had voted for pi-1/).waitFor();
+      await findBarriers("a broken rule");
+      await button(page, "Rule intact").click();
+      await page.getByRole("heading", { name: "Valid so far" }).waitFor();
+      await page.waitForURL(({ hash }) => hash.includes("timeOut") && !hash.includes("mutant"));
+      await page.reload();
+      await button(page, "Rule broken").press("Enter");
+      await headline(page, "pi-2 gives you a wrong answer").waitFor();
       expect(errors).toEqual([]);
     } finally {
       await browser.close();

@@ -43,7 +43,7 @@ export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
             <Stage player={player} branch={branch}>
               {!player.isRecorded.value && <Sandbox player={player} branch={branch} ready={ready} onOpen={onOpen} />}
             </Stage>
-            {WrongAnswer !== undefined && <WrongAnswer key={branch.run} player={player} branch={branch} />}
+            {WrongAnswer !== undefined && <WrongAnswer player={player} branch={branch} ready={ready} />}
           </>
         ))}
       {branch !== null && Dialogs !== undefined && (

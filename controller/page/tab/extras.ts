@@ -12,13 +12,13 @@ import type { pickEvent } from "./cause/pick.ts";
 import type { withExposingExperiments } from "./failing-runs.ts";
 import type { followBench } from "./follow-bench.ts";
 import { loadScript, loadStyle } from "./load-script.ts";
-import type { LogViewProps } from "./log-view/view.tsx";
 import type { drawMessageTexts } from "./message-texts.ts";
 import type { Player } from "./player.ts";
-import type { PageProps, RunProps } from "./props.ts";
+import type { PageProps } from "./props.ts";
 import type { PanelProps } from "./services/service-panel.ts";
 import type { planSide } from "./sides.ts";
 import type { ScreenProps } from "./start/screen.tsx";
+import type { LogsWithTrafficProps } from "./travel/logs-with-traffic.tsx";
 
 /** What the script offers. */
 export type Extras = {
@@ -33,9 +33,9 @@ export type Extras = {
   readonly followBench: typeof followBench;
   readonly drawExplanation: typeof drawExplanation;
   readonly drawMessageTexts: typeof drawMessageTexts;
-  readonly WrongAnswer: preact.FunctionComponent<RunProps>;
+  readonly WrongAnswer: preact.FunctionComponent<Omit<PageProps, "onOpen">>;
   readonly Comparison: preact.FunctionComponent<ComparisonProps>;
-  readonly LogView: preact.FunctionComponent<LogViewProps>;
+  readonly LogsWithTraffic: preact.FunctionComponent<LogsWithTrafficProps>;
   readonly Panel: preact.FunctionComponent<PanelProps>;
 };
 

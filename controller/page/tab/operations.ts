@@ -115,7 +115,7 @@ export function drawContradiction(drawing: Drawing, { operations }: FilmContradi
     canvas.textAlign = "center";
     canvas.fillStyle = theme.paper;
     canvas.fillText(String(place + 1), at, y + fontSize * 0.32);
-    const text = `${operation.client}: ${operation.text}`;
+    const text = operation.client === "you" ? operation.text : `${operation.client}: ${operation.text}`;
     const textWidth = canvas.measureText(text).width;
     const isLeft = at + discRadius + 8 + textWidth > width - 30;
     const left = isLeft ? at - discRadius - 8 - textWidth : at + discRadius + 8;

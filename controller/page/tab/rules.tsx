@@ -6,7 +6,9 @@ import { Dialog } from "./dialog.tsx";
 import { failingStarts, findFailingRun, type Progress } from "./failing-runs.ts";
 import type { FailingStart } from "./failing-start.ts";
 import type { PageProps } from "./props.ts";
-import { readOffered } from "./ready.ts";
+import { type Ready, readOffered } from "./ready.ts";
+import { type RaftRule, raftRules } from "./rules/raft-rules.ts";
+import { openRule } from "./rules/rule-run.ts";
 
 const noProgress: Progress = { tried: 0, isOver: false, run: null };
 /** How much time the strip shows before a failure. */
@@ -33,39 +35,67 @@ export function Rules({ player, branch, ready, onOpen }: PageProps) {
       player.open(now.run, null);
     });
   }, [wanted]);
+  const open = (rule: RaftRule): void => {
+    player.ui.dialog(null);
+    player.ui.view.value = "both";
+    openRule(player, rule, true, ready);
+  };
+  const itemOf = ({ name, consequence }: Ready["mutants"][number]) => {
+    const start = failingStarts.find(({ mutant }) => mutant === name);
+    if (start === undefined) return null;
+    return (
+      <li key={name}>
+        <button type="button" aria-pressed={wanted === start} onClick={() => setWanted(start)}>
+          {consequence.split("`").map((part, place) => (place % 2 === 0 ? part : <code key={place}>{part}</code>))}
+          <br />
+          <small>
+            {name}: {start.shows}
+          </small>
+        </button>
+        {wanted === start && <p role="status">{statusOf(progress)}</p>}
+      </li>
+    );
+  };
+  const others = ready.mutants.filter(({ name }) => raftRules.every(({ mutant }) => mutant !== name));
   return (
     <Dialog player={player} name="rules" title="Break a rule">
-      <p>
-        Choose a rule that the boards will not follow. The page simulates a run that exposes it, and stops at a client's
-        wrong answer or, if no experiment shows one, at the broken invariant.
-      </p>
-      <ul class="rules">
-        {branch.run.mutant !== null && (
-          <li>
-            <button
-              type="button"
-              onClick={() => {
-                player.ui.dialog(null);
-                onOpen({ mutant: null });
-              }}
-            >
-              <strong>Follow all rules again</strong>
+      <p>Choose a rule of Raft. Three boards will break it, and you will get a wrong answer.</p>
+      <ul class="rules first">
+        {raftRules.map((rule) => (
+          <li key={rule.mutant}>
+            <button type="button" onClick={() => open(rule)}>
+              {rule.text}
             </button>
-          </li>
-        )}
-        {failingStarts.map((start) => (
-          <li key={start.mutant}>
-            <button type="button" aria-pressed={wanted === start} onClick={() => setWanted(start)}>
-              {ready.mutants.find(({ name }) => name === start.mutant)?.consequence}
-              <br />
-              <small>
-                {start.mutant}: {start.shows}
-              </small>
-            </button>
-            {wanted === start && <p role="status">{statusOf(progress)}</p>}
           </li>
         ))}
       </ul>
+      {branch.run.mutant !== null && (
+        <p>
+          <button
+            type="button"
+            class="quiet"
+            onClick={() => {
+              player.ui.dialog(null);
+              onOpen({ mutant: null });
+            }}
+          >
+            Follow all rules again
+          </button>
+        </p>
+      )}
+      <h3>More to break</h3>
+      <p>These are listed by their damage. Their runs are larger, and stop where a client or a check notices it.</p>
+      {[...new Set(others.map(({ service }) => service))].map((group) => {
+        const members = others.filter(({ service }) => service === group);
+        return (
+          <details key={group ?? ""} class="rule-group">
+            <summary>
+              {group === undefined ? "Raft" : `The ${group.replaceAll("-", " ")} service`} ({members.length})
+            </summary>
+            <ul class="rules">{members.map(itemOf)}</ul>
+          </details>
+        );
+      })}
     </Dialog>
   );
 }

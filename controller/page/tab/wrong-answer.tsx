@@ -1,14 +1,36 @@
 /** The three sentences that explain a wrong answer or another failure. Each leads to its moment. */
 
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { type FailureExplanation, type Sentence, sentencesOf } from "../../failure-explanation.ts";
-import type { RunProps } from "./props.ts";
+import type { PageProps, RunProps } from "./props.ts";
+import { openRule, ruleOfRun } from "./rules/rule-run.ts";
+import { RuleSwitch } from "./rules/rule-switch.tsx";
 
 /** What is known so far. The cause takes longer, since the worker repeats the run to find it. */
 type Known = { readonly explanation: FailureExplanation | null; readonly isFinal: boolean };
 
+type SentencesProps = RunProps & { readonly startsClosed?: boolean };
+
+/** The row below the picture. For the run of a rule, it shows the rule first. */
+export function WrongAnswer({ player, branch, ready }: Omit<PageProps, "onOpen">) {
+  const rule = useMemo(() => ruleOfRun(branch.run, ready), [branch.run]);
+  const failure = <ReachedFailure key={branch.run} player={player} branch={branch} startsClosed={rule !== null} />;
+  if (rule === null) return failure;
+  return (
+    <div class="rule-run">
+      <RuleSwitch
+        rule={rule}
+        isBroken={branch.run.mutant !== null}
+        onSwitch={(isBroken) => openRule(player, rule, isBroken, ready)}
+      />
+      {failure}
+    </div>
+  );
+}
+
 /** Appears when the cursor reaches the failure, and stays when it goes back. Needs a new `key` for each run. */
-export function WrongAnswer({ player, branch }: RunProps) {
+function ReachedFailure(props: SentencesProps) {
+  const { player, branch } = props;
   const { contradiction, failure } = branch.film.summary;
   const failedUs = contradiction?.atUs ?? failure?.atUs;
   const [reachedUs, setReachedUs] = useState<number | null>(null);
@@ -16,13 +38,13 @@ export function WrongAnswer({ player, branch }: RunProps) {
   useEffect(() => {
     if (isReached) setReachedUs(failedUs);
   }, [isReached, failedUs]);
-  return reachedUs === failedUs ? <Sentences key={failedUs} player={player} branch={branch} /> : null;
+  return reachedUs === failedUs ? <Sentences key={failedUs} {...props} /> : null;
 }
 
 /** The explanation of a run whose film contains a failure, wherever the cursor is. */
-export function Sentences({ player, branch }: RunProps) {
+export function Sentences({ player, branch, startsClosed = false }: SentencesProps) {
   const { explanation, isFinal } = useExplanation({ player, branch });
-  const [isOpen, setOpen] = useState(true);
+  const [isOpen, setOpen] = useState(!startsClosed);
   if (explanation === null) return null;
   const nowUs = player.nowUs.value;
   const show = (atUs: number): void => {

@@ -1,0 +1,37 @@
+/** Converts between the rules of Raft and their runs. */
+
+import type { RunDescription } from "../../worker/protocol.ts";
+import { usualAddress } from "../address.ts";
+import { findRun } from "../found-run.ts";
+import type { Player } from "../player.ts";
+import type { Ready } from "../ready.ts";
+import { type RaftRule, raftRules } from "./raft-rules.ts";
+
+/** The run of a rule, with the paper's Raft. */
+export function runOfRule(rule: RaftRule, isBroken: boolean, ready: Ready): RunDescription {
+  const { experiment = "quiet", seed = 1, acts } = rule;
+  const mutant = isBroken ? rule.mutant : null;
+  return findRun({ ...usualAddress, bench: "boards-3", paper: true, experiment, seed, mutant, acts }, ready).run;
+}
+
+/** The rule whose run this is, broken or intact; `null` for any other run, also after an act of the user. */
+export function ruleOfRun(run: RunDescription, ready: Ready): RaftRule | null {
+  const keyOf = ({ bench, experiment, seed, mutant, acts }: RunDescription): string =>
+    JSON.stringify([bench, experiment, seed, mutant, acts]);
+  const isOf = (rule: RaftRule): boolean =>
+    rule.acts.length === run.acts.length && keyOf(runOfRule(rule, run.mutant !== null, ready)) === keyOf(run);
+  return raftRules.find(isOf) ?? null;
+}
+
+/** The moment at which both runs of a rule are shown: soon after the last read. */
+export function endUsOf({ acts }: RaftRule): number {
+  return (acts.at(-1)?.atUs ?? 0) + 300_000;
+}
+
+/** Shows the whole run of a rule. */
+export function openRule(player: Player, rule: RaftRule, isBroken: boolean, ready: Ready): void {
+  player.isPlaying.value = false;
+  player.compare(null);
+  player.showSpan(endUsOf(rule));
+  player.open(runOfRule(rule, isBroken, ready), endUsOf(rule));
+}
