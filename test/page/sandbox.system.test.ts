@@ -43,8 +43,6 @@ for (const { name, isLacking, launch } of browsers) {
       const page = await open("#play", 1440, 900);
       await button(page, "Pause").click();
       await button(page, "Split 2 | 3").click();
-      await said(page, "The bench five-boards cannot split like that");
-      await button(page, "Use a bench that can").click();
       await said(page, "you can write at pi-1");
       await page.getByText("↑ 2: too few | ↓ 3: majority").waitFor();
       await button(page, "Write").click();
@@ -62,6 +60,25 @@ for (const { name, isLacking, launch } of browsers) {
       await page.reload();
       await said(page, "pi-1 has lost its entry to a newer leader.");
       await page.getByRole("heading", { name: "Valid so far" }).waitFor();
+    });
+
+    test("a bench with one switch offers one that can split", async () => {
+      const page = await open("#five-boards/quiet?seed=6&at=3", 1440, 900);
+      await button(page, "Split 2 | 3").click();
+      await said(page, "The bench five-boards cannot split like that");
+      await button(page, "Use a bench that can").click();
+      await said(page, "you can write at pi-1");
+    });
+
+    test("with the paper's Raft, a leader that is cut off goes on leading, and a link repeats it", async () => {
+      const page = await open("#boards-3/quiet?seed=4&at=2", 1440, 900);
+      await page.getByLabel("paper's Raft").check();
+      await button(page, "Pause").click();
+      await page.waitForURL(/raft=paper/);
+      await page.goto(page.url().replace(/\?.*/, "?seed=4&raft=paper&do=0.1:timeOut:pi-1,2:cut:pi-1&at=6&show=logs"));
+      await button(page, "pi-1 believes it leads, term 1").waitFor();
+      await page.getByText("new leader").first().waitFor();
+      expect(await page.getByText("hello from").count()).toBe(0);
     });
 
     test("by pointer: a click picks a message, and dropping it starts a branch", async () => {
