@@ -1,15 +1,14 @@
-/** Three boards with the event log's gateway in virtual time: one log without consensus, and cables that a test can cut. */
+/** Three boards with the event log's gateway, their clients, and common requests. */
 
 import type { Decompressor } from "../../decompressors.ts";
 import { GroupsMachine } from "../../machine/groups/index.ts";
-import { createMachineHost, type MachineHost } from "../../machine/host.ts";
-import { encodeCommand, type LogCommand } from "../../machine/log-command.ts";
+import { createMachineHost } from "../../machine/host.ts";
 import { TopicsMachine } from "../../machine/topics/index.ts";
 import { batchesIn, type ProducerStamp, readRecords, writeBatch } from "../../partitions/batch/index.ts";
 import { PowerDisk } from "../../partitions/replication/power-disk.fixture.ts";
 import { createRandom } from "../../random.ts";
-import type { Outcome, Request } from "../../transport/protocol.ts";
 import { decodeUtf8, encodeUtf8 } from "../../utf8.ts";
+import { type GatewayBoard, GatewayCluster } from "../cluster.fixture.ts";
 import type { BoardAddress } from "../gateway.ts";
 import {
   type ApiName,
@@ -24,17 +23,8 @@ import { KafkaGateway, type KafkaOptions } from "./gateway.ts";
 import type { KafkaHost } from "./host.ts";
 import { type KafkaSettings, kafkaDefaults } from "./settings.ts";
 
-/** A board. While it is cut off, it exchanges nothing with the others, but its clients reach it. */
-export type TestBoard = {
-  readonly name: string;
-  readonly machines: MachineHost;
-  readonly disk: PowerDisk;
-  gateway: KafkaGateway;
-  applied: number;
-  isCut: boolean;
-  /** Whether it applies nothing, although it is connected. */
-  isStuck: boolean;
-};
+/** A board with a disk for its partitions. */
+export type TestBoard = GatewayBoard<KafkaGateway> & { readonly disk: PowerDisk };
 
 /** A connection. */
 export class TestClient {
@@ -93,16 +83,11 @@ export class TestClient {
 const machines = () => [new TopicsMachine(), new GroupsMachine()];
 
 /** The boards `a`, `b` and `c`. Raft's leader is the first that is not cut off. */
-export class TestCluster {
-  nowUs = 1_000_000;
+export class TestCluster extends GatewayCluster<TestBoard, TestClient> {
   electionTimeoutMaxUs = 600_000;
   membersFormat = 4;
-  /** How many steps a board may take in one turn. */
-  stepsPerTurn = Number.POSITIVE_INFINITY;
   addresses: readonly BoardAddress[] = ["a", "b", "c"].map((board) => ({ board, host: board, port: 9_092 }));
   readonly decompressors: { gzip?: Decompressor } = {};
-  readonly log: string[] = [];
-  readonly warnings: string[] = [];
   readonly a: TestBoard;
   readonly b: TestBoard;
   readonly c: TestBoard;
@@ -110,14 +95,10 @@ export class TestCluster {
   readonly #settings: KafkaSettings;
   readonly #options: KafkaOptions;
   readonly #seed: string;
-  /** The machines of Raft's leader. */
-  readonly #machines = createMachineHost({ machines });
-  readonly #clients = new Map<number, TestClient>();
-  readonly #reportedUs = new Map<number, number>();
   #boots = 0;
-  #steps = 0;
 
   constructor(settings: Partial<KafkaSettings> = {}, options: KafkaOptions = {}, seed = "") {
+    super(machines, "topics");
     this.#seed = seed;
     this.#options = options;
     this.#settings = { ...kafkaDefaults, ...settings };
@@ -130,7 +111,7 @@ export class TestCluster {
 
   /** The metadata in the log. */
   get topics(): TopicsMachine {
-    const topics = this.#machines.machines.get("topics");
+    const topics = this.machines.machines.get("topics");
     if (topics instanceof TopicsMachine) return topics;
     throw new Error("There is no machine for topics.");
   }
@@ -144,8 +125,8 @@ export class TestCluster {
   }
 
   connect(board: TestBoard = this.a): TestClient {
-    const client = new TestClient(this, board, this.#clients.size + 1);
-    this.#clients.set(client.id, client);
+    const client = new TestClient(this, board, this.clients.size + 1);
+    this.clients.set(client.id, client);
     const peer = { address: "127.0.0.1", port: 40_000 + client.id, boards: this.addresses };
     board.gateway.connected(client.id, peer, this.nowUs);
     return client;
@@ -181,80 +162,30 @@ export class TestCluster {
 
   /** Advances time, and fences silent boards as Raft's leader does. */
   pass(ms: number): void {
-    for (const endUs = this.nowUs + 1_000 * ms; this.nowUs < endUs; ) {
-      this.nowUs = Math.min(endUs, this.nowUs + 10_000);
-      const silent: number[] = [];
-      for (const [epoch, timeoutMs] of this.topics.upkeep.timeouts()) {
-        this.#reportedUs.set(epoch, this.#reportedUs.get(epoch) ?? this.nowUs);
-        if (this.nowUs - (this.#reportedUs.get(epoch) ?? 0) > 1_000 * timeoutMs) silent.push(epoch);
-      }
+    this.advance(ms, (silent) => {
       const command = this.topics.upkeep.commandFor(silent, 0, { ageMs: () => 0, membersFormat: 4 });
-      if (command !== null) this.#append({ kind: "upkeep", machine: "topics", command, timeMs: 0 });
+      if (command !== null) this.append({ kind: "upkeep", machine: "topics", command, timeMs: 0 });
       // Only boards that ask for it get a turn, so that a missing deadline fails a test.
       if (command !== null || this.boards.some((board) => this.#hasInput(board))) this.settle();
-    }
+    });
   }
 
   /** Gives the boards turns until they have nothing further to do at this time. */
   settle(): void {
     for (let turns = 0; turns < 100_000; turns += 1) {
-      const isBusy = this.boards.map((board) => this.#turn(board)).includes(true);
+      const isBusy = this.boards.map((board) => this.turn(board)).includes(true);
       if (!isBusy && !this.boards.some((board) => this.#hasInput(board))) return;
     }
     throw new Error("A gateway asks for turns without end.");
   }
 
   #hasInput(board: TestBoard): boolean {
-    return this.#mayApply(board) || board.gateway.nextWakeUs() <= this.nowUs;
+    return this.mayApply(board) || board.gateway.nextWakeUs() <= this.nowUs;
   }
 
-  #mayApply(board: TestBoard): boolean {
-    return !board.isCut && !board.isStuck && board.applied < this.log.length;
-  }
-
-  #turn(board: TestBoard): boolean {
-    const { gateway } = board;
-    this.#steps = 0;
-    while (this.#mayApply(board)) {
-      board.applied += 1;
-      board.machines.apply(board.applied, this.log[board.applied - 1] ?? "");
-    }
-    if (this.nowUs >= gateway.nextWakeUs()) gateway.wake(this.nowUs);
-    const { send, close, requests, messages = [] } = gateway.drain(this.nowUs);
-    for (const { connection, bytes } of send) this.#clients.get(connection)?.read(bytes);
-    for (const id of close) {
-      Object.assign(this.#clients.get(id) ?? {}, { isClosed: true });
-      gateway.disconnected(id);
-    }
-    const hasUsedDisk = board.disk.step();
-    if (board.isCut) return hasUsedDisk;
-    for (const message of messages) {
-      const to = this.boards.find(({ name, isCut }) => name === message.to && !isCut);
-      to?.gateway.message(board.name, message, this.nowUs);
-    }
-    for (const request of requests) {
-      gateway.reply({ client: request.client, request: request.request, outcome: this.#handle(request) }, this.nowUs);
-    }
-    return hasUsedDisk || requests.length + messages.length > 0;
-  }
-
-  /** Does what Raft's leader does with a request. */
-  #handle(request: Request): Outcome {
-    const timeMs = Math.floor(this.nowUs / 1_000);
-    if (request.type === "register") return this.#append({ kind: "register", client: request.client, timeMs });
-    if (request.type === "query") {
-      const active = this.topics.upkeep.activeIn(request.query, request.client);
-      for (const epoch of active ?? []) this.#reportedUs.set(epoch, this.nowUs);
-      const result = this.#machines.query(request.machine, request.query, request.client);
-      return result.ok ? { kind: "ok", value: result.value } : { kind: "refused", error: result.error };
-    }
-    const error = this.#machines.check(request.machine, request.command);
-    return error === null ? this.#append({ ...request, kind: "command", timeMs }) : { kind: "refused", error };
-  }
-
-  #append(command: LogCommand): Outcome {
-    const data = encodeCommand(command);
-    return this.#machines.apply(this.log.push(data), data).outcome;
+  protected override turn(board: TestBoard): boolean {
+    const hasSent = super.turn(board);
+    return board.disk.step() || hasSent;
   }
 
   #createBoard(name: string): TestBoard {
@@ -271,21 +202,15 @@ export class TestCluster {
     const random = createRandom(`${this.#seed}${name} ${this.#boots}`);
     const leader = () => (board().isCut ? null : (this.boards.find(({ isCut }) => !isCut)?.name ?? null));
     return {
+      ...this.commonHost(name, parts.machines),
       name: `${name}.kafka.${this.#boots}`,
-      board: name,
-      machine: (machine) => parts.machines.machines.get(machine),
       membersFormat: () => this.membersFormat,
       standing: () => (leader() === null ? "none" : leader() === name ? "leader" : "follower"),
       cluster: () => ({ voters: 3, stateBytes: 0, quotaBytes: 1e9, electionTimeoutMaxUs: this.electionTimeoutMaxUs }),
       wallMs: () => 1_700_000_000_000 + Math.floor(this.nowUs / 1_000),
       random,
       createSecret: () => String(random.between(0, 1e9)).padStart(32, "0"),
-      isCongested: (id, furtherBytes) => this.#clients.get(id)?.isCongested === true || furtherBytes > 65_536,
-      hasTime: () => {
-        this.#steps += 1;
-        return this.#steps <= this.stepsPerTurn;
-      },
-      figures: () => ({ uptimeMs: 0, openFiles: null, openFilesMax: null, diskBytes: 0, members: null }),
+      isCongested: (id, furtherBytes) => this.clients.get(id)?.isCongested === true || furtherBytes > 65_536,
       warn: (message, { reason }) => this.warnings.push(reason ?? message),
       disk,
       diskId: () => name,
