@@ -1,5 +1,7 @@
 /** Formats times, counts and lists for messages and reports. */
 
+type Table = readonly (readonly string[])[];
+
 /** Seconds with two places: `12.34 s`. */
 export function seconds(us: number): string {
   return `${(us / 1_000_000).toFixed(2)} s`;
@@ -33,12 +35,17 @@ export function capitalized(text: string): string {
   return /^[a-z]+-?\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** The lines of a table: the first column aligned left, the others right. */
-export function alignedRows(rows: readonly (readonly string[])[]): readonly string[] {
+/** The lines of a table. By default the first column is aligned left, and the others right. */
+export function alignedRows(rows: Table, isAlignedRight = (column: number) => column > 0): readonly string[] {
+  return paddedCells(rows, isAlignedRight).map((row) => row.join("  "));
+}
+
+/** Pads each cell to the width of its column. */
+export function paddedCells(rows: Table, isAlignedRight: (column: number) => boolean): Table {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  const padded = (cell: string, at: number) =>
-    at === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[at] ?? 0);
-  return rows.map((row) => row.map(padded).join("  "));
+  const padded = (cell: string, column: number) =>
+    isAlignedRight(column) ? cell.padStart(widths[column] ?? 0) : cell.padEnd(widths[column] ?? 0);
+  return rows.map((row) => row.map(padded));
 }
 
 /** How much of a quota is used: `12.3 of 64.0 MB`. */

@@ -2,7 +2,7 @@
 
 import type { BoardRow } from "../../cluster/board-table.ts";
 import type { Colour, Paint } from "../../report/paint.ts";
-import { grouped, megabytesOf } from "../../words.ts";
+import { grouped, megabytesOf, paddedCells } from "../../words.ts";
 
 type Cell = { readonly text: string; readonly colour?: Colour };
 
@@ -13,8 +13,9 @@ const gap = "  ";
 /** The lines of the table, none longer than `columns`. */
 export function tableOf(boards: readonly BoardRow[], paint: Paint, columns: number): readonly string[] {
   const rows: readonly (readonly Cell[])[] = [headings.map((text) => ({ text, colour: "dim" })), ...boards.map(rowOf)];
-  const widths = headings.map((_heading, at) => Math.max(...rows.map((row) => row[at]?.text.length ?? 0)));
-  return rows.map((row) => lineOf(row, widths, paint, columns));
+  const texts = rows.map((row) => row.map(({ text }) => text));
+  const padded = paddedCells(texts, (column) => numeric.has(headings[column] ?? ""));
+  return rows.map((row, at) => lineOf(row, padded[at] ?? [], paint, columns));
 }
 
 /** Whether a board is online, and leads. */
@@ -77,14 +78,12 @@ function ageOf(lastSeenMs: number | null): string {
 }
 
 /** Truncates cells before it paints them, so that no escape sequence is truncated. */
-function lineOf(row: readonly Cell[], widths: readonly number[], paint: Paint, columns: number): string {
+function lineOf(row: readonly Cell[], padded: readonly string[], paint: Paint, columns: number): string {
   let room = columns;
   let line = "";
   for (const [at, { text, colour }] of row.entries()) {
-    const width = widths[at] ?? 0;
-    const isLast = at === row.length - 1;
-    const padded = numeric.has(headings[at] ?? "") ? text.padStart(width) : text.padEnd(isLast ? 0 : width);
-    const shown = (at === 0 ? padded : gap + padded).slice(0, Math.max(room, 0));
+    const cell = at === row.length - 1 ? text : (padded[at] ?? "");
+    const shown = (at === 0 ? cell : gap + cell).slice(0, Math.max(room, 0));
     room -= shown.length;
     line += colour === undefined ? shown : paint(colour, shown);
   }

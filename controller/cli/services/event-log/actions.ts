@@ -8,7 +8,7 @@ import { DefiniteError } from "../../../../device/mqtt/client.ts";
 import { printable } from "../../../../device/printable.ts";
 import { suggestion } from "../../../../hardware/suggestion.ts";
 import { adrift } from "../../../invocation.ts";
-import { count, listed } from "../../../words.ts";
+import { alignedRows, count, listed } from "../../../words.ts";
 import type { EventLog, Group, Metadata, Ranges } from "./event-log.ts";
 import type { Action } from "./options.ts";
 
@@ -212,11 +212,5 @@ function byName(one: { readonly name: string }, other: { readonly name: string }
 
 function table(headings: readonly string[], rows: readonly (readonly (string | number)[])[]): readonly string[] {
   const cells = [headings, ...rows].map((row) => row.map((cell) => printable(String(cell))));
-  const widths = headings.map((_, column) => Math.max(...cells.map((row) => row[column]?.length ?? 0)));
-  return cells.map((row) =>
-    row
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-      .join("  ")
-      .trimEnd(),
-  );
+  return alignedRows(cells, () => false).map((line) => line.trimEnd());
 }
