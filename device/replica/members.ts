@@ -14,7 +14,7 @@ import {
   type Raft,
   type Target,
 } from "../raft/index.ts";
-import { boardOf } from "../transport/message-codec.ts";
+import { boardOf, boardsOf } from "../transport/message-codec.ts";
 import type { JoinOffer, JoinRequest, Offer } from "../transport/protocol.ts";
 import type { BoardId } from "./identity.ts";
 
@@ -105,8 +105,4 @@ export function setMembers(raft: Raft, { voters, learners }: Target): Proposed {
   const removesVoters = configuration.voters.some((voter) => !wanted.includes(boardOf(voter)));
   if (changed.ok || added.length === 0 || removesVoters) return changed;
   return raft.changeMembers({ voters: present, learners: [...learners, ...added], pinned });
-}
-
-function boardsOf({ voters, votersOutgoing, learners }: Configuration): readonly BoardId[] {
-  return [...voters, ...votersOutgoing, ...learners].map(boardOf);
 }

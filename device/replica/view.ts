@@ -1,6 +1,6 @@
 /** What gateways may know of consensus, in the names of boards. Real and simulated boards provide the same. */
 
-import { boardOf } from "../transport/message-codec.ts";
+import { boardOf, boardsOf } from "../transport/message-codec.ts";
 import type { Replica } from "./replica.ts";
 
 /** The members of a `StoringHost` that come from the replica. `replica` returns `null` while there is none. */
@@ -11,8 +11,8 @@ export function consensusViewOf(replica: () => Replica | null) {
       return leader === null ? null : boardOf(leader);
     },
     members(): readonly string[] {
-      const { voters = [], votersOutgoing = [], learners = [] } = replica()?.raft?.configuration ?? {};
-      return [...new Set([...voters, ...votersOutgoing, ...learners].map(boardOf))];
+      const configuration = replica()?.raft?.configuration;
+      return configuration === undefined ? [] : [...new Set(boardsOf(configuration))];
     },
     progress: () => ({ applied: replica()?.raft?.appliedIndex ?? 0, committed: replica()?.knownCommitIndex ?? 0 }),
   };

@@ -6,7 +6,7 @@
 
 import type { Json, JsonObject } from "../json.ts";
 import { entriesOf } from "../raft/messages.ts";
-import type { Fetch, MemberId, SnapshotPart } from "../raft/types.ts";
+import type { Configuration, Fetch, MemberId, SnapshotPart } from "../raft/types.ts";
 import type { EntryLines } from "./entry-lines.ts";
 import type { Fields } from "./fields.ts";
 import { readChunk, readChunkReply } from "./format-1.ts";
@@ -45,6 +45,11 @@ const types = [
 export function boardOf(member: MemberId): string {
   const dot = member.indexOf(".");
   return dot === -1 ? member : member.slice(0, dot);
+}
+
+/** The boards of all voters and learners. A board is listed once for each place that it has in the configuration. */
+export function boardsOf({ voters, votersOutgoing, learners }: Configuration): readonly string[] {
+  return [...voters, ...votersOutgoing, ...learners].map(boardOf);
 }
 
 /** The entries that a message carries, in an append or in the answer to a fetch; otherwise `null`. */

@@ -12,7 +12,7 @@ import type { Configuration, Entry } from "../../raft/index.ts";
 import type { BoardId } from "../../replica/identity.ts";
 import type { StatusEnvelope } from "../../transport/envelope.ts";
 import { asChunkReply } from "../../transport/format-1.ts";
-import { boardOf } from "../../transport/message-codec.ts";
+import { boardsOf } from "../../transport/message-codec.ts";
 import { needsUpdate, type PeerMessage } from "../../transport/protocol.ts";
 
 type Command = { readonly machine: string; readonly command: Json };
@@ -84,10 +84,6 @@ export class OlderBoards {
     this.#reported.add(reason);
     return reason;
   }
-}
-
-function boardsOf({ voters, votersOutgoing, learners }: Configuration): readonly BoardId[] {
-  return [...voters, ...votersOutgoing, ...learners].map(boardOf);
 }
 
 /** The newest format of its machines that a board reads. Up to format 3, each machine has only one. */
