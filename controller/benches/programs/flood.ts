@@ -4,7 +4,7 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/message.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import { grouped } from "../../words.ts";
-import { shortened } from "./line-break.ts";
+import { excerpt } from "./line-break.ts";
 import { Runaway, type TrialSettings } from "./trial-types.ts";
 
 /** Between nodes: `messages` in each window, or `perRequest` for each request and pair of nodes if that is more. */
@@ -94,7 +94,7 @@ class RateLimit {
     this.#windowUs = windowUs;
     this.#explain = (last) =>
       `The nodes sent more than ${grouped(max)} ${what} within ${grouped(windowUs / 1_000)} ms. ` +
-      `The last is ${shortened(stringifyExact(last))}. ${advice}`;
+      `The last is ${excerpt(stringifyExact(last))}. ${advice}`;
   }
 
   count(message: Message, nowUs: number): void {

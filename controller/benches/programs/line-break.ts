@@ -29,11 +29,11 @@ export function missingLineBreak(node: string, output: string): string | null {
   } catch {
     return null;
   }
-  return `${node} printed ${shortened(object)} without a line break after it. Each message must end with a newline character ("\\n").`;
+  return `${node} printed ${excerpt(object)} without a line break after it. Each message must end with a newline character ("\\n").`;
 }
 
 /** A program's output, as far as a message quotes it. */
-export function shortened(output: string): string {
+export function excerpt(output: string): string {
   return output.length > shownLengthMax ? `${output.slice(0, shownLengthMax)}…` : output;
 }
 

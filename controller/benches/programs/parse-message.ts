@@ -2,13 +2,13 @@
 
 import { parseExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/message.ts";
-import { missingLineBreak, shortened } from "./line-break.ts";
+import { excerpt, missingLineBreak } from "./line-break.ts";
 import type { ProgramCommand } from "./program-process.ts";
 import { NodeFailure } from "./trial-types.ts";
 
 /** Parses a line of standard output. Returns an explanation if it is not a message. */
 export function parseMessage(node: string, line: string, command: ProgramCommand): Message | NodeFailure {
-  const shown = shortened(line);
+  const shown = excerpt(line);
   let message: unknown;
   try {
     message = parseExact(line);

@@ -9,7 +9,7 @@ import type { Step } from "../../experiment/schedule.ts";
 import type { StageCase } from "../../workload/stages/schedule.ts";
 import type { NodeFaultKind } from "../../workload/trial-result.ts";
 import type { Workload, WorkloadSettings } from "../../workload/workload.ts";
-import { shortened } from "./line-break.ts";
+import { excerpt } from "./line-break.ts";
 
 /** The workload, bench and faults of a trial. */
 export type TrialSettings = {
@@ -81,7 +81,7 @@ export class Runaway extends NodeFailure {}
 export class EndlessTurn extends Runaway {
   /** @param sign What it does instead, as in "it has computed for 10 s". */
   constructor({ node, message, isFirst }: BegunTurn, sign: string) {
-    const cause = message === null ? "a timer" : `the message ${shortened(stringifyExact(message))}`;
+    const cause = message === null ? "a timer" : `the message ${excerpt(stringifyExact(message))}`;
     super(
       `${node} does not finish ${isFirst ? "its start" : `its work on ${cause}`}: ${sign}. Is there an endless loop?`,
     );
