@@ -33,23 +33,32 @@ export function createTestShell(): TestShell {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-cli-")));
   return {
     folder,
-    async adrift(args, around = {}) {
+    adrift(args, around = {}) {
+      const place = { folder, commandLine: commandText(["adrift", ...args]) };
       const filter = createOutputFilter([folder, ...args]);
-      const out = createTestStream(around, filter);
-      const err = createTestStream(around, filter);
-      const shell: Shell = {
-        out: around.outBreaks === true ? { ...out, write: breakDown } : out,
-        err,
-        input: Readable.from([Buffer.from(around.input ?? "")]),
-        folder,
-        commandLine: commandText(["adrift", ...args]),
-        noteInterruption: () => ({ isRequested: around.interrupted ?? false }),
-      };
-      const status = await createCommandLine(shell).execute(args);
-      return { status, out: out.text(), err: err.text() };
+      return runInShell((shell) => createCommandLine(shell).execute(args), place, around, filter);
     },
     remove: () => rmSync(folder, { recursive: true, force: true }),
   };
+}
+
+/** Calls a command's function, for options that the command line does not offer. */
+export async function runInShell(
+  command: (shell: Shell) => Promise<number>,
+  place: Pick<Shell, "folder" | "commandLine">,
+  around: Surroundings = {},
+  filter = (text: string) => text,
+): Promise<Ended> {
+  const out = createTestStream(around, filter);
+  const err = createTestStream(around, filter);
+  const status = await command({
+    ...place,
+    out: around.outBreaks === true ? { ...out, write: breakDown } : out,
+    err,
+    input: Readable.from([Buffer.from(around.input ?? "")]),
+    noteInterruption: () => ({ isRequested: around.interrupted ?? false }),
+  });
+  return { status, out: out.text(), err: err.text() };
 }
 
 function breakDown(): never {

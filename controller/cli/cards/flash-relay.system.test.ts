@@ -2,13 +2,13 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { SimavrBoard, simavrParts } from "../../cutters/relay/avr-board.fixture.ts";
 import { relayHex } from "../../cutters/relay/relay-firmware.fixture.ts";
-import { exitStatus, type Shell, type Stream, UserError } from "../../shell.ts";
+import { type Ended, runInShell } from "../../shell.fixture.ts";
+import { exitStatus, UserError } from "../../shell.ts";
 import { type FlashRelayOptions, flashRelay } from "./flash-relay.ts";
 
 describe("adrift flash relay, with a fake avrdude", () => {
@@ -95,26 +95,7 @@ describe("adrift flash relay, with a fake avrdude", () => {
   );
 });
 
-type Ended = { readonly status: number; readonly out: string; readonly err: string };
-
-async function run(options: FlashRelayOptions, input = ""): Promise<Ended> {
-  const written = { out: "", err: "" };
-  const streamTo = (name: "out" | "err"): Stream => ({
-    write(text) {
-      written[name] += text;
-    },
-    isTerminal: false,
-    isColoured: false,
-    isClosed: false,
-    columns: 100,
-  });
-  const shell: Shell = {
-    out: streamTo("out"),
-    err: streamTo("err"),
-    input: Readable.from([Buffer.from(input)]),
-    folder: tmpdir(),
-    commandLine: "adrift flash relay",
-    noteInterruption: () => ({ isRequested: false }),
-  };
-  return { status: await flashRelay(shell, options), ...written };
+function run(options: FlashRelayOptions, input = ""): Promise<Ended> {
+  const place = { folder: tmpdir(), commandLine: "adrift flash relay" };
+  return runInShell((shell) => flashRelay(shell, options), place, { input });
 }

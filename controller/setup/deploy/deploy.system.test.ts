@@ -1,7 +1,6 @@
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Readable } from "node:stream";
 import { connect as connectTls } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
@@ -12,37 +11,16 @@ import { openBench } from "../../benches/rack/open.ts";
 import { checkHistory } from "../../check/index.ts";
 import { type DeployOptions, deployToRack } from "../../cli/rack/deploy.ts";
 import { absentPerson } from "../../cutters/person.ts";
-import type { Shell, Stream } from "../../shell.ts";
+import { type Ended, runInShell } from "../../shell.fixture.ts";
 import { WorkingClients } from "./history.fixture.ts";
 import { RackOfProcesses, rackParts } from "./rack-of-processes.fixture.ts";
 
 const names = ["pi-1", "pi-2", "pi-3"];
 
 /** Runs `adrift deploy`. */
-async function run(
-  options: DeployOptions,
-  followMsMax?: number,
-): Promise<{ readonly status: number; readonly out: string; readonly err: string }> {
-  const texts = { out: "", err: "" };
-  const stream = (name: "out" | "err"): Stream => ({
-    write(text) {
-      texts[name] += text;
-    },
-    isTerminal: false,
-    isColoured: false,
-    isClosed: false,
-    columns: 100,
-  });
-  const shell: Shell = {
-    out: stream("out"),
-    err: stream("err"),
-    input: Readable.from([]),
-    folder: "/",
-    commandLine: "adrift deploy",
-    noteInterruption: () => ({ isRequested: false }),
-  };
-  const status = await deployToRack(shell, [], options, followMsMax);
-  return { status, ...texts };
+function run(options: DeployOptions, followMsMax?: number): Promise<Ended> {
+  const place = { folder: "/", commandLine: "adrift deploy" };
+  return runInShell((shell) => deployToRack(shell, [], options, followMsMax), place);
 }
 
 describe.skipIf(lacks(...rackParts))("given three boards that are updated over SSH, under load", () => {
