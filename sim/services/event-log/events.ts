@@ -28,6 +28,8 @@ export type ReplicaLogEvent = {
   readonly endOffset: number;
   /** The leader epoch of the last record, or -1. It shows which records a later leader lacks. */
   readonly lastEpoch: number;
+  /** Set while every change is sampled. Without it, the log may have grown since. */
+  readonly isExact?: true;
 };
 
 /** A group has a new generation, or the assignment of one. A member is named by its client id: the client's name. */

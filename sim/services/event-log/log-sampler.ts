@@ -6,7 +6,7 @@ import type { ReplicaChecks } from "./checks/replica-checks.ts";
 import type { ReplicaLogEvent } from "./events.ts";
 
 const sampleEveryUsMin = 50_000;
-/** After so many samples, and after each further so many, the interval doubles. So a long run needs few more. */
+/** So many samples miss no change. After each further so many, the interval doubles, so a long run needs few more. */
 const samplesPerInterval = 10_000;
 
 /** The samples of one world. */
@@ -16,7 +16,7 @@ export class LogSampler {
   /** The last sample of each replica in each boot. */
   readonly #samples = new WeakMap<ReplicaChecks, { readonly state: ReplicaState; readonly atUs: number }>();
   #sampleCount = 0;
-  #sampleEveryUs = sampleEveryUsMin;
+  #sampleEveryUs = 0;
 
   constructor(queue: EventQueue, emit: (event: ReplicaLogEvent) => void) {
     this.#queue = queue;
@@ -37,8 +37,9 @@ export class LogSampler {
     }
     this.#samples.set(replica, { state, atUs });
     this.#sampleCount += 1;
-    if (this.#sampleCount % samplesPerInterval === 0) this.#sampleEveryUs *= 2;
+    if (this.#sampleCount % samplesPerInterval === 0) this.#sampleEveryUs = 2 * this.#sampleEveryUs || sampleEveryUsMin;
     const place = { topic: checks.topicName, partition: checks.id.partition, board };
-    this.#emit({ atUs, kind: "replicaLog", ...place, startOffset, highWatermark, endOffset, lastEpoch });
+    const sample = { atUs, kind: "replicaLog", ...place, startOffset, highWatermark, endOffset, lastEpoch } as const;
+    this.#emit(this.#sampleEveryUs === 0 ? { ...sample, isExact: true } : sample);
   }
 }

@@ -8,7 +8,7 @@ import { required, type Scene } from "../scene.ts";
 import { answersOf, eventsOf, hasFailed, isWaiting, lastOf, lostOf, nextOf } from "../services.ts";
 import type { Prediction, Story, StoryRun } from "../story.ts";
 
-/** With this seed, the partition's leader is also Raft's, so the boards' roles agree with the panel. */
+/** With this seed, pi-1 leads the partition. */
 const cut: Omit<StoryRun, "experiment"> = {
   bench: "three-boards",
   seed: 13,
@@ -38,7 +38,7 @@ export const acks: Story = {
       at: (run) => run.when((now) => isEven(now) && endOf(now, "pi-1") > endOf(run, "pi-1")),
       text: "Each board has a copy of the partition, a replica. Clients send new records to the leader, pi-1; the other replicas copy them, and are “in sync” while they keep up.",
       claims: (now) => ({
-        "pi-1 leads the partition and Raft": leaderOf(now) === "pi-1" && now.leader === "pi-1",
+        "pi-1 leads the partition": leaderOf(now) === "pi-1",
         "all are in sync": partitionOf(now).roles.isr.length === 3,
       }),
     },
@@ -162,7 +162,7 @@ function afterCut(scene: Scene) {
 
 function findPartition(scene: Scene): PartitionNow | undefined {
   const [partition] = new EventLogState()
-    .moveTo(eventsOf<EventLogEvent>(scene, "event-log"), scene.nowUs)
+    .moveTo(eventsOf<EventLogEvent>(scene, "event-log"), scene.nowUs, scene.film)
     .partitions.values();
   return partition;
 }
@@ -176,7 +176,7 @@ function leaderOf(scene: Scene): string | null {
 }
 
 function endOf(scene: Scene, board: string): number {
-  return partitionOf(scene).endOf(board) ?? 0;
+  return partitionOf(scene).logs.get(board)?.endOffset ?? 0;
 }
 
 /** Whether every log ends at the high watermark. */

@@ -9,11 +9,16 @@ export function Sections({ sections }: { readonly sections: readonly Section[] }
   return <div class="sections">{sections.map(({ title, blocks }) => [<h2>{title}</h2>, blocks.map(drawBlock)])}</div>;
 }
 
+/** Folded at first, since they are of a later moment than the panel above. */
 export function Figures({ summary: { figures = [], endUs } }: { readonly summary: FilmSummary }) {
   if (figures.length === 0) return null;
   const columns = [{ heading: "figure" }, { heading: "value" }];
-  const table: Block = { kind: "table", columns, rows: figures.map(({ label, text }) => [label, text]) };
-  return <Sections sections={[{ title: `The whole run, up to ${seconds(endUs)}`, blocks: [table] }]} />;
+  return (
+    <details class="sections">
+      <summary>{`The whole run, up to ${seconds(endUs)}`}</summary>
+      {drawBlock({ kind: "table", columns, rows: figures.map(({ label, text }) => [label, text]) })}
+    </details>
+  );
 }
 
 function drawBlock(block: Block): JSX.Element {

@@ -25,7 +25,7 @@ const shownMax = 12;
 
 function Content({ player, film, events }: ContentProps<EventLogEvent>) {
   const nowUs = player.nowUs.value;
-  const state = useMemo(() => new EventLogState(), []).moveTo(events, nowUs);
+  const state = useMemo(() => new EventLogState(), []).moveTo(events, nowUs, film);
   if (events.length > 0 && !events.some(({ kind }) => kind === "partition")) {
     return (
       <>
@@ -87,7 +87,7 @@ function Key() {
           </li>
         ))}
       </ul>
-      <p>The picture shows Raft, which decides these roles. It has its own leader and its own log.</p>
+      <p>Raft decides these roles. The bars, circles and numbered entries in the picture are those of Raft.</p>
     </div>
   );
 }

@@ -8,8 +8,8 @@ import type { PartitionNow } from "./state.ts";
 
 type PartitionProps = { readonly partition: PartitionNow; readonly film: Film; readonly nowUs: number };
 
-/** The bars show at least this many offsets. At this width, each record is a box of its own. */
-const widthMin = 16;
+/** The bars show at least this many offsets. At this width, each record is a box, whose number fits on a phone. */
+const widthMin = 12;
 
 export function Partition({ partition, film, nowUs }: PartitionProps) {
   const { topic, partition: number, replicas, leaderEpoch } = partition.roles;
@@ -32,7 +32,7 @@ export function Partition({ partition, film, nowUs }: PartitionProps) {
         <tbody>
           {replicas.map((board) => {
             const role = roleOf(partition, board);
-            const end = partition.endOf(board);
+            const end = partition.logs.get(board)?.endOffset;
             const isOff = film.placeOf(board) !== -1 && spanAt(film.spansOf(board), nowUs).state === "down";
             return (
               <tr key={board} class={isOff ? "off" : ""}>
@@ -62,7 +62,8 @@ function shownRange(partition: PartitionNow): Range {
   const logs = [...partition.logs.values()];
   const end = Math.max(0, ...logs.map(({ endOffset }) => endOffset));
   const common = Math.min(partition.highWatermark ?? end, ...logs.map((log) => partition.sharedEndOf(log)));
-  const width = Math.max(widthMin, 2 ** Math.ceil(Math.log2(1.25 * (end - common))) || 0);
+  const needed = 1.25 * (end - common);
+  const width = needed > widthMin ? 2 ** Math.ceil(Math.log2(needed)) : widthMin;
   return { from: Math.max(0, end - width), width };
 }
 

@@ -57,7 +57,7 @@ test("when the last in-sync replica leads again with a shorter log, then the oth
 test("given samples older than the high watermark, then only the logs of in-sync replicas have reached it", () => {
   const events = [...inSync, roles(2, "a", 0, "ab"), log(3, "a", 12, 13)];
   const [partition] = new EventLogState().moveTo(events, 3_000_000).partitions.values();
-  expect([..."abc"].map((board) => partition?.endOf(board))).toEqual([13, 12, 10]);
+  expect([..."abc"].map((board) => partition?.logs.get(board)?.endOffset)).toEqual([13, 12, 10]);
 });
 
 test("given an eligible leader, then its role differs from that of another replica outside the ISR", () => {

@@ -1,12 +1,18 @@
 /** The event log at one moment, derived from the events of a run. */
 
+import { groupBy } from "../../../../../device/lists.ts";
 import type {
   AssignedEvent,
   EventLogEvent,
   GenerationEvent,
+  GroupOffsetEvent,
   PartitionEvent,
   ReplicaLogEvent,
 } from "../../../../../sim/services/event-log/events.ts";
+import { logOf } from "../../../../../sim/services/event-log/log-recorder.ts";
+import { showName } from "../../../../check/history/history.ts";
+import type { Film } from "../../../film/film.ts";
+import { type Answer, answersUntil } from "../answers.ts";
 
 /** Records that a replica no longer has. `truncated`: it deleted them to match its leader. `lost`: its disk lost them. */
 export type Removal = {
@@ -21,39 +27,77 @@ const removalsMax = 3;
 
 export class PartitionNow {
   roles: PartitionEvent;
-  /** The latest sample of each replica, by board. */
+  /** The logs at one moment, by board. Set by `align`. */
   readonly logs = new Map<string, ReplicaLogEvent>();
-  /** That of the latest leader; `null` before its first sample. */
+  /** That of the latest leader; `null` before its first sample. Set by `align`. */
   highWatermark: number | null = null;
+  /** The latest offset that a group has stored. */
+  commit: GroupOffsetEvent | null = null;
   /** The latest ones, the oldest first. */
   removals: readonly Removal[] = [];
   /** Where each leader epoch begins in the log of the latest leader, in ascending order. */
   #epochs: readonly { readonly epoch: number; readonly startOffset: number }[] = [];
+  /** The latest sample of each replica, by board. They are of different moments. */
+  readonly #samples = new Map<string, ReplicaLogEvent>();
+  /** That of the latest leader's latest sample. */
+  #sampledWatermark: number | null = null;
+  /** Since when the leader has kept every record that it acknowledged. */
+  #leaderSinceUs: number;
 
   constructor(roles: PartitionEvent) {
     this.roles = roles;
+    this.#leaderSinceUs = roles.atUs;
   }
 
   setRoles(roles: PartitionEvent): void {
+    if (roles.leaderEpoch !== this.roles.leaderEpoch) this.#leaderSinceUs = roles.atUs;
     this.roles = roles;
     this.#readLeader();
   }
 
   addSample(log: ReplicaLogEvent): void {
-    const before = this.logs.get(log.board);
+    const before = this.#samples.get(log.board);
     const removal = before === undefined ? null : this.#removalBetween(before, log);
     if (removal !== null) this.removals = [...this.removals, removal].slice(-removalsMax);
-    this.logs.set(log.board, log);
+    if (removal?.board === this.roles.leader) this.#leaderSinceUs = log.atUs;
+    this.#samples.set(log.board, log);
     this.#readLeader();
   }
 
-  /** The end of a replica's log. A sample may be older than the high watermark, which the whole ISR has reached. */
-  endOf(board: string): number | undefined {
-    const log = this.logs.get(board);
-    const { leader, isr } = this.roles;
-    const leaders = this.logs.get(leader ?? "");
-    const isOutdated = log !== undefined && leaders !== undefined && log.atUs < leaders.atUs && isr.includes(board);
-    return isOutdated ? Math.max(log.endOffset, leaders.highWatermark) : log?.endOffset;
+  /**
+   * Advances each sample as far as later facts prove, so that all logs are of one moment.
+   *
+   * @param answers This partition's acknowledgements so far.
+   * @param isAcksAll Whether they are given only below the high watermark.
+   */
+  align(answers: readonly Answer[], isAcksAll: boolean): void {
+    const { leader, leaderEpoch, isr } = this.roles;
+    for (const [board, sample] of this.#samples) {
+      // A former leader that is cut off still stores records.
+      const later = answers.filter((each) => each.board === board && each.fromUs > sample.atUs && !sample.isExact);
+      this.logs.set(board, { ...sample, endOffset: Math.max(sample.endOffset, endAfter(later)) });
+    }
+    this.highWatermark = this.#sampledWatermark;
+    const own = this.#samples.get(leader ?? "");
+    if (own === undefined || own.isExact) return;
+    // Records of this epoch can only have come from this leader.
+    const copies = [...this.#samples.values()].filter((each) => each.lastEpoch === leaderEpoch && each.atUs > own.atUs);
+    const answered = endAfter(answers.filter(({ board, toUs }) => board === leader && toUs >= this.#leaderSinceUs));
+    const endOffset = Math.max(own.endOffset, answered, ...copies.map((each) => each.endOffset));
+    const read = this.commit !== null && this.commit.atUs > own.atUs ? Math.min(this.commit.offset, endOffset) : 0;
+    const watermarks = [own, ...copies].map((each) => each.highWatermark);
+    const highWatermark = Math.max(read, isAcksAll ? answered : 0, ...watermarks);
+    const lastEpoch = endOffset > own.endOffset ? leaderEpoch : own.lastEpoch;
+    this.highWatermark = highWatermark;
+    this.logs.set(own.board, { ...own, endOffset, highWatermark, lastEpoch });
+    for (const log of isr.flatMap((board) => this.logs.get(board) ?? [])) {
+      // A replica that has lost records stays in the ISR until the controller notices.
+      const hasLost = this.removals.some(
+        (each) => each.cause === "lost" && each.board === log.board && each.atUs === log.atUs,
+      );
+      if (log.endOffset >= highWatermark || hasLost) continue;
+      this.logs.set(log.board, { ...log, endOffset: highWatermark, lastEpoch });
+    }
   }
 
   /** The offset from which the leader lacks a replica's records. It is the end of the log if the leader has all. */
@@ -74,13 +118,18 @@ export class PartitionNow {
 
   #readLeader(): void {
     const { leader, leaderEpoch } = this.roles;
-    const log = leader === null ? undefined : this.logs.get(leader);
+    const log = leader === null ? undefined : this.#samples.get(leader);
     if (log === undefined) return;
-    this.highWatermark = log.highWatermark;
+    this.#sampledWatermark = log.highWatermark;
     if (log.lastEpoch >= leaderEpoch) return;
     const inherited = this.#epochs.filter(({ epoch }) => epoch <= log.lastEpoch);
     this.#epochs = [...inherited, { epoch: leaderEpoch, startOffset: log.endOffset }];
   }
+}
+
+/** The least end of a log that has these records. */
+function endAfter(answers: readonly Answer[]): number {
+  return answers.reduce((end, { result }) => Math.max(end, result + 1), 0);
 }
 
 export type GroupNow = {
@@ -104,8 +153,8 @@ export class EventLogState {
   #events: readonly EventLogEvent[] = [];
   #count = 0;
 
-  /** Moves to the state at `atUs`. Resumes from the previous call where it can. */
-  moveTo(events: readonly EventLogEvent[], atUs: number): this {
+  /** Moves to the state at `atUs`. Resumes from the previous call where it can. `film` has the producers' answers. */
+  moveTo(events: readonly EventLogEvent[], atUs: number, film?: Film): this {
     if (events !== this.#events || (events[this.#count - 1]?.atUs ?? 0) > atUs) {
       this.#events = events;
       this.#count = 0;
@@ -115,6 +164,15 @@ export class EventLogState {
     for (let next = events[this.#count]; next !== undefined && next.atUs <= atUs; next = events[this.#count]) {
       this.#add(next);
       this.#count += 1;
+    }
+    const answers = groupBy(
+      film === undefined ? [] : answersUntil(film, atUs, "send"),
+      ({ text }) => text.split(" ")[1],
+    );
+    const isAcksAll = film?.summary.figures?.find(({ name }) => name === "acks")?.value === "all";
+    for (const partition of this.partitions.values()) {
+      const log = showName(logOf(partition.roles.topic, partition.roles.partition));
+      partition.align(answers.get(log) ?? [], isAcksAll);
     }
     return this;
   }
@@ -126,8 +184,14 @@ export class EventLogState {
       this.partitions.set(nameOf(event), partition);
     } else if (event.kind === "replicaLog") this.partitions.get(nameOf(event))?.addSample(event);
     else if (event.kind === "generation") this.#groupOf(event.group).generation = event;
-    else if (event.kind === "groupOffset") this.#groupOf(event.group).offsets.set(nameOf(event), event.offset);
+    else if (event.kind === "groupOffset") this.#addCommit(event);
     else if (event.kind === "assigned") this.#addBelief(event);
+  }
+
+  #addCommit(event: GroupOffsetEvent): void {
+    this.#groupOf(event.group).offsets.set(nameOf(event), event.offset);
+    const partition = this.partitions.get(nameOf(event));
+    if (partition !== undefined) partition.commit = event;
   }
 
   #addBelief({ client, partitions }: AssignedEvent): void {
