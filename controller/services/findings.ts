@@ -62,6 +62,8 @@ export type Findings = {
   /** In any order. */
   readonly story: readonly StoryLine[];
   readonly lanes: readonly Lane[];
+  /** In chronological order. Only if the run is about this service: the page then shows them instead of Raft's roles. */
+  readonly boardRoles?: readonly BoardRole[];
   /** For the HTML report, and for the page if the service has no panel. */
   readonly sections: readonly Section[];
   /** For all reports, for `verdict.json`, and for the comparison of two runs. */
@@ -84,7 +86,12 @@ export type Figure = {
 };
 
 /** Answers whose changes are gone. `knownUs`: when a leader took over without them, or without the first of them. */
-export type KnownLoss = { readonly answers: readonly Operation[]; readonly knownUs: number };
+export type KnownLoss = {
+  readonly answers: readonly Operation[];
+  readonly knownUs: number;
+  /** Whether the service's settings allow this loss. */
+  readonly isAllowed?: boolean;
+};
 
 /** Changes that one board acknowledged during a period, and that are gone. Timelines draw their answers hollow. */
 export type Loss = Period &
@@ -112,6 +119,16 @@ export type LaneSpan = {
   /** The board at which the role is, and the sentence that the story adds if that board's cable is cut meanwhile. */
   readonly board: string;
   readonly whenCut: string;
+};
+
+/** A board's role in a service, until its next one. The `words` follow the board's name, and have at most 16 characters. */
+export type BoardRole = {
+  readonly atUs: number;
+  readonly board: string;
+  readonly words: string;
+  readonly leads: boolean;
+  /** The words for a board that has lost this role while it is cut off. */
+  readonly afterCut?: string;
 };
 
 export type Section = { readonly title: string; readonly blocks: readonly Block[] };

@@ -105,7 +105,11 @@ function readFinal(sightings: readonly Sighting[], operations: readonly Operatio
   };
 }
 
-function allowedLossOf({ op, board, invokedAtUs, completedAtUs }: Operation, { losses }: Terms): AllowedLoss | null {
+/** The term that allows the loss of what an operation has stored or read; `null` if none does. */
+export function allowedLossOf(
+  { op, board, invokedAtUs, completedAtUs }: Operation,
+  { losses }: Terms,
+): AllowedLoss | null {
   const covers = (loss: AllowedLoss): boolean =>
     invokedAtUs <= loss.toUs &&
     (completedAtUs ?? invokedAtUs) >= loss.fromUs &&

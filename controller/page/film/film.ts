@@ -9,7 +9,7 @@ import type { Bench } from "../../../hardware/model.ts";
 import type { JudgedExpectation } from "../../analysis/judge.ts";
 import type { Recovery } from "../../analysis/recovery.ts";
 import type { FailureExplanation } from "../../failure-explanation.ts";
-import type { AnyEvent, Figure, LaneSpan, Section } from "../../services/findings.ts";
+import type { AnyEvent, BoardRole, Figure, LaneSpan, Section } from "../../services/findings.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { Columns, type Rows } from "./columns.ts";
 import { type FilmOperation, keyOf, OperationList } from "./operation-list.ts";
@@ -165,12 +165,16 @@ export type FilmSummary = {
   readonly cables: readonly FilmCable[];
   readonly heldMessages?: readonly FilmHeldMessage[];
   readonly roles: readonly FilmRole[];
+  /** In chronological order. Empty or missing if the boards have only Raft's roles. */
+  readonly boardRoles?: readonly BoardRole[];
   /** What the page shows of a service that has no panel. */
   readonly sections: ByService<Section>;
   /** The figures of the whole run, if a service has some. */
   readonly figures?: readonly Figure[];
   /** From when each lost answer counts as lost, by `keyOf` its operation. Only if the answers need not have one order. */
   readonly lost?: Readonly<Record<string, number>> | undefined;
+  /** From when a loss is known that the service's settings do not allow, or may not. */
+  readonly unexcusedUs?: number | undefined;
   readonly story: readonly StoryLine[];
   /** What followed each fault. */
   readonly recoveries: readonly Recovery[];

@@ -16,6 +16,8 @@ import { type FilmOperation, keyOf } from "./operation-list.ts";
 export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[], isOver: boolean): FilmSummary {
   const { bench, run, chronicle, recoveries, judgement } = concluded;
   const services = concluded.services.map((service) => (run.interrupted ? { ...service, ...service.soFar } : service));
+  const losses = services.flatMap((service): readonly KnownLoss[] => service.losses ?? []);
+  const unexcusedUs = losses.flatMap(({ isAllowed, knownUs }) => (isAllowed ? [] : knownUs));
   const missed = judgement.expectations.find(({ expects }) => expects === allFaults);
   return {
     ...(missed && { undecided: missed.detail }),
@@ -26,9 +28,11 @@ export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[
     roles: services
       .flatMap(({ lanes }) => lanes)
       .flatMap(({ spans }) => spans.map(({ fromUs, toUs, status }) => ({ fromUs, toUs, status }))),
+    boardRoles: services.flatMap(({ boardRoles = [] }) => boardRoles),
     sections: Object.fromEntries(services.map(({ name, sections }) => [name, sections])),
     figures: services.flatMap(({ figures = [] }) => figures),
-    lost: lostOf(concluded.check, services),
+    lost: lostOf(concluded.check, losses),
+    ...(unexcusedUs.length > 0 && { unexcusedUs: Math.min(...unexcusedUs) }),
     story: storyOf(concluded),
     recoveries,
     contradiction: contradictionOf(concluded),
@@ -68,15 +72,13 @@ function clientOf(process: string): string {
   return process.split(".", 1)[0] ?? process;
 }
 
-function lostOf(check: Verdict, services: readonly { readonly losses?: readonly KnownLoss[] }[]) {
+function lostOf(check: Verdict, losses: readonly KnownLoss[]) {
   if (check.checks.some(({ name }) => name === "linearizable")) return undefined;
-  const lost = services
-    .flatMap(({ losses = [] }) => losses)
-    .flatMap(({ answers, knownUs }) =>
-      answers.map(({ process, invokedAtUs, completedAtUs }) => {
-        return [keyOf(clientOf(process), invokedAtUs, completedAtUs), Math.max(completedAtUs ?? 0, knownUs)] as const;
-      }),
-    );
+  const lost = losses.flatMap(({ answers, knownUs }) =>
+    answers.map(({ process, invokedAtUs, completedAtUs }) => {
+      return [keyOf(clientOf(process), invokedAtUs, completedAtUs), Math.max(completedAtUs ?? 0, knownUs)] as const;
+    }),
+  );
   return Object.fromEntries(lost);
 }
 

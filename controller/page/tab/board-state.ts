@@ -1,5 +1,6 @@
 /** Describes a board at one moment of a film. */
 
+import type { BoardRole } from "../../services/findings.ts";
 import type { Film, FilmSpan } from "../film/film.ts";
 import { isFromLeader, messageAt } from "../film/film-message.ts";
 
@@ -7,7 +8,12 @@ import { isFromLeader, messageAt } from "../film/film-message.ts";
 export type BoardNow = {
   readonly state: FilmSpan["state"];
   readonly term: number;
+  /** Its role in the service that the run is about, or else in Raft. */
   readonly words: string;
+  /** Whether that is the leading role. */
+  readonly leads: boolean;
+  /** Its role in Raft, if `words` has that in a service. */
+  readonly inRaft: string | null;
   /** Whether the board acts on a state of the cluster that no longer holds, or cannot reach a majority. */
   readonly isWrong: boolean;
   readonly isCutOff: boolean;
@@ -33,7 +39,39 @@ export function boardAt({ bench, summary }: Film, board: number, atUs: number): 
   const leader = leaders.length > 1 ? `one of ${leaders.length} leaders` : (leaders[0]?.name ?? null);
   const willWin = own.find((each) => each.fromUs > atUs && each.state !== "candidate")?.state === "leader";
   const words = wordsOf(state === "candidate" && willWin ? { ...span, isCutOff: false } : span, leader, atUs);
-  return { state, term, isCutOff, words, isWrong: isCutOff && !["down", "paused", "unobserved"].includes(state) };
+  const isRunning = !["down", "paused", "unobserved"].includes(state);
+  const now = { state, term, isCutOff, isWrong: isCutOff && isRunning };
+  const role = isRunning ? serviceRoleAt(summary.boardRoles ?? [], bench.boards[board]?.name, own, atUs) : null;
+  return role === null
+    ? { ...now, words, leads: state === "leader", inRaft: null }
+    : { ...now, ...role, inRaft: words };
+}
+
+/** `null` if the run is about no service. */
+function serviceRoleAt(
+  roles: readonly BoardRole[],
+  name: string | undefined,
+  spans: readonly FilmSpan[],
+  atUs: number,
+) {
+  const roleAt = (whenUs: number) => roles.findLast((each) => each.board === name && each.atUs <= whenUs);
+  const role = roleAt(atUs);
+  if (role === undefined) return null;
+  const cutUs = cutOffSinceUs(spans, atUs);
+  if (cutUs > atUs || role.leads) return { words: role.words, leads: role.leads };
+  // A board that is cut off does not learn of a new role.
+  return { words: roleAt(cutUs)?.afterCut ?? "is cut off", leads: false };
+}
+
+/** Infinity for a board that reaches a majority. */
+export function cutOffSinceUs(spans: readonly FilmSpan[], atUs: number): number {
+  const past = spans.filter(({ fromUs }) => fromUs <= atUs);
+  return past[past.findLastIndex(({ isCutOff }) => !isCutOff) + 1]?.fromUs ?? Number.POSITIVE_INFINITY;
+}
+
+/** The CSS classes of a board's words. */
+export function stateClass({ isWrong, leads }: BoardNow): string {
+  return `state${leads ? " leads" : ""}${isWrong ? " wrong" : ""}`;
 }
 
 function wordsOf({ state, isCutOff, fromUs }: FilmSpan, leader: string | null, atUs: number): string {

@@ -56,11 +56,21 @@ function wordsOf({ player, branch }: RunProps): Words {
   if (isOver && summary.undecided) return { isInvalid: false, title: "? Unknown", text: summary.undecided };
   if (player.live !== null && branch.run.experiment.workload.clients === 0) return unchecked;
   const answers = operations.answersAt(nowUs);
-  const lost = summary.lost && branch.film.lostAt(nowUs);
-  const claim = lost === undefined ? "explained by one order" : `${grouped(lost)} of them lost`;
+  const lost = branch.film.lostAt(nowUs);
+  if (lost > 0) return lossWords(answers, lost, (summary.unexcusedUs ?? Number.POSITIVE_INFINITY) > nowUs, isOver);
+  const claim = summary.lost === undefined ? "explained by one order" : "none of them lost";
   const text =
     answers === 0
       ? "No client has got an answer yet"
       : `${count(answers, "answer")}${branch.run.recordedOn === "program" ? "" : `, ${claim}`}`;
   return { isInvalid: false, title: isOver ? "✓ Valid" : "✓ Valid so far", text };
+}
+
+/** For a run that has lost acknowledged changes, and is not invalid. */
+function lossWords(answers: number, lost: number, isAllowed: boolean, isOver: boolean): Words {
+  const all = count(answers, "answer");
+  const loss = `${grouped(lost)} lost${isAllowed ? ", as this setting allows" : ""}`;
+  if (isOver) return { isInvalid: false, title: "✓ Valid", text: `${all}; ${loss}` };
+  if (isAllowed) return { isInvalid: false, title: loss, text: `${all}; no promise is broken so far` };
+  return { isInvalid: false, title: `? ${loss}`, text: `${all}; this setting may not allow the loss` };
 }

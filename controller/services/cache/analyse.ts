@@ -6,7 +6,18 @@ import { type Epoch, epochsOf, judgeEpochs, numberSeenBy } from "../../check/epo
 import type { Operation } from "../../check/history/operations.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { grouped, seconds } from "../../words.ts";
-import type { AnalysedRun, Block, Figure, Findings, Judged, LaneSpan, PlannedRun, Section } from "../findings.ts";
+import { BoardRoles } from "../board-roles.ts";
+import type {
+  AnalysedRun,
+  Block,
+  BoardRole,
+  Figure,
+  Findings,
+  Judged,
+  LaneSpan,
+  PlannedRun,
+  Section,
+} from "../findings.ts";
 import type { Checker } from "../service.ts";
 import { type LeaderSpan, leadersOf } from "./leaders.ts";
 import { type CacheLoss, judgeLosses, lossesOf, lossSentence } from "./losses.ts";
@@ -36,11 +47,23 @@ export function analyse(events: readonly CacheEvent[], run: AnalysedRun): Findin
     promises: { "bounded-loss": judgeLosses(losses, settings, run, check) },
     story: [...story, ...epochs.flatMap(inheritanceLine), ...losses.map(lossLine)],
     lanes,
+    boardRoles: rolesOf(leaders, run),
     sections: leadersSection(leaders, epochs, losses),
     figures: figuresOf(epochs, settings, run.scheduleEndUs),
     losses,
     ...(settings.mode === "best-effort" && { weakSetting: "mode: best-effort" }),
   };
+}
+
+function rolesOf(leaders: readonly LeaderSpan[], { bench, endUs }: AnalysedRun): readonly BoardRole[] {
+  const replica = { words: "cache replica", leads: false };
+  const leader = { words: "cache leader", leads: true, afterCut: "former leader" };
+  const roles = new BoardRoles(bench, replica.words);
+  for (const [at, { board, fromUs, toUs }] of leaders.entries()) {
+    roles.update(fromUs, (each) => (each === board ? leader : replica));
+    if (toUs < (leaders[at + 1]?.fromUs ?? endUs)) roles.update(toUs, () => replica);
+  }
+  return roles.changes;
 }
 
 function laneSpanOf({ board, token, fromUs, toUs }: LeaderSpan): LaneSpan {

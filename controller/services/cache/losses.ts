@@ -29,7 +29,8 @@ export function lossesOf(epochs: readonly Epoch[], settings: CacheSettings, run:
       next?.completedAtUs ?? 0,
     ];
     const why = causeOf(board, { fromUs: Math.min(fromUs, knownUs), toUs: knownUs }, aftermathUs, faulty);
-    return [{ board, fromUs, toUs, cause: why.kind === "fault" ? why.text : null, answers: lost, why, knownUs }];
+    const loss = { board, fromUs, toUs, cause: why.kind === "fault" ? why.text : null, answers: lost, why, knownUs };
+    return [{ ...loss, isAllowed: problemOf(loss, settings, run.isSimulated) === null }];
   });
 }
 

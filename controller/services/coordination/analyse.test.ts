@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { zxidOf } from "../../../device/machine/tree/index.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
@@ -75,7 +76,7 @@ describe("clients that share a lock", () => {
     const add = (atUs: number, client: string, change: LockChange) =>
       chronicler.add({ atUs, kind: "lock", lock: "till", client, board: "pi-1", change });
     for (let turn = 1; turn < 100; turn += 1) {
-      add(10 * turn, `c${turn % 3}`, { type: "holds", path: `/locks/till/${turn}`, token: turn });
+      add(10 * turn, `c${turn % 3}`, { type: "holds", path: `/locks/till/${turn}`, token: zxidOf(turn, 2) });
       if (turn !== 50) add(10 * turn + 5, `c${turn % 3}`, { type: "releases" });
       if (turn === 50) chronicler.forgetBefore(505);
     }
@@ -156,7 +157,14 @@ it.each([
 
 it("given a new holder whose token is not greater, then the story names both tokens", () => {
   const holds = (atUs: number, client: string, token: number) =>
-    ({ atUs, kind: "lock", client, board: "pi-1", lock: "a", change: { type: "holds", token, path: "/a" } }) as const;
+    ({
+      atUs,
+      kind: "lock",
+      client,
+      board: "pi-1",
+      lock: "a",
+      change: { type: "holds", token: zxidOf(token, 2), path: "/a" },
+    }) as const;
   const [, second] = lockStoryOf([holds(1, "c1", 7), holds(2, "c2", 3)]);
   expect(second?.text).toContain("c2 gets the lock, with the token 3, after 7");
 });

@@ -3,9 +3,10 @@
 import type { StoryLine } from "../../story-line.ts";
 import { count, seconds } from "../../words.ts";
 import type { AnalysedRun, Findings, Judged, LaneSpan } from "../findings.ts";
-import { findTwoHolders, type HolderSpan, holdersOf } from "./holders.ts";
+import { findTwoHolders, type HolderSpan, holdersOf, shortToken } from "./holders.ts";
 import { holdersSection } from "./holders-section.ts";
 import { lockStoryOf } from "./lock-story.ts";
+import { rolesOf } from "./roles.ts";
 import { sessionStoryOf } from "./session-story.ts";
 import { sessionsSection } from "./sessions-section.ts";
 import { type CoordinationEvent, stateAfter } from "./state.ts";
@@ -16,10 +17,13 @@ export function analyse(events: readonly CoordinationEvent[], run: AnalysedRun):
   const holders = holdersOf(lockEvents, run.endUs);
   // Earlier events only serve to identify the holder.
   const story = [...lockStoryOf(lockEvents), ...sessionStoryOf(state)].filter(({ atUs }) => atUs >= run.fromUs);
+  // Without a lock, the roles of this service are those of Raft, as in ZooKeeper.
+  const hasLock = (run.workload?.application?.kind ?? "queue") !== "queue";
   return {
     promises: { "one-holder": judgeHolders(holders) },
     story: [...story, ...lastTurnsLine(run)],
     lanes: holders.length === 0 ? [] : [{ name: "lock", spans: holders.map(laneSpanOf) }],
+    ...(hasLock && { boardRoles: rolesOf(lockEvents, run.bench) }),
     sections: [holdersSection(holders), sessionsSection(state)].filter((section) => section !== null),
   };
 }
@@ -47,7 +51,7 @@ function laneSpanOf({ client, board, token, fromUs, toUs }: HolderSpan): LaneSpa
     fromUs,
     toUs,
     label: client,
-    tooltip: `${client} relies on the lock, ${seconds(fromUs)} to ${seconds(toUs)}, with the token ${token}`,
+    tooltip: `${client} relies on the lock, ${seconds(fromUs)} to ${seconds(toUs)}, with the token ${shortToken(token)}`,
     status: `${client} has the lock`,
     board,
     whenCut: `${client}, which has the lock, runs beside it.`,

@@ -2,7 +2,7 @@
 
 import { count, seconds } from "../../words.ts";
 import type { Block, Column, Section } from "../findings.ts";
-import type { HolderSpan } from "./holders.ts";
+import { type HolderSpan, shortToken } from "./holders.ts";
 
 /** Enough to see the order of the holders; `events.jsonl` has all. */
 const rowsMax = 60;
@@ -22,6 +22,7 @@ const columns: readonly Column[] = [
   { heading: "beside" },
   { heading: "token", style: "number" },
   { heading: "then" },
+  { heading: "czxid", style: "number" },
   { heading: "node", style: "code" },
 ];
 
@@ -35,5 +36,6 @@ export function holdersSection(spans: readonly HolderSpan[]): Section | null {
 }
 
 function row({ fromUs, toUs, client, board, token, end, path }: HolderSpan): readonly string[] {
-  return [seconds(fromUs), seconds(toUs), client, board, String(token), end === null ? "" : ends[end], path];
+  const then = end === null ? "" : ends[end];
+  return [seconds(fromUs), seconds(toUs), client, board, String(shortToken(token)), then, String(token), path];
 }

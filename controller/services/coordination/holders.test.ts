@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { zxidOf } from "../../../device/machine/tree/index.ts";
 import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
 import type { LockChange } from "../../../sim/services/coordination/applications/lock-belief.ts";
-import { findTwoHolders, holdersOf } from "./holders.ts";
+import { findTwoHolders, holdersOf, shortToken } from "./holders.ts";
 
 const second = 1_000_000;
 
@@ -10,7 +11,7 @@ function event(atSeconds: number, client: string, change: LockChange): LockEvent
 }
 
 function holds(token: number): LockChange {
-  return { type: "holds", path: `/locks/till/${token}`, token };
+  return { type: "holds", path: `/locks/till/${token}`, token: zxidOf(token, 2) };
 }
 
 describe("the holders of a lock", () => {
@@ -40,7 +41,7 @@ describe("the holders of a lock", () => {
 
   it("given a holder that continues after a short doubt, then it relies on the lock again", () => {
     const events = [event(1, "c1", holds(10)), event(3, "c1", { type: "doubts" }), event(4, "c1", holds(10))];
-    expect(holdersOf(events, 9 * second).map(({ token, fromUs }) => [token, fromUs / second])).toEqual([
+    expect(holdersOf(events, 9 * second).map(({ token, fromUs }) => [shortToken(token), fromUs / second])).toEqual([
       [10, 1],
       [10, 4],
     ]);

@@ -1,5 +1,6 @@
 /** Which clients relied on a lock, and when. */
 
+import { indexOfZxid } from "../../../device/machine/tree/index.ts";
 import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
 import { seconds } from "../../words.ts";
 
@@ -13,6 +14,11 @@ export type HolderSpan = Pick<LockEvent, "lock" | "client" | "board"> & {
   /** What ended it; `null` if the run ended first. */
   readonly end: "doubts" | "sleeps" | "releases" | "loses" | "dies" | null;
 };
+
+/** A token as people read it: the entry of the log that created the holder's node. The order stays the same. */
+export function shortToken(czxid: number): number {
+  return indexOfZxid(czxid);
+}
 
 /** The periods, sorted by start time. */
 export function holdersOf(events: readonly LockEvent[], endUs: number): readonly HolderSpan[] {
@@ -57,7 +63,7 @@ export function findTwoHolders(spans: readonly HolderSpan[]): string | null {
     if (before !== undefined && before.toUs > span.fromUs && before.client !== span.client) {
       const forUs = Math.min(before.toUs, span.toUs) - span.fromUs;
       return (
-        `From ${seconds(span.fromUs)} on, both ${before.client} (token ${before.token}) and ${span.client} (token ${span.token}) ` +
+        `From ${seconds(span.fromUs)} on, both ${before.client} (token ${shortToken(before.token)}) and ${span.client} (token ${shortToken(span.token)}) ` +
         `relied on the lock "${span.lock}", for ${seconds(forUs)}.`
       );
     }

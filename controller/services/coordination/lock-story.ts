@@ -6,6 +6,7 @@
 import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { count, listed } from "../../words.ts";
+import { shortToken } from "./holders.ts";
 
 /** The story lines for all locks. */
 export function lockStoryOf(events: readonly LockEvent[]): readonly StoryLine[] {
@@ -44,9 +45,9 @@ class LockStory {
         return;
       case "holds":
         this.#away.delete(client);
-        if (this.#tokens.get(client) === change.token) {
+        if (this.#tokens.get(client) === shortToken(change.token)) {
           this.#addLine(atUs, `${client} is sure again that it has the lock: its session was confirmed.`);
-        } else this.#acquired({ atUs, client, token: change.token }, lock, change.path);
+        } else this.#acquired({ atUs, client, token: shortToken(change.token) }, lock, change.path);
         return;
       case "doubts":
         this.#away.set(client, change.type);

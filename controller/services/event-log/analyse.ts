@@ -6,12 +6,14 @@ import type { EventLogSettings } from "../../../sim/services/event-log/settings.
 import type { Verdict } from "../../check/check.ts";
 import { pollIn } from "../../check/history/log-operations.ts";
 import type { Operation } from "../../check/history/operations.ts";
-import { sightingsOf } from "../../check/logs/fates.ts";
+import { type AllowedLoss, strictTerms, type Terms } from "../../check/history/terms.ts";
+import { allowedLossOf, sightingsOf } from "../../check/logs/fates.ts";
 import { lossSentence, type RecordLoss, type Tally, tallyOf } from "../../check/logs/logs.ts";
 import type { StoryLine } from "../../story-line.ts";
 import { capitalized, count, grouped, listed, seconds } from "../../words.ts";
 import type { AnalysedRun, Block, Figure, Findings, Judged, Lane, Section } from "../findings.ts";
 import { type LeaderSpan, leadersOf } from "./leaders.ts";
+import { rolesOf } from "./roles.ts";
 import { lossesInTakeovers } from "./takeovers.ts";
 
 /** The promises, for `expect`. */
@@ -48,14 +50,18 @@ export function analyse(events: readonly EventLogEvent[], run: AnalysedRun<Event
     },
     story: story.filter(({ atUs }) => atUs >= run.fromUs),
     lanes: shown.map(([partition, spans]) => laneOf(partition, spans, nameOf(partition))),
+    boardRoles: rolesOf(events, run.bench),
     sections: leadersSection(leaders, lossLines),
     figures: figuresOf(tally, settings),
     losses: tally.losses.map((loss) => {
       const { board, fromUs, toUs, allowed, records } = loss;
       const cause = allowed?.doubtful === true ? null : loss.cause;
-      return { board, fromUs, toUs, cause, answers: records.map(({ by }) => by), knownUs: knownUsOf(loss, leaders) };
+      const answers = records.map(({ by }) => by);
+      return { board, fromUs, toUs, cause, answers, knownUs: knownUsOf(loss, leaders), isAllowed: isCertain(allowed) };
     }),
-    ...(!events.some(({ kind }) => kind === "readToEnd") && { soFar: soFar(events, sends, tally, settings) }),
+    ...(!events.some(({ kind }) => kind === "readToEnd") && {
+      soFar: soFar(events, sends, tally, settings, run.history.terms),
+    }),
     // Consumers can read while a partition accepts no record. With `acks: 0`, producers do not wait.
     ...(settings.acks !== 0 && { waiters: { name: "producers", operations: sends } }),
   };
@@ -67,10 +73,17 @@ function soFar(
   sends: readonly Operation[],
   tally: Tally,
   settings: EventLogSettings,
+  terms: Terms = strictTerms,
 ) {
-  const losses = lossesInTakeovers(events, sends);
+  const losses = lossesInTakeovers(events, sends).map((loss) => {
+    return { ...loss, isAllowed: loss.answers.every((send) => isCertain(allowedLossOf(send, terms))) };
+  });
   const lost = losses.reduce((sum, { answers }) => sum + answers.length, 0);
   return { losses, figures: figuresOf({ ...tally, lost, unread: 0 }, settings) };
+}
+
+function isCertain(allowed: AllowedLoss | null): boolean {
+  return allowed !== null && allowed.doubtful !== true;
 }
 
 /** Adds why the final read could not finish, if a partition has ended without any replica that may lead. */

@@ -9,6 +9,7 @@ export {
   type AclEntry,
   dataLengthOf,
   type Identity,
+  indexOfZxid,
   type NodeData,
   openAcl,
   permission,

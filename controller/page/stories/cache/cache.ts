@@ -8,7 +8,7 @@ import type { Scene } from "../scene.ts";
 import { answersOf, eventsOf, hasFailed, isWaiting, lastOf, lostOf, nextOf } from "../services.ts";
 import type { Prediction, Step, Story, StoryRun } from "../story.ts";
 
-/** With this seed, the cache's leader is also Raft's, so the boards' roles agree with the panel. */
+/** With this seed, the cache's leader is also Raft's, so its copies are the appends that the strip shows. */
 const cut: Omit<StoryRun, "experiment"> = {
   bench: "three-boards",
   seed: 19,

@@ -1,5 +1,6 @@
 /** A holder sleeps until its lock has passed on, and then writes: without fencing tokens, and with them. */
 
+import { shortToken } from "../../../services/coordination/holders.ts";
 import { type CoordinationEvent, stateAfter, timeLeftAt } from "../../../services/coordination/state.ts";
 import { type Contender, conflictSentence, locksOf, writesUntil } from "../../tab/services/coordination/lock-state.ts";
 import { required, type Scene } from "../scene.ts";
@@ -104,7 +105,7 @@ export const lock: Story = {
       run: "fenced",
       at: (run) => run.when((now) => numberOf(now) === 4),
       text: (now) =>
-        `The same again, but each holder gets a serial number, its fencing token, and sends it with every write. c1 has ${tokenOf(now, "c1")}; c2 came later, and has the greater ${tokenOf(now, "c2")}.`,
+        `The same again, but each write carries a fencing token: the place of its holder's request in the boards' log. c1 has ${tokenOf(now, "c1")}; c2 asked later, and has the greater ${tokenOf(now, "c2")}.`,
       claims: (now) => ({ "c2's token is greater": tokenOf(now, "c2") > tokenOf(now, "c1") }),
     },
     {
@@ -142,7 +143,7 @@ function sessionOf(scene: Scene, client: string) {
 }
 
 function tokenOf(scene: Scene, client: string): number {
-  return required(clientOf(scene, client)?.claim, `token of ${client}`).token;
+  return shortToken(required(clientOf(scene, client)?.claim, `token of ${client}`).token);
 }
 
 function writesOf(scene: Scene) {

@@ -2,7 +2,7 @@
 
 import type { Bench } from "../../../../hardware/model.ts";
 import type { Film } from "../../film/film.ts";
-import { boardAt, timerAt } from "../board-state.ts";
+import { boardAt, stateClass, timerAt } from "../board-state.ts";
 import { CableShape, curveBetween, pathOf } from "../cable-line.tsx";
 import type { Layout, Row } from "../layout.ts";
 import { boardLogAt } from "../log-view/state.ts";
@@ -100,9 +100,11 @@ function Board(props: BoardsProps & { readonly row: Row; readonly plug: number }
   const place = film.placeOf(row.name);
   const now = boardAt(film, place, nowUs);
   const height = Math.min(72, row.height - 8);
-  const x = isNarrow ? 28 : 42;
   const hasTimer = show.includes("timers") && now.state === "follower";
   const hasRoles = !reading.step.hidesRoles;
+  // The circle shows Raft's role. In a service's story, it only ends the board's line in the strip.
+  const hasCircle = hasRoles && (show.includes("strip") || !film.summary.boardRoles?.length);
+  const x = hasRoles && !hasCircle ? 16 : isNarrow ? 28 : 42;
   // Asking for votes means nothing to a reader who does not know elections yet.
   const isJustCutOff = now.isCutOff && (!hasRoles || (show.includes("values") && now.state === "candidate"));
   const words = now.state === "down" ? now.words : isJustCutOff ? "is cut off" : hasRoles ? now.words : "";
@@ -115,7 +117,7 @@ function Board(props: BoardsProps & { readonly row: Row; readonly plug: number }
         <rect class="body" x={0} y={row.y - height / 2} width={plug} height={height} rx={9} />
         <text class="name" x={x} y={row.y + (hasTwoLines ? -3 : 6)}>
           {`${row.name} `}
-          <tspan class={now.isWrong ? "state wrong" : "state"} {...(hasTwoLines && { x, dy: "1.2em" })}>
+          <tspan class={stateClass(now)} {...(hasTwoLines && { x, dy: "1.2em" })}>
             {hasTwoLines || !isNarrow ? words : ""}
           </tspan>
         </text>
@@ -126,7 +128,7 @@ function Board(props: BoardsProps & { readonly row: Row; readonly plug: number }
         ))}
         <rect class="plug" x={plug - 6} y={row.y - 9} width={14} height={18} rx={3} />
       </g>
-      {hasRoles && (
+      {hasCircle && (
         <TermCircle
           now={now}
           row={isNarrow ? { ...row, height: Math.min(row.height, 48) } : row}

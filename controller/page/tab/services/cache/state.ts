@@ -5,6 +5,7 @@ import type { CacheEvent } from "../../../../../sim/services/cache/events.ts";
 import { leadersOf } from "../../../../services/cache/leaders.ts";
 import { count } from "../../../../words.ts";
 import type { Film } from "../../../film/film.ts";
+import { cutOffSinceUs } from "../../board-state.ts";
 import { type Answer, answersUntil, recentUs } from "../answers.ts";
 
 /** `alone`: its board has been cut off since before the request. Other copies take milliseconds, and are not recorded. */
@@ -22,7 +23,7 @@ export function cacheAt(film: Film, events: readonly CacheEvent[], nowUs: number
   const past = events.filter(({ atUs }) => atUs <= nowUs);
   const latest = leadersOf(past, Number.POSITIVE_INFINITY).at(-1);
   const leader = latest !== undefined && latest.toUs > nowUs ? latest.board : null;
-  const cutsUs = new Map(film.bench.boards.map(({ name }) => [name, cutOffSinceUs(film, name, nowUs)]));
+  const cutsUs = new Map(film.bench.boards.map(({ name }) => [name, cutOffSinceUs(film.spansOf(name), nowUs)]));
   const fromUs = Math.min(nowUs - recentUs, cutsUs.get(leader ?? "") ?? nowUs);
   const increments = answersUntil(film, nowUs, "add", fromUs).map((answer): Increment => {
     const isAlone = answer.fromUs >= (cutsUs.get(answer.board ?? "") ?? Number.POSITIVE_INFINITY);
@@ -41,10 +42,4 @@ export function lossSentences({ increments, lost }: CacheNow): readonly string[]
     ...[...alone].map(([board, own]) => `${board} has answered ${count(own.length, "increment")} that it cannot copy.`),
     ...(lost === 0 ? [] : [`Lost: ${count(lost, "answered increment")} that the next leader did not have.`]),
   ];
-}
-
-/** Infinity for a board that reaches a majority. */
-function cutOffSinceUs(film: Film, board: string, nowUs: number): number {
-  const spans = film.spansOf(board).filter(({ fromUs }) => fromUs <= nowUs);
-  return spans[spans.findLastIndex(({ isCutOff }) => !isCutOff) + 1]?.fromUs ?? Number.POSITIVE_INFINITY;
 }

@@ -1,5 +1,6 @@
 /** The locks in words, and the writes that they protect. */
 
+import { shortToken } from "../../../../services/coordination/holders.ts";
 import type { CoordinationEvent, CoordinationState } from "../../../../services/coordination/state.ts";
 import { count, seconds } from "../../../../words.ts";
 import type { Film } from "../../../film/film.ts";
@@ -61,7 +62,12 @@ function Lock({ lock, isFenced, state, film, nowUs }: Moment & { readonly lock: 
                 <b>{client}</b>
                 {session !== null && ` on ${session.board}`}
                 {` ${roleWords(contender)}`}
-                {claim !== null && <span class={isFenced ? "" : "aside"}>{`, with the token ${claim.token}`}</span>}
+                {claim !== null && (
+                  <span
+                    class={isFenced ? "" : "aside"}
+                    title={`The log entry that created its node, whose czxid is ${claim.token}`}
+                  >{`, with the token ${shortToken(claim.token)}`}</span>
+                )}
               </p>
               {session !== null && (
                 <p class="session detail">
