@@ -25,10 +25,13 @@ export const lock: Story = {
   steps: [
     {
       title: "A lock",
-      at: (run) => run.when((now) => clientOf(now, "c2")?.role === "waits"),
+      at: (run) => run.when((now) => clientOf(now, "c2")?.isWatching === true),
       from: ({ nowUs }) => nowUs,
       text: "Two programs, the clients c1 and c2, want to change the same number on the boards. A lock lets only one of them work at a time: c1 holds it, and c2 waits.",
-      claims: (now) => ({ "c1 holds the lock": clientOf(now, "c1")?.role === "holds" }),
+      claims: (now) => ({
+        "c1 holds the lock": clientOf(now, "c1")?.role === "holds",
+        "c2 waits": clientOf(now, "c2")?.role === "waits",
+      }),
       show: ["service", "boards"],
     },
     {
@@ -105,7 +108,7 @@ export const lock: Story = {
       run: "fenced",
       at: (run) => run.when((now) => numberOf(now) === 4),
       text: (now) =>
-        `The same again, but each write carries a fencing token: the place of its holder's request in the boards' log. c1 has ${tokenOf(now, "c1")}; c2 asked later, and has the greater ${tokenOf(now, "c2")}.`,
+        `The same again, but each write carries a fencing token: the place of its holder's request in the boards' log. c1 has the token ${tokenOf(now, "c1")}; c2 asked later, and has the greater token ${tokenOf(now, "c2")}.`,
       claims: (now) => ({ "c2's token is greater": tokenOf(now, "c2") > tokenOf(now, "c1") }),
     },
     {

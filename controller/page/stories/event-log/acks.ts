@@ -29,13 +29,13 @@ export const acks: Story = {
   steps: [
     {
       title: "A partition",
-      at: (run) => run.when((now) => isEven(now) && endOf(now, "pi-1") >= 2),
+      at: (run) => run.when((now) => isAtRest(now) && endOf(now, "pi-1") >= 2),
       text: "An event log, such as Kafka, keeps messages, called records, in a numbered list: a partition. Each box is a record, and its number is its offset.",
       show: ["service", "boards"],
     },
     {
       title: "Replicas",
-      at: (run) => run.when((now) => isEven(now) && endOf(now, "pi-1") > endOf(run, "pi-1")),
+      at: (run) => run.when((now) => isAtRest(now) && endOf(now, "pi-1") > endOf(run, "pi-1")),
       text: "Each board has a copy of the partition, a replica. Clients send new records to the leader, pi-1; the other replicas copy them, and are “in sync” while they keep up.",
       claims: (now) => ({
         "pi-1 leads the partition": leaderOf(now) === "pi-1",
@@ -183,6 +183,11 @@ function endOf(scene: Scene, board: string): number {
 function isEven(scene: Scene): boolean {
   const partition = findPartition(scene);
   return scene.boards.every((board) => partition?.logs.get(board)?.endOffset === (partition?.highWatermark ?? -1));
+}
+
+/** Whether all records are copied and acknowledged. */
+function isAtRest(scene: Scene): boolean {
+  return isEven(scene) && scene.waiting.length === 0;
 }
 
 /** Whether pi-1 has deleted records, and is in sync again. */
