@@ -73,8 +73,12 @@ export type Step = {
   readonly show?: readonly Part[];
   /** How much time the strip shows. By default a little more than was played, or that of the explained event. */
   readonly spanUs?: Found<number>;
-  /** The messages in the strip; by default none. Replies are visible only close up, unless `hidesReplies` is set. */
+  /**
+   * The kinds of messages that travel, and that the strip draws. By default, a strip or a service's panel has none, and other
+   * pictures have all messages with news: no repeated ones, and no votes unless `terms` or `logs` are shown.
+   */
   readonly messages?: readonly MessageKind[];
+  /** Without it, a strip draws replies only close up. */
   readonly hidesReplies?: boolean;
   /** For a reader who does not know leaders yet. */
   readonly hidesRoles?: boolean;

@@ -2,12 +2,15 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import type { Act } from "../../experiment/acts.ts";
-import type { MessageKind } from "../film/film.ts";
+import type { Film, MessageKind } from "../film/film.ts";
 import { usualAddress } from "../tab/address.ts";
 import type { Branch } from "../tab/branch.ts";
 import { type Explanation, explain } from "../tab/cause/explanation.ts";
 import { findRun } from "../tab/found-run.ts";
 import type { Ready } from "../tab/ready.ts";
+import { boardFlights, type MessageFilter } from "../tab/travel/board-flights.ts";
+import { clientFlights } from "../tab/travel/client-flights.ts";
+import type { Flight } from "../tab/travel/flight.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 import { required, Scene } from "./scene.ts";
 import type { Cue, Found, Part, Step, Story, StoryRun } from "./story.ts";
@@ -24,6 +27,8 @@ export type ToldStep = {
   readonly spanUs: number;
   readonly show: readonly Part[];
   readonly messages: readonly MessageKind[];
+  /** What travels while the step plays, in `branch` and in `beside`. */
+  readonly flights: ReadonlyMap<Film, readonly Flight[]>;
   readonly hidesReplies: boolean;
   readonly hidesRoles: boolean;
   /** Empty if no board is faded. */
@@ -101,6 +106,17 @@ function tellStep(step: Step, last: ToldStep | undefined, branches: ReadonlyMap<
   const fromUs = act === undefined ? startUs : act.atUs - 1;
   const explanation = step.explain === undefined ? null : explain(branch, step.explain(scene));
   const playedUs = atUs - (explanation?.fromUs ?? fromUs);
+  const spanUs = find(step.spanUs ?? (spanFactor * playedUs || (last?.spanUs ?? usualSpanUs)), scene);
+  const show = required(step.show ?? last?.show, "picture: the first step needs `show`");
+  // A strip skips what it has no room for.
+  const shownFromUs = show.includes("strip") ? Math.max(fromUs, atUs - spanUs) : fromUs;
+  const flightsIn = ({ film }: Branch): readonly [Film, readonly Flight[]] => [
+    film,
+    [
+      ...(show.includes("client") && !show.includes("strip") ? clientFlights(film, shownFromUs, atUs) : []),
+      ...boardFlights(film, shownFromUs, atUs, filterOf(step, show)),
+    ],
+  ];
   return {
     title: step.title,
     text: find(step.text, scene),
@@ -108,9 +124,10 @@ function tellStep(step: Step, last: ToldStep | undefined, branches: ReadonlyMap<
     beside,
     fromUs,
     atUs,
-    spanUs: find(step.spanUs ?? (spanFactor * playedUs || (last?.spanUs ?? usualSpanUs)), scene),
-    show: required(step.show ?? last?.show, "picture: the first step needs `show`"),
+    spanUs,
+    show,
     messages: step.messages ?? [],
+    flights: new Map((beside === null ? [branch] : [branch, beside]).map(flightsIn)),
     hidesReplies: step.hidesReplies ?? false,
     hidesRoles: step.hidesRoles ?? false,
     focus: find(step.focus ?? [], scene),
@@ -119,6 +136,15 @@ function tellStep(step: Step, last: ToldStep | undefined, branches: ReadonlyMap<
     explanation,
     predict: predictionOf(step, scene),
     act: act ?? null,
+  };
+}
+
+function filterOf({ messages, hidesReplies = false }: Step, show: readonly Part[]): MessageFilter {
+  const hasDefault = !show.includes("strip") && !show.includes("service");
+  const hasVotes = show.includes("terms") || show.includes("logs");
+  return ({ kind, isReply }, isNews) => {
+    if (isReply && hidesReplies) return false;
+    return messages?.includes(kind) ?? (hasDefault && isNews && (hasVotes || (kind !== "vote" && kind !== "preVote")));
   };
 }
 

@@ -13,7 +13,6 @@ import { withExposingExperiments } from "./failing-runs.ts";
 import { followBench } from "./follow-bench.ts";
 import { Gallery } from "./gallery/gallery.tsx";
 import { Legend } from "./legend.tsx";
-import { LogView } from "./log-view/view.tsx";
 import { drawMessageTexts } from "./message-texts.ts";
 import type { PageProps } from "./props.ts";
 import { Rules } from "./rules.tsx";
@@ -21,6 +20,7 @@ import { Search } from "./search.tsx";
 import { Seeds } from "./seeds.tsx";
 import { Panel } from "./services/panel.tsx";
 import { planSide } from "./sides.ts";
+import { LogsWithTraffic } from "./travel/logs-with-traffic.tsx";
 import { WrongAnswer } from "./wrong-answer.tsx";
 
 function Dialogs(props: PageProps) {
@@ -41,7 +41,7 @@ const program: Extras = {
   Gallery,
   BoardMenu,
   Comparison,
-  LogView,
+  LogsWithTraffic,
   WrongAnswer,
   Panel,
   withExposingExperiments,

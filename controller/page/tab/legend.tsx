@@ -12,6 +12,7 @@ const marks = [
   ["cut", "A red slit: no message passes between the rows beside it."],
   ["dropped", "A thick red line that ends in a cross: you have dropped this message."],
   ["late", "A thick slanted arrow: you have delayed this message."],
+  ["travels", "Beside the logs, a solid arrow is a request and a dotted one a reply. A red cross: it does not arrive."],
   ["commit", "A number on a bar: the leader has committed this entry."],
   ["fetch", "With pull, a dot on a follower's line: it sends the leader a fetch. Zoom in for the answer."],
   ["parked", "A thin line along a bar: the leader has parked a fetch, until it has news for its sender."],

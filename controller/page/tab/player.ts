@@ -14,6 +14,7 @@ import type { Explanation } from "./cause/explanation.ts";
 import type { Engine, EngineRun } from "./engine.ts";
 import type { LiveBench } from "./live.ts";
 import { type Period, periodAround, periodBetween } from "./period.ts";
+import type { Frame } from "./travel/pace.ts";
 import { UiState } from "./ui-state.ts";
 
 /** The film is simulated this far beyond the cursor, or for this many real seconds of playing if that is more. */
@@ -49,6 +50,10 @@ export class Player {
   hasExplained = false;
   /** How long the strip's animation to another period takes. 0 for users who prefer less motion. */
   glideMs = 0;
+  /** Finds the moment that a frame reaches. Set while a view slows time for its travelling messages. */
+  pace: ((frame: Frame) => number) | null = null;
+  /** What rounding took from the cursor in the last frame. In slow motion, a frame is less than a microsecond. */
+  #restUs = 0;
   /** The running animation, and its progress from 0 to 1. */
   #glide: { readonly from: Period; readonly to: Period; readonly part: number } | null = null;
   /** The period that was shown before an event was explained. */
@@ -205,7 +210,12 @@ export class Player {
       return;
     }
     if (this.#starting !== null) return;
-    this.#moveTo(nowUs + (Math.min(this.speed.value, this.#speedLimitAt(film.summary, nowUs)) * elapsedMs) / 1_000);
+    const fromUs = nowUs + this.#restUs;
+    const usualToUs =
+      fromUs + (Math.min(this.speed.value, this.#speedLimitAt(film.summary, nowUs)) * elapsedMs) / 1_000;
+    const toUs = this.pace?.({ nowUs: fromUs, usualToUs, elapsedMs }) ?? usualToUs;
+    this.#restUs = toUs % 1;
+    this.#moveTo(Math.floor(toUs));
   }
 
   /** The first election after a cut is shown slowly, once in a tab, so that the user can follow the votes. */

@@ -54,7 +54,7 @@ export function Stage({ player, branch, children }: RunProps & { readonly childr
   shown.current = present;
   const pointer = useMemo(() => handleStrip(player, shown), [player]);
   const shows = player.ui.view.value;
-  const { LogView, Panel, BoardMenu } = extras.value ?? {};
+  const { LogsWithTraffic, Panel, BoardMenu } = extras.value ?? {};
   return (
     <>
       {film.services.length > 0 && Panel !== undefined && <Panel player={player} film={film} />}
@@ -74,8 +74,9 @@ export function Stage({ player, branch, children }: RunProps & { readonly childr
         <StripNote player={player} rows={rows} />
         <Histories story={summary.story} boards={boards} nowUs={nowUs.value} />
       </div>
-      {shows !== "messages" && LogView !== undefined && (
-        <LogView
+      {shows !== "messages" && LogsWithTraffic !== undefined && (
+        <LogsWithTraffic
+          player={player}
           film={film}
           nowUs={nowUs.value}
           focus={player.ui.logFocus.value}

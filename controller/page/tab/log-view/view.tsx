@@ -1,11 +1,13 @@
 /** The view of logs and state: a row for each board, a column for each index, and the board's values at the end. */
 
+import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { Film } from "../../film/film.ts";
 import { boardAt } from "../board-state.ts";
 import { layOut, type Row } from "../layout.ts";
 import { useSize } from "../size.ts";
 import { slitsOf } from "../slits.ts";
+import { Lane, laneWidths, type Traffic } from "../travel/lane.tsx";
 import type { LogFocus } from "../ui-state.ts";
 import { Cell, stateWords } from "./cell.tsx";
 import { chooseColumns, type IndexRun } from "./columns.ts";
@@ -20,6 +22,10 @@ export type LogViewProps = {
   readonly isLive?: boolean;
   /** For logs that stay short: shows exactly this many columns, as large as they fit. */
   readonly count?: number | undefined;
+  /** The messages that travel between the rows, in a lane at their end. */
+  readonly traffic?: Traffic;
+  /** Controls, which follow the key. */
+  readonly children?: ComponentChildren;
 };
 
 /** Below this width, a board's name and values are a line above its entries. */
@@ -41,10 +47,15 @@ const shortLengthMax = 8;
 const largeFrom = 120;
 /** In lower rows, a command has one line. */
 const oneLineBelow = 54;
-const ownRowHeight = 76;
+const ownRowHeight = 78;
 const valueHeight = 15;
+/** In less than this, the lane is narrow. */
+const wideLaneFrom = 660;
+/** Without a table beside them: the height of the indexes, and how far below its middle a narrow row has its entries. */
+const headHeight = 24;
+const narrowShift = 8;
 
-export function LogView({ film, nowUs, focus, rows, isLive = false, count }: LogViewProps) {
+export function LogView({ film, nowUs, focus, rows, isLive = false, count, traffic, children }: LogViewProps) {
   const [element, { width }] = useSize<HTMLElement>();
   /** The last column, if the user has left the end. */
   const [until, setUntil] = useState<number | null>(null);
@@ -65,9 +76,9 @@ export function LogView({ film, nowUs, focus, rows, isLive = false, count }: Log
   const hasValues = !without.includes("values") && film.values.some(({ length }) => length > 0);
   const areValuesShort = logs.every(({ values }) => keys.every((key) => `${key}${values.get(key) ?? ""}`.length <= 5));
   const valuesWidth = !hasValues ? 0 : areValuesShort ? widths.shortValues : Math.min(widths.values, width / 4);
-  const beside = isNarrow
-    ? widths.narrowMargins
-    : widths.margins + valuesWidth + (rows === undefined ? widths.name : 0);
+  const lane = traffic === undefined ? 0 : width < wideLaneFrom ? laneWidths.narrow : laneWidths.wide;
+  const beside =
+    lane + (isNarrow ? widths.narrowMargins : widths.margins + valuesWidth + (rows === undefined ? widths.name : 0));
   const isLong = ({ command }: { readonly command: string | null }) =>
     command?.split(" ").some((word) => word.length > shortLengthMax) === true;
   const longWidth = rowHeight < oneLineBelow ? widths.oneLine : widths.long;
@@ -82,7 +93,12 @@ export function LogView({ film, nowUs, focus, rows, isLive = false, count }: Log
   const columns = runs.flatMap((run, at) => [...(at === 0 ? [] : [null]), ...indexesOf(run)]);
   const earlier = (runs.findLast(({ from }) => from > 1)?.from ?? 1) - 1;
 
-  const sizes = { "--row": rowHeight, "--cell": cell, "--values": valuesWidth };
+  const sizes = { "--row": rowHeight, "--cell": cell, "--values": valuesWidth, "--lane": lane };
+  const laneRows = placed.map(({ name, y }, at) => ({
+    name,
+    y: rows === undefined ? headHeight + (at + 0.5) * rowHeight + (isNarrow ? narrowShift : 0) : y,
+  }));
+  const clientY = rows === undefined ? headHeight / 2 : (laneRows[0]?.y ?? 0) - rowHeight / 2 - headHeight / 2;
   const looks = [
     rows === undefined ? "apart" : "aligned",
     ...(isNarrow ? ["narrow"] : rowHeight < oneLineBelow ? ["low", "one-line"] : rowHeight < 72 ? ["low"] : []),
@@ -113,6 +129,7 @@ export function LogView({ film, nowUs, focus, rows, isLive = false, count }: Log
           </button>
         )}
       </p>
+      {traffic !== undefined && <Lane {...{ film, nowUs, traffic, slits, clientY }} rows={laneRows} width={lane} />}
       <table>
         <thead>
           <tr>
@@ -175,7 +192,9 @@ export function LogView({ film, nowUs, focus, rows, isLive = false, count }: Log
           })}
         </tbody>
       </table>
-      <Key logs={logs} firstIndex={runs[0]?.from ?? 1} note={noteOn(film, logs, isLive)} />
+      <Key logs={logs} firstIndex={runs[0]?.from ?? 1} note={noteOn(film, logs, isLive)}>
+        {children}
+      </Key>
     </section>
   );
 }
@@ -228,10 +247,15 @@ function noteOn({ summary, logs: rows }: Film, logs: readonly BoardLog[], isLive
   return isUnknown ? "This run recorded only how far each log was committed." : null;
 }
 
-type KeyProps = { readonly logs: readonly BoardLog[]; readonly firstIndex: number; readonly note: string | null };
+type KeyProps = {
+  readonly logs: readonly BoardLog[];
+  readonly firstIndex: number;
+  readonly note: string | null;
+  readonly children: ComponentChildren;
+};
 
 /** The key to the shapes. It names rare ones only while they occur. */
-function Key({ logs, firstIndex, note }: KeyProps) {
+function Key({ logs, firstIndex, note, children }: KeyProps) {
   const sample = (state: keyof typeof stateWords) => (
     <li>
       <span class={`log-entry ${state} term-1`} /> {stateWords[state]}
@@ -258,6 +282,7 @@ function Key({ logs, firstIndex, note }: KeyProps) {
         </li>
       )}
       {note !== null && <li class="note">{note}</li>}
+      {children !== undefined && <li>{children}</li>}
     </ul>
   );
 }

@@ -1,11 +1,14 @@
 /** A reader's way through one story: the step, what it still asks for, and the playing of its period. */
 
 import { batch, signal } from "@preact/signals-core";
+import type { Film } from "../../film/film.ts";
 import { required } from "../../stories/scene.ts";
 import type { ToldStep } from "../../stories/tell.ts";
 import type { Engine } from "../engine.ts";
 import { type Period, periodBetween } from "../period.ts";
 import { Player } from "../player.ts";
+import { type Flight, isUnderWay, summarize } from "../travel/flight.ts";
+import { stretchesOf } from "../travel/pace.ts";
 
 /** `predict` and `act` wait for the reader. */
 export type Phase = "predict" | "act" | "play" | "done";
@@ -16,6 +19,11 @@ type Move = { readonly to: Period; readonly durationMs: number; readonly isGlide
 const glideMs = 600;
 /** Messages in the strip need more time to be followed than changes of boards and logs. */
 const playMs = { withStrip: 2_800, without: 1_400 } as const;
+/** The time to follow one message. It is shorter in a step whose messages would take more than `travelMsMax` in all. */
+const flightMs = 1_300;
+const travelMsMax = 12_000;
+/** The pause between two messages, in which the effect of the first can be seen. */
+const pauseMs = 250;
 
 export class Reading {
   readonly steps: readonly ToldStep[];
@@ -43,6 +51,13 @@ export class Reading {
   get isOutcomeHidden(): boolean {
     const phase = this.phase.value;
     return phase === "predict" || phase === "act" || (phase === "play" && this.step.predict !== null);
+  }
+
+  /** The messages to draw in a run of the step: those under way and, at its end, still arrows for the others. */
+  flightsIn(film: Film): readonly Flight[] {
+    const [all, nowUs] = [this.step.flights.get(film) ?? [], this.player.nowUs.value];
+    const hasArrows = this.phase.value === "done" && !this.step.show.includes("strip");
+    return hasArrows ? summarize(all) : all.filter((flight) => isUnderWay(flight, nowUs));
   }
 
   /** Goes to a step, or to the nearest one that exists. An earlier step that was read is shown at its end. */
@@ -81,16 +96,20 @@ export class Reading {
 
   /** Plays the step. Of a period that is longer than the strip, only the end is played slowly. */
   play(): void {
-    const { fromUs, atUs, spanUs, show } = this.step;
-    const start = { nowUs: Math.max(fromUs, atUs - spanUs), spanUs };
-    const durationMs = show.includes("strip") ? playMs.withStrip : playMs.without;
-    const end = { to: { nowUs: atUs, spanUs }, durationMs, isGlide: false };
-    const glide = {
-      to: start,
-      durationMs: show.includes("strip") || start.nowUs > fromUs ? glideMs : 0,
-      isGlide: true,
-    };
-    this.#start(start.nowUs < atUs ? [glide, end] : [glide]);
+    const { fromUs, atUs, spanUs, show, flights } = this.step;
+    const hasStrip = show.includes("strip");
+    const startUs = hasStrip ? Math.max(fromUs, atUs - spanUs) : fromUs;
+    const glide = { to: { nowUs: startUs, spanUs }, durationMs: hasStrip ? glideMs : 0, isGlide: true };
+    const stretches = startUs < atUs ? stretchesOf([...flights.values()].flat(), startUs, atUs) : [];
+    const usualMsPerUs = (hasStrip ? playMs.withStrip : playMs.without) / (atUs - startUs);
+    const travelMs = stretches.map((each) => (each.flights === 0 ? pauseMs : each.flights * flightMs));
+    const haste = Math.max(1, travelMs.reduce((sum, each) => sum + each, 0) / travelMsMax);
+    const moves = stretches.map(({ toUs, lengthUs }, at) => ({
+      to: { nowUs: toUs, spanUs },
+      durationMs: Math.max(lengthUs * usualMsPerUs, (travelMs[at] ?? 0) / haste),
+      isGlide: false,
+    }));
+    this.#start([glide, ...moves]);
     this.phase.value = "play";
   }
 

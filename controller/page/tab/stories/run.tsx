@@ -2,20 +2,21 @@
 
 import { useMemo } from "preact/hooks";
 import type { Bench } from "../../../../hardware/model.ts";
-import { replicationOf } from "../../../experiment/replication.ts";
 import type { Part } from "../../stories/story.ts";
 import type { Branch } from "../branch.ts";
 import { Canvas } from "../canvas.tsx";
 import { drawExplanation } from "../cause/draw.ts";
+import { titlesOf } from "../compare/titles.ts";
 import type { StripView } from "../drawing.ts";
 import { type Layout, layOut, type Row } from "../layout.ts";
 import { LogView } from "../log-view/view.tsx";
 import { logAt } from "../logs.ts";
 import type { Player } from "../player.ts";
 import { type Size, useSize } from "../size.ts";
-import { slitsOf } from "../slits.ts";
+import { type Slit, slitsOf } from "../slits.ts";
 import { drawStrip } from "../strip.ts";
 import { readTheme } from "../theme.ts";
+import { Lane, laneWidths } from "../travel/lane.tsx";
 import { Boards } from "./boards.tsx";
 import type { Reading } from "./reading.ts";
 
@@ -26,26 +27,31 @@ const boardsWidths = { wide: 440, besideLogs: 340, narrow: 196 } as const;
 /** In less than this, the boards beside a strip are narrow, and logs name the boards themselves. */
 const narrowBelow = 800;
 /** Room above and below the rows: for the time axis, and for the indexes and the key of the logs. */
-const margins = { strip: [40, 4], logs: [32, 48], boards: [4, 4] } as const;
+const margins = { strip: [40, 4], logs: [32, 48], boards: [24, 4] } as const;
 const rowHeightMax = 92;
 /** Boards that have the picture to themselves are enlarged. */
 const scaleMax = 1.6;
+/** The room between a lane and the boards, for the circles on their edge. */
+const circleRoom = 30;
 
 export function Run(props: RunProps) {
   const [element, size] = useSize<HTMLDivElement>();
   const { reading, branch } = props;
   const { step, player, isOutcomeHidden } = reading;
-  const { film, run } = branch;
+  const { film } = branch;
   const has = (part: Part): boolean => step.show.includes(part);
   const left = has("logs") ? "logs" : has("strip") ? "strip" : "boards";
   const isNarrow = left !== "boards" && size.width < narrowBelow;
   const hasBoards = left !== "logs" || (has("boards") && !isNarrow);
   const [above, below] = margins[left];
   const rowsHeight = above + film.bench.boards.length * rowHeightMax + below;
-  const fitting = Math.min(scaleMax, size.height / rowsHeight, size.width / (boardsWidths.wide + 80));
+  const fitting = Math.min(scaleMax, size.height / rowsHeight, size.width / (boardsWidths.wide + laneWidths.wide + 80));
   const scale = left === "boards" ? Math.max(1, fitting) : 1;
   const height = size.height / scale;
-  const usualWidth = left === "logs" ? boardsWidths.besideLogs : Math.min(boardsWidths.wide, size.width - 64);
+  const hasLane = left === "boards" && (!has("service") || step.messages.length > 0);
+  const lane = size.width < narrowBelow ? laneWidths.narrow : laneWidths.wide;
+  const free = size.width - (hasLane ? lane + circleRoom : 64);
+  const usualWidth = left === "logs" ? boardsWidths.besideLogs : Math.min(boardsWidths.wide, free);
   const width = isNarrow ? boardsWidths.narrow : usualWidth;
   const bench = useMemo(() => withoutBrokers(film.bench), [film]);
   const hasClients = has("clients");
@@ -54,24 +60,56 @@ export function Run(props: RunProps) {
     [bench, above, below, height, hasClients],
   );
   const focus = isOutcomeHidden ? [] : step.focus;
+  const nowUs = player.nowUs.value;
+  const boards = useMemo(() => layout.rows.filter(({ kind }) => kind === "board"), [layout]);
+  const slits = useMemo(
+    () =>
+      slitsOf(
+        film.bench,
+        boards.map(({ name }) => name),
+        film.summary.outages,
+      ),
+    [film, boards],
+  );
+  const traffic = {
+    flights: reading.flightsIn(film),
+    hasTerms: has("terms") || has("logs"),
+    hasClient: has("client") && left !== "strip",
+  };
+  const clientY = (boards[0]?.y ?? 0) - (boards[0]?.height ?? 0) / 2 - 10;
   return (
     <div
       class={`step-run ${isNarrow ? "narrow" : ""}`}
       style={left === "logs" && hasBoards ? { maxHeight: `${rowsHeight}px` } : {}}
       ref={element}
     >
-      {step.beside !== null && <h2>{replicationOf(run.experiment, run.bench)}</h2>}
+      {step.beside !== null && (
+        <h2>{titlesOf([step.branch.run, step.beside.run])[film === step.branch.film ? 0 : 1]}</h2>
+      )}
       {left === "strip" && (
-        <Strip {...props} {...{ height, focus, isNarrow }} rows={layout.rows} width={Math.max(1, size.width - width)} />
+        <Strip
+          {...props}
+          {...{ height, focus, isNarrow, slits }}
+          rows={layout.rows}
+          width={Math.max(1, size.width - width)}
+        />
       )}
       {left === "logs" && (
         <LogView
           film={film}
-          nowUs={player.nowUs.value}
+          nowUs={nowUs}
+          traffic={traffic}
           focus={{ boards: focus, indexes: isOutcomeHidden ? [] : step.indexes, without: step.without }}
           rows={hasBoards ? layout.rows : undefined}
           count={longestLog(reading)}
         />
+      )}
+      {(hasLane || left === "strip") && height > 0 && (
+        <div
+          style={{ zoom: scale, paddingRight: `${circleRoom}px`, marginLeft: hasLane ? 0 : `${-lane - circleRoom}px` }}
+        >
+          <Lane {...{ film, nowUs, traffic, slits, clientY }} rows={boards} width={lane} isOverStrip={!hasLane} />
+        </div>
       )}
       {hasBoards && height > 0 && (
         <Boards {...{ reading, film, bench, layout, focus, isNarrow, width, height, scale }} />
@@ -93,16 +131,17 @@ function longestLog({ steps }: Reading): number | undefined {
 }
 
 type StripProps = RunProps &
-  Size & { readonly rows: readonly Row[]; readonly focus: readonly string[]; readonly isNarrow: boolean };
+  Size & {
+    readonly rows: readonly Row[];
+    readonly slits: readonly Slit[];
+    readonly focus: readonly string[];
+    readonly isNarrow: boolean;
+  };
 
 const fadedAlpha = 0.7;
 
-function Strip({ reading, page, branch: { film }, rows, focus, isNarrow, width, height }: StripProps) {
+function Strip({ reading, page, branch: { film }, rows, slits, focus, isNarrow, width, height }: StripProps) {
   const { step, player } = reading;
-  const slits = useMemo(() => {
-    const boards = rows.flatMap(({ kind, name }) => (kind === "board" ? [name] : []));
-    return slitsOf(film.bench, boards, film.summary.outages);
-  }, [film, rows]);
   const theme = useMemo(() => readTheme(document.documentElement), [page.ui.theme.value]);
   const explanation = step.explanation?.film === film && reading.phase.value !== "predict" ? step.explanation : null;
   const view: StripView = {

@@ -1,0 +1,105 @@
+/** Chooses the messages between boards that travel, and labels them. */
+
+import type { Film } from "../../film/film.ts";
+import { type FilmMessage, messageAt } from "../../film/film-message.ts";
+import { spanAt } from "../board-state.ts";
+import { entriesAt } from "../log-view/state.ts";
+import { logAt } from "../logs.ts";
+import { type Flight, type Label, usualFlightUs } from "./flight.ts";
+
+/** `isNews` is false for a message that repeats a recent one and changes nothing, as most heartbeats do. */
+export type MessageFilter = (message: FilmMessage, isNews: boolean) => boolean;
+
+const repeatedWithinUs = 1_000_000;
+/** A slower message is left out until it is this close to its arrival. */
+const flightUsMax = 250_000;
+/** Nothing travels in a period with more messages: they could not be followed, and would take too long to find. */
+const messagesMax = 5_000;
+const commandLengthMax = 8;
+
+/** The wanted messages that are under way at some time between two moments. */
+export function boardFlights(film: Film, fromUs: number, toUs: number, isWanted: MessageFilter): readonly Flight[] {
+  const first = film.messages.countBefore(fromUs - repeatedWithinUs - usualFlightUs);
+  const end = film.messages.countBefore(toUs + flightUsMax);
+  if (end - first > messagesMax) return [];
+  const lastUs = new Map<string, number>();
+  const flights: Flight[] = [];
+  for (let row = first; row < end; row += 1) {
+    const message = messageAt(film, row);
+    const { from, to, kind, isReply, isGranted, term, number, fate, sentUs, endUs } = message;
+    const key = `${from} ${to} ${kind} ${isReply} ${isGranted} ${term} ${number} ${fate}`;
+    const isRepeated = endUs - (lastUs.get(key) ?? Number.NEGATIVE_INFINITY) < repeatedWithinUs;
+    lastUs.set(key, endUs);
+    if (sentUs >= toUs || endUs + usualFlightUs <= fromUs) continue;
+    if (!isWanted(message, !isRepeated || commitOf(film, message) !== null)) continue;
+    flights.push({ from, to, term, isReply, ...journeyOf(film, message), ...labelOf(film, message) });
+  }
+  return flights.filter(({ startUs, endUs }) => startUs < toUs && endUs > fromUs);
+}
+
+function journeyOf({ summary }: Film, message: FilmMessage): Pick<Flight, "startUs" | "endUs" | "fate"> {
+  const { from, to, sentUs, endUs, fate } = message;
+  if (fate === "lost") {
+    // The film records a loss at the sender's own cable without any flight time.
+    const isOff = spanAt(summary.boards[to] ?? [], endUs).state === "down";
+    const isSenderCutOff = spanAt(summary.boards[from] ?? [], endUs).isCutOff;
+    const startUs = Math.max(sentUs, endUs - 2 * usualFlightUs);
+    return { startUs, endUs: startUs + usualFlightUs, fate: isOff && !isSenderCutOff ? "unreceived" : "lost" };
+  }
+  const isHeld = summary.heldMessages?.some((held) => held.from === from && held.to === to && held.sentUs === sentUs);
+  if (isHeld === true) return { startUs: sentUs, endUs, fate: "delayed" };
+  // A message that waited at a cut was shown to end there. It sets out again when its connection works.
+  const isResent = endUs - sentUs > flightUsMax || summary.outages.some(({ toUs }) => isBetween(toUs, sentUs, endUs));
+  return { startUs: isResent ? Math.max(sentUs, endUs - usualFlightUs) : sentUs, endUs, fate: "arrived" };
+}
+
+function isBetween(atUs: number | null, fromUs: number, toUs: number): boolean {
+  return atUs !== null && fromUs < atUs && atUs <= toUs;
+}
+
+/** The receiver's new commit index, if the message raised it. */
+function commitOf(film: Film, { to, endUs, fate }: FilmMessage): number | null {
+  const { committed } = logAt(film, to, endUs, 0);
+  return fate === "arrived" && committed > logAt(film, to, endUs - 1, 0).committed ? committed : null;
+}
+
+function labelOf(film: Film, message: FilmMessage): Label {
+  const { kind, isReply, isGranted, entries, number } = message;
+  const label = (name: string, detail = ""): Label => ({ name, detail });
+  switch (kind) {
+    case "preVote":
+      return isReply ? label(isGranted ? "yes" : "no", "to pre-vote") : label("pre-vote?");
+    case "vote":
+      return isReply ? label(isGranted ? "yes" : "no", "to vote") : label("vote?");
+    case "append":
+      if (!isReply) return label("append", cargoOf(film, message));
+      return number === 0 ? label("rejected") : label("stored", `up to ${number}`);
+    case "heartbeat":
+      return isReply ? label("heartbeat", "reply") : label("heartbeat", cargoOf(film, message));
+    case "fetch":
+      if (!isReply) return label("fetch", `after ${number}`);
+      return label(entries === 0 ? "no entry" : "entries", cargoOf(film, message));
+    case "snapshot":
+      return label(kind, isReply ? "reply" : "");
+    case "announce":
+    case "diverged":
+    case "redirect":
+      return label(kind);
+    case "other":
+      return label(isReply ? "reply" : "request");
+    default:
+      return kind satisfies never;
+  }
+}
+
+/** The entries in a leader's message or, without any, the commit that it announces. */
+function cargoOf(film: Film, message: FilmMessage): string {
+  const { from, sentUs, entries, number } = message;
+  if (entries === 0) {
+    const commit = commitOf(film, message);
+    return commit === null ? "" : `commit ${commit}`;
+  }
+  if (entries > 1) return `${number - entries + 1} to ${number}`;
+  const command = entriesAt(film, film.bench.boards[from]?.name ?? "", sentUs, number, number)[0]?.command ?? null;
+  return command !== null && command.length <= commandLengthMax ? command : `no. ${number}`;
+}

@@ -1,0 +1,63 @@
+/**
+ * The user's own requests and their answers, as flights. A film times only the start and the end of an operation, so a
+ * write arrives when its entry appears, and its answer leaves when that entry is committed.
+ */
+
+import type { Film } from "../../film/film.ts";
+import type { FilmOperation } from "../../film/operation-list.ts";
+import { type Flight, usualFlightUs } from "./flight.ts";
+
+/** The time of a request or an answer that leaves no trace in a log. No real one is faster. */
+const shortestUs = 50;
+/** Of a request that was retried for longer, only the last attempt is shown. */
+const longestUs = 4 * usualFlightUs;
+
+/** Those that are under way at some time between two moments. */
+export function clientFlights(film: Film, fromUs: number, toUs: number): readonly Flight[] {
+  return film.operations
+    .between(fromUs, toUs)
+    .filter(({ client }) => client === "you")
+    .flatMap((operation) => flightsOf(film, operation))
+    .filter(({ startUs, endUs }) => startUs < toUs && endUs > fromUs);
+}
+
+function flightsOf(film: Film, operation: FilmOperation): readonly Flight[] {
+  const { text, fromUs, toUs, outcome, board } = operation;
+  const [asked = "", result] = text.replaceAll('"', "").split(" → ");
+  const [name = "", key = "", ...value] = asked.split(" ");
+  const written = name === "write" ? `${key} = ${value.join(" ")}` : null;
+  const entry = written === null ? undefined : findEntry(film, operation, written);
+  const place = entry?.place ?? film.placeOf(board);
+  if (place === -1) return [];
+  const common = { term: 0, fate: "arrived" } as const;
+  const arrivalUs = entry?.addedUs ?? fromUs + shortestUs;
+  const request: Flight = {
+    ...{ ...common, from: "you", to: place, isReply: false, name, detail: written ?? key },
+    ...{ startUs: Math.max(fromUs, arrivalUs - longestUs), endUs: arrivalUs },
+  };
+  if (toUs === null || board === null) return [request];
+  const leftUs = Math.min(toUs - shortestUs, entry?.committedUs ?? toUs);
+  const answer: Flight = {
+    ...{ ...common, from: film.placeOf(board), to: "you", isReply: true },
+    name: outcome !== "ok" ? "refused" : written === null ? "answer" : "done",
+    detail: outcome !== "ok" || written !== null ? "" : result === "null" ? `no ${key}` : `${key} = ${result}`,
+    ...{ startUs: Math.max(leftUs, toUs - longestUs), endUs: toUs },
+  };
+  return [request, answer];
+}
+
+/** The board that first added a command during an operation, and when it added and committed it. */
+function findEntry({ logs, texts }: Film, { fromUs, toUs }: FilmOperation, command: string) {
+  const found = logs.flatMap((log, place) => {
+    const [times, lasts, commits] = [log.column("atUs"), log.column("last"), log.column("committed")];
+    const [first, end] = [log.countBefore(fromUs + 1), toUs === null ? log.length : log.countBefore(toUs + 1)];
+    const rows = Array.from({ length: end - first }, (_, at) => first + at);
+    const added = rows.find(
+      (row) => (lasts[row] ?? 0) > (lasts[row - 1] ?? 0) && texts.at(log.column("command")[row] ?? 0) === command,
+    );
+    if (added === undefined) return [];
+    const committed = rows.find((row) => (commits[row] ?? 0) >= (lasts[added] ?? 0));
+    return [{ place, addedUs: times[added] ?? 0, committedUs: times[committed ?? -1] }];
+  });
+  return found.sort((one, other) => one.addedUs - other.addedUs)[0];
+}
