@@ -105,6 +105,22 @@ describe.skipIf(lacksBrowser)("the layout of the page", () => {
     await button(page, "Plug in cable pi-5").waitFor();
   });
 
+  test("given a sentence about an earlier event, then it has that event's time, and the present is named apart", async () => {
+    const page = await open("#five-boards/free?seed=6&do=2:cut:pi-1&at=2.1", { viewport: phone });
+    await page.locator("h1 small", { hasText: "now 2.10 s" }).waitFor();
+    await headline(page, "pi-1").waitFor();
+    expect(await page.locator("h1 time").textContent()).toBe("2.00 s");
+  });
+
+  test("given a phone, then the button that explains an election covers neither the strip nor the table", async () => {
+    const page = await open("#five-boards/cut-leader?seed=6&at=6.5", { viewport: phone });
+    const parts = [page.locator(".strip canvas"), button(page, "explain the last election"), page.locator(".side")];
+    await parts[1]?.waitFor();
+    const boxes = await Promise.all(parts.map((part) => part.boundingBox()));
+    const edges = boxes.flatMap((box) => (box === null ? [] : [Math.round(box.y), Math.round(box.y + box.height)]));
+    expect(edges).toEqual(edges.toSorted((one, other) => one - other));
+  });
+
   test("given a sentence with a name, then the name cannot break, and its text is plain", async () => {
     const page = await open("#five-boards/free?seed=6&at=2");
     await headline(page, "pi-3").waitFor();

@@ -1,10 +1,11 @@
 /** A cable between its two plugs. */
 
 import type { CableNow } from "./cable-state.ts";
-import type { Point } from "./drawing.ts";
+import { along, type Point } from "./drawing.ts";
 import type { Player } from "./player.ts";
 
-export type Plug = { readonly x: number; readonly y: number; readonly isSwitch: boolean };
+/** `isTrunk`: it is in the edge that faces the neighbouring switch. */
+export type Plug = { readonly x: number; readonly y: number; readonly isSwitch: boolean; readonly isTrunk?: true };
 
 type CableLineProps = {
   readonly player: Player;
@@ -19,7 +20,7 @@ export function CableLine({ player, name, plugs, now }: CableLineProps) {
   const isPlanned = cut.includes(name) || plugIn.includes(name);
   const action = actionOn(name, player);
   const whole = curveBetween(plugs);
-  const centre = halvesOf(whole)[0][3];
+  const centre = endsOf(whole, 0.5)[0][3];
   return (
     <g
       class={`cable ${now.look} ${isPlanned ? "planned" : ""}`}
@@ -53,6 +54,8 @@ function actionOn(cable: string, { acts, live }: Player): string {
   return `${acts.cutCables.value.has(cable) ? "Plug in" : "Cut"} cable ${cable}`;
 }
 
+/** How much of a cut cable remains at each plug. The ends keep to its course, so that they lie on no neighbour. */
+export const loosePart = 0.22;
 const leaseRadius = 11;
 const leaseRim = 2 * Math.PI * leaseRadius;
 
@@ -61,7 +64,7 @@ type CableShapeProps = Pick<CableNow, "look" | "leaseLeft"> & { readonly plugs: 
 /** Draws a cable in its current state. A ring around the first loose end counts down the cut's lease. */
 export function CableShape({ plugs, look, leaseLeft }: CableShapeProps) {
   const whole = curveBetween(plugs);
-  const halves = isOut(look) ? looseEnds(plugs) : halvesOf(whole);
+  const halves = endsOf(whole, isOut(look) ? loosePart : 0.5);
   const { x, y } = halves[0][3];
   return (
     <>
@@ -109,36 +112,21 @@ export function pathOf(curve: Curve): string {
 }
 
 export function curveBetween([one, other]: readonly [Plug, Plug]): Curve {
-  // A cable between two switches curves to the left, and one between two boards to the right.
+  if (one.isTrunk) return [one, along(one, other, 1 / 3), along(one, other, 2 / 3), other];
+  // Any other cable between two switches curves to the left, and one between two boards to the right.
   const bow = one.isSwitch ? -60 : other.isSwitch ? 0 : (other.y - one.y) / 2;
   const x = (one.x + other.x) / 2 + bow;
   return [one, { x, y: one.y }, { x, y: other.y }, other];
 }
 
-/** Both halves of a whole cable, by de Casteljau's algorithm. */
-function halvesOf([a, b, c, d]: Curve): readonly [Curve, Curve] {
-  const [ab, bc, cd] = [middle(a, b), middle(b, c), middle(c, d)];
-  const [abc, bcd] = [middle(ab, bc), middle(bc, cd)];
-  const centre = middle(abc, bcd);
-  return [
-    [a, ab, abc, centre],
-    [d, cd, bcd, centre],
-  ];
+/** The first and the last part of a curve, each from its plug. */
+export function endsOf([a, b, c, d]: Curve, part: number): readonly [Curve, Curve] {
+  return [startOf([a, b, c, d], part), startOf([d, c, b, a], part)];
 }
 
-/** The length of a loose end, where there is room. */
-const looseMax = 58;
-
-function looseEnds([one, other]: readonly [Plug, Plug]): readonly [Curve, Curve] {
-  const length = one.isSwitch === other.isSwitch ? looseMax : Math.min(looseMax, (other.x - one.x) * 0.4);
-  return [hanging(one, one.isSwitch ? -length : length, 20), hanging(other, other.isSwitch ? -length : length, 12)];
-}
-
-function hanging(plug: Plug, dx: number, dy: number): Curve {
-  const end = { x: plug.x + dx, y: plug.y + dy };
-  return [plug, { x: plug.x + dx * 0.5, y: plug.y }, { x: plug.x + dx * 0.9, y: plug.y }, end];
-}
-
-function middle(one: Point, other: Point): Point {
-  return { x: (one.x + other.x) / 2, y: (one.y + other.y) / 2 };
+/** De Casteljau's algorithm. */
+function startOf([a, b, c, d]: Curve, part: number): Curve {
+  const [ab, bc, cd] = [along(a, b, part), along(b, c, part), along(c, d, part)];
+  const abc = along(ab, bc, part);
+  return [a, ab, abc, along(abc, along(bc, cd, part), part)];
 }

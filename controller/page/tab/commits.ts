@@ -1,6 +1,7 @@
 /** Marks the moments when a leader committed an entry, if the strip is zoomed in far enough. */
 
-import { type Drawing, font, type PlacedView, rowOf } from "./drawing.ts";
+import { campaignOf } from "./cause/film-event.ts";
+import { type Drawing, font, type PlacedView, questionRadius, rowOf } from "./drawing.ts";
 import { isClose } from "./messages.ts";
 import { textColourOn } from "./theme.ts";
 
@@ -29,12 +30,19 @@ export function commitsIn(view: PlacedView): readonly Commit[] {
   });
 }
 
-/** Writes the number of each committed entry on the leader's bar. */
+/** Writes the number of each committed entry on the leader's bar, unless it would cover an earlier mark. */
 export function drawCommits(drawing: Drawing): void {
-  const { canvas, theme, x, fontSize } = drawing;
+  const { canvas, film, theme, x, fontSize } = drawing;
   canvas.font = font(fontSize - 2, 700);
   canvas.textAlign = "center";
+  /** By board: where its last number ends. */
+  const ends = new Map<number, number>();
   for (const { board, term, entry, atUs } of commitsIn(drawing)) {
+    const half = canvas.measureText(`✓${entry}`).width / 2;
+    const campaign = campaignOf(film, board, atUs);
+    const questionEnd = campaign === null ? Number.NEGATIVE_INFINITY : x(campaign.atUs) + questionRadius;
+    if (x(atUs) - half < Math.max(questionEnd, ends.get(board) ?? questionEnd)) continue;
+    ends.set(board, x(atUs) + half);
     canvas.fillStyle = textColourOn(term, theme);
     canvas.fillText(`✓${entry}`, x(atUs), (rowOf(drawing, board)?.y ?? 0) + fontSize * 0.33);
   }

@@ -58,6 +58,17 @@ export function slitY(boards: readonly Row[], after: number): number {
   return ((boards[after]?.y ?? 0) + (boards[after + 1]?.y ?? 0)) / 2;
 }
 
+/** Of the question mark at the start of a campaign, in pixels. */
+export const questionRadius = 10;
+
+/** The greatest height of a slit, in pixels and as a fraction of a row. */
+const slitBand = { max: 13, part: 0.24 } as const;
+
+/** Half the height of a slit. */
+export function slitHalf(boards: readonly Row[]): number {
+  return Math.min(slitBand.max, slitBand.part * (boards[0]?.height ?? 0)) / 2;
+}
+
 /** A font of this size in pixels. */
 export function font(size: number, weight: number): string {
   return `${weight} ${size}px "Atkinson Hyperlegible Next", system-ui, sans-serif`;
@@ -65,6 +76,11 @@ export function font(size: number, weight: number): string {
 
 /** A point on the canvas, in pixels. */
 export type Point = { readonly x: number; readonly y: number };
+
+/** The point at this fraction of the way between two points. */
+export function along(from: Point, to: Point, part: number): Point {
+  return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
+}
 
 export function strokeLine(canvas: CanvasRenderingContext2D, from: Point, to: Point): void {
   canvas.beginPath();

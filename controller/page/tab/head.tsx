@@ -1,9 +1,13 @@
 /** The page header: what is shown, and a sentence about the latest event. */
 
 import { useState } from "preact/hooks";
+import type { StoryLine } from "../../story-line.ts";
+import type { Film } from "../film/film.ts";
 import { Aids } from "./aids.tsx";
 import type { LiveBench } from "./live.ts";
+import { Moments } from "./moments.tsx";
 import { Navigation } from "./navigation.tsx";
+import type { Player } from "./player.ts";
 import type { PageProps, RunProps } from "./props.ts";
 import { formatMoment } from "./time.ts";
 
@@ -12,21 +16,16 @@ export function Head({ player, branch, ready, onOpen }: PageProps) {
   const { film } = branch;
   const nowUs = player.nowUs.value;
   const hint = player.ui.hint.value;
-  const sentence = film.summary.story.findLast(({ atUs }) => atUs <= nowUs);
+  const { atUs, text } = headlineOf(player, film);
   return (
     <header class="head">
       <Navigation player={player} branch={branch} ready={ready} onOpen={onOpen} />
       <Aids player={player} />
       {player.live !== null && <Task live={player.live} />}
       <h1 class={hint === null ? "" : "hint"}>
-        <time>{formatMoment(nowUs, player.spanUs.value)}</time>
+        <Moments at={formatMoment(atUs, player.spanUs.value)} now={formatMoment(nowUs, player.spanUs.value)} />
         <button type="button" aria-expanded={isStoryOpen} onClick={() => setStoryOpen(!isStoryOpen)}>
-          <span aria-live="polite">
-            {player.live?.notice.value ??
-              hint ??
-              player.explained.value?.text ??
-              headline(sentence?.text ?? "The boards start, and wait for a leader.")}
-          </span>
+          <span aria-live="polite">{text}</span>
         </button>
       </h1>
       {isStoryOpen && <Story player={player} branch={branch} onClose={() => setStoryOpen(false)} />}
@@ -51,10 +50,15 @@ function Task({ live }: { readonly live: LiveBench }) {
   );
 }
 
-/** The first sentence of a line of the story. The others follow in the whole story. */
-function headline(text: string): string {
-  const end = text.indexOf(". ");
-  return end === -1 ? text : text.slice(0, end + 1);
+/** The sentence at the top, and the moment that it describes. */
+function headlineOf({ live, ui, explained, nowUs }: Player, { summary }: Film): Pick<StoryLine, "atUs" | "text"> {
+  const present = live?.notice.value ?? ui.hint.value;
+  if (present !== null) return { atUs: nowUs.value, text: present };
+  if (explained.value !== null) return { atUs: explained.value.chain.event.atUs, text: explained.value.text };
+  const line = summary.story.findLast(({ atUs }) => atUs <= nowUs.value);
+  if (line === undefined) return { atUs: 0, text: "The boards start, and wait for a leader." };
+  // The other sentences of the line follow in the whole story.
+  return { atUs: line.atUs, text: line.text.replace(/\. .*/s, ".") };
 }
 
 /** The whole story so far. Clicking a line seeks to its moment. */

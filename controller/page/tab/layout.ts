@@ -19,6 +19,8 @@ export type PlacedSwitch = {
   readonly top: number;
   readonly height: number;
   readonly ports: readonly PlacedPort[];
+  /** The cables to the next switch. They run straight down to it, clear of all other cables, and have no placed ports. */
+  readonly trunks: readonly string[];
 };
 
 export type Layout = {
@@ -80,11 +82,17 @@ function numberIn(label: string): number {
 
 const portHeight = 44;
 const nameHeight = 26;
+/** The room between two switches, which a cut trunk needs for its two ends. */
+const gap = 44;
 
 /** Each switch stands beside the machines that are plugged into it. */
 function placeSwitches(bench: Bench, rows: readonly Row[]): readonly PlacedSwitch[] {
+  const trunks = bench.switches.map(({ name }, at) =>
+    bench.cables.filter(({ ends }) => connects(ends, name, bench.switches[at + 1]?.name ?? "")),
+  );
+  const others = bench.cables.filter((cable) => !trunks.flat().includes(cable));
   const used = bench.switches.map(({ name, ports }) => {
-    const labels = portsOf(ports).filter((port) => bench.cables.some(({ ends }) => ends.some(isPort(name, port))));
+    const labels = portsOf(ports).filter((port) => others.some(({ ends }) => ends.some(isPort(name, port))));
     const neighbours = rows.filter((row) => bench.cables.some((cable) => connects(cable.ends, name, row.name)));
     const middle = neighbours.reduce((sum, { y }) => sum + y, 0) / Math.max(neighbours.length, 1);
     return { name, labels, middle: neighbours.length === 0 ? (rows[0]?.y ?? 0) : middle };
@@ -93,14 +101,15 @@ function placeSwitches(bench: Bench, rows: readonly Row[]): readonly PlacedSwitc
   const last = rows.at(-1);
   const height = first === undefined || last === undefined ? 0 : last.y - first.y;
   const ports = used.reduce((sum, { labels }) => sum + labels.length, 0);
-  const gap = 24;
-  const port = Math.min(portHeight, (height - used.length * (nameHeight + gap)) / Math.max(ports, 1));
+  const room = height - used.length * (nameHeight + gap) + gap / 2;
+  const port = Math.min(portHeight, room / Math.max(ports, 1));
   let free = (first?.y ?? 0) - (first?.height ?? 0) / 2;
-  return used.map(({ name, labels, middle }) => {
+  return used.map(({ name, labels, middle }, place) => {
     const own = labels.length * port + nameHeight;
     const top = Math.max(free, middle - own / 2);
     free = top + own + gap;
-    return { name, top, height: own, ports: labels.map((label, at) => ({ label, y: top + (at + 0.5) * port + 4 })) };
+    const placed = labels.map((label, at) => ({ label, y: top + (at + 0.5) * port + 4 }));
+    return { name, top, height: own, ports: placed, trunks: trunks[place]?.map((cable) => cable.name) ?? [] };
   });
 }
 

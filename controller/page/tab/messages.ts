@@ -2,8 +2,9 @@
 
 import { fates, type MessageKind, messageKinds } from "../film/film.ts";
 import { type FilmMessage, isFetch } from "../film/film-message.ts";
-import { type Drawing, fillDisc, fillHead, font, type PlacedView, type Point, slitY, strokeLine } from "./drawing.ts";
+import { type Drawing, fillDisc, fillHead, font, type PlacedView, type Point, strokeLine } from "./drawing.ts";
 import { drawFetches } from "./fetches.ts";
+import { type Line, routeOf } from "./message-route.ts";
 import type { Slit } from "./slits.ts";
 import { colourOf } from "./theme.ts";
 
@@ -14,10 +15,12 @@ const arrowsFromPx = 100;
 /** A story shows few messages, so there is room for arrows sooner. */
 const storyArrowsFromPx = 40;
 const lineAlphaMax = 0.75;
+const lossRadiusMax = 4;
+/** In lower rows, words would cover the row above. */
+const wordsRowHeightMin = 40;
 
 /** `from` and `to` are indexes of rows. */
-type Message = Pick<FilmMessage, "row" | "from" | "to" | "sentUs" | "endUs" | "kind" | "isReply" | "term"> & {
-  readonly isLost: boolean;
+type Message = Pick<FilmMessage, "row" | "from" | "to" | "sentUs" | "endUs" | "kind" | "isReply" | "term" | "fate"> & {
   /** Whether the sender sent the same request shortly before. */
   readonly isRepeated: boolean;
 };
@@ -65,8 +68,9 @@ function drawEach(drawing: Drawing, messages: readonly Message[], { alpha, width
     else if (!message.isReply) drawLine(drawing, message, alpha, widthOf(message));
   }
   if (!isClose(drawing)) return;
+  const hasRoom = (drawing.boards[0]?.height ?? 0) >= wordsRowHeightMin;
   // The messages of learners' nodes have their own texts.
-  if (drawing.film.summary.messageTexts === undefined) drawWords(drawing, messages);
+  if (hasRoom && drawing.film.summary.messageTexts === undefined) drawWords(drawing, messages);
   drawFetches(
     drawing,
     messages.flatMap(({ kind, row }) => (pullKinds.has(kind) ? [row] : [])),
@@ -80,7 +84,7 @@ export function messageNear(view: PlacedView, point: Point, distanceMax: number)
   let nearest: { readonly row: number; readonly distance: number } | null = null;
   for (const message of messagesOf(view, first, end)) {
     if (message.isReply && !isClose(view)) continue;
-    const distance = distanceTo(point, isClose(view) ? arrowOf(view, message) : lineOf(view, message));
+    const distance = Math.min(...routeOf(view, message, isClose(view)).map((line) => distanceTo(point, line)));
     if (distance < (nearest?.distance ?? distanceMax)) nearest = { row: message.row, distance };
   }
   return nearest?.row ?? null;
@@ -124,31 +128,11 @@ function messagesOf({ film, boards, nowUs }: PlacedView, first: number, end: num
       endUs: endUs[row] ?? 0,
       kind: messageKinds[kind[row] ?? 0] ?? "other",
       isReply: isReply[row] === 1,
-      isLost: fates[fate[row] ?? 0] === "lost",
+      fate: fates[fate[row] ?? 0] ?? "unobserved",
       term: term[row] ?? 0,
     });
   }
   return found;
-}
-
-type Line = readonly [from: Point, to: Point];
-
-/** A vertical line from the sender's row to the receiver's. */
-function lineOf(view: PlacedView, message: Message): Line {
-  const x = Math.round(view.x(message.sentUs)) + 0.5;
-  return [
-    { x, y: view.boards[message.from]?.y ?? 0 },
-    { x, y: endY(view, message) },
-  ];
-}
-
-/** A line with its true slope. A message in flight is drawn as far as it has travelled. */
-function arrowOf(view: PlacedView, message: Message): Line {
-  const { boards, x, nowUs } = view;
-  const from = { x: x(message.sentUs), y: boards[message.from]?.y ?? 0 };
-  const done = Math.min(1, (nowUs - message.sentUs) / Math.max(1, message.endUs - message.sentUs));
-  const [wholeX, wholeY] = [x(message.endUs), endY(view, message)];
-  return [from, { x: from.x + (wholeX - from.x) * done, y: from.y + (wholeY - from.y) * done }];
 }
 
 function distanceTo({ x, y }: Point, [from, to]: Line): number {
@@ -158,72 +142,50 @@ function distanceTo({ x, y }: Point, [from, to]: Line): number {
   return Math.hypot(x - from.x - along * dx, y - from.y - along * dy);
 }
 
-/** A fetch begins with a dot on its sender's row. A lost message ends at the slit, with a red dot. */
+/** A fetch begins with a dot on its sender's row. A lost message ends before the slit, with a red dot. */
 function drawLine(drawing: Drawing, message: Message, alpha: number, width: number): void {
-  const { canvas, theme } = drawing;
-  const isVote = (message.kind === "vote" || message.kind === "preVote") && !message.isRepeated;
-  const [from, to] = lineOf(drawing, message);
-  canvas.globalAlpha = isVote ? 1 : alpha;
-  canvas.strokeStyle = isVote ? theme.ink : colourOf(message.term, theme);
-  canvas.lineWidth = isVote ? Math.max(2, width) : width;
-  strokeMessage(drawing, message, [from, to]);
+  const { canvas } = drawing;
+  const isBold = isVote(message) && !message.isRepeated;
+  const route = routeOf(drawing, message, false);
+  const [[from, to]] = route;
+  canvas.globalAlpha = isBold ? 1 : alpha;
+  canvas.strokeStyle = colourOfMessage(drawing, message);
+  canvas.lineWidth = isBold ? Math.max(2, width) : width;
+  for (const line of route) strokeLine(canvas, ...line);
   canvas.globalAlpha = 1;
   if (isFetch(message) && heartbeatPx(drawing) >= fetchDotsFromPx)
-    fillDisc(canvas, from.x, from.y, 4, colourOf(message.term, theme));
-  if (message.isLost) drawLoss(drawing, to, width);
+    fillDisc(canvas, from.x, from.y, 4, colourOfMessage(drawing, message));
+  if (message.fate === "lost") drawLoss(drawing, to, width);
 }
 
 /** Replies are dotted. */
 function drawArrow(drawing: Drawing, message: Message, alpha: number, width: number): void {
-  const { canvas, theme, nowUs } = drawing;
-  const isVote = message.kind === "vote" || message.kind === "preVote";
-  const [from, to] = arrowOf(drawing, message);
-  const colour = isVote ? theme.ink : colourOf(message.term, theme);
-  canvas.strokeStyle = colour;
-  canvas.fillStyle = colour;
-  canvas.lineWidth = isVote ? Math.max(2, width) : width;
-  canvas.globalAlpha = isVote ? 1 : alpha;
+  const { canvas, nowUs } = drawing;
+  const route = routeOf(drawing, message, true);
+  const [from, to] = route[1] ?? route[0];
+  canvas.strokeStyle = colourOfMessage(drawing, message);
+  canvas.fillStyle = canvas.strokeStyle;
+  canvas.lineWidth = isVote(message) ? Math.max(2, width) : width;
+  canvas.globalAlpha = isVote(message) ? 1 : alpha;
   canvas.setLineDash(message.isReply ? [3, 4] : []);
-  strokeMessage(drawing, message, [from, to]);
+  for (const line of route) strokeLine(canvas, ...line);
   canvas.setLineDash([]);
-  if (message.isLost && message.endUs <= nowUs) drawLoss(drawing, to, width);
+  if (message.fate === "lost" && message.endUs <= nowUs) drawLoss(drawing, to, width);
   else fillHead(canvas, from, to);
   canvas.globalAlpha = 1;
 }
 
+function isVote({ kind }: Message): boolean {
+  return kind === "vote" || kind === "preVote";
+}
+
+/** Votes are ink. They carry the term that a candidate wants, whose colour would attribute them to that term's leader. */
+function colourOfMessage({ theme }: Drawing, message: Message): string {
+  return isVote(message) ? theme.ink : colourOf(message.term, theme);
+}
+
 function drawLoss({ canvas, theme }: Drawing, { x, y }: Point, width: number): void {
-  fillDisc(canvas, x, y, 1.5 + width, theme.cut);
-}
-
-/** A message between two boards passes beneath the boards between them that are cut off. */
-function strokeMessage(drawing: Drawing, message: Message, [from, to]: Line): void {
-  const slits = message.isLost ? [] : slitsOnWay(drawing, message);
-  const [first, last] = [slits[0], slits.at(-1)];
-  if (first === undefined || last === undefined || first === last) {
-    strokeLine(drawing.canvas, from, to);
-    return;
-  }
-  const at = (y: number): Point => {
-    const part = Math.min(1, (y - from.y) / (to.y - from.y || 1));
-    return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
-  };
-  strokeLine(drawing.canvas, from, at(first));
-  strokeLine(drawing.canvas, at(last), to);
-}
-
-/** A lost message ends at the first slit on its way or, without one, at the receiver. */
-function endY(view: PlacedView, message: Message): number {
-  const [slit] = message.isLost ? slitsOnWay(view, message) : [];
-  return slit === undefined ? (view.boards[message.to]?.y ?? 0) : slit - Math.sign(message.to - message.from) * 7;
-}
-
-/** The heights of the slits that are open during a message's flight, from its sender to its receiver. */
-function slitsOnWay({ boards, slits }: PlacedView, { from, to, sentUs, endUs }: Message): readonly number[] {
-  return slits
-    .filter(({ after }) => after >= Math.min(from, to) && after < Math.max(from, to))
-    .filter(({ fromUs, toUs }) => fromUs <= endUs && (toUs === null || toUs > sentUs))
-    .map(({ after }) => slitY(boards, after))
-    .sort((one, other) => (one - other) * (to - from));
+  fillDisc(canvas, x, y, Math.min(lossRadiusMax, 1.5 + width), theme.cut);
 }
 
 const words: { readonly [Kind in MessageKind]?: string } = {
@@ -236,11 +198,11 @@ function drawWords({ canvas, theme, boards, x, fontSize, width }: Drawing, messa
   canvas.font = font(fontSize - 1, 560);
   canvas.fillStyle = theme.ink;
   const written = new Set<string>();
-  let free = Number.NEGATIVE_INFINITY;
+  let free = 4;
   for (const { kind, isReply, from, term, sentUs } of messages.toSorted((one, other) => one.sentUs - other.sentUs)) {
     const text = words[kind];
     const key = `${kind} ${from} ${term}`;
-    if (text === undefined || isReply || written.has(key)) continue;
+    if (text === undefined || isReply || x(sentUs) < 0 || written.has(key)) continue;
     written.add(key);
     const sentence = `“${text}${kind === "vote" ? ` ${term}.` : ""}”`;
     const left = Math.max(free, Math.min(x(sentUs), width - 32 - canvas.measureText(sentence).width));

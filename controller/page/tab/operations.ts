@@ -103,6 +103,11 @@ const discRadius = 12;
 export function drawContradiction(drawing: Drawing, { operations }: FilmContradiction, clients: Row): void {
   const { canvas, theme, boards, x, width, fontSize } = drawing;
   fade(drawing, 0.65);
+  if (operations.some((operation) => x(timeOf(operation)) >= 0)) {
+    // The labels take the place of the bars.
+    canvas.fillStyle = theme.paper;
+    canvas.fillRect(0, clients.y - clients.height / 2, width, clients.height);
+  }
   for (const [place, { operation, y }] of numberedOperations(operations, clients).entries()) {
     const at = x(timeOf(operation));
     const board = boards.find(({ name }) => name === operation.board);
@@ -119,7 +124,7 @@ export function drawContradiction(drawing: Drawing, { operations }: FilmContradi
     const textWidth = canvas.measureText(text).width;
     const isLeft = at + discRadius + 8 + textWidth > width - 30;
     const left = isLeft ? at - discRadius - 8 - textWidth : at + discRadius + 8;
-    // Clears the bars of other operations behind the text.
+    // Clears the lines of earlier operations behind the text.
     canvas.fillStyle = theme.paper;
     canvas.fillRect(left - 4, y - fontSize / 2 - 1, textWidth + 8, fontSize + 2);
     canvas.textAlign = "left";

@@ -4,8 +4,19 @@
  */
 
 import type { FilmSpan } from "../film/film.ts";
-import { drawCommits } from "./commits.ts";
-import { type Drawing, fillDisc, font, placeView, type StripView, slitY, strokeLine } from "./drawing.ts";
+import { beginsCampaign } from "./cause/film-event.ts";
+import { commitsIn, drawCommits } from "./commits.ts";
+import {
+  type Drawing,
+  fillDisc,
+  font,
+  placeView,
+  questionRadius,
+  type StripView,
+  slitHalf,
+  slitY,
+  strokeLine,
+} from "./drawing.ts";
 import type { Row } from "./layout.ts";
 import { drawMessages } from "./messages.ts";
 import { drawContradiction, drawOperations } from "./operations.ts";
@@ -17,7 +28,11 @@ import { ticksOf } from "./time.ts";
 const lineWidth = 4;
 /** Maximum heights, in pixels and as a fraction of the row. */
 const bar = { max: 30, part: 0.6 } as const;
-const slitBand = { max: 13, part: 0.3 } as const;
+/** Between lower rows, the cause of a slit would cover the words on a bar. */
+const causeRowHeightMin = 26;
+const fontSizeMin = 13;
+/** The room that the number of a commit needs on each side, in pixels. */
+const commitHalf = 26;
 
 export function drawStrip(canvas: CanvasRenderingContext2D, view: StripView): void {
   const { nowUs, width, height, rows } = view;
@@ -27,8 +42,8 @@ export function drawStrip(canvas: CanvasRenderingContext2D, view: StripView): vo
   drawGrid(drawing);
   drawMessages(drawing);
   for (const row of drawing.boards) drawBoard(drawing, row, spansOf(drawing, row));
-  for (const row of drawing.boards) drawQuestions(drawing, row, spansOf(drawing, row));
-  if (view.only?.messages.some((kind) => kind === "append" || kind === "fetch") !== false) drawCommits(drawing);
+  for (const row of drawing.boards) drawQuestions(drawing, row);
+  if (hasCommits(view)) drawCommits(drawing);
   for (const slit of drawing.slits) drawSlit(drawing, slit);
   drawHeldMessages(drawing);
   const clients = rows.find(({ kind }) => kind === "clients");
@@ -38,6 +53,10 @@ export function drawStrip(canvas: CanvasRenderingContext2D, view: StripView): vo
   if (contradiction !== null && contradiction.atUs <= nowUs && !view.isExplained) {
     drawContradiction(drawing, contradiction, clients);
   }
+}
+
+function hasCommits({ only }: StripView): boolean {
+  return only?.messages.some((kind) => kind === "append" || kind === "fetch") !== false;
 }
 
 function drawGrid({ canvas, theme, nowUs, spanUs, zero, x, height, rows, fontSize, width }: Drawing): void {
@@ -51,8 +70,9 @@ function drawGrid({ canvas, theme, nowUs, spanUs, zero, x, height, rows, fontSiz
     canvas.fillStyle = name === undefined ? theme.grid : theme["ink-3"];
     canvas.fillRect(Math.round(at), top - 8, 1, height - top);
     canvas.fillStyle = theme["ink-2"];
-    // Skip a label that would be clipped at the right edge: it scrolls into view soon.
-    if (at + canvas.measureText(label).width / 2 <= width) canvas.fillText(name ?? label, at, top - 16);
+    // Skip a label that would be clipped at an edge.
+    const half = canvas.measureText(name ?? label).width / 2;
+    if (at >= half && at + half <= width) canvas.fillText(name ?? label, at, top - 16);
   }
   canvas.textAlign = "left";
 }
@@ -99,12 +119,16 @@ function drawBoard(drawing: Drawing, { y, height }: Row, spans: readonly FilmSpa
   }
 }
 
-/** Marks the start of each campaign once, even if it spans several terms. Drawn over the bars, as it may be short. */
-function drawQuestions(drawing: Drawing, { y }: Row, spans: readonly FilmSpan[]): void {
-  for (const [at, { state, term, fromUs }] of spans.entries()) {
+/** Marks the start of each campaign that has room. Drawn over the bars, as it may be short. */
+function drawQuestions(drawing: Drawing, { name, y }: Row): void {
+  const { film, nowUs, theme } = drawing;
+  const spans = film.spansOf(name);
+  let free = 0;
+  for (const [at, { term, fromUs }] of spans.entries()) {
     const x = drawing.x(fromUs);
-    if (state !== "candidate" || spans[at - 1]?.state === "candidate" || x < 0) continue;
-    drawQuestion(drawing, x, y, colourOf(term, drawing.theme));
+    if (x < free || fromUs > nowUs || !beginsCampaign(film, spans, at)) continue;
+    drawQuestion(drawing, x, y, colourOf(term, theme));
+    free = x + 2 * questionRadius;
   }
 }
 
@@ -112,7 +136,8 @@ function drawQuestions(drawing: Drawing, { y }: Row, spans: readonly FilmSpan[])
 type Bar = { readonly from: number; readonly to: number; readonly y: number; readonly barHeight: number };
 
 /** A leader's bar, hatched while it only believes that it leads. */
-function drawBar({ canvas, theme, fontSize, only }: Drawing, span: FilmSpan, { from, to, y, barHeight }: Bar): void {
+function drawBar(drawing: Drawing, span: FilmSpan, { from, to, y, barHeight }: Bar): void {
+  const { canvas, theme, fontSize, only, film } = drawing;
   const colour = colourOf(span.term, theme);
   const top = y - barHeight / 2;
   if (span.isCutOff) {
@@ -138,10 +163,17 @@ function drawBar({ canvas, theme, fontSize, only }: Drawing, span: FilmSpan, { f
   }
   canvas.fillStyle = colour;
   canvas.fillRect(from, top, to - from, barHeight);
-  const text = only?.hasTerms === false || span.term === 0 ? "leads" : `leads in term ${span.term}`;
+  const leads = film.summary.boardRoles?.length ? "leads Raft" : "leads";
+  const text = only?.hasTerms === false || span.term === 0 ? "leads" : `${leads} in term ${span.term}`;
   canvas.font = font(fontSize, 700);
-  const left = Math.max(from, 0) + 18;
-  if (left + canvas.measureText(text).width > to - 40) return;
+  const { width } = canvas.measureText(text);
+  // The words take the first gap between the numbers of commits.
+  let left = Math.max(from, 0) + 18;
+  for (const { term, atUs } of hasCommits(drawing) ? commitsIn(drawing) : []) {
+    const x = drawing.x(atUs);
+    if (term === span.term && x - commitHalf < left + width) left = Math.max(left, x + commitHalf);
+  }
+  if (left + width > to - 40) return;
   canvas.fillStyle = textColourOn(span.term, theme);
   canvas.fillText(text, left, y + fontSize * 0.35);
 }
@@ -157,7 +189,7 @@ function drawDots({ canvas }: Drawing, from: number, to: number, y: number, colo
 }
 
 function drawQuestion({ canvas, theme, fontSize }: Drawing, x: number, y: number, colour: string): void {
-  fillDisc(canvas, x, y, 10, theme.paper);
+  fillDisc(canvas, x, y, questionRadius, theme.paper);
   canvas.strokeStyle = colour;
   canvas.lineWidth = 2.5;
   canvas.stroke();
@@ -177,13 +209,13 @@ function drawCross({ canvas, theme }: Drawing, x: number, y: number): void {
 
 /** Draws a slit between two rows, tapering to a point where the cut began and where it was healed. */
 function drawSlit(drawing: Drawing, slit: Slit): void {
-  const { canvas, theme, x, width, nowUs, boards, fontSize } = drawing;
+  const { canvas, theme, x, width, nowUs, boards } = drawing;
   if (slit.fromUs > nowUs) return;
   const toUs = slit.toUs === null || slit.toUs > nowUs ? null : slit.toUs;
   const [from, to] = [x(slit.fromUs), toUs === null ? width + 40 : x(toUs)];
   if (to < 0) return;
   const y = slitY(boards, slit.after);
-  const half = Math.min(slitBand.max, slitBand.part * (boards[0]?.height ?? 0)) / 2;
+  const half = slitHalf(boards);
   const point = Math.min(28, (to - from) / 2);
   const left = Math.max(from, -40);
   canvas.beginPath();
@@ -199,15 +231,23 @@ function drawSlit(drawing: Drawing, slit: Slit): void {
   canvas.strokeStyle = theme.cut;
   canvas.lineWidth = 2;
   canvas.stroke();
-  if (!isFirstOfCut(drawing, slit)) return;
-  canvas.font = font(fontSize - 1, 700);
-  const textWidth = canvas.measureText(slit.cause).width;
-  const textX = from - textWidth - 10;
-  if (textX < 4) return;
+  if (isFirstOfCut(drawing, slit)) drawCause(drawing, slit);
+}
+
+/** Writes the cause before a slit, if it fits between the bars of both rows and covers no earlier slit. */
+function drawCause({ canvas, theme, x, boards, slits, fontSize }: Drawing, { after, fromUs, cause }: Slit): void {
+  const rowHeight = boards[0]?.height ?? 0;
+  const height = Math.min(1.4 * fontSize, rowHeight - Math.min(bar.max, bar.part * rowHeight));
+  const size = Math.max(fontSizeMin, Math.min(fontSize - 1, height));
+  canvas.font = font(size, 700);
+  const { width } = canvas.measureText(cause);
+  const [left, y] = [x(fromUs) - width - 10, slitY(boards, after)];
+  const coversSlit = slits.some((each) => each.after === after && each.fromUs < fromUs && x(each.toUs ?? 0) > left - 4);
+  if (left < 4 || rowHeight < causeRowHeightMin || coversSlit) return;
   canvas.fillStyle = theme.paper;
-  canvas.fillRect(textX - 4, y - fontSize * 0.7, textWidth + 8, fontSize * 1.4);
+  canvas.fillRect(left - 4, y - height / 2, width + 8, height);
   canvas.fillStyle = theme.cut;
-  canvas.fillText(slit.cause, textX, y + fontSize * 0.33);
+  canvas.fillText(cause, left, y + size * 0.35);
 }
 
 /** One cut can open several slits; only the first is labelled. */

@@ -5,7 +5,7 @@ import type { Bench, Cable } from "../../../hardware/model.ts";
 import { count } from "../../words.ts";
 import type { Film } from "../film/film.ts";
 import { dragBoard } from "./board-drag.ts";
-import { type BoardNow, boardAt, timerAt } from "./board-state.ts";
+import { type BoardNow, boardAt, stateClass, timerAt } from "./board-state.ts";
 import { CableLine, type Plug } from "./cable-line.tsx";
 import { type CableNow, cableAt } from "./cable-state.ts";
 import type { Layout, Row } from "./layout.ts";
@@ -33,6 +33,8 @@ const namesMax = 6;
 const logHeightMin = 36;
 /** With more cables than this, as in a large full mesh, none are drawn: they would cover each other. */
 const cablesMax = 60;
+/** The distance between the first and the last trunk of two switches. */
+const trunksWidth = 42;
 
 export function Table(props: TableProps) {
   const { player, film, nowUs, layout, width, height } = props;
@@ -85,7 +87,7 @@ export function Table(props: TableProps) {
 type Places = ReturnType<typeof placesIn>;
 
 /** The horizontal positions in a table of this width. */
-function placesIn(width: number) {
+export function placesIn(width: number) {
   const switchWidth = 58;
   const switchLeft = width - 28 - switchWidth;
   const plug = Math.max(plugMin, Math.round(width * 0.5));
@@ -143,13 +145,15 @@ function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
   const hasTimer = now.state === "follower" && film.summary.messageTexts === undefined;
   const top = row.y - height / 2;
   const name = row.name;
+  const inRaft = now.inRaft === null ? "" : `; in Raft, it ${now.inRaft}`;
   const drag = useMemo(() => dragBoard(player, name), [player, name]);
   return (
     <g class={`board ${now.state} ${selected.value === name ? "selected" : ""}`} data-board={name}>
+      {inRaft !== "" && <title>{`${name}: ${now.words}${inRaft}`}</title>}
       <g
         role="button"
         tabindex={0}
-        aria-label={`${name} ${now.words}${now.term === 0 ? "" : `, term ${now.term}`}`}
+        aria-label={`${name} ${now.words}${inRaft}${now.term === 0 ? "" : `, term ${now.term}`}`}
         onClick={() => {
           selected.value = selected.value === name ? null : name;
         }}
@@ -159,7 +163,7 @@ function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
         <rect class="body" x={0} y={top} width={place.plug} height={height} rx={9} />
         <text class="name" x={place.text} y={row.y + (hasLog ? -0.14 * height : 6)}>
           {`${name} `}
-          <tspan class={now.isWrong ? "state wrong" : "state"} dx={3}>
+          <tspan class={stateClass(now)} dx={3}>
             {now.words}
           </tspan>
         </text>
@@ -220,10 +224,19 @@ function Port({ x, y, height, isUp }: { x: number; y: number; height: number; is
 
 /** The two ends of a cable, boards first; `null` if one of them is not in the picture. */
 export function plugsOf(
-  { ends }: Cable,
+  { name: cable, ends }: Cable,
   { rows, switches }: Layout,
   place: Pick<Places, "plug" | "switchLeft">,
 ): readonly [Plug, Plug] | null {
+  const above = switches.findIndex(({ trunks }) => trunks.includes(cable));
+  const [upper, lower] = [switches[above], switches[above + 1]];
+  if (upper !== undefined && lower !== undefined) {
+    const x = place.switchLeft + 8 + (upper.trunks.indexOf(cable) * trunksWidth) / Math.max(1, upper.trunks.length - 1);
+    return [
+      { x, y: upper.top + upper.height, isSwitch: true, isTrunk: true },
+      { x, y: lower.top, isSwitch: true, isTrunk: true },
+    ];
+  }
   const plugs = ends.flatMap(({ node, port }): readonly Plug[] => {
     const row = rows.find(({ name, kind }) => name === node && kind !== "clients");
     if (row !== undefined) return [{ x: place.plug + 8, y: row.y, isSwitch: false }];

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../hardware/bench.schema.json
-# The bench two-switches, with the trunk in neighbouring ports, so that it crosses no other cable in the picture.
+# The bench two-switches of the stories. Their addresses contain its name.
 name: two-and-three
 timing: lan
 switches: [switch-a, switch-b]

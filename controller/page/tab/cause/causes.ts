@@ -7,7 +7,7 @@ import { endOfFetch, isAnswerToFetch } from "../../film/fetches.ts";
 import type { Film } from "../../film/film.ts";
 import { type FilmMessage, isFetch, isFromLeader, messageAt, messagesBefore } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import { campaignOf, commitOf, electionOf, type FilmEvent, requestOf, sending } from "./film-event.ts";
+import { campaignOf, commitOf, electionOf, type FilmEvent, lacksPreVote, requestOf, sending } from "./film-event.ts";
 import { causesInTurns } from "./turns.ts";
 
 /** A cause. `isFar`: it explains the event, but its own causes are not followed. */
@@ -84,6 +84,7 @@ function causesOfMessage(film: Film, message: FilmMessage): readonly Cause[] {
     case "vote": {
       const votes = votesFor(film, "preVote", from, term, sentUs);
       if (votes.length > 0) return near(votes);
+      if (lacksPreVote(film)) return near([campaignOf(film, from, sentUs)]);
       // At the old leader's request, a board campaigns at once.
       return near([findLast(film, sentUs, linkedWithinUs, (each) => each.kind === "other" && each.to === from)]);
     }

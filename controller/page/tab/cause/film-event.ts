@@ -1,7 +1,7 @@
 /** The events of a film whose causes and effects the page can show. */
 
-import type { Film } from "../../film/film.ts";
-import { type FilmMessage, hasAllMessages } from "../../film/film-message.ts";
+import type { Film, FilmSpan } from "../../film/film.ts";
+import { type FilmMessage, hasAllMessages, messageAt } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 
 /** Boards are given by their index in the bench. `atUs` is the time of the event; for a message, when it was sent. */
@@ -48,14 +48,30 @@ export function electionOf({ summary }: Film, board: number, term: number): Film
 }
 
 /** The start of the campaign that a board was running at `atUs`; `null` if it was not campaigning. */
-export function campaignOf({ summary }: Film, board: number, atUs: number): FilmEvent | null {
-  const spans = summary.boards[board] ?? [];
+export function campaignOf(film: Film, board: number, atUs: number): FilmEvent | null {
+  const spans = film.summary.boards[board] ?? [];
   let at = spans.findLastIndex(({ fromUs }) => fromUs <= atUs);
   if (spans[at]?.state === "leader") at -= 1;
-  while (spans[at]?.state === "candidate" && spans[at - 1]?.state === "candidate") at -= 1;
+  while (spans[at]?.state === "candidate" && !beginsCampaign(film, spans, at)) at -= 1;
   const first = spans[at];
   if (first?.state !== "candidate") return null;
   return { kind: "timeout", atUs: first.fromUs, board, term: first.term };
+}
+
+/** Whether a timeout began this span of a board. With pre-vote, a candidate raises its term without a further timeout. */
+export function beginsCampaign(film: Film, spans: readonly FilmSpan[], at: number): boolean {
+  const [before, span] = [spans[at - 1], spans[at]];
+  if (span?.state !== "candidate") return false;
+  return before?.state !== "candidate" || (span.term > before.term && lacksPreVote(film));
+}
+
+/** Whether boards ask for real votes at once, as in the paper. The first request of the film decides. */
+export function lacksPreVote(film: Film): boolean {
+  for (let row = 0; row < film.messages.length; row += 1) {
+    const { kind } = messageAt(film, row);
+    if (kind === "preVote" || kind === "vote") return kind === "vote" && hasAllMessages(film);
+  }
+  return false;
 }
 
 /** When the board that answered an operation committed its entry; `null` without an entry, or if it answered first. */

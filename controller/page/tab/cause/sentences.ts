@@ -12,7 +12,7 @@ import { spanAt } from "../board-state.ts";
 import { causesOf, earlierVoteOf, isFirstOfLeader, lastFromLeader, linkedWithinUs, operationsIn } from "./causes.ts";
 import type { Chain } from "./chain.ts";
 import { fetchReplySentence, fetchSentence } from "./fetch-sentences.ts";
-import { commitOf, electionOf, type FilmEvent } from "./film-event.ts";
+import { commitOf, electionOf, type FilmEvent, lacksPreVote } from "./film-event.ts";
 import { contentOf, copiesText, ownOperationSentence } from "./turns.ts";
 import { milliseconds, nameOf, questionOf } from "./words.ts";
 
@@ -115,10 +115,11 @@ function timeoutSentence(film: Film, event: EventOf<"timeout">, { after }: Chain
   const last = silenceBefore(film, event);
   const why =
     last === null ? `${name} has no leader` : `${name} has received nothing from ${last.leader} for ${last.duration}`;
+  const asks = `${why}, so it asks for votes${lacksPreVote(film) ? ` in term ${event.term}` : ""}`;
   const isElected = after.some(({ kind }) => kind === "elected");
-  if (isElected) return `${why}, so it asks for votes, and is elected.`;
+  if (isElected) return `${asks}, and is elected.`;
   const isAnswered = after.some((each) => each.kind === "message" && each.message.isReply);
-  return `${why}, so it asks for votes.${isAnswered || !hasAllMessages(film) ? "" : " No board answers."}`;
+  return `${asks}.${isAnswered || !hasAllMessages(film) ? "" : " No board answers."}`;
 }
 
 /** How long a board had received nothing from its leader when it asked for votes. */
@@ -199,6 +200,8 @@ function requestSentence(film: Film, message: FilmMessage): string {
     case "heartbeat": {
       const [read] = operationsIn(film, message);
       if (read !== undefined) return `Before it answers ${read.client}, ${from} asks ${to} whether it still leads.`;
+      const later = spanAt(film.spansOf(to), message.endUs).term;
+      if (later > term) return `${from} tells ${to} that it still leads. But ${to} is already in term ${later}.`;
       const { electionMinMs } = film.bench.timing;
       return `${from} tells ${to} that it still leads. After ${electionMinMs} ms of silence, ${to} would ask for votes.`;
     }
@@ -256,6 +259,8 @@ function replySentence(film: Film, message: FilmMessage): string {
 function lossSentence({ summary }: Film, { sentUs, endUs }: FilmMessage): string {
   const outages = summary.outages.filter(({ fromUs, toUs }) => fromUs <= endUs && (toUs ?? endUs) >= sentUs);
   const [only, ...others] = outages;
+  if (only !== undefined && outages.every(({ kind }) => kind === "messages"))
+    return "It never arrives: the network is split.";
   if (only === undefined || others.length > 0) return "It never arrives.";
   return `It never arrives: ${only.kind === "cable" ? `cable ${only.name} is cut` : `${only.name} is down`}.`;
 }

@@ -7,6 +7,7 @@ import type { Branch } from "../branch.ts";
 import type { ComparisonProps } from "../extras.ts";
 import { Foot } from "../foot.tsx";
 import { layOut } from "../layout.ts";
+import { Moments } from "../moments.tsx";
 import { slitsOf } from "../slits.ts";
 import { HomeLink } from "../start/screen.tsx";
 import { readTheme } from "../theme.ts";
@@ -26,6 +27,7 @@ export function Comparison({ player, runs }: ComparisonProps) {
   const sinceZeroUs = nowUs.value - zeroUs[0];
   const view = { theme, nowUs: nowUs.value, spanUs: spanUs.value };
   const explained = player.explained.value;
+  const explainedUs = explained && explained.chain.event.atUs - zeroUs[explained.film === film ? 0 : 1];
   const half = (place: 0 | 1) => ({
     player,
     branch: runs[place],
@@ -47,10 +49,7 @@ export function Comparison({ player, runs }: ComparisonProps) {
         </nav>
         <Aids player={player} />
         <h1>
-          <time>
-            {sinceZeroUs < 0 ? "−" : "+"}
-            {seconds(Math.abs(sinceZeroUs))}
-          </time>
+          <Moments at={explainedUs === null ? null : signed(explainedUs)} now={signed(sinceZeroUs)} />
           <span aria-live="polite">
             {explained === null
               ? describeDifference([film, lower.film], recoveries)
@@ -73,4 +72,8 @@ function useSlits({ film: { bench, summary } }: Branch) {
     [bench],
   );
   return { boards, slits: useMemo(() => slitsOf(bench, boards, summary.outages), [bench, boards, summary]) };
+}
+
+function signed(us: number): string {
+  return `${us < 0 ? "−" : "+"}${seconds(Math.abs(us))}`;
 }
