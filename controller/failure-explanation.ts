@@ -30,13 +30,14 @@ export function sentencesOf(explanation: FailureExplanation): readonly (Sentence
   const { kind, observed, impossible, cause } = explanation;
   const isAnswer = kind === "wrong answer";
   return [
-    { heading: isAnswer ? "What the client was told" : "What happened", ...capitalised(observed) },
-    { heading: isAnswer ? "Why that is impossible" : "Why that must not happen", ...capitalised(impossible) },
+    { heading: isAnswer ? "What the client was told" : "What happened", ...addressed(observed) },
+    { heading: isAnswer ? "Why that is impossible" : "Why that must not happen", ...addressed(impossible) },
     { heading: cause.kind === "unknown" ? "What is known of the cause" : "What allowed it", ...cause },
   ];
 }
 
-/** The page's own client is named "you". Other names keep their case. */
-function capitalised({ atUs, text }: Sentence): Sentence {
-  return { atUs, text: text.replace(/^you /, "You ") };
+/** The page's own client is named "you", and "you.2" while it has two requests open. */
+function addressed({ atUs, text }: Sentence): Sentence {
+  const named = text.replace(/(?<=^| )you\.\d+/g, "you");
+  return { atUs, text: named.replaceAll("you's ", "your ").replace(/^you /, "You ") };
 }

@@ -19,6 +19,7 @@ import type { Death } from "../bench.ts";
 import type { CheckResult, Verdict, VerdictName } from "../check/check.ts";
 import { type Expectation, expectsWrongAnswer, formatPromise, type Promised } from "../experiment/file/expectations.ts";
 import type { HardwareFailure } from "../experiment/run-result.ts";
+import { invariantInWords } from "../failure-explanation-words.ts";
 import type { Findings, Judged } from "../services/findings.ts";
 import { seconds } from "../words.ts";
 import type { Availability } from "./availability.ts";
@@ -154,7 +155,7 @@ function judgeSafety(kind: CheckResult["name"], { history, violation, expect, ha
 const tryMore = "Try other seeds, more operations, or worse faults.";
 
 function rule({ invariant, board, atUs }: Violation): string {
-  return `At ${seconds(atUs)} ${board} broke the invariant "${invariant}".`;
+  return `At ${seconds(atUs)} ${board} broke the invariant "${invariantInWords(invariant)}".`;
 }
 
 /** The result for one moment: how soon the promise was kept, `late`, or `undecided` if the run ended first. */

@@ -10,6 +10,7 @@ import type { Verdict } from "../check/check.ts";
 import type { Contradiction } from "../check/linearizability/contradiction.ts";
 import { replicationOf } from "../experiment/replication.ts";
 import type { TargetEvent } from "../experiment/run-result.ts";
+import { invariantInWords } from "../failure-explanation-words.ts";
 import type { LaneSpan } from "../services/findings.ts";
 import type { StoryLine } from "../story-line.ts";
 import { capitalized, count, listed, seconds } from "../words.ts";
@@ -160,7 +161,9 @@ function stallLine(
 function wrongAnswerLine({ atUs, process, board, answer }: Contradiction, { checks }: Verdict): StoryLine {
   const late = checks.find(({ name, verdict }) => name === "no-late-writes" && verdict === "invalid");
   if (late !== undefined) return { atUs, kind: "wrong", text: late.reason };
-  const text = `${board ?? "the cluster"} gives ${process} a wrong answer: ${answer}. It contradicts what clients observed before.`;
+  // The page's own client is "you.2" while it has two requests open.
+  const client = process.replace(/^you\.\d+$/, "you");
+  const text = `${board ?? "the cluster"} gives ${client} a wrong answer: ${answer}. It contradicts what clients observed before.`;
   return { atUs, kind: "wrong", text };
 }
 
@@ -177,7 +180,7 @@ function failureLines(run: ConcludedRun["run"]): readonly StoryLine[] {
   if (violation !== null) {
     const { invariant, board, detail, atUs } = violation;
     const stops = kind === "simulated" && atUs === durationUs ? " The run stops here." : "";
-    const text = `${board} breaks the invariant "${invariant}": ${detail.replace(/\.$/, "")}.${stops}`;
+    const text = `${board} breaks the invariant "${invariantInWords(invariant)}": ${detail.replace(/\.$/, "")}.${stops}`;
     lines.push({ atUs, kind: "fault", text });
   }
   if (liveness !== null) {

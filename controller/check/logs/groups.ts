@@ -105,7 +105,10 @@ function findJump(acts: readonly Act[], deletes: boolean, losesReads: boolean): 
       operations: other === undefined ? [by] : [other.by, by],
     });
     if (act.isReset && !deletes && !losesReads) {
-      return wrong("because its own offset was out of range, although the log may not shrink", before);
+      return wrong(
+        "because the log no longer had the offset where it had stopped, although no record may be deleted",
+        before,
+      );
     }
     wasReset ||= act.isReset;
     if (act.isReset || (before?.generation === generation && offset === offsetAfter(before))) continue;

@@ -132,7 +132,7 @@ describe.each<readonly [string, readonly Case[]]>([
       ["a poll omits a record", [...three, consume("c1", 1, 0, "x z"), final("xyz")], /without offset 1/],
       ["a member skips", [...three, consume("c1", 1, 0, "x"), consume("c1", 1, 2, "z")], /skips or repeats/],
       ["a member goes back", [...three, consume("c1", 1, 0, "xyz"), consume("c1", 1, 1, "y")], /skips or repeats/],
-      ["a reset without a reason", [...three, consume("c1", 1, 0, "x", { reset: true })], /out of range/],
+      ["a reset without a reason", [...three, consume("c1", 1, 0, "x", { reset: true })], /no longer had the offset/],
       ["a commit is lost", [...three, commit("c1", 1, 2), consume("c2", 2, 0, "x")], /had committed 2/],
       [
         "an old generation commits",

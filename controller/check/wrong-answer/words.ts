@@ -2,9 +2,10 @@
 
 import type { Json } from "../../../device/json.ts";
 import type { Sentence } from "../../failure-explanation.ts";
-import { seconds } from "../../words.ts";
+import { count, seconds } from "../../words.ts";
 import { describe } from "../explain.ts";
 import { show, showName } from "../history/history.ts";
+import { isRecordList, pollIn } from "../history/log-operations.ts";
 import { isPair, type Operation } from "../history/operations.ts";
 
 /** `c2 read x at 5.30 s, and pi-1 answered 1.` */
@@ -48,6 +49,10 @@ function exchangeOf(operation: Operation): readonly [request: string, answer: st
       `asked to change ${key} from ${from} to ${to}`,
       result === false ? `answered that it was not ${from}` : "confirmed it",
     ];
+  }
+  const poll = op === "poll" ? pollIn(value) : null;
+  if (poll !== null && isRecordList(result)) {
+    return [`asked for the records of ${key} from offset ${poll.from}`, `sent ${count(result.length, "record")}`];
   }
   const request = `sent “${describe({ ...operation, result: undefined })}”`;
   return [request, result === undefined ? "confirmed it" : `answered ${show(result, 60)}`];

@@ -6,6 +6,7 @@ import { allFaults, type RunFailure } from "../../analysis/judge.ts";
 import type { Verdict } from "../../check/check.ts";
 import { describeTogether } from "../../check/explain.ts";
 import type { Operation } from "../../check/history/operations.ts";
+import { invariantInWords } from "../../failure-explanation-words.ts";
 import { storyOf } from "../../report/story.ts";
 import type { KnownLoss } from "../../services/findings.ts";
 import type { ClientEntries } from "./client-entries.ts";
@@ -44,7 +45,7 @@ export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[
 /** The first failure that is independent of the clients. One without a time was found at the end. */
 export function failureOf([finding]: readonly RunFailure[], endUs: number): FilmFailure | null {
   if (finding === undefined) return null;
-  return { atUs: finding.atUs ?? endUs, text: `Broken: “${finding.by}”. ${finding.detail}` };
+  return { atUs: finding.atUs ?? endUs, text: `Broken: “${invariantInWords(finding.by)}”. ${finding.detail}` };
 }
 
 /** Converts operations. Open ones have the outcome `open`. */

@@ -38,6 +38,7 @@ export function Rules({ player, branch, ready, onOpen }: PageProps) {
   const open = (rule: RaftRule): void => {
     player.ui.dialog(null);
     player.ui.view.value = "both";
+    player.ui.logFocus.value = { indexes: [rule.index], without: ["progress"] };
     openRule(player, rule, true, ready);
   };
   const itemOf = ({ name, consequence }: Ready["mutants"][number]) => {

@@ -5,6 +5,7 @@ import type { ConcludedRun } from "../../analysis/conclude.ts";
 import { endUsOf } from "../../check/wrong-answer/words.ts";
 import type { WrongAnswer } from "../../check/wrong-answer/wrong-answer.ts";
 import { type Cause, unknownCause } from "../../failure-explanation.ts";
+import { invariantInWords } from "../../failure-explanation-words.ts";
 import { listed, seconds } from "../../words.ts";
 
 /** @param answer `null` for a failure that no client has noticed. */
@@ -109,7 +110,7 @@ function unknown(
     unknownCause(`The cause is not known: ${why}. Before it, at ${seconds(atUs)}, ${fact}.`, atUs);
   const { violation } = run;
   if (answer !== null && violation !== null && violation.atUs <= failedUs) {
-    return known(violation.atUs, `${violation.board} broke the invariant “${violation.invariant}”`);
+    return known(violation.atUs, `${violation.board} broke the invariant “${invariantInWords(violation.invariant)}”`);
   }
   const last = lastFault(chronicle, failedUs, () => true);
   if (last === undefined) return unknownCause(`The cause is not known: ${why}. There was no fault before it.`);

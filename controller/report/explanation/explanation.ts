@@ -4,6 +4,7 @@ import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { ConcludedRun } from "../../analysis/conclude.ts";
 import { wrongAnswerOf } from "../../check/wrong-answer/wrong-answer.ts";
 import type { FailureExplanation } from "../../failure-explanation.ts";
+import { invariantInWords } from "../../failure-explanation-words.ts";
 import { seconds } from "../../words.ts";
 import { causeOf } from "./cause.ts";
 
@@ -25,7 +26,7 @@ export function explanationOf(concluded: ConcludedRun): FailureExplanation | nul
     return {
       kind: "broken invariant",
       observed: { atUs, text: `${unnoticed} ${seconds(atUs)} a check failed on ${board}: ${closed(detail)}` },
-      impossible: { atUs, text: `This must hold at every moment: “${invariant}”.${danger}` },
+      impossible: { atUs, text: `This must hold at every moment: “${invariantInWords(invariant)}”.${danger}` },
       cause: causeOf(concluded, atUs, null),
     };
   }

@@ -37,7 +37,7 @@ export class AttemptChecks {
       const detail = `${text} was sent ${streams.length} times, and executed ${tokens.length} times`;
       wrong("a request runs at most as often as it was sent", detail);
     } else if (runs > open) {
-      const detail = `${text} ran under the token ${leader.token}, although its connection had ended before that election`;
+      const detail = `it ran the command ${text}, whose client had disconnected before this leader was elected`;
       wrong("an abandoned request reaches no later leader", detail);
     }
   }

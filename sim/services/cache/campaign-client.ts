@@ -70,7 +70,8 @@ export class CampaignClient {
         return `${name}-${this.#texts}`;
       },
       stall: (forUs) => this.#stream?.stall(forUs),
-      report: (invariant, detail) => world.report(invariant, this.#stream?.board.name ?? first, `${name}: ${detail}`),
+      report: (invariant, detail) =>
+        world.report(invariant, this.#stream?.board.name ?? first, `for the client ${name}, ${detail}`),
     };
   }
 

@@ -84,7 +84,11 @@ export class Campaign implements ServicePart {
       ({ name }) =>
         new Subscriber(world, name, (value) => {
           if (settings.mode !== "majority" || !cache.isUnlogged(value)) return;
-          world.report("no message precedes the commit of its change", name, `the log lacks ${value}`);
+          world.report(
+            "no message precedes the commit of its change",
+            name,
+            `a subscriber was told of the value "${value}", which the log lacks`,
+          );
         }),
     );
   }

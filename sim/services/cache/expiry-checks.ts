@@ -46,7 +46,7 @@ export class ExpiryChecks {
     const isOver = ({ fromUs, ms, toleranceMs }: Life): boolean =>
       this.#slowest * (nowUs - Math.max(fromUs, sinceUs)) > 1_000 * (ms + toleranceMs + 2);
     if (!lives.every(isOver)) return;
-    this.#world.report("a key expires", board.name, `${key} is still there after its ${lives[0]?.ms} ms`);
+    this.#world.report("a key expires", board.name, `the key "${key}" is still there after its ${lives[0]?.ms} ms`);
   }
 
   expired(board: SimBoard, database: number, key: string, expiresAtMs: number): void {
@@ -59,7 +59,7 @@ export class ExpiryChecks {
     const livedMs = Math.floor((nowUs - life.fromUs) / 1_000);
     const aheadMs = board.wallMs - life.wallMs - livedMs;
     const clock = aheadMs > 1 ? `; the board's wall clock is ${aheadMs} ms ahead of the one that set it` : "";
-    const detail = `${key} expired after ${livedMs} of its ${life.ms} ms${clock}`;
+    const detail = `the key "${key}" expired after ${livedMs} of its ${life.ms} ms${clock}`;
     this.#world.report("no key expires before its time", board.name, detail);
   }
 }

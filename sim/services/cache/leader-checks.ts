@@ -50,7 +50,10 @@ export class LeaderChecks {
     if ((name === "DEL" || name === "SET") && !isError(reply)) this.#outdated.set(key, works);
     const stored = name === "FETCH" && ownChanges > 0 ? Number(String(reply).split(" ")[1]) : Number.NaN;
     if (stored <= (this.#outdated.get(key) ?? 0)) {
-      this.#wrong("FETCH keeps no result from before a write", `it has stored "${reply}"`);
+      this.#wrong(
+        "FETCH keeps no result from before a write",
+        `it stored a value for the key "${key}" that it had fetched before that key was last written`,
+      );
     }
     this.#executed.set(execution, {
       isLeader: this.#log.leader?.token === this.token,
@@ -74,14 +77,13 @@ export class LeaderChecks {
   #checkCommitted(execution: Execution): void {
     const { isLeader = false, batch = 0, gone } = this.#executed.get(execution) ?? {};
     const [name, key = ""] = execution.requests[0] ?? [];
-    const reply = `the reply to ${name} ${key} under the token ${this.token}`;
-    const logged = this.#log.batchOf(this.token);
-    if (batch > logged) {
-      this.#wrong("no reply precedes the commit of its change", `${reply} needs batch ${batch}; the log has ${logged}`);
+    const reply = `it answered the command ${name} ${key}`;
+    if (batch > this.#log.batchOf(this.token)) {
+      this.#wrong("no reply precedes the commit of its change", `${reply} from a change that the log did not have yet`);
     } else if (!isLeader) {
-      this.#wrong("a deposed leader gives no reply", `${reply} was made after the end of that token`);
+      this.#wrong("a deposed leader gives no reply", `${reply} although it no longer led the cache`);
     } else if (typeof gone?.expiresAtMs === "number" && gone.value === this.#log.item(0, key)?.value) {
-      this.#wrong("an expired key stays gone", `${reply} is null, but the log has not deleted the key`);
+      this.#wrong("an expired key stays gone", `${reply} as if the key had expired, but the log still has it`);
     }
   }
 
@@ -97,7 +99,7 @@ export class LeaderChecks {
       this.#atRisk -= changes;
     }
     if (this.#atRisk <= lagMax) return;
-    const detail = `${this.#atRisk} acknowledged changes are not in the log; lagMax is ${lagMax}`;
+    const detail = `${this.#atRisk} acknowledged changes are not in the log, and the limit is ${lagMax}`;
     this.#wrong("a leader loses at most lagMax changes", detail);
   }
 }

@@ -66,7 +66,7 @@ export class LogChecks {
   elected(board: string, token: number, index: number, copy: Contents): void {
     const beginning = this.#beginnings.get(token);
     if (beginning === undefined || index < beginning.index) {
-      const detail = `it takes over at entry ${index}, before its token ${token} is the oldest`;
+      const detail = `it took over the cache at entry ${index} of the log, while the previous leader could still add changes`;
       this.#report("a new leader has all changes of its predecessors", board, detail);
       return;
     }
@@ -81,7 +81,11 @@ export class LogChecks {
     for (const [id, answers] of this.#answers) {
       const isNeeded = answers.some((each) => each.index <= index && machine.nowMs - each.atMs <= answerLifeMs);
       if (!isNeeded || machine.answer(id) !== undefined) continue;
-      this.#report("a snapshot keeps the replies of ONCE", board, `it lacks the reply for ${id} at entry ${index}`);
+      this.#report(
+        "a snapshot keeps the replies of ONCE",
+        board,
+        `after loading a snapshot, it no longer remembers that it has run the request "${id}"`,
+      );
       return;
     }
   }
@@ -112,11 +116,11 @@ export class LogChecks {
     const { token, number } = entry;
     const logged = this.#of(token);
     if (token !== this.leader?.token) {
-      const detail = `an entry has the token ${token}, the leader ${this.leader?.token ?? "none"}`;
+      const detail = `it applied entry ${index} of the log, which came from a board that no longer leads the cache`;
       this.#report("nothing is applied under an old token", board, detail);
     }
     if (number !== logged.number + 1) {
-      const detail = `entry ${number} follows ${logged.number} under the token ${token}`;
+      const detail = `it applied its leader's update ${number} after update ${logged.number}`;
       this.#report("no number of an entry is missing or repeated", board, detail);
     }
     logged.number = number;
@@ -130,7 +134,7 @@ export class LogChecks {
     const key = firstDifference(this.#items, logged.copies.get(batch) ?? new Map());
     logged.copies.delete(batch);
     if (key !== undefined) {
-      const detail = `the log and the leader disagree about ${describeKey(key)} after batch ${batch} under the token ${token}`;
+      const detail = `the log and the leader disagree about ${describeKey(key)} after entry ${index}`;
       this.#report("a batch gives the state that its leader had", board, detail);
     }
     this.#checkAnswers(board, index, changes);
@@ -176,7 +180,8 @@ function itemsOf(contents: Contents): Items {
 /** Puts a key of `itemsOf` into words. */
 function describeKey(key: string): string {
   const space = key.indexOf(" ");
-  return `the key ${JSON.stringify(key.slice(space + 1))} in database ${key.slice(0, space)}`;
+  const database = key.slice(0, space);
+  return `the key ${JSON.stringify(key.slice(space + 1))}${database === "0" ? "" : ` in database ${database}`}`;
 }
 
 function firstDifference(one: Items, other: Items): string | undefined {

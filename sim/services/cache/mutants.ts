@@ -17,22 +17,22 @@ export const cacheMutants: readonly Mutant[] = [
   {
     name: "answers-before-the-log",
     section: "cache",
-    consequence: "A cache in the mode `majority` loses acknowledged changes with its leader.",
+    consequence: "A cache that promises to lose nothing loses acknowledged changes with its leader.",
     decision: "did not let a reply wait until the log had the changes behind it",
     laws: broken({ waitsForLog: () => false }),
   },
   {
     name: "writes-without-a-token",
     section: "cache",
-    consequence: "A late entry of a deposed leader restores old values.",
-    decision: "did not tie a change of the cache to the token of its leader",
+    consequence: "A late change of a replaced leader restores old values.",
+    decision: "did not check that a change of the cache came from its current leader",
     laws: broken({ fenceOf: () => alwaysValid }, { hasToken: () => true }),
   },
   {
     name: "forgets-the-number",
     section: "cache",
-    consequence: "An entry that its leader repeats in a new session is applied twice, and may restore old values.",
-    decision: "applied the cache's entry number {0} after number {1}",
+    consequence: "An update that its leader sends again is applied twice, and may restore old values.",
+    decision: "applied the cache's update {0} after update {1}",
     laws: broken({}, { follows: () => true }),
   },
   {
@@ -66,22 +66,22 @@ export const cacheMutants: readonly Mutant[] = [
   {
     name: "follows-the-wall-clock",
     section: "cache",
-    consequence: "Keys expire early under a leader whose clock is ahead, and a repeated `ONCE` counts twice.",
+    consequence: "Keys expire early under a leader whose clock is ahead, and a repeated request counts twice.",
     decision: "advanced the cache's time by {0} ms, because its wall clock was that far ahead",
     laws: broken({ skippedMs: (wallAheadMs) => Math.max(0, wallAheadMs) }),
   },
   {
     name: "keeps-outdated-work",
     section: "cache",
-    consequence: "A `FETCH` stores an old value after the `DEL` that should have removed it.",
-    decision: "let the work of FETCH for a key stay valid, although a client had written that key",
+    consequence: "A slow fetch from the database stores an old value after its key was deleted.",
+    decision: "went on fetching the value of a key, although a client had written that key meanwhile",
     laws: broken({ outdatesWork: () => false }),
   },
   {
     name: "snapshots-without-once-replies",
     section: "cache",
-    consequence: "A repeated `ONCE` counts twice under a leader that started from a snapshot.",
-    decision: "left its saved replies to ONCE out of a snapshot",
+    consequence: "A request that must run only once runs again under a leader that started from a snapshot.",
+    decision: "left the list of requests that it had already run out of a snapshot",
     laws: broken({}, { snapshotAnswers: () => [] }),
   },
   {
@@ -94,7 +94,7 @@ export const cacheMutants: readonly Mutant[] = [
   {
     name: "has-no-lag-limit",
     section: "cache",
-    consequence: "In `best-effort`, the losses grow with the length of a cut.",
+    consequence: "A cache that may lose a few changes loses more and more while its leader is cut off.",
     decision:
       "answered the cache's change {0} while the log had only those up to {1}, although at most {2} may be missing",
     laws: broken({ isWithinLag: () => true }),
@@ -109,8 +109,9 @@ export const cacheMutants: readonly Mutant[] = [
   {
     name: "confirms-for-a-new-connection",
     section: "cache",
-    consequence: "A `WAIT` that a library repeats after a failover confirms a write that is lost.",
-    decision: "answered WAIT on a connection that had used no key",
+    consequence:
+      "A client asks a new leader whether its write is safe (`WAIT`), and gets a yes for a write that is lost.",
+    decision: "confirmed a client's write on a new connection, without knowing which write that was",
     laws: broken({ mayConfirm: () => true }),
   },
   {

@@ -182,7 +182,7 @@ function* wait({ random, fresh, isLogged, report }: User): Steps {
     command("WAIT", "1", random.chance(1, 8) ? "300" : "0"),
   ];
   if (isError(written) || typeof copies !== "number" || copies === 0 || isLogged(value)) return;
-  report("a write that WAIT confirms is committed", `the log lacks ${value}`);
+  report("a write that WAIT confirms is committed", `WAIT confirmed the value "${value}", which the log lacks`);
 }
 
 /** Writes a value and publishes it. The subscribers check it. */

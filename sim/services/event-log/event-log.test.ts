@@ -95,7 +95,7 @@ describe("given clients of the event log on a simulated bench", () => {
 
   test.each([
     ["the correct rules", lawful, undefined],
-    ["ages by the wall clock", mutantNamed("ages-records-by-the-wall-clock")?.laws, "wall clock has jumped by 12000m"],
+    ["ages by the wall clock", mutantNamed("ages-records-by-the-wall-clock")?.laws, "wall clock has jumped by 8 days"],
   ])(
     "with %s, when all clocks jump by more than the retention, then only an early deletion fails a check",
     (_, laws, words) => {

@@ -14,7 +14,7 @@ export const eventLogMutants: readonly Mutant[] = [
   {
     name: "acknowledges-before-the-high-watermark",
     section,
-    consequence: "Records that `acks=all` has acknowledged are lost with their leader.",
+    consequence: "Records that were confirmed as safe (`acks=all`) are lost with their leader.",
     decision:
       "was ready to acknowledge the records before offset {broken}, although the in-sync replicas had confirmed only those before {correct}",
     laws: broken({ acknowledgedOffset: (_acks, ownOffset) => ownOffset }),
@@ -43,36 +43,37 @@ export const eventLogMutants: readonly Mutant[] = [
   {
     name: "trusts-a-rebooted-replica",
     section,
-    consequence: "A replica enters the ISR for records that it has lost since its last fetch (KIP-903).",
-    decision: "accepted a replica as in sync for what it had fetched before it registered again",
+    consequence: "A restarted replica counts as in sync for records that it has lost (KIP-903).",
+    decision: "accepted a replica as in sync for what it had fetched before it restarted",
     laws: broken({ mayEnterIsr: (board) => !board.isFenced }),
   },
   {
     name: "forgets-producers-at-failover",
     section,
-    consequence: "A new leader appends a batch again that an idempotent producer repeats.",
-    decision: "took a repeated batch for a new one, because an earlier leader had appended the original",
+    consequence: "A new leader stores records a second time when their producer repeats them.",
+    decision: "took repeated records for new ones, because an earlier leader had stored the originals",
     laws: broken({ recognisesRepetition: (endOffset, epochStartOffset) => endOffset > epochStartOffset }),
   },
   {
     name: "answers-a-repetition-too-early",
     section,
-    consequence: "A repeated batch is acknowledged while only the leader has the original.",
-    decision: "acknowledged a repeated batch without waiting for the original to be replicated",
+    consequence: "Repeated records are acknowledged while only the leader has the originals.",
+    decision: "acknowledged repeated records without waiting for the originals to be copied",
     laws: broken({ offsetAwaitedByRepetition: () => 0 }),
   },
   {
     name: "accepts-commits-of-an-old-generation",
     section,
-    consequence: "A consumer that was removed from its group overwrites the offsets of its successor.",
-    decision: "accepted offsets from a consumer that was not a member of its group's generation {2}",
+    consequence: "A consumer that was removed from its group overwrites the reading position of its successor.",
+    decision: "accepted a reading position from a consumer that was not among its group's current members",
     laws: broken({ acceptsCommit: () => true }),
   },
   {
     name: "keeps-the-generation",
     section,
-    consequence: "After a rebalance, a partition's former owner can still commit its offsets.",
-    decision: "rebalanced a group and kept generation {broken}, instead of beginning generation {correct}",
+    consequence: "After a group has divided its partitions anew, a former owner can still move the reading position.",
+    decision:
+      "divided a group's partitions anew, but kept the assignment's number {broken} instead of raising it to {correct}",
     laws: broken({ nextGeneration: (generation) => Math.max(1, generation) }),
   },
   {
@@ -85,8 +86,8 @@ export const eventLogMutants: readonly Mutant[] = [
   {
     name: "deletes-the-open-segment",
     section,
-    consequence: "Retention deletes the newest records before consumers have read them.",
-    decision: "let retention delete the segment that it was still writing",
+    consequence: "The removal of old records also deletes the newest, before consumers have read them.",
+    decision: "deleted the file of records that it was still writing",
     laws: broken({
       mustDeleteSegment: (segment, settings) =>
         segment.isOpen
@@ -97,7 +98,7 @@ export const eventLogMutants: readonly Mutant[] = [
   {
     name: "ages-records-by-the-wall-clock",
     section,
-    consequence: "When a board's clock jumps ahead, retention and compaction delete records before their time.",
+    consequence: "When a board's clock jumps ahead, records are deleted before their time.",
     decision: "measured the age of records by its wall clock",
     laws: broken({ clockOfAges: (_monotonicMs, wallMs) => wallMs }),
   },
@@ -112,7 +113,7 @@ export const eventLogMutants: readonly Mutant[] = [
     name: "waits-for-a-removed-replica",
     section,
     consequence:
-      "After the ISR has shrunk, producers time out although all its members have their records (KAFKA-13091).",
+      "After a slow replica was dropped, producers time out although all others have their records (KAFKA-13091).",
     decision: "did not check which records were committed after its in-sync replicas had changed",
     laws: broken({ advancesAfterIsrChange: () => false }),
   },

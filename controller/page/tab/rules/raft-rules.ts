@@ -18,6 +18,8 @@ export type RaftRule = {
   readonly intact: string;
   /** No two rules have the same acts: they identify the intact run. The last one is a read. */
   readonly acts: readonly Act[];
+  /** The index of the entry with x = 2, which the view of logs marks. */
+  readonly index: number;
   /** Default: `quiet`, and 1. */
   readonly experiment?: string;
   readonly seed?: number;
@@ -37,6 +39,7 @@ export const raftRules: readonly RaftRule[] = [
     setting: "x is 1. The leader pi-1 is cut off, and pi-2 takes over. You write x = 2 at pi-1, and read x at pi-2.",
     broken: "pi-1 counts itself as a majority and confirms x = 2. Then pi-2 answers 1.",
     intact: "pi-1 cannot confirm x = 2 alone, so 1 is a correct answer.",
+    index: 3,
     acts: [
       ...opening,
       at(700, "cut", "pi-1"),
@@ -52,6 +55,7 @@ export const raftRules: readonly RaftRule[] = [
       "pi-1 and pi-3 cannot reach each other, and both ask pi-2 for its vote. You write x = 1 at pi-1, which then loses power, and x = 2 at pi-3.",
     broken: "Both lead in term 1, and each confirms its write as entry 2. pi-2 keeps the first, and answers 1.",
     intact: "Only pi-1 is elected. pi-3 refuses x = 2, so 1 is a correct answer.",
+    index: 2,
     acts: [
       at(99, "drop", "pi-1.pi-3"),
       at(99, "drop", "pi-3.pi-1"),
@@ -74,6 +78,7 @@ export const raftRules: readonly RaftRule[] = [
       "x is 1. pi-3 is off while you write x = 2. Then the leader loses power, and pi-3 returns and asks for votes.",
     broken: "pi-2 votes for pi-3, which lacks x = 2. pi-3 leads, and answers 1.",
     intact: "pi-2 refuses its vote, and is elected itself. It answers 2.",
+    index: 3,
     acts: [
       ...opening,
       at(600, "off", "pi-3"),
@@ -90,6 +95,7 @@ export const raftRules: readonly RaftRule[] = [
     setting: "x is 1. The leader pi-1 is cut off just before you write x = 2. pi-2 takes over, and you read x there.",
     broken: "pi-1 confirms x = 2, which no other board has. Then pi-2 answers 1.",
     intact: "pi-1 waits for a second copy and never confirms x = 2, so 1 is a correct answer.",
+    index: 3,
     acts: [
       ...opening,
       at(700, "cut", "pi-1"),
@@ -107,6 +113,7 @@ export const raftRules: readonly RaftRule[] = [
     intact: "pi-2 is still saving when the power fails. x = 2 is never confirmed, so 1 is a correct answer.",
     // With other seeds, the unsaved entry may survive the power cut.
     seed: 4,
+    index: 3,
     acts: [
       ...opening,
       at(600, "off", "pi-3"),
@@ -128,6 +135,7 @@ export const raftRules: readonly RaftRule[] = [
       "x is 1. Only pi-1, which is cut off, gets x = 2. It returns after two elections, and you read x at pi-1 and at pi-3.",
     broken: "pi-1 keeps x = 2 where the others have another entry. It answers 2, and then pi-3 answers 1.",
     intact: "pi-1 finds the mismatch, and replaces x = 2 with the leader's entry. Both answer 1.",
+    index: 3,
     acts: [
       ...opening,
       at(700, "split", "pi-1"),
@@ -147,6 +155,7 @@ export const raftRules: readonly RaftRule[] = [
     broken: "pi-1 counts two copies and applies x = 2. It answers 2, and then pi-3 answers 1.",
     intact: "x = 2 is never committed, so no board applies it. Both answer 1.",
     experiment: "one-entry-at-a-time",
+    index: 3,
     acts: [
       ...opening,
       at(700, "split", "pi-1"),
@@ -157,13 +166,13 @@ export const raftRules: readonly RaftRule[] = [
       at(830, "healAll"),
       at(830, "off", "pi-3"),
       // pi-1 wins term 3. pi-2 gets x = 2, but not the entry of that term.
-      at(900, "timeOut", "pi-1"),
-      at(900, "drop", "pi-1.pi-2.3"),
-      at(930, "split", "pi-1"),
+      at(980, "timeOut", "pi-1"),
+      at(980, "drop", "pi-1.pi-2.3"),
+      at(1_010, "split", "pi-1"),
       // pi-3 loses in term 3, in which pi-2 has voted, and wins term 4.
-      at(940, "start", "pi-3"),
-      at(1_000, "timeOut", "pi-3"),
-      at(1_050, "timeOut", "pi-3"),
+      at(1_020, "start", "pi-3"),
+      at(1_080, "timeOut", "pi-3"),
+      at(1_130, "timeOut", "pi-3"),
       at(1_400, "healAll"),
       at(1_600, "readAt", "pi-1.x"),
       at(1_850, "readAt", "pi-3.x"),
@@ -175,6 +184,7 @@ export const raftRules: readonly RaftRule[] = [
     setting: "x is 1. The leader pi-1 is cut off, and pi-2 takes over. You write x = 2 at pi-2, and read x at pi-1.",
     broken: "pi-1 still believes that it leads, and answers 1.",
     intact: "pi-1 cannot reach a majority, so it gives no answer instead of a wrong one.",
+    index: 4,
     acts: [
       ...opening,
       at(700, "cut", "pi-1"),
@@ -190,6 +200,7 @@ export const raftRules: readonly RaftRule[] = [
       "The leader copies x = 1, but loses power before it answers. You read 1, and write x = 2. Then your client repeats the unanswered write.",
     broken: "pi-2 writes x = 1 a second time, over x = 2, and answers 1.",
     intact: "pi-2 recognises the repeated request and only confirms it. It answers 2.",
+    index: 4,
     acts: [
       at(100, "timeOut", "pi-1"),
       at(400, "drop", "pi-2.pi-1"),

@@ -63,7 +63,7 @@ export function lastUpTo(offset: number, last: Appended | null): Appended | null
   return at;
 }
 
-/** A batch in a message. */
+/** A batch in a message, by its first record. */
 export function describeBatch({ header }: Batch): string {
-  return `the batch at offset ${header.baseOffset} of epoch ${header.leaderEpoch}`;
+  return `the record at offset ${header.baseOffset}`;
 }

@@ -56,7 +56,7 @@ export class ContentChecks {
     report(
       "logs with the same offset and epoch agree below it",
       board,
-      `${describeBatch(batch)} follows ${describeBatch(last)}`,
+      `${describeBatch(batch)} of epoch ${original.epoch} follows ${describeBatch(last)} of epoch ${last.epoch}`,
     );
   }
 
@@ -111,10 +111,14 @@ export class ContentChecks {
     for (const { key, value, offset } of records.filter((record) => record.offset >= from)) {
       const lastOffset = key === null ? undefined : this.#lastOffsets.get(textOf(key));
       if (lastOffset === undefined || (lastOffset <= offset && value !== null))
-        report("a log omits only records that compaction has superseded", board, `offset ${offset} is missing`);
+        report(
+          "a log omits only records that compaction has superseded",
+          board,
+          `the record at offset ${offset} is missing`,
+        );
       else {
         const keptMs = Math.max(settings.compactionLagMsMin, lastOffset > offset ? 0 : settings.tombstoneMs);
-        this.#checkAge(board, `offset ${offset}`, batch, keptMs);
+        this.#checkAge(board, `the record at offset ${offset}`, batch, keptMs);
       }
     }
   }
@@ -127,13 +131,15 @@ export class ContentChecks {
     const { aheadMsMin, aheadMsMax } = this.#context.recordOf(board);
     const jumpMs = 1_000 * Math.round((aheadMsMax - aheadMsMin) / 1_000);
     const clock = ageMs + jumpMs < keptMs ? "" : `; this board's wall clock has jumped by ${durationOf(jumpMs)}`;
-    const detail = `${what} is gone after ${durationOf(ageMs)} of ${durationOf(keptMs)}${clock}`;
+    const detail = `${what} is gone after ${durationOf(ageMs)} instead of ${durationOf(keptMs)}${clock}`;
     report("no record is deleted before its time", board, detail);
   }
 }
 
+const dayMs = 86_400_000;
+
 function durationOf(ms: number): string {
-  return formatDurationUs(1_000 * ms);
+  return ms >= 2 * dayMs ? `${Math.round(ms / dayMs)} days` : formatDurationUs(1_000 * ms);
 }
 
 /** Whether two valid batches have the same records and producer, at any offsets. */

@@ -51,7 +51,7 @@ export class GroupChecks {
           report(
             "a partition has one owner in each generation",
             board,
-            `${known} and ${owner} have ${key} in ${generation}`,
+            `the consumers ${clientOf(known)} and ${clientOf(owner)} both have partition ${partition} of "${topic}" in the group's assignment ${generation}`,
           );
       }
     }
@@ -62,7 +62,7 @@ export class GroupChecks {
     const report = this.#report;
     const current = this.#groups.get(group)?.membership;
     if (generation !== current?.generation || !current.members.some(({ id }) => id === member)) {
-      const detail = `${member} commits in generation ${generation} of ${current?.generation}`;
+      const detail = `the consumer ${clientOf(member)} saved a position under the group's assignment ${generation}, although ${generation === current?.generation ? "it is no member" : `assignment ${current?.generation} is in force`}`;
       report("only members of the current generation commit offsets", board, detail);
     }
     for (const { id, name, offsets } of topics) {
@@ -75,11 +75,16 @@ export class GroupChecks {
           report(
             "a committed offset never falls below an earlier generation's",
             board,
-            `${name}/${partition}: ${offset} after ${inherited}`,
+            `in partition ${partition} of "${name}", the position fell from ${inherited} to ${offset}`,
           );
       }
     }
   }
+}
+
+/** A member's id without the random part that its coordinator has added. */
+function clientOf(id: string): string {
+  return id.replace(/-[0-9a-f]{32}$/, "");
 }
 
 /** The partitions that a member must read. */

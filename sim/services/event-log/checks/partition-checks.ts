@@ -47,7 +47,8 @@ export class PartitionChecks {
     this.name = nameOf(topic.id, number);
     this.settings = topic.settings;
     this.partition = partition;
-    this.report = (invariant, board, detail) => context.report(invariant, board, `${topic.name}/${number}: ${detail}`);
+    this.report = (invariant, board, detail) =>
+      context.report(invariant, board, `in partition ${number} of "${topic.name}", ${detail}`);
     this.content = new ContentChecks(context, this);
   }
 
@@ -66,14 +67,18 @@ export class PartitionChecks {
         report(
           "a partition's leader was in the ISR or ELR",
           board,
-          `${this.#nameOf(leader)} leads epoch ${leaderEpoch}`,
+          `${this.#nameOf(leader)} became the leader although it was not in sync`,
         );
     }
     for (const number of isr) {
       const member = this.#context.board(number);
       if (member === undefined || number === leader || before.isr.includes(number)) continue;
       if (this.#requestedAfterEpoch.get(number) !== member.epoch)
-        report("a board enters the ISR only by a fetch of its current epoch", member.name, `it has ${member.epoch}`);
+        report(
+          "a board enters the ISR only by a fetch of its current epoch",
+          member.name,
+          "it counts as in sync although it has fetched nothing since its restart",
+        );
     }
     this.checkIsr();
   }
@@ -117,7 +122,7 @@ export class PartitionChecks {
       report(
         "a producer's batch is in a log only once",
         board,
-        `offset ${baseOffset} repeats ${describeBatch(original)}`,
+        `the record at offset ${baseOffset} repeats ${describeBatch(original)}`,
       );
     appendTo(this.#bySequence, key, appended);
   }
@@ -133,7 +138,11 @@ export class PartitionChecks {
       return;
     }
     if (acks === -1 && !batch.isCommitted && !this.#wasCommitted.has(batch))
-      report("acks=all is answered only below the high watermark", board, `${describeBatch(batch)} is above it`);
+      report(
+        "acks=all is answered only below the high watermark",
+        board,
+        `it confirmed ${describeBatch(batch)} before all in-sync replicas had it`,
+      );
     if (this.#promised.has(batch) || this.#wasCommitted.has(batch)) return;
     this.#promised.add(batch);
     this.#checkKept(board, batch);
@@ -158,7 +167,11 @@ export class PartitionChecks {
     const { report } = this;
     if (leaderEpoch !== this.#latest?.epoch) return;
     if (highWatermark < this.#shownOffset)
-      report("the high watermark that clients see never falls", board, `${highWatermark} after ${this.#shownOffset}`);
+      report(
+        "the high watermark that clients see never falls",
+        board,
+        `the committed records end at offset ${highWatermark}, after ${this.#shownOffset} before`,
+      );
     this.#shownOffset = highWatermark;
   }
 
@@ -174,7 +187,8 @@ export class PartitionChecks {
       if (board === undefined || log === undefined) continue;
       const mustBeDurable = this.settings.flushFirst && number !== partition.leader;
       if (this.tree.isIn(log, last) && (!mustBeDurable || log.durableOffset >= last.endOffset)) continue;
-      const detail = `its log ends at ${log.endOffset}, durable up to ${log.durableOffset}, without ${describeBatch(last)}`;
+      const place = this.tree.isIn(log, last) ? "disk" : "log";
+      const detail = `${describeBatch(last)} is committed, but this replica's ${place} lacks it`;
       report("ISR and ELR have all records below the high watermark", board.name, detail);
     }
   }
@@ -190,7 +204,7 @@ export class PartitionChecks {
     if (latest === null || batch.endOffset <= latest.startOffset || leadsTo(batch, latest.last)) return;
     const replicas = partition.replicas.map((number) => this.#context.recordOf(this.#nameOf(number)));
     if (!mayBeLost(batch, { settings, partition, replicas, uncleanEpoch: this.#uncleanEpoch })) {
-      const detail = `the leader of epoch ${latest.epoch} lacks ${describeBatch(batch)}`;
+      const detail = `the latest leader lacks ${describeBatch(batch)}`;
       report("a committed record is on every later leader, at the same offset", board, detail);
     }
     this.#promised.delete(batch);

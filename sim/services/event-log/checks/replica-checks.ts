@@ -65,7 +65,7 @@ export class ReplicaChecks {
     report(
       "the high watermark advances as far as the ISR has acknowledged",
       this.#board,
-      `${state.highWatermark} of ${lowest}`,
+      `all in-sync replicas have the records before offset ${lowest}, but only those before ${state.highWatermark} are committed`,
     );
   }
 
@@ -85,7 +85,11 @@ export class ReplicaChecks {
     const endOffset = this.read(offset, batches);
     const highWatermark = this.state?.highWatermark ?? 0;
     if (batches.length > 0 && endOffset > highWatermark)
-      report("consumers read only below the high watermark", this.#board, `up to ${endOffset} of ${highWatermark}`);
+      report(
+        "consumers read only below the high watermark",
+        this.#board,
+        `a consumer got the records before offset ${endOffset}, but only those before ${highWatermark} are committed`,
+      );
   }
 
   /** Reads and checks the whole log, which consumers do only at leaders. Calls `done` unless the disk fails. */
@@ -97,7 +101,11 @@ export class ReplicaChecks {
       // Compaction may have removed the value and then its tombstone during the read.
       this.#readFrom(0, [], (again) => {
         if (content.staleRecords(again).includes(stale))
-          report("a compacted log has no value whose tombstone is gone", this.#board, `offset ${stale} remains`);
+          report(
+            "a compacted log has no value whose tombstone is gone",
+            this.#board,
+            `it still has the value at offset ${stale}, whose key was deleted`,
+          );
         done();
       });
     });
