@@ -40,7 +40,7 @@ export async function importSource(source) {
 }
 
 /**
- * The TypeScript modules in folders of the checkout.
+ * The TypeScript modules in folders of the checkout, without installed packages.
  *
  * @param {readonly string[]} folders
  */
@@ -48,6 +48,7 @@ export function findSources(folders) {
   return folders
     .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile() && /(?<!\.d)\.tsx?$/.test(entry.name))
+    .filter(({ parentPath }) => !parentPath.slice(root.length).includes("node_modules"))
     .map(({ parentPath, name }) => `${parentPath}${sep}${name}`);
 }
 

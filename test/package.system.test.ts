@@ -155,6 +155,17 @@ describe("given the package, packed and installed in an empty folder", () => {
     expect(rows).toMatchObject([{ what: "start to first votes", adrift: { median: expect.any(Number) } }]);
   });
 
+  test.for([
+    { peer: "etcd", part: "etcd" },
+    { peer: "zookeeper", part: "/usr/share/zookeeper/bin/zkServer.sh" },
+  ])("then adrift bench compares with $peer, with a bundled client", ({ peer, part }, { skip }) => {
+    skip(lacks(part));
+    const brief = ["--only", "reads", "--warm-up", "0.01", "--seconds", "0.2", "--rounds", "1"];
+    const args = [join(installed, "bin/adrift.mjs"), "bench", "--vs", peer, ...brief, "--json"];
+    const { rows } = JSON.parse(run(process.execPath, args));
+    expect(rows).toContainEqual(expect.objectContaining({ what: "reads a second", ratio: expect.any(Number) }));
+  });
+
   const entrances = ["adrift-raft", "adrift-raft/raft", "adrift-raft/check", "adrift-raft/client", "adrift-raft/node"];
 
   test.each(entrances)("then %s can be imported", (entrance) => {

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { platform } from "../../device/board/platform.ts";
 import { findSshLogin, recordSshLogin, sshKeyOf } from "./ssh-logins.ts";
 
 let folder = "";
@@ -15,7 +16,7 @@ test("a board keeps its host key from card to card, and only its owner can read 
   expect(key.publicKey).toMatch(/^ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI[\w+/]{43}$/);
   expect(sshKeyOf(folder, "pi-1")).toEqual(key);
   expect(sshKeyOf(folder, "pi-2").publicKey).not.toBe(key.publicKey);
-  expect(statSync(join(folder, "keys/ssh/pi-1.key")).mode & 0o077).toBe(0);
+  if (platform.hasFileModes) expect(statSync(join(folder, "keys/ssh/pi-1.key")).mode & 0o077).toBe(0);
 });
 
 test("a board has a login only once its card is recorded, with the user of the latest card", () => {
