@@ -7,7 +7,7 @@ import { messagesBefore } from "./film/film-message.ts";
 import { readOffered, readQuietExperiment } from "./site.ts";
 import { ownOperations } from "./tab/sandbox/own-operations.ts";
 import { leaderAt, planSplit, sandboxSeed } from "./tab/sandbox/split.ts";
-import { Course } from "./worker/course.ts";
+import { InteractiveRun } from "./worker/interactive-run.ts";
 
 const { benches } = readOffered();
 const experiment = readQuietExperiment();
@@ -33,7 +33,7 @@ function play(
       return { atUs: Math.round(seconds * 1_000_000), name, target };
     });
   const run = { bench, experiment, seed, mutant: null, acts };
-  const course = new Course(run, 0, { ...allParts, mutants: [] });
+  const course = new InteractiveRun(run, 0, { ...allParts, mutants: [] });
   while (course.nowUs < untilUs && !course.recorder.isOver) course.to(Math.min(untilUs, course.nowUs + stepUs));
   const film = new Film(bench);
   film.append(course.recorder.takePart());

@@ -11,7 +11,7 @@ import type { Experiment } from "../../controller/experiment/model.ts";
 import { drawScenario, firstStartUs } from "../../controller/fuzz/scenario.ts";
 import { conditionsOf } from "../../controller/fuzz/seed-run.ts";
 import { readOffered } from "../../controller/page/site.ts";
-import { type FailingStart, runOf } from "../../controller/page/tab/failing-start.ts";
+import { type FailingStart, runOf } from "../../controller/page/tab/rules/failing-start.ts";
 import { failureKindOf } from "../../controller/page/worker/first-failure.ts";
 import { defaultBench } from "../../controller/ready.ts";
 import { serviceOf } from "../../controller/services/service.ts";
@@ -19,7 +19,7 @@ import { services } from "../../controller/services/services.ts";
 import type { Mutant } from "../../sim/laws.ts";
 import { mutants } from "../../sim/mutants.ts";
 
-const file = new URL("../../controller/page/tab/failing-starts.json", import.meta.url);
+const file = new URL("../../controller/page/tab/rules/failing-starts.json", import.meta.url);
 const offered = readOffered();
 const seedsMax = { known: 40, campaign: 5_000 } as const;
 const named = process.argv.slice(2);

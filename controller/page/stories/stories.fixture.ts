@@ -2,7 +2,7 @@
 
 import { mutants } from "../../../sim/mutants.ts";
 import { readOffered } from "../site.ts";
-import { filmed } from "../tab/failing-runs.fixture.ts";
+import { filmed } from "../tab/rules/failing-runs.fixture.ts";
 import { readUnlisted } from "./files.ts";
 import type { Story } from "./story.ts";
 import { type ToldStep, tell } from "./tell.ts";

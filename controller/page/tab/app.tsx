@@ -1,7 +1,7 @@
 /** The page. */
 
 import { extras } from "./extras.ts";
-import { Head } from "./head.tsx";
+import { Head } from "./frame/head.tsx";
 import type { PageProps } from "./props.ts";
 import { Sandbox } from "./sandbox/sandbox.tsx";
 import { Stage } from "./stage.tsx";

@@ -1,25 +1,25 @@
 /** The entry point of the script that `extras.ts` loads. */
 
-import { BoardMenu } from "./board-menu.tsx";
 import { drawExplanation } from "./cause/draw.ts";
 import { explain } from "./cause/explanation.ts";
 import { explainLast } from "./cause/last.ts";
 import { pickEvent } from "./cause/pick.ts";
 import { Choices } from "./compare/choices.tsx";
 import { Comparison } from "./compare/comparison.tsx";
-import { Editor } from "./editor.tsx";
 import type { Extras } from "./extras.ts";
-import { withExposingExperiments } from "./failing-runs.ts";
 import { followBench } from "./follow-bench.ts";
+import { Legend } from "./frame/legend.tsx";
 import { Gallery } from "./gallery/gallery.tsx";
-import { Legend } from "./legend.tsx";
-import { drawMessageTexts } from "./message-texts.ts";
 import type { PageProps } from "./props.ts";
-import { Rules } from "./rules.tsx";
-import { Search } from "./search.tsx";
-import { Seeds } from "./seeds.tsx";
+import { withExposingExperiments } from "./rules/failing-runs.ts";
+import { Rules } from "./rules/rules.tsx";
 import { Panel } from "./services/panel.tsx";
-import { planSide } from "./sides.ts";
+import { drawMessageTexts } from "./strip/message-texts.ts";
+import { BoardMenu } from "./table/board-menu.tsx";
+import { planSide } from "./table/sides.ts";
+import { Editor } from "./tools/editor.tsx";
+import { Search } from "./tools/search.tsx";
+import { Seeds } from "./tools/seeds.tsx";
 import { LogsWithTraffic } from "./travel/logs-with-traffic.tsx";
 import { WrongAnswer } from "./wrong-answer.tsx";
 

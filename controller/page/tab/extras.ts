@@ -9,15 +9,15 @@ import type { drawExplanation } from "./cause/draw.ts";
 import type { explain } from "./cause/explanation.ts";
 import type { explainLast } from "./cause/last.ts";
 import type { pickEvent } from "./cause/pick.ts";
-import type { withExposingExperiments } from "./failing-runs.ts";
 import type { followBench } from "./follow-bench.ts";
 import { loadScript, loadStyle } from "./load-script.ts";
-import type { drawMessageTexts } from "./message-texts.ts";
 import type { Player } from "./player.ts";
 import type { PageProps } from "./props.ts";
+import type { withExposingExperiments } from "./rules/failing-runs.ts";
 import type { PanelProps } from "./services/service-panel.ts";
-import type { planSide } from "./sides.ts";
 import type { ScreenProps } from "./start/screen.tsx";
+import type { drawMessageTexts } from "./strip/message-texts.ts";
+import type { planSide } from "./table/sides.ts";
 import type { LogsWithTrafficProps } from "./travel/logs-with-traffic.tsx";
 
 /** What the script offers. */

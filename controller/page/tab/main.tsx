@@ -4,14 +4,14 @@ import { effect } from "@preact/signals-core";
 import { render } from "preact";
 import { type Address, formatAddress, usualAddress as usual } from "./address.ts";
 import { App } from "./app.tsx";
-import { font } from "./drawing.ts";
 import { Engine, type WorkerScript } from "./engine.ts";
 import { withExtras } from "./extras.ts";
 import { addressOf, findRun, lacksExperiment } from "./found-run.ts";
-import { pressKey } from "./keys.ts";
+import { pressKey } from "./frame/keys.ts";
 import { Player } from "./player.ts";
 import { type FoundRun, type OpenRun, type Ready, readOpened, readReady } from "./ready.ts";
 import { followAddress } from "./start/follow-address.ts";
+import { font } from "./strip/drawing.ts";
 import { keepNamesUnbroken } from "./unbroken-text.ts";
 
 keepNamesUnbroken();

@@ -5,10 +5,10 @@ import { readyBench } from "../../ready.ts";
 import type { FilmOutage } from "../film/film.ts";
 import { formatAddress, parseAddress } from "./address.ts";
 import { findRun, hasRunOf } from "./found-run.ts";
-import { layOut } from "./layout.ts";
-import { previewCut } from "./preview.ts";
-import { planSide } from "./sides.ts";
-import { slitsOf } from "./slits.ts";
+import { slitsOf } from "./strip/disconnections.ts";
+import { layOut } from "./table/layout.ts";
+import { previewCut } from "./table/preview.ts";
+import { planSide } from "./table/sides.ts";
 import { formatMoment, formatSpeed, ticksOf } from "./time.ts";
 
 const ready = (name: string) => parseBench(readyBench(name)?.text ?? "", `${name}.yaml`);

@@ -10,11 +10,11 @@ import { wholeParts } from "../worker/whole-parts.ts";
 import { partedUs } from "./branch.ts";
 import { explain } from "./cause/explanation.ts";
 import { sending } from "./cause/film-event.ts";
-import { withElectionTimeout } from "./election-timeout.ts";
 import { Engine } from "./engine.ts";
-import { findMessages } from "./find.ts";
-import { pressKey } from "./keys.ts";
+import { pressKey } from "./frame/keys.ts";
 import { Player } from "./player.ts";
+import { withElectionTimeout } from "./tools/election-timeout.ts";
+import { findMessages } from "./tools/find.ts";
 
 /** The worker's program, in this thread. `deliver` lets its messages arrive. */
 function startPlayer() {

@@ -2,21 +2,21 @@
 
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import { Canvas } from "./canvas.tsx";
-import { handleStrip, type ShownStrip, zoomByWheel } from "./drag.ts";
 import { extras } from "./extras.ts";
-import { Foot } from "./foot.tsx";
-import { Histories } from "./histories.tsx";
-import { layOut } from "./layout.ts";
-import type { Period } from "./period.ts";
+import { Foot } from "./frame/foot.tsx";
+import { ViewChoice } from "./frame/view-choice.tsx";
 import type { RunProps } from "./props.ts";
 import { type Size, useSize } from "./size.ts";
-import { slitsOf } from "./slits.ts";
-import { drawStrip } from "./strip.ts";
-import { StripNote } from "./strip-note.tsx";
-import { Table } from "./table.tsx";
+import { Canvas } from "./strip/canvas.tsx";
+import { slitsOf } from "./strip/disconnections.ts";
+import { handleStrip, type ShownStrip, zoomByWheel } from "./strip/drag.ts";
+import { Histories } from "./strip/histories.tsx";
+import type { Period } from "./strip/period.ts";
+import { drawStrip } from "./strip/strip.ts";
+import { StripNote } from "./strip/strip-note.tsx";
+import { layOut } from "./table/layout.ts";
+import { Table } from "./table/table.tsx";
 import { readTheme } from "./theme.ts";
-import { ViewChoice } from "./view-choice.tsx";
 
 /** Room for the labels above the first row, and below the last. */
 const top = 48;

@@ -2,7 +2,7 @@
 
 import { signal } from "@preact/signals-core";
 import type { ScreenName } from "../links.ts";
-import type { SidePlan } from "./sides.ts";
+import type { SidePlan } from "./table/sides.ts";
 
 /** The dialogs of the page. */
 export type DialogName = "compare" | "legend" | "rules" | "seeds" | "search" | "editor";

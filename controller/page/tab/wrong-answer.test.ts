@@ -7,8 +7,8 @@ import { readOffered } from "../site.ts";
 import { explainRun } from "../worker/explain.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 import { wholeParts } from "../worker/whole-parts.ts";
-import { failingStarts } from "./failing-runs.ts";
-import { runOf } from "./failing-start.ts";
+import { failingStarts } from "./rules/failing-runs.ts";
+import { runOf } from "./rules/failing-start.ts";
 
 const offered = readOffered();
 

@@ -7,7 +7,7 @@ import { play, traceRule } from "../../analysis/trace-rule.ts";
 import { Session } from "../../experiment/session.ts";
 import type { FailureExplanation } from "../../failure-explanation.ts";
 import { explanationOf } from "../../report/explanation/explanation.ts";
-import { lawsOf } from "./course.ts";
+import { lawsOf } from "./interactive-run.ts";
 import type { FromWorker, RunDescription, ToWorker } from "./protocol.ts";
 import { wholeParts } from "./whole-parts.ts";
 

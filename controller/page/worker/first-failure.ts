@@ -1,7 +1,7 @@
 /** Finds out how a run with a broken rule fails, without recording a film. */
 
 import { Session } from "../../experiment/session.ts";
-import { lawsOf } from "./course.ts";
+import { lawsOf } from "./interactive-run.ts";
 import type { FailureKind, RunDescription } from "./protocol.ts";
 import { wholeParts } from "./whole-parts.ts";
 

@@ -3,7 +3,7 @@
  * replaying the run from its start. After an hour, that takes seconds; from a parked course, it takes milliseconds.
  */
 
-import { Course, sliceUs, type WorkerParts } from "./course.ts";
+import { InteractiveRun, sliceUs, type WorkerParts } from "./interactive-run.ts";
 import type { RunDescription } from "./protocol.ts";
 
 /**
@@ -16,9 +16,9 @@ export class Parked {
   readonly #later: (callback: () => void) => void;
   readonly #parts: WorkerParts;
   /** The latest first. */
-  #courses: Course[] = [];
+  #courses: InteractiveRun[] = [];
   /** The run that they follow; `null` while it starts. */
-  #leader: Course | null = null;
+  #leader: InteractiveRun | null = null;
   #isWorking = false;
 
   /** @param later Defers a function until the pending messages have been handled. */
@@ -28,7 +28,7 @@ export class Parked {
   }
 
   /** Removes the latest course that can continue as this run from before `sinceUs`, and returns it; `null` without one. */
-  take(run: RunDescription, sinceUs: number): Course | null {
+  take(run: RunDescription, sinceUs: number): InteractiveRun | null {
     const [latest = null, ...others] = this.#courses.filter((course) => course.become(run, sinceUs));
     this.#courses = others;
     this.#leader = null;
@@ -36,7 +36,7 @@ export class Parked {
   }
 
   /** Makes the parked courses follow this one. */
-  follow(leader: Course): void {
+  follow(leader: InteractiveRun): void {
     this.#leader = leader;
     if (this.#isWorking) return;
     this.#isWorking = true;
@@ -59,7 +59,7 @@ export class Parked {
     const leader = this.#leader;
     const atUs = leader === null ? 0 : leader.nowUs - (lagsUs[place] ?? 0);
     if (leader === null || (this.#courses[place]?.nowUs ?? 0) >= atUs) return false;
-    const course = this.#courses[place] ?? new Course(leader.run, Number.POSITIVE_INFINITY, this.#parts);
+    const course = this.#courses[place] ?? new InteractiveRun(leader.run, Number.POSITIVE_INFINITY, this.#parts);
     this.#courses[place] = course;
     course.to(Math.min(atUs, course.nowUs + sliceUs));
     course.recorder.shareHistory(leader.recorder);

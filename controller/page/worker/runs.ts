@@ -1,7 +1,7 @@
 /** Runs the simulator for the page. */
 
 import { messageOf } from "../../../device/errors.ts";
-import { Course, sliceUs, type WorkerParts } from "./course.ts";
+import { InteractiveRun, sliceUs, type WorkerParts } from "./interactive-run.ts";
 import { Parked } from "./parked.ts";
 import type { FromWorker, ToWorker } from "./protocol.ts";
 
@@ -12,7 +12,7 @@ export class Runs {
   readonly #later: (callback: () => void) => void;
   readonly #parts: WorkerParts;
   /** By the number of the run; `null` for one that has not started yet. */
-  readonly #courses = new Map<number, Course | null>();
+  readonly #courses = new Map<number, InteractiveRun | null>();
   readonly #parked: Parked;
   /** The run in which the user can act. */
   #branching = 0;
@@ -63,7 +63,7 @@ export class Runs {
   #begin({ id, run, sinceUs, untilUs }: Extract<ToWorker, { readonly type: "run" }>): void {
     if (!this.#courses.has(id)) return;
     const parked = sinceUs === null ? null : this.#parked.take(run, sinceUs);
-    this.#courses.set(id, parked ?? new Course(run, sinceUs ?? 0, this.#parts));
+    this.#courses.set(id, parked ?? new InteractiveRun(run, sinceUs ?? 0, this.#parts));
     if (sinceUs !== null) this.#branching = id;
     this.#extend(id, untilUs);
   }

@@ -4,8 +4,8 @@ import { messageOf } from "../../../device/errors.ts";
 import { Availability } from "../../analysis/availability.ts";
 import { historyOf } from "../../check/history/operations.ts";
 import { simulate } from "../../experiment/simulate.ts";
-import { lawsOf } from "./course.ts";
 import { failureKindOf } from "./first-failure.ts";
+import { lawsOf } from "./interactive-run.ts";
 import type { FromWorker, RunDescription, SeedRequest, SurveyedRun, ToWorker } from "./protocol.ts";
 import { wholeParts } from "./whole-parts.ts";
 

@@ -12,9 +12,9 @@ import {
   rowOf,
   type StripView,
   strokeLine,
-} from "../drawing.ts";
-import { drawChosenMessages } from "../messages.ts";
-import { clientLines } from "../operations.ts";
+} from "../strip/drawing.ts";
+import { drawChosenMessages } from "../strip/messages.ts";
+import { clientLines } from "../strip/operations.ts";
 import type { Chain } from "./chain.ts";
 import type { Explanation } from "./explanation.ts";
 import type { FilmEvent } from "./film-event.ts";

@@ -2,11 +2,11 @@
 
 import { messageAt } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import { commitsIn } from "../commits.ts";
-import { type PlacedView, type Point, placeView, type StripView } from "../drawing.ts";
-import type { Row } from "../layout.ts";
-import { messageNear } from "../messages.ts";
-import { clientLines, numberedOperations } from "../operations.ts";
+import { commitsIn } from "../strip/commits.ts";
+import { type PlacedView, type Point, placeView, type StripView } from "../strip/drawing.ts";
+import { messageNear } from "../strip/messages.ts";
+import { clientLines, numberedOperations } from "../strip/operations.ts";
+import type { Row } from "../table/layout.ts";
 import { campaignOf, electionOf, type FilmEvent, requestOf, sending } from "./film-event.ts";
 
 /** @param reach How far from an event the user may click, in pixels. */

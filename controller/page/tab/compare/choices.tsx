@@ -3,7 +3,7 @@
 import { replicationOf } from "../../../experiment/replication.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
 import { type Branch, withOtherReplication } from "../branch.ts";
-import { Dialog } from "../dialog.tsx";
+import { Dialog } from "../frame/dialog.tsx";
 import type { PageProps } from "../props.ts";
 import { ownActs, replicationTexts } from "./titles.ts";
 

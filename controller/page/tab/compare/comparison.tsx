@@ -2,14 +2,14 @@
 
 import { useMemo } from "preact/hooks";
 import { seconds } from "../../../words.ts";
-import { Aids } from "../aids.tsx";
 import type { Branch } from "../branch.ts";
 import type { ComparisonProps } from "../extras.ts";
-import { Foot } from "../foot.tsx";
-import { layOut } from "../layout.ts";
-import { Moments } from "../moments.tsx";
-import { slitsOf } from "../slits.ts";
+import { Foot } from "../frame/foot.tsx";
+import { HelpButtons } from "../frame/help-buttons.tsx";
+import { Moments } from "../frame/moments.tsx";
 import { HomeLink } from "../start/screen.tsx";
+import { slitsOf } from "../strip/disconnections.ts";
+import { layOut } from "../table/layout.ts";
 import { readTheme } from "../theme.ts";
 import { align } from "./align.ts";
 import { describeDifference } from "./difference.ts";
@@ -47,7 +47,7 @@ export function Comparison({ player, runs }: ComparisonProps) {
             show only A
           </button>
         </nav>
-        <Aids player={player} />
+        <HelpButtons player={player} />
         <h1>
           <Moments at={explainedUs === null ? null : signed(explainedUs)} now={signed(sinceZeroUs)} />
           <span aria-live="polite">

@@ -2,18 +2,18 @@
 
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { Film } from "../../film/film.ts";
-import { boardAt } from "../board-state.ts";
 import type { Branch } from "../branch.ts";
-import { Canvas } from "../canvas.tsx";
 import { drawExplanation } from "../cause/draw.ts";
-import { handleStrip, type ShownStrip, zoomByWheel } from "../drag.ts";
-import type { StripView } from "../drawing.ts";
-import { layOut } from "../layout.ts";
-import { drawMessageTexts } from "../message-texts.ts";
 import type { Player } from "../player.ts";
 import { type Size, useSize } from "../size.ts";
-import { drawStrip } from "../strip.ts";
-import { StripNote } from "../strip-note.tsx";
+import { Canvas } from "../strip/canvas.tsx";
+import { handleStrip, type ShownStrip, zoomByWheel } from "../strip/drag.ts";
+import type { StripView } from "../strip/drawing.ts";
+import { drawMessageTexts } from "../strip/message-texts.ts";
+import { drawStrip } from "../strip/strip.ts";
+import { StripNote } from "../strip/strip-note.tsx";
+import { boardAt } from "../table/board-state.ts";
+import { layOut } from "../table/layout.ts";
 import { termClass } from "../theme.ts";
 
 type HalfProps = {

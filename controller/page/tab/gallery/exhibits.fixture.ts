@@ -5,9 +5,9 @@ import { defaultBench } from "../../../ready.ts";
 import type { Film, FilmSpan } from "../../film/film.ts";
 import { readOffered } from "../../site.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
-import { filmed } from "../failing-runs.fixture.ts";
-import { layOut } from "../layout.ts";
-import { slitsOf } from "../slits.ts";
+import { filmed } from "../rules/failing-runs.fixture.ts";
+import { slitsOf } from "../strip/disconnections.ts";
+import { layOut } from "../table/layout.ts";
 import type { Exhibit, Sketch, SketchPeriod, SketchSpan } from "./sketch.ts";
 
 /** By theme and experiment: the line of the run's story that shows the experiment's point. */

@@ -7,7 +7,7 @@ import { entryWords } from "../../film/entry-words.ts";
 import { Film } from "../../film/film.ts";
 import { sandboxBenches } from "../../sandbox-benches.ts";
 import { readFreeExperiment } from "../../site.ts";
-import { Course } from "../../worker/course.ts";
+import { InteractiveRun } from "../../worker/interactive-run.ts";
 import { wholeParts } from "../../worker/whole-parts.ts";
 import { chooseColumns } from "./columns.ts";
 import { boardLogAt, logsAt, overwrittenForUs } from "./state.ts";
@@ -17,7 +17,7 @@ const free = readFreeExperiment();
 
 /** Films a run into `film`, from `sinceUs` on, as the page does for a branch. */
 function record(acts: readonly Act[], { film = new Film(bench), sinceUs = 0, experiment = free } = {}): Film {
-  const course = new Course({ bench, experiment, seed: 6, mutant: null, acts }, sinceUs, wholeParts);
+  const course = new InteractiveRun({ bench, experiment, seed: 6, mutant: null, acts }, sinceUs, wholeParts);
   course.to(11_000_000);
   film.cut(sinceUs);
   film.append(course.recorder.takePart());

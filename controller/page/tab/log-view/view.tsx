@@ -3,10 +3,10 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { Film } from "../../film/film.ts";
-import { boardAt } from "../board-state.ts";
-import { layOut, type Row } from "../layout.ts";
 import { useSize } from "../size.ts";
-import { slitsOf } from "../slits.ts";
+import { slitsOf } from "../strip/disconnections.ts";
+import { boardAt } from "../table/board-state.ts";
+import { layOut, type Row } from "../table/layout.ts";
 import { Lane, laneWidths, type Traffic } from "../travel/lane.tsx";
 import type { LogFocus } from "../ui-state.ts";
 import { Cell, stateWords } from "./cell.tsx";

@@ -4,8 +4,8 @@ import { readOffered } from "../../site.ts";
 import { readUnlisted } from "../../stories/files.ts";
 import { explainRun } from "../../worker/explain.ts";
 import { formatAddress, parseAddress, usualAddress } from "../address.ts";
-import { filmed } from "../failing-runs.fixture.ts";
 import { addressOf, findRun } from "../found-run.ts";
+import { filmed } from "./failing-runs.fixture.ts";
 import { type RaftRule, raftRules } from "./raft-rules.ts";
 import { endUsOf, ruleOfRun, runOfRule } from "./rule-run.ts";
 

@@ -1,6 +1,6 @@
 /** Draws the messages that the user has dropped or delayed, at every zoom. */
 
-import { type Drawing, fillHead, font, rowOf, strokeLine } from "../drawing.ts";
+import { type Drawing, fillHead, font, rowOf, strokeLine } from "../strip/drawing.ts";
 
 const crossPx = 7;
 

@@ -1,7 +1,7 @@
 /** Marks a split on the table: a line between the sides, with the size of each. */
 
 import type { Film } from "../../film/film.ts";
-import type { Row } from "../layout.ts";
+import type { Row } from "../table/layout.ts";
 import { isWithholding, sidesAt } from "./split.ts";
 
 type SplitLinesProps = {

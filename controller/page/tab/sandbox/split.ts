@@ -5,8 +5,8 @@ import type { Bench, NodeName } from "../../../../hardware/model.ts";
 import { cablesToSplit } from "../../../../hardware/split.ts";
 import { splitsByBrokers } from "../../../experiment/acts.ts";
 import type { Film } from "../../film/film.ts";
-import { spanAt } from "../board-state.ts";
-import { groupsOf } from "../preview.ts";
+import { spanAt } from "../table/board-state.ts";
+import { groupsOf } from "../table/preview.ts";
 
 /** With this seed, pi-1 is the first leader of `boards-5` without other clients, so one line separates the two sides. */
 export const sandboxSeed = 4;

@@ -2,7 +2,7 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import { readyExperiment } from "../../../ready.ts";
 import type { Film } from "../../film/film.ts";
-import { filmed } from "../failing-runs.fixture.ts";
+import { filmed } from "../rules/failing-runs.fixture.ts";
 
 /** The film of a ready experiment on five boards, as the tab has it after some seconds. */
 export function filmedReady(

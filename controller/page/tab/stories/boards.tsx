@@ -2,12 +2,12 @@
 
 import type { Bench } from "../../../../hardware/model.ts";
 import type { Film } from "../../film/film.ts";
-import { boardAt, stateClass, timerAt } from "../board-state.ts";
-import { CableShape, curveBetween, pathOf } from "../cable-line.tsx";
-import type { Layout, Row } from "../layout.ts";
 import { boardLogAt } from "../log-view/state.ts";
 import type { Size } from "../size.ts";
-import { plugsOf, TermCircle } from "../table.tsx";
+import { boardAt, stateClass, timerAt } from "../table/board-state.ts";
+import { CableShape, curveBetween, pathOf } from "../table/cable-line.tsx";
+import type { Layout, Row } from "../table/layout.ts";
+import { plugsOf, TermCircle } from "../table/table.tsx";
 import type { Reading } from "./reading.ts";
 
 type BoardsProps = Size & {

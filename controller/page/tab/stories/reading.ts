@@ -5,8 +5,8 @@ import type { Film } from "../../film/film.ts";
 import { required } from "../../stories/scene.ts";
 import type { ToldStep } from "../../stories/tell.ts";
 import type { Engine } from "../engine.ts";
-import { type Period, periodBetween } from "../period.ts";
 import { Player } from "../player.ts";
+import { type Period, periodBetween } from "../strip/period.ts";
 import { type Flight, isUnderWay, summarize } from "../travel/flight.ts";
 import { stretchesOf } from "../travel/pace.ts";
 

@@ -1,9 +1,9 @@
 /** The geometry of a lane: the arc that each message follows, and the places of the labels. */
 
 import type { Film } from "../../film/film.ts";
-import { spanAt } from "../board-state.ts";
-import type { Point } from "../drawing.ts";
-import type { Slit } from "../slits.ts";
+import type { Slit } from "../strip/disconnections.ts";
+import type { Point } from "../strip/drawing.ts";
+import { spanAt } from "../table/board-state.ts";
 import { arrives, type Flight, type Party } from "./flight.ts";
 
 /** Where the parties are. All arcs begin and end at the lane's right edge. */

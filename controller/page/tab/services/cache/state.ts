@@ -5,7 +5,7 @@ import type { CacheEvent } from "../../../../../sim/services/cache/events.ts";
 import { leadersOf } from "../../../../services/cache/leaders.ts";
 import { count } from "../../../../words.ts";
 import type { Film } from "../../../film/film.ts";
-import { cutOffSinceUs } from "../../board-state.ts";
+import { cutOffSinceUs } from "../../table/board-state.ts";
 import { type Answer, answersUntil, recentUs } from "../answers.ts";
 
 /** `alone`: its board has been cut off since before the request. Other copies take milliseconds, and are not recorded. */

@@ -2,7 +2,7 @@
 
 import { grouped } from "../../../../words.ts";
 import type { Film } from "../../../film/film.ts";
-import { spanAt } from "../../board-state.ts";
+import { spanAt } from "../../table/board-state.ts";
 import { lossSentences, roleOf, watermarkSentence } from "./sentences.ts";
 import type { PartitionNow } from "./state.ts";
 

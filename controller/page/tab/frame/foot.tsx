@@ -1,0 +1,42 @@
+/** The page footer: the controls, and an overview of the whole run. Clicking the overview seeks to that moment. */
+
+import type { ComponentChildren } from "preact";
+import type { Player } from "../player.ts";
+import { useSize } from "../size.ts";
+import { Canvas } from "../strip/canvas.tsx";
+import { pickTime } from "../strip/drag.ts";
+import { drawOverview, type OverviewView, overviewPeriod } from "../strip/overview.ts";
+import { formatMoment } from "../time.ts";
+import { Controls } from "./controls.tsx";
+
+type FootProps = {
+  readonly player: Player;
+  readonly view: Omit<OverviewView, "width" | "height">;
+  /** A menu, which takes its room from the overview. */
+  readonly children?: ComponentChildren;
+};
+
+export function Foot({ player, view, children }: FootProps) {
+  const [overview, size] = useSize<HTMLDivElement>();
+  const period = overviewPeriod(view);
+  return (
+    <footer class="foot">
+      {children}
+      <Controls player={player} />
+      <div
+        class="overview"
+        ref={overview}
+        role="slider"
+        tabIndex={0}
+        aria-label="The shown moment"
+        aria-valuemin={period.fromUs / 1_000_000}
+        aria-valuemax={period.toUs / 1_000_000}
+        aria-valuenow={view.nowUs / 1_000_000}
+        aria-valuetext={formatMoment(view.nowUs, view.spanUs)}
+        {...pickTime(player, period)}
+      >
+        <Canvas {...size} draw={(canvas) => drawOverview(canvas, { ...view, ...size })} />
+      </div>
+    </footer>
+  );
+}

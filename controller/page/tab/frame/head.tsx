@@ -1,0 +1,83 @@
+/** The page header: what is shown, and a sentence about the latest event. */
+
+import { useState } from "preact/hooks";
+import type { StoryLine } from "../../../story-line.ts";
+import type { Film } from "../../film/film.ts";
+import type { LiveBench } from "../live.ts";
+import type { Player } from "../player.ts";
+import type { PageProps, RunProps } from "../props.ts";
+import { formatMoment } from "../time.ts";
+import { HelpButtons } from "./help-buttons.tsx";
+import { Moments } from "./moments.tsx";
+import { Navigation } from "./navigation.tsx";
+
+export function Head({ player, branch, ready, onOpen }: PageProps) {
+  const [isStoryOpen, setStoryOpen] = useState(false);
+  const { film } = branch;
+  const nowUs = player.nowUs.value;
+  const hint = player.ui.hint.value;
+  const { atUs, text } = headlineOf(player, film);
+  return (
+    <header class="head">
+      <Navigation player={player} branch={branch} ready={ready} onOpen={onOpen} />
+      <HelpButtons player={player} />
+      {player.live !== null && <Task live={player.live} />}
+      <h1 class={hint === null ? "" : "hint"}>
+        <Moments at={formatMoment(atUs, player.spanUs.value)} now={formatMoment(nowUs, player.spanUs.value)} />
+        <button type="button" aria-expanded={isStoryOpen} onClick={() => setStoryOpen(!isStoryOpen)}>
+          <span aria-live="polite">{text}</span>
+        </button>
+      </h1>
+      {isStoryOpen && <Story player={player} branch={branch} onClose={() => setStoryOpen(false)} />}
+    </header>
+  );
+}
+
+/** What a person should do at the bench now. The terminal shows the same request, and it can be answered in either. */
+function Task({ live }: { readonly live: LiveBench }) {
+  const request = live.request.value;
+  if (request === null) return null;
+  return (
+    <div class="task" role="alert">
+      <p>{request.text}</p>
+      <button type="button" onClick={() => live.answer("entered")}>
+        Enter
+      </button>
+      <button type="button" class="quiet" onClick={() => live.answer("declined")}>
+        never mind
+      </button>
+    </div>
+  );
+}
+
+/** The sentence at the top, and the moment that it describes. */
+function headlineOf({ live, ui, explained, nowUs }: Player, { summary }: Film): Pick<StoryLine, "atUs" | "text"> {
+  const present = live?.notice.value ?? ui.hint.value;
+  if (present !== null) return { atUs: nowUs.value, text: present };
+  if (explained.value !== null) return { atUs: explained.value.chain.event.atUs, text: explained.value.text };
+  const line = summary.story.findLast(({ atUs }) => atUs <= nowUs.value);
+  if (line === undefined) return { atUs: 0, text: "The boards start, and wait for a leader." };
+  // The other sentences of the line follow in the whole story.
+  return { atUs: line.atUs, text: line.text.replace(/\. .*/s, ".") };
+}
+
+/** The whole story so far. Clicking a line seeks to its moment. */
+function Story({ player, branch, onClose }: RunProps & { readonly onClose: () => void }) {
+  return (
+    <ol class="story">
+      {branch.film.summary.story.map(({ atUs, text }, at) => (
+        <li key={at} class={atUs > player.nowUs.value ? "future" : ""}>
+          <button
+            type="button"
+            onClick={() => {
+              player.seek(atUs);
+              onClose();
+            }}
+          >
+            <time>{formatMoment(atUs, player.spanUs.value)}</time> {text}
+          </button>
+        </li>
+      ))}
+    </ol>
+  );
+}

@@ -1,0 +1,84 @@
+/** The legend, and what each key does. */
+
+import type { Player } from "../player.ts";
+import { CableShape } from "../table/cable-line.tsx";
+import { Dialog } from "./dialog.tsx";
+
+const marks = [
+  ["follows", "A thin line: the board follows the leader of the term with this colour."],
+  ["leads", "A thick bar: it leads, and reaches a majority of the boards."],
+  ["believes", "A hatched bar: it believes that it leads, but reaches no majority."],
+  ["asks", "Dots after a question mark: it asks for votes."],
+  ["cut", "A red slit: no message passes between the rows beside it."],
+  ["dropped", "A thick red line that ends in a cross: you have dropped this message."],
+  ["late", "A thick slanted arrow: you have delayed this message."],
+  ["travels", "Beside the logs, a solid arrow is a request and a dotted one a reply. A red cross: it does not arrive."],
+  ["commit", "A number on a bar: the leader has committed this entry."],
+  ["fetch", "With pull, a dot on a follower's line: it sends the leader a fetch. Zoom in for the answer."],
+  ["parked", "A thin line along a bar: the leader has parked a fetch, until it has news for its sender."],
+  ["entry", "A numbered box: an entry of the log. A dashed one is not committed yet. “logs” shows its command."],
+  ["lost", "A hollow red box among the answers: the change was acknowledged, and is lost."],
+] as const;
+
+/** The cables of real benches. */
+const cables = [
+  ["opening", null, "A cut was requested, but it still carries data."],
+  ["cut", 0.7, "It is cut, and heals by itself when the ring has run out."],
+  ["pulled", null, "It is out until a person plugs it in."],
+  ["unobserved", null, "Nothing shows its state any more."],
+] as const;
+const plugs = [
+  { x: 4, y: 8, isSwitch: false },
+  { x: 124, y: 8, isSwitch: true },
+] as const;
+
+const keys = [
+  ["space", "play or pause"],
+  ["← →", "previous or next event; with shift, only elections and faults"],
+  ["e", "what led to the last answer; again: to the one before; with shift: to the last election"],
+  ["Esc", "show everything again"],
+  ["− +", "slower, faster"],
+  ["1 … 9", "select a board"],
+  ["c k z o d", "cut its cable, kill it, pause it, switch it off, slow its disk"],
+  ["t m", "make it time out now; make it lead: the leader hands over"],
+  ["s", "separate it from the others: shows the cables, and cuts them when pressed again"],
+  ["h", "heal everything"],
+  ["l", "logs and values, or messages"],
+  ["w", "go to your client's value; Enter writes it, Esc leaves the field"],
+  ["b", "next branch"],
+  ["/", "find messages: vote term=3 to=pi-2"],
+  ["p", "large type for a projector"],
+  ["drag", "a board: separate it from the others; the strip: move through time"],
+  ["wheel", "zoom; with shift, move through time"],
+] as const;
+
+export function Legend({ player }: { readonly player: Player }) {
+  return (
+    <Dialog player={player} name="legend" title="Legend and keys">
+      <p>Colour shows the term. Red shows a cut. Everything else is shown by shape.</p>
+      <ul class="marks">
+        {marks.map(([kind, text]) => (
+          <li key={kind}>
+            <span class={`mark ${kind}`} /> {text}
+          </li>
+        ))}
+        {cables.map(([look, leaseLeft, text]) => (
+          <li key={look}>
+            <svg class={`cable ${look}`} width={128} height={40} aria-hidden="true">
+              <CableShape plugs={plugs} look={look} leaseLeft={leaseLeft} />
+            </svg>{" "}
+            {text}
+          </li>
+        ))}
+      </ul>
+      <dl>
+        {keys.map(([key, text]) => (
+          <div key={key}>
+            <dt>{key}</dt>
+            <dd>{text}</dd>
+          </div>
+        ))}
+      </dl>
+    </Dialog>
+  );
+}

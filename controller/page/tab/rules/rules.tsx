@@ -1,0 +1,107 @@
+/** The rules that the user can break. The page then opens a run that fails because of that. */
+
+import { useEffect, useState } from "preact/hooks";
+import { count } from "../../../words.ts";
+import { Dialog } from "../frame/dialog.tsx";
+import type { PageProps } from "../props.ts";
+import { type Ready, readOffered } from "../ready.ts";
+import { failingStarts, findFailingRun, type Progress } from "./failing-runs.ts";
+import type { FailingStart } from "./failing-start.ts";
+import { type RaftRule, raftRules } from "./raft-rules.ts";
+import { openRule } from "./rule-run.ts";
+
+const noProgress: Progress = { tried: 0, isOver: false, run: null };
+/** How much time the strip shows before a failure. */
+const spanUs = 3_200_000;
+
+export function Rules({ player, branch, ready, onOpen }: PageProps) {
+  const [wanted, setWanted] = useState<FailingStart | null>(null);
+  const [progress, setProgress] = useState(noProgress);
+  const isOpen = player.ui.shownDialog.value === "rules";
+  useEffect(() => {
+    if (!isOpen) setWanted(null);
+  }, [isOpen]);
+  useEffect(() => {
+    if (wanted === null) return;
+    setProgress(noProgress);
+    // Not `ready`, in which a stored run's experiment replaces the ready one of the same name.
+    return findFailingRun(player.engine, wanted, readOffered(), (now) => {
+      setProgress(now);
+      if (now.run === null) return;
+      player.ui.dialog(null);
+      player.isPlaying.value = false;
+      player.showSpan(spanUs);
+      player.compare(null);
+      player.open(now.run, null);
+    });
+  }, [wanted]);
+  const open = (rule: RaftRule): void => {
+    player.ui.dialog(null);
+    player.ui.view.value = "both";
+    player.ui.logFocus.value = { indexes: [rule.index], without: ["progress"] };
+    openRule(player, rule, true, ready);
+  };
+  const itemOf = ({ name, consequence }: Ready["mutants"][number]) => {
+    const start = failingStarts.find(({ mutant }) => mutant === name);
+    if (start === undefined) return null;
+    return (
+      <li key={name}>
+        <button type="button" aria-pressed={wanted === start} onClick={() => setWanted(start)}>
+          {consequence.split("`").map((part, place) => (place % 2 === 0 ? part : <code key={place}>{part}</code>))}
+          <br />
+          <small>
+            {name}: {start.shows}
+          </small>
+        </button>
+        {wanted === start && <p role="status">{statusOf(progress)}</p>}
+      </li>
+    );
+  };
+  const others = ready.mutants.filter(({ name }) => raftRules.every(({ mutant }) => mutant !== name));
+  return (
+    <Dialog player={player} name="rules" title="Break a rule">
+      <p>Choose a rule of Raft. Three boards will break it, and you will get a wrong answer.</p>
+      <ul class="rules first">
+        {raftRules.map((rule) => (
+          <li key={rule.mutant}>
+            <button type="button" onClick={() => open(rule)}>
+              {rule.text}
+            </button>
+          </li>
+        ))}
+      </ul>
+      {branch.run.mutant !== null && (
+        <p>
+          <button
+            type="button"
+            class="quiet"
+            onClick={() => {
+              player.ui.dialog(null);
+              onOpen({ mutant: null });
+            }}
+          >
+            Follow all rules again
+          </button>
+        </p>
+      )}
+      <h3>More to break</h3>
+      <p>These are listed by their damage. Their runs are larger, and stop where a client or a check notices it.</p>
+      {[...new Set(others.map(({ service }) => service))].map((group) => {
+        const members = others.filter(({ service }) => service === group);
+        return (
+          <details key={group ?? ""} class="rule-group">
+            <summary>
+              {group === undefined ? "Raft" : `The ${group.replaceAll("-", " ")} service`} ({members.length})
+            </summary>
+            <ul class="rules">{members.map(itemOf)}</ul>
+          </details>
+        );
+      })}
+    </Dialog>
+  );
+}
+
+function statusOf({ tried, isOver, run }: Progress): string {
+  if (isOver && run === null) return `None of ${count(tried, "seed")} fails. "adrift fuzz --mutant" searches further.`;
+  return tried === 0 || isOver ? "Simulating…" : `Searching: ${count(tried, "seed")} tried.`;
+}

@@ -1,0 +1,119 @@
+/** What the parts of the strip have in common. */
+
+import type { Film, MessageKind } from "../../film/film.ts";
+import type { Row } from "../table/layout.ts";
+import type { Theme } from "../theme.ts";
+import type { Slit } from "./disconnections.ts";
+
+/** What the strip shows. */
+export type StripView = {
+  readonly film: Film;
+  /** The moment at the right edge, and how much time fits into the width. */
+  readonly nowUs: number;
+  readonly spanUs: number;
+  readonly width: number;
+  readonly height: number;
+  readonly rows: readonly Row[];
+  readonly slits: readonly Slit[];
+  readonly theme: Theme;
+  /** Whether an explanation will be drawn on top of it. */
+  readonly isExplained: boolean;
+  /** The moment from which the time axis counts, and its name. Default: the start of the run. */
+  readonly zero?: { readonly us: number; readonly name: string };
+  /** What a step of a story shows. Default: everything. */
+  readonly only?: {
+    readonly messages: readonly MessageKind[];
+    readonly hasReplies: boolean;
+    readonly hasTerms: boolean;
+  };
+  /** The size of text in pixels. */
+  readonly fontSize: number;
+};
+
+/** A view with its board rows and its mapping from time to x. */
+export type PlacedView = StripView & {
+  readonly boards: readonly Row[];
+  x(atUs: number): number;
+};
+
+/** A placed view and the canvas on which it is drawn. */
+export type Drawing = PlacedView & { readonly canvas: CanvasRenderingContext2D };
+
+export function placeView(view: StripView): PlacedView {
+  const { nowUs, spanUs, width, rows } = view;
+  return {
+    ...view,
+    boards: rows.filter(({ kind }) => kind === "board"),
+    x: (atUs) => width - ((nowUs - atUs) / spanUs) * width,
+  };
+}
+
+/** The row of the board with this index in the bench. */
+export function rowOf({ film, boards }: PlacedView, board: number): Row | undefined {
+  return boards.find(({ name }) => name === film.bench.boards[board]?.name);
+}
+
+/** The middle between two neighbouring boards. */
+export function slitY(boards: readonly Row[], after: number): number {
+  return ((boards[after]?.y ?? 0) + (boards[after + 1]?.y ?? 0)) / 2;
+}
+
+/** Of the question mark at the start of a campaign, in pixels. */
+export const questionRadius = 10;
+
+/** The greatest height of a slit, in pixels and as a fraction of a row. */
+const slitBand = { max: 13, part: 0.24 } as const;
+
+/** Half the height of a slit. */
+export function slitHalf(boards: readonly Row[]): number {
+  return Math.min(slitBand.max, slitBand.part * (boards[0]?.height ?? 0)) / 2;
+}
+
+/** A font of this size in pixels. */
+export function font(size: number, weight: number): string {
+  return `${weight} ${size}px "Atkinson Hyperlegible Next", system-ui, sans-serif`;
+}
+
+/** A point on the canvas, in pixels. */
+export type Point = { readonly x: number; readonly y: number };
+
+/** The point at this fraction of the way between two points. */
+export function along(from: Point, to: Point, part: number): Point {
+  return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
+}
+
+export function strokeLine(canvas: CanvasRenderingContext2D, from: Point, to: Point): void {
+  canvas.beginPath();
+  canvas.moveTo(from.x, from.y);
+  canvas.lineTo(to.x, to.y);
+  canvas.stroke();
+}
+
+const headLength = 10;
+const headAngle = 0.35;
+
+/** Fills the head of an arrow that ends at `to`. */
+export function fillHead(canvas: CanvasRenderingContext2D, from: Point, to: Point): void {
+  const angle = Math.atan2(to.y - from.y, to.x - from.x);
+  canvas.beginPath();
+  canvas.moveTo(to.x, to.y);
+  for (const side of [angle - headAngle, angle + headAngle]) {
+    canvas.lineTo(to.x - headLength * Math.cos(side), to.y - headLength * Math.sin(side));
+  }
+  canvas.fill();
+}
+
+export function fillDisc(canvas: CanvasRenderingContext2D, x: number, y: number, radius: number, colour: string): void {
+  canvas.beginPath();
+  canvas.arc(x, y, radius, 0, 2 * Math.PI);
+  canvas.fillStyle = colour;
+  canvas.fill();
+}
+
+/** Fades all that was drawn so far. */
+export function fade({ canvas, theme, width, height }: Drawing, alpha: number): void {
+  canvas.globalAlpha = alpha;
+  canvas.fillStyle = theme.paper;
+  canvas.fillRect(0, 0, width, height);
+  canvas.globalAlpha = 1;
+}

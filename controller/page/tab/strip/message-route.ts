@@ -1,0 +1,58 @@
+/** Where a message is drawn on the strip. Only a message that did cross a cut touches its slit. */
+
+import type { FilmMessage } from "../../film/film-message.ts";
+import type { Slit } from "./disconnections.ts";
+import { along, type PlacedView, type Point, slitHalf, slitY } from "./drawing.ts";
+
+export type Line = readonly [from: Point, to: Point];
+
+/** The line from the sender and, if slits interrupt the message, the line from behind them to the receiver. */
+export type Route = readonly [Line] | readonly [Line, Line];
+
+/** `from` and `to` are indexes of rows. */
+type Flight = Pick<FilmMessage, "from" | "to" | "sentUs" | "endUs" | "fate">;
+
+/** The paper that stays blank between a slit and a message: at most this many pixels, and this fraction of a row. */
+const margin = { max: 12, part: 0.15 } as const;
+
+/** @param isSloped Whether the message has its true slope, and ends where it is now. Otherwise it is vertical. */
+export function routeOf(view: PlacedView, flight: Flight, isSloped: boolean): Route {
+  const { boards, x, nowUs } = view;
+  const { from, to, sentUs, endUs, fate } = flight;
+  const xOf = (atUs: number): number => (isSloped ? x(atUs) : Math.round(x(atUs)) + 0.5);
+  const start = { x: xOf(sentUs), y: boards[from]?.y ?? 0 };
+  const end = { x: xOf(isSloped ? endUs : sentUs), y: boards[to]?.y ?? 0 };
+  const done = isSloped ? Math.min(1, (nowUs - sentUs) / Math.max(1, endUs - sentUs)) : 1;
+  const slits = slitsOnWay(view, flight);
+  const [first, last] = [slits[0], slits.at(-1)];
+  if (first === undefined || last === undefined) return [[start, along(start, end, done)]];
+
+  const distance = slitHalf(boards) + Math.min(margin.max, margin.part * (boards[0]?.height ?? 0));
+  const beforeY = slitY(boards, first.after) - Math.sign(to - from) * distance;
+  const behindY = slitY(boards, last.after) + Math.sign(to - from) * distance;
+  const isOneSlit = first.after === last.after;
+  if (fate === "lost" || (fate === "unobserved" && isOneSlit)) {
+    return [[start, along(start, { x: end.x, y: beforeY }, done)]];
+  }
+  if (slits.some((slit) => slit.fromUs <= sentUs && slit.toUs !== null && slit.toUs <= endUs)) {
+    // The message waited at the cut, and was retransmitted after the heal.
+    const waiting: Line = [start, { x: start.x, y: beforeY }];
+    const arrival = { x: xOf(endUs), y: end.y };
+    return endUs > nowUs ? [waiting] : [waiting, [{ x: arrival.x, y: behindY }, arrival]];
+  }
+  // The message passed just before the cut, or the cut stops only the other direction.
+  if (isOneSlit) return [[start, along(start, end, done)]];
+
+  // The message passes beneath the boards between the slits.
+  const partAt = (y: number): number => (y - start.y) / (end.y - start.y);
+  const before: Line = [start, along(start, end, Math.min(done, partAt(beforeY)))];
+  return done <= partAt(behindY) ? [before] : [before, [along(start, end, partAt(behindY)), along(start, end, done)]];
+}
+
+/** The slits that are open during a message's flight, from its sender to its receiver. */
+function slitsOnWay({ slits }: PlacedView, { from, to, sentUs, endUs }: Flight): readonly Slit[] {
+  return slits
+    .filter(({ after }) => after >= Math.min(from, to) && after < Math.max(from, to))
+    .filter(({ fromUs, toUs }) => fromUs <= endUs && (toUs === null || toUs > sentUs))
+    .sort((one, other) => (one.after - other.after) * (to - from));
+}

@@ -1,0 +1,256 @@
+/**
+ * Draws the history of a bench on a canvas: one row for each board, with time running to the right. The right edge is the
+ * moment that the table shows.
+ */
+
+import type { FilmSpan } from "../../film/film.ts";
+import { beginsCampaign } from "../cause/film-event.ts";
+import { drawHeldMessages } from "../sandbox/held-messages.ts";
+import type { Row } from "../table/layout.ts";
+import { colourOf, textColourOn } from "../theme.ts";
+import { ticksOf } from "../time.ts";
+import { commitsIn, drawCommits } from "./commits.ts";
+import type { Slit } from "./disconnections.ts";
+import {
+  type Drawing,
+  fillDisc,
+  font,
+  placeView,
+  questionRadius,
+  type StripView,
+  slitHalf,
+  slitY,
+  strokeLine,
+} from "./drawing.ts";
+import { drawMessages } from "./messages.ts";
+import { drawContradiction, drawOperations } from "./operations.ts";
+
+const lineWidth = 4;
+/** Maximum heights, in pixels and as a fraction of the row. */
+const bar = { max: 30, part: 0.6 } as const;
+/** Between lower rows, the cause of a slit would cover the words on a bar. */
+const causeRowHeightMin = 26;
+const fontSizeMin = 13;
+/** The room that the number of a commit needs on each side, in pixels. */
+const commitHalf = 26;
+
+export function drawStrip(canvas: CanvasRenderingContext2D, view: StripView): void {
+  const { nowUs, width, height, rows } = view;
+  const drawing: Drawing = { ...placeView(view), canvas };
+  canvas.clearRect(0, 0, width, height);
+  canvas.lineCap = "butt";
+  drawGrid(drawing);
+  drawMessages(drawing);
+  for (const row of drawing.boards) drawBoard(drawing, row, spansOf(drawing, row));
+  for (const row of drawing.boards) drawQuestions(drawing, row);
+  if (hasCommits(view)) drawCommits(drawing);
+  for (const slit of drawing.slits) drawSlit(drawing, slit);
+  drawHeldMessages(drawing);
+  const clients = rows.find(({ kind }) => kind === "clients");
+  if (clients === undefined) return;
+  drawOperations(drawing, clients);
+  const { contradiction } = view.film.summary;
+  if (contradiction !== null && contradiction.atUs <= nowUs && !view.isExplained) {
+    drawContradiction(drawing, contradiction, clients);
+  }
+}
+
+function hasCommits({ only }: StripView): boolean {
+  return only?.messages.some((kind) => kind === "append" || kind === "fetch") !== false;
+}
+
+function drawGrid({ canvas, theme, nowUs, spanUs, zero, x, height, rows, fontSize, width }: Drawing): void {
+  const top = (rows[0]?.y ?? 0) - (rows[0]?.height ?? 0) / 2;
+  canvas.font = font(fontSize - 2, 560);
+  canvas.textAlign = "center";
+  const zeroUs = zero?.us ?? 0;
+  for (const { atUs, label } of ticksOf(nowUs - spanUs - zeroUs, nowUs - zeroUs, width, -zeroUs)) {
+    const at = x(atUs + zeroUs);
+    const name = atUs === 0 ? zero?.name : undefined;
+    canvas.fillStyle = name === undefined ? theme.grid : theme["ink-3"];
+    canvas.fillRect(Math.round(at), top - 8, 1, height - top);
+    canvas.fillStyle = theme["ink-2"];
+    // Skip a label that would be clipped at an edge.
+    const half = canvas.measureText(name ?? label).width / 2;
+    if (at >= half && at + half <= width) canvas.fillText(name ?? label, at, top - 16);
+  }
+  canvas.textAlign = "left";
+}
+
+/** The spans of a board that are visible. */
+function spansOf({ film, nowUs, spanUs }: Drawing, { name }: Row): readonly FilmSpan[] {
+  return film.spansOf(name).filter(({ fromUs, toUs }) => fromUs <= nowUs && (toUs === null || toUs > nowUs - spanUs));
+}
+
+function drawBoard(drawing: Drawing, { y, height }: Row, spans: readonly FilmSpan[]): void {
+  const { canvas, theme, x, width, nowUs } = drawing;
+  for (const [at, span] of spans.entries()) {
+    const from = Math.max(-lineWidth, x(span.fromUs));
+    const to = Math.min(width, x(Math.min(span.toUs ?? nowUs, nowUs)));
+    const colour = colourOf(span.term, theme);
+    const begins = x(span.fromUs) >= 0;
+    switch (span.state) {
+      case "leader":
+        drawBar(drawing, span, { from, to, y, barHeight: Math.min(bar.max, bar.part * height) });
+        break;
+      case "candidate":
+        drawDots(drawing, from, to, y, colour);
+        break;
+      case "running":
+      case "follower":
+        canvas.fillStyle = colour;
+        canvas.fillRect(from, y - lineWidth / 2, to - from, lineWidth);
+        if (begins && spans[at - 1]?.state === "down") fillDisc(canvas, from, y, 6, colour);
+        break;
+      case "paused":
+        canvas.fillStyle = theme.ink;
+        if (begins) canvas.fillRect(from - 1.5, y - 9, 3, 18);
+        if (span.toUs !== null) canvas.fillRect(to - 1.5, y - 9, 3, 18);
+        break;
+      case "down":
+        if (begins && span.fromUs > 0) drawCross(drawing, from, y);
+        break;
+      case "unobserved":
+        drawDots(drawing, from, to, y, theme["ink-3"]);
+        break;
+      default:
+        span.state satisfies never;
+    }
+  }
+}
+
+/** Marks the start of each campaign that has room. Drawn over the bars, as it may be short. */
+function drawQuestions(drawing: Drawing, { name, y }: Row): void {
+  const { film, nowUs, theme } = drawing;
+  const spans = film.spansOf(name);
+  let free = 0;
+  for (const [at, { term, fromUs }] of spans.entries()) {
+    const x = drawing.x(fromUs);
+    if (x < free || fromUs > nowUs || !beginsCampaign(film, spans, at)) continue;
+    drawQuestion(drawing, x, y, colourOf(term, theme));
+    free = x + 2 * questionRadius;
+  }
+}
+
+/** A bar between two x coordinates, centred on `y`. */
+type Bar = { readonly from: number; readonly to: number; readonly y: number; readonly barHeight: number };
+
+/** A leader's bar, hatched while it only believes that it leads. */
+function drawBar(drawing: Drawing, span: FilmSpan, { from, to, y, barHeight }: Bar): void {
+  const { canvas, theme, fontSize, only, film } = drawing;
+  const colour = colourOf(span.term, theme);
+  const top = y - barHeight / 2;
+  if (span.isCutOff) {
+    canvas.save();
+    canvas.beginPath();
+    canvas.rect(from, top, to - from, barHeight);
+    canvas.clip();
+    canvas.fillStyle = theme.paper;
+    canvas.fillRect(from, top, to - from, barHeight);
+    canvas.strokeStyle = colour;
+    canvas.lineWidth = 3;
+    canvas.beginPath();
+    for (let left = Math.floor(from / 8) * 8 - barHeight; left < to; left += 8) {
+      canvas.moveTo(left, top + barHeight);
+      canvas.lineTo(left + barHeight, top);
+    }
+    canvas.stroke();
+    canvas.restore();
+    canvas.lineWidth = 2;
+    canvas.strokeStyle = colour;
+    canvas.strokeRect(from + 1, top + 1, Math.max(0, to - from - 2), barHeight - 2);
+    return;
+  }
+  canvas.fillStyle = colour;
+  canvas.fillRect(from, top, to - from, barHeight);
+  const leads = film.summary.boardRoles?.length ? "leads Raft" : "leads";
+  const text = only?.hasTerms === false || span.term === 0 ? "leads" : `${leads} in term ${span.term}`;
+  canvas.font = font(fontSize, 700);
+  const { width } = canvas.measureText(text);
+  // The words take the first gap between the numbers of commits.
+  let left = Math.max(from, 0) + 18;
+  for (const { term, atUs } of hasCommits(drawing) ? commitsIn(drawing) : []) {
+    const x = drawing.x(atUs);
+    if (term === span.term && x - commitHalf < left + width) left = Math.max(left, x + commitHalf);
+  }
+  if (left + width > to - 40) return;
+  canvas.fillStyle = textColourOn(span.term, theme);
+  canvas.fillText(text, left, y + fontSize * 0.35);
+}
+
+function drawDots({ canvas }: Drawing, from: number, to: number, y: number, colour: string): void {
+  canvas.strokeStyle = colour;
+  canvas.lineWidth = lineWidth;
+  canvas.lineCap = "round";
+  canvas.setLineDash([1, 8]);
+  strokeLine(canvas, { x: from, y }, { x: to, y });
+  canvas.setLineDash([]);
+  canvas.lineCap = "butt";
+}
+
+function drawQuestion({ canvas, theme, fontSize }: Drawing, x: number, y: number, colour: string): void {
+  fillDisc(canvas, x, y, questionRadius, theme.paper);
+  canvas.strokeStyle = colour;
+  canvas.lineWidth = 2.5;
+  canvas.stroke();
+  canvas.font = font(fontSize - 2, 700);
+  canvas.fillStyle = theme.ink;
+  canvas.textAlign = "center";
+  canvas.fillText("?", x, y + fontSize * 0.32);
+  canvas.textAlign = "left";
+}
+
+function drawCross({ canvas, theme }: Drawing, x: number, y: number): void {
+  canvas.strokeStyle = theme.ink;
+  canvas.lineWidth = 3;
+  strokeLine(canvas, { x: x - 6, y: y - 6 }, { x: x + 6, y: y + 6 });
+  strokeLine(canvas, { x: x - 6, y: y + 6 }, { x: x + 6, y: y - 6 });
+}
+
+/** Draws a slit between two rows, tapering to a point where the cut began and where it was healed. */
+function drawSlit(drawing: Drawing, slit: Slit): void {
+  const { canvas, theme, x, width, nowUs, boards } = drawing;
+  if (slit.fromUs > nowUs) return;
+  const toUs = slit.toUs === null || slit.toUs > nowUs ? null : slit.toUs;
+  const [from, to] = [x(slit.fromUs), toUs === null ? width + 40 : x(toUs)];
+  if (to < 0) return;
+  const y = slitY(boards, slit.after);
+  const half = slitHalf(boards);
+  const point = Math.min(28, (to - from) / 2);
+  const left = Math.max(from, -40);
+  canvas.beginPath();
+  canvas.moveTo(left, y);
+  canvas.quadraticCurveTo(left + point / 3, y - half, left + point, y - half);
+  canvas.lineTo(to - point, y - half);
+  canvas.quadraticCurveTo(to - point / 3, y - half, to, y);
+  canvas.quadraticCurveTo(to - point / 3, y + half, to - point, y + half);
+  canvas.lineTo(left + point, y + half);
+  canvas.quadraticCurveTo(left + point / 3, y + half, left, y);
+  canvas.fillStyle = theme.table;
+  canvas.fill();
+  canvas.strokeStyle = theme.cut;
+  canvas.lineWidth = 2;
+  canvas.stroke();
+  if (isFirstOfCut(drawing, slit)) drawCause(drawing, slit);
+}
+
+/** Writes the cause before a slit, if it fits between the bars of both rows and covers no earlier slit. */
+function drawCause({ canvas, theme, x, boards, slits, fontSize }: Drawing, { after, fromUs, cause }: Slit): void {
+  const rowHeight = boards[0]?.height ?? 0;
+  const height = Math.min(1.4 * fontSize, rowHeight - Math.min(bar.max, bar.part * rowHeight));
+  const size = Math.max(fontSizeMin, Math.min(fontSize - 1, height));
+  canvas.font = font(size, 700);
+  const { width } = canvas.measureText(cause);
+  const [left, y] = [x(fromUs) - width - 10, slitY(boards, after)];
+  const coversSlit = slits.some((each) => each.after === after && each.fromUs < fromUs && x(each.toUs ?? 0) > left - 4);
+  if (left < 4 || rowHeight < causeRowHeightMin || coversSlit) return;
+  canvas.fillStyle = theme.paper;
+  canvas.fillRect(left - 4, y - height / 2, width + 8, height);
+  canvas.fillStyle = theme.cut;
+  canvas.fillText(cause, left, y + size * 0.35);
+}
+
+/** One cut can open several slits; only the first is labelled. */
+function isFirstOfCut({ slits }: Drawing, { fromUs, after }: Slit): boolean {
+  return !slits.some((other) => other.fromUs === fromUs && other.after < after);
+}

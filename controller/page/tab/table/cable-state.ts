@@ -1,0 +1,47 @@
+/** Describes a cable at one moment of a film. */
+
+import { type Film, type FilmOutage, silentAfterUs } from "../../film/film.ts";
+import type { LiveBench } from "../live.ts";
+
+/** How a cable is drawn, and the words beside it. */
+export type CableNow = {
+  /**
+   * `opening`: a cut was requested, but the cable is still connected. `pulled`: it is unplugged until a person plugs it
+   * in. `unobserved`: its state is no longer reported.
+   */
+  readonly look: "whole" | "cut" | "opening" | "pulled" | "unobserved";
+  readonly words: string;
+  /** How much of a cut's lease is left, from 1 to 0; `null` without a lease. */
+  readonly leaseLeft: number | null;
+};
+
+/** @param isCut Whether the cable is cut or about to be, including by a request that the user has just made. */
+export function cableAt(
+  { summary }: Film,
+  name: string,
+  atUs: number,
+  isCut: boolean,
+  live: LiveBench | null,
+): CableNow {
+  const leaseLeft = leaseLeftOf(
+    summary.outages.find((each) => each.name === name && each.fromUs <= atUs && (each.toUs ?? atUs + 1) > atUs),
+    atUs,
+  );
+  const known = summary.cables.findLast(({ cable, fromUs }) => cable === name && fromUs <= atUs);
+  if (known === undefined) return { look: isCut ? "cut" : "whole", words: "", leaseLeft };
+  const { requested, observed, lastSeenUs } = known;
+  const task = live?.request.value?.task;
+  const words = task?.cable === name ? (task.to === "pull" ? `pull ${name} now` : `plug ${name} in`) : "";
+  const unseenUs = lastSeenUs === null ? 0 : atUs - lastSeenUs;
+  if (unseenUs >= silentAfterUs) {
+    return { look: "unobserved", words: words || `not seen for ${Math.floor(unseenUs / 1_000_000)} s`, leaseLeft };
+  }
+  if (observed !== "cut") return { look: isCut ? "opening" : "whole", words, leaseLeft: null };
+  const isHeldOpen = isCut && requested === "cut" && live?.opened.pulledByHand.includes(name) !== true;
+  return { look: isHeldOpen ? "cut" : "pulled", words, leaseLeft };
+}
+
+function leaseLeftOf(outage: FilmOutage | undefined, atUs: number): number | null {
+  if (outage === undefined || outage.leaseEndsUs === null) return null;
+  return Math.max(0, (outage.leaseEndsUs - atUs) / (outage.leaseEndsUs - outage.fromUs));
+}
