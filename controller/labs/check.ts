@@ -1,8 +1,8 @@
 /** What a lab checks in a learner's code. */
 
 import type { Json } from "../../device/json.ts";
-import type { Figure } from "../report/figure.ts";
-import type { Drawing } from "../report/surprise-drawing.ts";
+import type { Figure } from "../report/labs/figure.ts";
+import type { Drawing } from "../report/labs/surprise-drawing.ts";
 import { count, ordinal } from "../words.ts";
 import type { Learner } from "./learner.ts";
 

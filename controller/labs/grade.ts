@@ -1,12 +1,12 @@
 /** Runs the checks of a lab, up to the first that fails. */
 
 import type { Json } from "../../device/json.ts";
-import type { Figure } from "../report/figure.ts";
+import type { Figure } from "../report/labs/figure.ts";
 import type { Check, Failure, Outcome } from "./check.ts";
 import type { CheckName } from "./checks.ts";
+import { beat } from "./judge/pulse.ts";
 import { type Bundle, type Learner, LearnerMistake, loadLearner, type Mistake } from "./learner.ts";
 import { createPlaceFinder, placeOfError } from "./places.ts";
-import { beat } from "./pulse.ts";
 
 /** The result of a learner's code. */
 export type Grade = {

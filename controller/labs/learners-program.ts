@@ -1,8 +1,8 @@
 /** Makes a program for the simulator from a learner's function, and finds common mistakes while it runs. */
 
 import type { Body, Handlers, Node, Program, Request } from "../../device/node/index.ts";
+import { beat } from "./judge/pulse.ts";
 import { type Learner, LearnerMistake } from "./learner.ts";
-import { beat } from "./pulse.ts";
 
 /** The field that carries the learner's line in the messages of a run that is shown. */
 const lineField = "learner's line";

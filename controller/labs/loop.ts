@@ -8,10 +8,10 @@ import type { Interruption, Stream } from "../shell.ts";
 import { terminal } from "../terminal.ts";
 import { count } from "../words.ts";
 import { haveLargerCases } from "./checks.ts";
-import { DebuggedRun } from "./debugged-run.ts";
 import { isExperiment } from "./experiment-bundle.ts";
 import type { LabFailure } from "./grade.ts";
 import type { Hint } from "./hint.ts";
+import { DebuggedRun } from "./judge/debugged-run.ts";
 import type { Lab, LabCheck } from "./lab.ts";
 import {
   answerText,

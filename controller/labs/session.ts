@@ -3,7 +3,7 @@
 import type { CheckName } from "./checks.ts";
 import type { CheckResult, EarlierFailure, Grade, LabFailure, Trials } from "./grade.ts";
 import { type Hint, hintsFor } from "./hint.ts";
-import type { AnswerTo, Job } from "./jobs.ts";
+import type { AnswerTo, Job } from "./judge/jobs.ts";
 import type { LabCheck, LabDescription } from "./lab.ts";
 import type { Bundle, Mistake } from "./learner.ts";
 

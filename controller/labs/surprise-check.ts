@@ -13,8 +13,8 @@ import {
   type SmallCase,
   type SmallRun,
 } from "../../sim/nodes/surprises.ts";
-import { surpriseDrawing } from "../report/surprise-drawing.ts";
-import { type Narrator, searchText, surpriseStory } from "../report/surprise-story.ts";
+import { surpriseDrawing } from "../report/labs/surprise-drawing.ts";
+import { type Narrator, searchText, surpriseStory } from "../report/labs/surprise-story.ts";
 import { ordinal } from "../words.ts";
 import type { Check, Failure, Sentence } from "./check.ts";
 import type { Learner } from "./learner.ts";

@@ -12,7 +12,7 @@ import type { Watcher } from "../benches/programs/drive.ts";
 import { findWhetherItKeepsTurns } from "../benches/programs/probe.ts";
 import { type NodeProgram, runTrial, type TrialTools } from "../benches/programs/run-trial.ts";
 import { NodeFailure, OutsideWorld, type TrialSettings } from "../benches/programs/trial-types.ts";
-import type { ReportedTrial } from "../report/trial-figures.ts";
+import type { ReportedTrial } from "../report/trial/trial-figures.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import { runStage, type StagePlan } from "./stage-runs.ts";
 

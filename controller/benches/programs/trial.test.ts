@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { asNode, reliable } from "../../../device/algorithms/broadcast/index.ts";
 import { bracha } from "../../../device/algorithms/byzantine/index.ts";
 import type { Program } from "../../../device/node/index.ts";
-import { trialCaveats } from "../../report/trial-figures.ts";
+import { trialCaveats } from "../../report/trial/trial-figures.ts";
 import type { WorkloadName } from "../../workload/names.ts";
 import type { StartHost } from "./drive.ts";
 import { Interrupted } from "./guarded.ts";

@@ -6,8 +6,8 @@ import type { Random } from "../../../device/random.ts";
 import { hostOf } from "../../../sim/nodes/node-host.ts";
 import { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { findSmallestFailure, momentsOf, type SmallCase } from "../../../sim/nodes/surprises.ts";
-import { registerNarrator } from "../../report/register-narrator.ts";
-import { surpriseStory } from "../../report/surprise-story.ts";
+import { registerNarrator } from "../../report/labs/register-narrator.ts";
+import { surpriseStory } from "../../report/labs/surprise-story.ts";
 import { type RegisterPromise, registerCase, registerJudge } from "./register-cases.ts";
 
 /** Writes and reads use the copy of one node, which sends it to the others later. */

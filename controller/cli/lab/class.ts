@@ -5,7 +5,7 @@ import { basename, join, resolve } from "node:path";
 import { printable } from "../../../device/printable.ts";
 import { bundle } from "../../labs/bundle.ts";
 import type { Trials } from "../../labs/grade.ts";
-import { Judge } from "../../labs/judge.ts";
+import { Judge } from "../../labs/judge/judge.ts";
 import type { Lab } from "../../labs/lab.ts";
 import { readLabs } from "../../labs/lab-folders.ts";
 import { gradeStages, type Result } from "../../labs/session.ts";

@@ -11,7 +11,7 @@ import type { Lab } from "../../labs/lab.ts";
 import type { Mistake } from "../../labs/learner.ts";
 import { type Follower, gradeStages, progressAfter, type Result, type Session } from "../../labs/session.ts";
 import type { Workspace } from "../../labs/workspace.ts";
-import type { ReportedTrial } from "../../report/trial-figures.ts";
+import type { ReportedTrial } from "../../report/trial/trial-figures.ts";
 import { runTrials } from "../../runs/trials.ts";
 import { type Shell, UserError } from "../../shell.ts";
 import { findCommand } from "../trial/find-program.ts";

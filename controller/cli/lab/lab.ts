@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { adrift } from "../../invocation.ts";
-import { Judge } from "../../labs/judge.ts";
+import { Judge } from "../../labs/judge/judge.ts";
 import type { Lab } from "../../labs/lab.ts";
 import { findLab, readLabs } from "../../labs/lab-folders.ts";
 import { gradeText, mistakeText, type Page, questionText } from "../../labs/lab-text.ts";

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { RealRun } from "../../labs/real-servers.ts";
-import type { trialDocument } from "../../report/trial-document.ts";
+import type { trialDocument } from "../../report/trial/trial-document.ts";
 import type { TrialRecord } from "../../runs/keep-trial.ts";
 import { runFiles } from "../../runs/run-folder.ts";
 

@@ -6,15 +6,15 @@ import type { Random } from "../../../device/random.ts";
 import type { SmallCase } from "../../../sim/nodes/surprises.ts";
 import { broadcastCase, broadcastJudge } from "../../check/workloads/broadcast-cases.ts";
 import type { BroadcastPromise } from "../../check/workloads/orders.ts";
-import { broadcastNarrator } from "../../report/broadcast-narrator.ts";
+import { broadcastNarrator } from "../../report/labs/broadcast-narrator.ts";
 import { count } from "../../words.ts";
 import type { Check } from "../check.ts";
 import { Delivery, placeOfDelivery } from "../delivery.ts";
 import { functionOf, type Learner } from "../learner.ts";
 import { handlersFrom, learnersProgram } from "../learners-program.ts";
 import { type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
-import { boardsOf } from "../scene.ts";
-import { ScriptedRun } from "../scripted-run.ts";
+import { boardsOf } from "../scenes/scene.ts";
+import { ScriptedRun } from "../scenes/scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 
 /** What the learner writes: `deliver` shows a message to the clients of this node. */

@@ -2,12 +2,12 @@
 
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
-import { type Pictured, pictured } from "../../report/figure.ts";
+import { type Pictured, pictured } from "../../report/labs/figure.ts";
 import { count, grouped, seconds } from "../../words.ts";
-import { type Rule, roundUs, runShop, type Sent, type ShopCase, type ShopRun } from "../cache-shop.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { printed } from "../printed.ts";
+import { type Rule, roundUs, runShop, type Sent, type ShopCase, type ShopRun } from "../scenes/cache-shop.ts";
 
 const lostMax = 20;
 /** Above the way to the leader and back, and below the time of a copy. */

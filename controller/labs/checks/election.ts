@@ -3,15 +3,15 @@
 import type { Body, Handlers, Message, Node, Program } from "../../../device/node/index.ts";
 import type { Random } from "../../../device/random.ts";
 import type { Judge, SmallCase } from "../../../sim/nodes/surprises.ts";
-import type { Deed, Narrator } from "../../report/surprise-story.ts";
+import type { Deed, Narrator } from "../../report/labs/surprise-story.ts";
 import { count, listed } from "../../words.ts";
 import type { Check } from "../check.ts";
-import { type ServiceAnswer, serviceName, startService } from "../election-service.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
 import { type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
-import { boardsOf } from "../scene.ts";
-import { ScriptedRun } from "../scripted-run.ts";
+import { type ServiceAnswer, serviceName, startService } from "../scenes/election-service.ts";
+import { boardsOf } from "../scenes/scene.ts";
+import { ScriptedRun } from "../scenes/scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 import type { Entries } from "../types.ts";
 

@@ -14,9 +14,9 @@ import { services } from "../../services/services.ts";
 import { capitalized, count, ordinal, seconds } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { drawGaps, gapOf, waitOf } from "../gap.ts";
+import { beat } from "../judge/pulse.ts";
 import type { Learner } from "../learner.ts";
 import type { LearnersExperiment } from "../learners-experiment.ts";
-import { beat } from "../pulse.ts";
 
 /** Each of these seeds elects a different leader. */
 const seeds = [1, 2, 3];

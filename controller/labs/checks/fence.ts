@@ -3,13 +3,13 @@
 import type { Handlers, Message, Node, Request } from "../../../device/node/index.ts";
 import type { Random } from "../../../device/random.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../../sim/nodes/surprises.ts";
-import type { Deed, Narrator } from "../../report/surprise-story.ts";
+import type { Deed, Narrator } from "../../report/labs/surprise-story.ts";
 import { count } from "../../words.ts";
 import type { Check } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
 import { type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
-import { ScriptedRun } from "../scripted-run.ts";
+import { ScriptedRun } from "../scenes/scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 import type { Store } from "../types.ts";
 

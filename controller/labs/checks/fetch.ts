@@ -3,12 +3,12 @@
 import type { Json } from "../../../device/json.ts";
 import { rules } from "../../../device/raft/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
-import { picturedLogs } from "../../report/figure.ts";
+import { picturedLogs } from "../../report/labs/figure.ts";
 import { count } from "../../words.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
-import { type CommitRules, PullScene } from "../pull-scene.ts";
-import { play } from "../scene.ts";
+import { type CommitRules, PullScene } from "../scenes/pull-scene.ts";
+import { play } from "../scenes/scene.ts";
 
 type Scenario = {
   readonly logs: readonly (readonly number[])[];

@@ -2,11 +2,11 @@
 
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
-import { type Pictured, pictured } from "../../report/figure.ts";
+import { type Pictured, pictured } from "../../report/labs/figure.ts";
 import { count } from "../../words.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
+import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
-import { beat } from "../pulse.ts";
 
 /** A worst case: the leader's clock runs as slow as `drift` allows, and the other clocks run as fast as it allows. */
 type LeaseCase = {

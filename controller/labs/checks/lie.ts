@@ -5,14 +5,14 @@ import type { Json } from "../../../device/json.ts";
 import type { Program } from "../../../device/node/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import { findLie, type HonestViews, type Lie, type LyingCase, viewsAfter } from "../../../sim/nodes/lies.ts";
-import { type Pictured, pictured } from "../../report/figure.ts";
+import { type Pictured, pictured } from "../../report/labs/figure.ts";
 import { count } from "../../words.ts";
 import type { Check, Failure } from "../check.ts";
 import { Delivery } from "../delivery.ts";
+import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, withFunctions } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
 import { findingOf, type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
-import { beat } from "../pulse.ts";
 import type { Note, Teller } from "../types.ts";
 
 /** One entry per message that the liar may send to a node, listing its two possible contents. */

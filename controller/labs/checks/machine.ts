@@ -3,12 +3,12 @@
 import type { Json } from "../../../device/json.ts";
 import type { Machine, MachineResult } from "../../../device/machine/machine.ts";
 import { createRandom } from "../../../device/random.ts";
-import { type EventsFigure, type FigureEvent, pictured } from "../../report/figure.ts";
+import { type EventsFigure, type FigureEvent, pictured } from "../../report/labs/figure.ts";
 import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
+import { beat } from "../judge/pulse.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { findingOf, type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
-import { beat } from "../pulse.ts";
 
 /** A command: money that a person deposits or, if it is negative, withdraws. */
 type Payment = { readonly account: string; readonly amount: number };

@@ -4,12 +4,12 @@ import { growOnlyCounter, observedRemoveSet } from "../../../device/algorithms/c
 import type { Json } from "../../../device/json.ts";
 import { type Node, startProgram, type Turns } from "../../../device/node/index.ts";
 import { createRandom } from "../../../device/random.ts";
-import { type EventsFigure, type FigureEvent, pictured } from "../../report/figure.ts";
+import { type EventsFigure, type FigureEvent, pictured } from "../../report/labs/figure.ts";
 import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
+import { beat } from "../judge/pulse.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { type Finding, findingOf, type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
-import { beat } from "../pulse.ts";
 import type { Counter, List, Mergeable } from "../types.ts";
 
 /** A person calls a method at a node, or `merge` with the name of the node whose copy arrives. */

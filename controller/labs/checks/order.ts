@@ -11,16 +11,16 @@ import {
   checkClocks,
   type StampedEvent,
 } from "../../check/workloads/clock-runs.ts";
-import { broadcastNarrator } from "../../report/broadcast-narrator.ts";
-import { type EventsFigure, type FigureEvent, pictured } from "../../report/figure.ts";
+import { broadcastNarrator } from "../../report/labs/broadcast-narrator.ts";
+import { type EventsFigure, type FigureEvent, pictured } from "../../report/labs/figure.ts";
 import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { Delivery, placeOfDelivery } from "../delivery.ts";
+import { beat } from "../judge/pulse.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
 import { findingOf, type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
-import { beat } from "../pulse.ts";
-import { ScriptedRun } from "../scripted-run.ts";
+import { ScriptedRun } from "../scenes/scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 import type { Clock, Letter } from "../types.ts";
 

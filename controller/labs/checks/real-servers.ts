@@ -9,8 +9,8 @@ import { painter } from "../../report/paint.ts";
 import { services } from "../../services/services.ts";
 import { count } from "../../words.ts";
 import type { Check, Outcome } from "../check.ts";
+import { beat } from "../judge/pulse.ts";
 import type { Learner } from "../learner.ts";
-import { beat } from "../pulse.ts";
 import type { RealRun, ServerExperiment } from "../real-servers.ts";
 
 /** With its margin, the picture fits into 80 columns. */

@@ -6,13 +6,13 @@ import type { Handlers, Message, Node, Program } from "../../../device/node/inde
 import type { Random } from "../../../device/random.ts";
 import type { Call, ClientRequest, SmallCase, SmallRun } from "../../../sim/nodes/surprises.ts";
 import { type RegisterPromise, readValue, registerCase, registerJudge } from "../../check/workloads/register-cases.ts";
-import { registerNarrator } from "../../report/register-narrator.ts";
+import { registerNarrator } from "../../report/labs/register-narrator.ts";
 import { count } from "../../words.ts";
 import type { Check } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { learnersProgram, withLine } from "../learners-program.ts";
 import { type Finding, type LongCase, withLongCases } from "../long-case.ts";
-import { ScriptedRun } from "../scripted-run.ts";
+import { ScriptedRun } from "../scenes/scripted-run.ts";
 import { type SearchedCase, surpriseCheck } from "../surprise-check.ts";
 import type { Copies, Copy, Register } from "../types.ts";
 

@@ -4,13 +4,13 @@ import type { Body, Handlers, Node, Program } from "../../../device/node/index.t
 import type { Random } from "../../../device/random.ts";
 import { cableBetween } from "../../../sim/nodes/nodes.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../../sim/nodes/surprises.ts";
-import type { Narrator } from "../../report/surprise-story.ts";
+import type { Narrator } from "../../report/labs/surprise-story.ts";
 import { count } from "../../words.ts";
 import type { Check } from "../check.ts";
 import { functionOf, type Learner } from "../learner.ts";
 import { handlersFrom, learnersProgram } from "../learners-program.ts";
 import { type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
-import { ScriptedRun } from "../scripted-run.ts";
+import { ScriptedRun } from "../scenes/scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 
 const ids = ["phone", "shop"];

@@ -4,7 +4,7 @@ import { type Rules, rules } from "../../../device/raft/index.ts";
 import { count, listed } from "../../words.ts";
 import { type Check, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
-import { failureOfScene, failureOfSeed, play, Scene } from "../scene.ts";
+import { failureOfScene, failureOfSeed, play, Scene } from "../scenes/scene.ts";
 import { completeLogElections, singleLeaderElections, voteCheck } from "./vote.ts";
 
 /** The rules that the learner can change. */

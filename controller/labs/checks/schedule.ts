@@ -4,7 +4,7 @@ import { type Rules, rules } from "../../../device/raft/index.ts";
 import { count } from "../../words.ts";
 import type { Check } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
-import { failureOfScene, play, Scene } from "../scene.ts";
+import { failureOfScene, play, Scene } from "../scenes/scene.ts";
 import type { Bench } from "../types.ts";
 
 const faultsMax = 6;

@@ -2,13 +2,13 @@
 
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
-import { pictured } from "../../report/figure.ts";
+import { pictured } from "../../report/labs/figure.ts";
 import { count, grouped, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
+import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { type Finding, type LongCase, withLongCases } from "../long-case.ts";
-import { Processor, RunningThread, type TakenStep } from "../processor.ts";
-import { beat } from "../pulse.ts";
+import { Processor, RunningThread, type TakenStep } from "../scenes/processor.ts";
 import type { Memory, Thread } from "../types.ts";
 
 /** More steps than an addition needs. A thread that busy-waits for the other one uses them all up. */

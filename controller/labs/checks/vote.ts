@@ -4,12 +4,12 @@ import type { Json } from "../../../device/json.ts";
 import { type Rules, rules, simpleConfiguration } from "../../../device/raft/index.ts";
 import { Cluster } from "../../../device/raft/scripted/cluster.ts";
 import { diskOf } from "../../../device/raft/scripted/memory-disk.ts";
-import { picturedLogs } from "../../report/figure.ts";
+import { picturedLogs } from "../../report/labs/figure.ts";
 import { count, listed } from "../../words.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
+import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
-import { beat } from "../pulse.ts";
-import { boardsOf, failureOfSeed } from "../scene.ts";
+import { boardsOf, failureOfSeed } from "../scenes/scene.ts";
 
 /** An election in which some boards become candidates in the same term. */
 export type Election = {

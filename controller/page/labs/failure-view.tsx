@@ -1,7 +1,7 @@
 /** A failure: its picture, its steps with the learner's lines, and what the code printed. */
 
 import type { LabFailure } from "../../labs/grade.ts";
-import { drawingSvg } from "../../report/drawing-svg.ts";
+import { drawingSvg } from "../../report/labs/drawing-svg.ts";
 import { Figures, Picture } from "./figure-view.tsx";
 
 type FailureViewProps = {

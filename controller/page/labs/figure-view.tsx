@@ -1,7 +1,7 @@
 /** Draws the figures of the labs, with the marks and colours of the bench. */
 
 import type { ComponentChildren } from "preact";
-import type { EventsFigure, Figure, LanesFigure, LogsFigure, TableFigure } from "../../report/figure.ts";
+import type { EventsFigure, Figure, LanesFigure, LogsFigure, TableFigure } from "../../report/labs/figure.ts";
 import { termClass } from "../tab/theme.ts";
 import { ticksOf } from "../tab/time.ts";
 

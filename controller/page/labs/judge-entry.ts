@@ -3,11 +3,11 @@
  * script may use, and forbids loading anything. The page terminates the worker if the code hangs.
  */
 
-import { answerTo } from "../../labs/answer.ts";
 import { browserChecks } from "../../labs/browser-checks.ts";
-import type { Job } from "../../labs/jobs.ts";
+import { answerTo } from "../../labs/judge/answer.ts";
+import type { Job } from "../../labs/judge/jobs.ts";
+import { watchPulse } from "../../labs/judge/pulse.ts";
 import { createPlaceFinder, placeOfError } from "../../labs/places.ts";
-import { watchPulse } from "../../labs/pulse.ts";
 import { loopGuard } from "./loop-guard.ts";
 import type { FromJudge } from "./tab-judge.ts";
 

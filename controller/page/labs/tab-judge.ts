@@ -1,6 +1,6 @@
 /** The page's side of the worker that runs learners' code. */
 
-import type { AnswerTo, Job, JudgeMessage } from "../../labs/jobs.ts";
+import type { AnswerTo, Job, JudgeMessage } from "../../labs/judge/jobs.ts";
 import type { Mistake } from "../../labs/learner.ts";
 import type { Judge } from "../../labs/session.ts";
 

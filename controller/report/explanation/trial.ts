@@ -8,7 +8,7 @@ import { type Cause, type FailureExplanation, unknownCause } from "../../failure
 import { seconds } from "../../words.ts";
 import { registerHistory } from "../../workload/registers.ts";
 import { bodyText } from "../body-text.ts";
-import type { ReportedTrial } from "../trial-figures.ts";
+import type { ReportedTrial } from "../trial/trial-figures.ts";
 
 type Sentences = Pick<FailureExplanation, "observed" | "impossible">;
 

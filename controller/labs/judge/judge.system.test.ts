@@ -1,0 +1,77 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { bundle } from "../bundle.ts";
+import { Judge } from "./judge.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "adrift-judge-"));
+const judge = new Judge(true);
+afterAll(() => {
+  judge.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** Grades a handler of lab 14 with these lines. The first of them is line 4. */
+async function gradeHandler(lines: string) {
+  const code = `export default function tell(node: any, deliver: any) {
+  return {
+    broadcast({ message }: any) {
+${lines}
+    },
+  };
+}
+`;
+  writeFileSync(join(folder, "tell.ts"), code);
+  const result = await bundle(folder, "tell.ts");
+  if ("problem" in result) return result;
+  return await judge.ask({ kind: "grade", bundle: result, checks: ["best-effort"], earlier: null });
+}
+
+describe("the judge survives a program that", () => {
+  test("does not end, and names the line", async () => {
+    expect(await gradeHandler("let n = 0;\nfor (;;) {\n  n += 1;\n}")).toEqual({
+      problem: expect.stringContaining("did not end within a second"),
+      place: expect.stringMatching(/^tell\.ts:[56]$/),
+    });
+  });
+
+  test("uses all memory, and names the line", async () => {
+    expect(await gradeHandler("const all: number[][] = [];\nfor (;;) all.push(new Array(1_000_000).fill(7));")).toEqual(
+      {
+        problem: expect.stringContaining("was stopped"),
+        place: "tell.ts:5",
+      },
+    );
+  });
+
+  test("ends its process", async () => {
+    expect(await gradeHandler("process.exit(0);")).toMatchObject({ problem: expect.stringContaining("ended its own") });
+  });
+
+  test("prints garbage", async () => {
+    const result = await gradeHandler(
+      'process.stdout.write("{]\\n");\nconsole.log("here", node.id);\ndeliver(message);',
+    );
+    expect(result).toMatchObject({ failure: { prints: ["here n1"] } });
+  });
+
+  test.each([
+    ["setTimeout(() => deliver(message), 5);", "Use after(ms, then)"],
+    ['require("node:fs");', "no files"],
+    ["deliver(Math.random());", "Math.random is not available"],
+    ["return Promise.resolve();", "is async"],
+    ["message.text.length;", "Cannot read properties"],
+  ])("calls %s", async (line, advice) => {
+    expect(await gradeHandler(line)).toMatchObject({
+      failure: { problem: expect.stringContaining(advice) },
+    });
+  });
+});
+
+test("a syntax error has its line", async () => {
+  expect(await gradeHandler("deliver(message;")).toEqual({
+    problem: 'Expected ")" but found ";".',
+    place: "tell.ts:4",
+  });
+});

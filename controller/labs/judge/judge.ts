@@ -1,0 +1,95 @@
+/** Runs learners' code in a process of its own, which may hang, crash or use too much memory. */
+
+import type { ChildProcess } from "node:child_process";
+import { platform } from "../../../device/board/platform.ts";
+import type { Bundle, Mistake } from "../learner.ts";
+import { createPlaceFinder } from "../places.ts";
+import type { AnswerTo, Job, JudgeMessage, WatchdogReport } from "./jobs.ts";
+import { startProcess } from "./processes.ts";
+
+/** The watchdog acts earlier, so that it can report the line. */
+const heapMaxMb = 1_500;
+
+/** Judges code, one job at a time. A process takes seconds to start, so a spare can stand by in case of a crash. */
+export class Judge {
+  #process = new JudgeProcess();
+  #spare: JudgeProcess | null = null;
+  readonly #hasSpare: boolean;
+
+  /** @param hasSpare Whether to keep a spare process ready, for interactive use. */
+  constructor(hasSpare: boolean) {
+    this.#hasSpare = hasSpare;
+  }
+
+  /** Resolves with the result, or with the mistake that ended the process. */
+  async ask<Given extends Job>(job: Given): Promise<AnswerTo<Given>> {
+    const answer = await this.#process.ask(job);
+    if (this.#process.hasEnded) {
+      this.#process = this.#spare ?? new JudgeProcess();
+      this.#spare = null;
+    }
+    if (this.#hasSpare) this.#spare ??= new JudgeProcess();
+    return answer as AnswerTo<Given>;
+  }
+
+  /** Ends all processes, including those that the learner's code started. */
+  close(): void {
+    this.#process.end();
+    this.#spare?.end();
+  }
+}
+
+type Answer = Extract<JudgeMessage, { kind: "answer" }>["answer"];
+
+class JudgeProcess {
+  readonly #child: ChildProcess;
+  readonly #ready: Promise<unknown>;
+  #report = "";
+  #onAnswer: (message: JudgeMessage | null) => void = () => undefined;
+  hasEnded = false;
+
+  constructor() {
+    this.#child = startProcess("judge-process", [`--max-old-space-size=${heapMaxMb}`]);
+    this.#child.stdio[3]?.on("data", (piece: Buffer) => {
+      this.#report += piece.toString();
+    });
+    this.#ready = new Promise((resolve) => {
+      this.#onAnswer = resolve;
+    });
+    this.#child.on("message", (message: JudgeMessage) => this.#onAnswer(message));
+    this.#child.on("error", () => this.#onAnswer(null));
+    // "close" fires only after the watchdog's report has been read.
+    this.#child.on("close", () => {
+      this.hasEnded = true;
+      this.end();
+      this.#onAnswer(null);
+    });
+  }
+
+  async ask(job: Job): Promise<Answer> {
+    await this.#ready;
+    const message = await new Promise<JudgeMessage | null>((resolve) => {
+      this.#onAnswer = resolve;
+      if (this.hasEnded) resolve(null);
+      else this.#child.send(job);
+    });
+    if (message?.kind === "answer") return message.answer;
+    if (message?.kind === "fault") throw new Error(message.stack);
+    return explainEnd(this.#report, job.bundle);
+  }
+
+  end(): void {
+    platform.killGroup(this.#child);
+  }
+}
+
+function explainEnd(report: string, { map }: Bundle): Mistake {
+  if (report === "") return { problem: "The program ended its own process.", place: null };
+  const { reason, line, column }: WatchdogReport = JSON.parse(report);
+  const place = line === null ? null : createPlaceFinder(map)(line, column);
+  const problem =
+    reason === "endless"
+      ? "The program was stopped, because it did not end within a second. Does this loop end?"
+      : "The program was stopped, because it used too much memory. What grows here?";
+  return { problem, place };
+}
