@@ -34,7 +34,7 @@ const unhurried = [
 const light = [
   "controller/benches/rack/*.system.test.ts",
   "controller/benches/netns/rack.system.test.ts",
-  "controller/benches/programs/boards/*.system.test.ts",
+  "controller/programs/boards/*.system.test.ts",
   "controller/setup/deploy/*.system.test.ts",
   "test/pull.system.test.ts",
   "test/rack/first-day.system.test.ts",
@@ -73,7 +73,7 @@ const plugins = [nativeModules()];
 
 export default defineConfig({
   test: {
-    globalSetup: "controller/command.fixture.ts",
+    globalSetup: "controller/base/command.fixture.ts",
     passWithNoTests: false,
     provide: { extraCertificates: process.env["NODE_EXTRA_CA_CERTS"] ?? "" },
     projects: [

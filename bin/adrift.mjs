@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 const source = new URL("../controller/cli/main.ts", import.meta.url);
 
 if (existsSync(source)) {
-  const { importSource } = await import("../controller/compile.mjs");
+  const { importSource } = await import("../controller/base/compile.mjs");
   await importSource(source);
 } else {
   await import("../dist/controller/cli/main.js");

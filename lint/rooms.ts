@@ -10,6 +10,9 @@ const controllerRooms = [
   "page",
   "labs",
   "setup",
+  "programs",
+  "speed",
+  "panel",
   "benches",
   "cutters",
   "keys",
@@ -22,7 +25,7 @@ const controllerRooms = [
   "workload",
   "planner",
   "check",
-  "*",
+  "base",
 ].map((room) => `controller/${room}`);
 
 /** What each room may import besides itself: files, folders, or with `/*` the files directly in a folder. */

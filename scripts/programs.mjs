@@ -49,9 +49,9 @@ export async function bundleLua(folder) {
  */
 export async function bundleClients(dist) {
   // johnny-five loads these only to open a port itself.
-  await bundleModule(dist, "controller/benches/panel/johnny-five", ["serialport", "browser-serialport", "firmata"]);
-  await bundleModule(dist, "controller/benches/speed/load/etcd-client");
-  await bundleModule(dist, "controller/benches/speed/load/zookeeper-client");
+  await bundleModule(dist, "controller/panel/johnny-five", ["serialport", "browser-serialport", "firmata"]);
+  await bundleModule(dist, "controller/speed/load/etcd-client");
+  await bundleModule(dist, "controller/speed/load/zookeeper-client");
 }
 
 /**

@@ -2,7 +2,7 @@ import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { builtCommand } from "../controller/command.fixture.ts";
+import { builtCommand } from "../controller/base/command.fixture.ts";
 import {
   type Block,
   blocksOf,

@@ -2,10 +2,10 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
+import { builtCommand } from "../controller/base/command.fixture.ts";
+import { readyBench } from "../controller/base/ready.ts";
 import { checkHistory, parseEvent } from "../controller/check/index.ts";
-import { builtCommand } from "../controller/command.fixture.ts";
 import { hasProgram, parseProgramExperiment } from "../controller/experiment/program-experiment.ts";
-import { readyBench } from "../controller/ready.ts";
 import { prepare } from "../controller/runs/prepare.ts";
 import { parseBench } from "../hardware/bench.ts";
 import {

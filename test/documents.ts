@@ -5,10 +5,10 @@ import { mkdtempSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { Stream } from "../controller/base/shell.ts";
 import { createCommandLine } from "../controller/cli/command-line.ts";
 import { damageOf } from "../controller/experiment/damage.ts";
 import { readLabs } from "../controller/labs/lab-folders.ts";
-import type { Stream } from "../controller/shell.ts";
 import { mutants } from "../sim/mutants.ts";
 
 export const root = fileURLToPath(new URL("..", import.meta.url));

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { commandText } from "../controller/command-text.ts";
+import { commandText } from "../controller/base/command-text.ts";
 import { commandOverSsh } from "../controller/cutters/hosts/ssh.ts";
 import { lacks } from "./parts.fixture.ts";
 

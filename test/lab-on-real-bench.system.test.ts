@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { builtCommand } from "../controller/command.fixture.ts";
+import { builtCommand } from "../controller/base/command.fixture.ts";
 import { blocksOf, commandsOf, makeFolder, readDocument, root } from "./documents.ts";
 
 const name = "03-cut-the-leaders-cable";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { builtCommand } from "../controller/command.fixture.ts";
+import { builtCommand } from "../controller/base/command.fixture.ts";
 import { freePort } from "../device/mqtt/free-port.fixture.ts";
 import { lacks } from "./parts.fixture.ts";
 

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { builtCommand } from "../controller/command.fixture.ts";
+import { builtCommand } from "../controller/base/command.fixture.ts";
 import { freePort } from "../device/mqtt/free-port.fixture.ts";
 import { type Block, blocksOf, makeFolder, readDocument } from "./documents.ts";
 import { lacks } from "./parts.fixture.ts";

@@ -9,7 +9,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Plugin } from "vitest/config";
-import { compile, compiledPath, findSources, rooms } from "../controller/compile.mjs";
+import { compile, compiledPath, findSources, rooms } from "../controller/base/compile.mjs";
 
 /** The plugin for Vitest. In watch mode it does nothing, because Vitest must see all modules to watch them. */
 export function nativeModules(): Plugin {

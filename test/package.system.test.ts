@@ -9,10 +9,10 @@ import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
-import { plugInPanel } from "../controller/benches/panel/panel.fixture.ts";
-import { rooms } from "../controller/compile.mjs";
+import { rooms } from "../controller/base/compile.mjs";
 import { simavrParts } from "../controller/cutters/relay/avr-board.fixture.ts";
 import { fetchFirmata } from "../controller/cutters/relay/firmata.fixture.ts";
+import { plugInPanel } from "../controller/panel/panel.fixture.ts";
 import { cutCableAt, lacksBrowser } from "./browser.fixture.ts";
 import { lacks } from "./parts.fixture.ts";
 
@@ -138,7 +138,7 @@ describe("given the package, packed and installed in an empty folder", () => {
 
   test.skipIf(lacks(...simavrParts))("then the panel lights the leader's LED, with a bundled johnny-five", async () => {
     expect(readdirSync(join(folder, "node_modules"))).not.toContain("johnny-five");
-    const licences = readFileSync(join(installed, "dist/controller/benches/panel/johnny-five-licenses.txt"), "utf8");
+    const licences = readFileSync(join(installed, "dist/controller/panel/johnny-five-licenses.txt"), "utf8");
     expect(licences).toMatch(/^== johnny-five .*Permission is hereby granted/ms);
     const uno = await plugInPanel(fetchFirmata() ?? "");
     const args = [join(installed, "bin/adrift.mjs"), "panel", uno.chip.path];

@@ -4,8 +4,8 @@ import { execFile } from "node:child_process";
 import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { builtCommand } from "../controller/base/command.fixture.ts";
 import { netnsParts } from "../controller/benches/netns/requirements.fixture.ts";
-import { builtCommand } from "../controller/command.fixture.ts";
 import { blocksOf, makeFolder, readDocument, root } from "./documents.ts";
 import { lacks } from "./parts.fixture.ts";
 

@@ -30,8 +30,8 @@ const services = [
 ];
 
 const listsAndSchemas = [
-  "controller/benches/speed/choices.ts",
-  "controller/benches/speed/peers.ts",
+  "controller/speed/choices.ts",
+  "controller/speed/peers.ts",
   "controller/cli/local/protocol-options.ts",
   "controller/cli/services/commands.ts",
   "controller/page/stories/all.ts",

@@ -29,7 +29,7 @@ const documentedRooms = [
 const directWriters = [
   // The filters themselves.
   "controller/cli/process.ts",
-  "controller/terminal.ts",
+  "controller/base/terminal.ts",
   "device/board/main.ts",
   // They write only fixed text, or share the terminal with another process of Adrift.
   "controller/benches/netns/enter.ts",
@@ -43,7 +43,7 @@ const directWriters = [
   "device/program/serve.ts",
   "controller/benches/agents/agent-process.ts",
   // It names standard error only in the text of a learner's bundle.
-  "controller/benches/programs/boards/bundles.ts",
+  "controller/programs/boards/bundles.ts",
 ];
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -84,12 +84,12 @@ describe("house rules", () => {
     expect(linesMatching(plain, vague)).toEqual([]);
   });
 
-  test("hints begin with `adrift` of controller/invocation.ts, the command as the user called it", () => {
+  test("hints begin with `adrift` of controller/base/invocation.ts, the command as the user called it", () => {
     const product = code.filter(({ path }) => !/^test\/|invocation\.ts$/.test(path) && !isTest(path));
     expect(linesMatching(product, /npx adrift/)).toEqual([]);
   });
 
-  test("output passes a filter for control characters, and Adrift's own come from controller/terminal.ts", () => {
+  test("output passes a filter for control characters, and Adrift's own come from controller/base/terminal.ts", () => {
     const product = code.filter(({ path }) => /^(?:controller|device)\//.test(path) && !/\.fixture\./.test(path));
     const guarded = product.filter(({ path }) => !isTest(path) && !directWriters.includes(path));
     const direct =

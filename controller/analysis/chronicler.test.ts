@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
+import { readyBench } from "../base/ready.ts";
 import type { Fault } from "../experiment/model.ts";
 import type { RunEvent } from "../experiment/run-result.ts";
-import { readyBench } from "../ready.ts";
 import { services } from "../services/services.ts";
 import { Chronicler } from "./chronicler.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../device/json.ts";
-import type { BoardRecord, PlaceMoment } from "../bench.ts";
+import type { BoardRecord, PlaceMoment } from "../base/bench.ts";
 import { flightEvents, mergeEvents } from "./flight-events.ts";
 
 const zeroWallUs = 1_000_000;

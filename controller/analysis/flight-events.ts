@@ -4,7 +4,7 @@ import type { Happening } from "../../device/board/telemetry/happening.ts";
 import { isObject, isText, type Json } from "../../device/json.ts";
 import { groupBy } from "../../device/lists.ts";
 import type { BoardStatus, FlightRecord } from "../../device/transport/envelope.ts";
-import type { BoardRecord, PlacedMoment, PlaceMoment } from "../bench.ts";
+import type { BoardRecord, PlacedMoment, PlaceMoment } from "../base/bench.ts";
 import type { RunEvent } from "../experiment/run-result.ts";
 import { type FlightEvent, startState } from "./start-state.ts";
 

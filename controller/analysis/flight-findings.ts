@@ -1,7 +1,7 @@
 /** What the records of real boards show about a run. */
 
 import type { Violation } from "../../sim/checks/violation.ts";
-import type { Death } from "../bench.ts";
+import type { Death } from "../base/bench.ts";
 import type { RunEvent } from "../experiment/run-result.ts";
 
 /** The first board that stopped because an invariant was broken. */

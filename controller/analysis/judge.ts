@@ -15,13 +15,13 @@
 
 import type { LivenessFailure, Violation } from "../../sim/checks/violation.ts";
 import { formatDurationUs } from "../../sim/kernel/duration.ts";
-import type { Death } from "../bench.ts";
+import type { Death } from "../base/bench.ts";
+import { invariantInWords } from "../base/failure-explanation-words.ts";
+import { seconds } from "../base/words.ts";
 import type { CheckResult, Verdict, VerdictName } from "../check/check.ts";
 import { type Expectation, expectsWrongAnswer, formatPromise, type Promised } from "../experiment/file/expectations.ts";
 import type { HardwareFailure } from "../experiment/run-result.ts";
-import { invariantInWords } from "../failure-explanation-words.ts";
 import type { Findings, Judged } from "../services/findings.ts";
-import { seconds } from "../words.ts";
 import type { Availability } from "./availability.ts";
 import type { Chronicle, NotedMoment } from "./chronicle.ts";
 import { excusedUs } from "./hardware-times.ts";

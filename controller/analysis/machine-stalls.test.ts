@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Body } from "../../device/node/message.ts";
-import { noFaults } from "../benches/programs/trial.fixture.ts";
 import type { Call } from "../check/workloads/calls.ts";
+import { noFaults } from "../programs/trial.fixture.ts";
 import { workloads } from "../workload/index.ts";
 import type { WorkloadName } from "../workload/names.ts";
 import type { MachineStall, TrialResult } from "../workload/trial-result.ts";

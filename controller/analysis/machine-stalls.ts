@@ -1,7 +1,7 @@
 /** Decides whether stalls of the machine explain that something did not happen in time. They never explain a wrong answer. */
 
+import { seconds } from "../base/words.ts";
 import type { Call, Judged } from "../check/workloads/calls.ts";
-import { seconds } from "../words.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 
 type Period = { readonly fromUs: number; toUs: number; lostUs: number };

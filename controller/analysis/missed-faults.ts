@@ -1,7 +1,7 @@
 /** The faults of an experiment that did not happen. A run with such a fault shows less than it seems to. */
 
+import { count, seconds } from "../base/words.ts";
 import type { TargetEvent } from "../experiment/run-result.ts";
-import { count, seconds } from "../words.ts";
 import type { Chronicle, FaultSpan } from "./chronicle.ts";
 import type { CutTimes } from "./cut-times.ts";
 

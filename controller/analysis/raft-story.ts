@@ -2,10 +2,10 @@
 
 import type { RaftReport } from "../../device/node/raft-reports.ts";
 import type { ReportEvent } from "../../sim/nodes/nodes.ts";
+import { count } from "../base/words.ts";
 import { answerText, commandText } from "../check/raft/commands.ts";
 import type { RaftViolation } from "../check/raft/violation.ts";
 import { type Call, endOf } from "../check/workloads/calls.ts";
-import { count } from "../words.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 
 /** Something that happened, since the start of the nodes. `report` is the one that the step describes. */

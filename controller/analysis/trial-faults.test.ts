@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { meshBench } from "../benches/programs/node-bench.ts";
-import { tryProgram } from "../benches/programs/trial.fixture.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { planExperiment } from "../experiment/schedule.ts";
+import { meshBench } from "../programs/node-bench.ts";
+import { tryProgram } from "../programs/trial.fixture.ts";
 import { judgeFaults } from "./trial-faults.ts";
 
 const echo = () => ({ echo: (body) => ({ echo: body.echo }) });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { noFaults } from "../benches/programs/trial.fixture.ts";
 import type { Call } from "../check/workloads/calls.ts";
+import { noFaults } from "../programs/trial.fixture.ts";
 import { echo } from "../workload/identity.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import { judgeTrial } from "./trial.ts";

@@ -2,13 +2,13 @@
 
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Flight } from "../../sim/nodes/nodes.ts";
+import { capitalized, count, seconds } from "../base/words.ts";
 import type { VerdictName } from "../check/check.ts";
 import { slackOf } from "../check/raft/boots.ts";
 import { type CheckedReports, checkReports } from "../check/raft/check-reports.ts";
 import { rules } from "../check/raft/rules.ts";
 import type { RaftViolation } from "../check/raft/violation.ts";
 import { broken, type Call, type Judged, kept, keyOf } from "../check/workloads/calls.ts";
-import { capitalized, count, seconds } from "../words.ts";
 import { linearizableStore } from "../workload/registers.ts";
 import { stageNames } from "../workload/stages/names.ts";
 import type { ProgramFailure, TrialResult } from "../workload/trial-result.ts";

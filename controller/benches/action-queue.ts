@@ -1,6 +1,6 @@
 /** Carries out actions on a bench: those on the same part in order, those on different parts at the same time. */
 
-import type { BenchAction } from "../bench-action.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 
 export class ActionQueue {
   readonly #carryOut: (action: BenchAction) => Promise<void>;

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
-import type { BrokerOutage } from "../bench.ts";
+import type { BrokerOutage } from "../base/bench.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { caveats } from "../report/caveats.ts";
 import { services } from "../services/services.ts";

@@ -1,8 +1,8 @@
 /** What it means for a run when brokers of its rack stop answering. */
 
-import type { BrokerOutage, ExperimentBench } from "../bench.ts";
+import type { BrokerOutage, ExperimentBench } from "../base/bench.ts";
+import { adrift } from "../base/invocation.ts";
 import type { HardwareFailure, OutageEvent } from "../experiment/run-result.ts";
-import { adrift } from "../invocation.ts";
 
 type Outages = Pick<ExperimentBench, "bench" | "brokerOutages">;
 

@@ -1,7 +1,7 @@
 /** Determines from the boards' connections whether a cable is plugged in, so that a person need not confirm it. */
 
 import { type Bench, type Cable, controllerNode, type NodeName, reachability } from "../../hardware/bench.ts";
-import type { BenchAction } from "../bench-action.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 import type { BoardTable } from "../cluster/board-table.ts";
 import type { CircuitState } from "../cutters/cutter.ts";
 

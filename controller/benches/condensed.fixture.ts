@@ -1,10 +1,10 @@
 /** Ready experiments for tests in real time: the same faults and promises in a third of the time. */
 
+import { readyExperiment } from "../base/ready.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { formatExperiment } from "../experiment/file/format.ts";
 import type { Schedule, ScheduledFault } from "../experiment/model.ts";
 import { planExperiment } from "../experiment/schedule.ts";
-import { readyExperiment } from "../ready.ts";
 
 /** The time before the first fault, and after the last one. */
 const pauseUs = 2_000_000;

@@ -4,7 +4,7 @@ import { simpleConfiguration } from "../../device/raft/index.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
-import type { BoardRecord } from "../bench.ts";
+import type { BoardRecord } from "../base/bench.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { services } from "../services/services.ts";
 import { runInRealTime } from "./run.ts";

@@ -1,10 +1,10 @@
 /** The wait before a run in real time begins. */
 
 import type { Replication } from "../../hardware/model.ts";
-import { BenchFailure, type ExperimentBench, type RealKind } from "../bench.ts";
+import { BenchFailure, type ExperimentBench, type RealKind } from "../base/bench.ts";
+import { adrift } from "../base/invocation.ts";
 import { type BoardStatuses, createAgreement, describe } from "../cluster/agreement.ts";
 import { whyNotReplicating } from "../cluster/replication.ts";
-import { adrift } from "../invocation.ts";
 import { allBrokersLost } from "./broker-outages.ts";
 import { type Time, waitUntil } from "./time.ts";
 

@@ -5,8 +5,8 @@
 
 import { type Cable, controllerNode, type NodeName, reachability } from "../../hardware/bench.ts";
 import type { Return } from "../analysis/date-waits.ts";
-import type { ExperimentBench } from "../bench.ts";
-import type { BenchAction } from "../bench-action.ts";
+import type { ExperimentBench } from "../base/bench.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 import { blameDevice, losesLink } from "../experiment/devices.ts";
 import type { FaultInjector } from "../experiment/fault-injector.ts";
 import type { HardwareFailure } from "../experiment/run-result.ts";

@@ -4,7 +4,7 @@ import { dateWaits, type ObservedWait } from "../analysis/date-waits.ts";
 import { mergeEvents } from "../analysis/flight-events.ts";
 import { countElections, isAnnounced, violationIn } from "../analysis/flight-findings.ts";
 import { dateManualStep } from "../analysis/manual-cuts.ts";
-import type { ExperimentBench } from "../bench.ts";
+import type { ExperimentBench } from "../base/bench.ts";
 import type { RealRun, RunEvent } from "../experiment/run-result.ts";
 import { outageEvents } from "./broker-outages.ts";
 

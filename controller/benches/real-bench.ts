@@ -5,8 +5,8 @@
 
 import { type Bench, type Cable, cablesPulledByHand, controllerNode, type NodeName } from "../../hardware/bench.ts";
 import type { CutDirection } from "../../sim/network/network-types.ts";
-import { BenchFailure, type BoardAddress, type Death, type ExperimentBench, type RealKind } from "../bench.ts";
-import type { BenchAction } from "../bench-action.ts";
+import { BenchFailure, type BoardAddress, type Death, type ExperimentBench, type RealKind } from "../base/bench.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 import type { RackAccess } from "../cluster/access.ts";
 import { ClusterObserver } from "../cluster/observer.ts";
 import type { OperatorAction, Refusal } from "../cluster/operator.ts";

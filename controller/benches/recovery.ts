@@ -6,7 +6,7 @@
 import { agreementWithinUs, serviceWithinUs } from "../../sim/checks/liveness.ts";
 import type { LivenessFailure } from "../../sim/checks/violation.ts";
 import type { ServiceClient } from "../../sim/services/client.ts";
-import type { ExperimentBench } from "../bench.ts";
+import type { ExperimentBench } from "../base/bench.ts";
 import { type BoardStatuses, createAgreement, describe } from "../cluster/agreement.ts";
 import { type Time, waitUntil } from "./time.ts";
 

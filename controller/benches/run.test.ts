@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
-import type { BenchAction } from "../bench-action.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { coordination } from "../services/coordination/service.ts";
 import { type CoordinationEvent, stateAfter } from "../services/coordination/state.ts";

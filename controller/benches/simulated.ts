@@ -11,7 +11,7 @@ import type { SimBoard } from "../../sim/cluster/sim-board.ts";
 import { World } from "../../sim/cluster/world.ts";
 import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
 import { simServices } from "../../sim/services/services.ts";
-import type { BenchWatcher, ExperimentBench, ShownBench } from "../bench.ts";
+import type { BenchWatcher, ExperimentBench, ShownBench } from "../base/bench.ts";
 import type { Experiment } from "../experiment/model.ts";
 import { replicationOf } from "../experiment/replication.ts";
 import { carryOut, viewOf } from "../experiment/simulated-bench.ts";

@@ -1,6 +1,6 @@
 /** Undoes the steps of a start in reverse order, when what was started ends or when a later step fails. */
 
-import type { BenchClosing } from "../bench.ts";
+import type { BenchClosing } from "../base/bench.ts";
 
 /** Registers how to undo a step. */
 export type AtEnd = (undo: () => Promise<unknown>) => void;

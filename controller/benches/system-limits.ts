@@ -1,7 +1,7 @@
 /** What a kind of bench needs of this machine: programs, and for some faults a certain operating system. */
 
 import { type Platform, platform } from "../../device/board/platform.ts";
-import { BenchFailure, type BenchKind } from "../bench.ts";
+import { BenchFailure, type BenchKind } from "../base/bench.ts";
 import type { Fault } from "../experiment/model.ts";
 
 /** Why this machine cannot inject the fault. Empty if it can. */

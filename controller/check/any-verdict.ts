@@ -1,7 +1,7 @@
 /** The verdict of `adrift check` on a history of any format. */
 
 import type { Json } from "../../device/json.ts";
-import { type FailureExplanation, unknownCause } from "../failure-explanation.ts";
+import { type FailureExplanation, unknownCause } from "../base/failure-explanation.ts";
 import { judge, type Verdict, type VerdictName } from "./check.ts";
 import { judgeEpochs } from "./epochs.ts";
 import { concurrentOrder, firstTie, type Moment } from "./history/equal-times.ts";

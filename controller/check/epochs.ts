@@ -7,7 +7,7 @@
  */
 
 import { groupBy } from "../../device/lists.ts";
-import { count } from "../words.ts";
+import { count } from "../base/words.ts";
 import { type CheckOptions, judge, type Verdict } from "./check.ts";
 import { diagramOf } from "./explain.ts";
 import { showName } from "./history/history.ts";

@@ -1,7 +1,7 @@
 /** Text diagrams of operations: which client did what, and which operations overlapped. */
 
 import type { Json } from "../../device/json.ts";
-import { seconds } from "../words.ts";
+import { seconds } from "../base/words.ts";
 import { show, showName } from "./history/history.ts";
 import type { Operation } from "./history/operations.ts";
 

@@ -2,8 +2,8 @@
 
 import type { Json } from "../../device/json.ts";
 import { isEqual } from "../../device/machine/json-equal.ts";
-import { commandText } from "../command-text.ts";
-import { listed } from "../words.ts";
+import { commandText } from "../base/command-text.ts";
+import { listed } from "../base/words.ts";
 import type { VerdictName } from "./check.ts";
 import { show } from "./history/history.ts";
 import { isPair, type Operation } from "./history/operations.ts";

@@ -3,7 +3,7 @@
  * its lock without noticing, and overwrites the work of its successors.
  */
 
-import { seconds } from "../words.ts";
+import { seconds } from "../base/words.ts";
 import { countOf } from "./explain.ts";
 import { show, showName } from "./history/history.ts";
 import type { History, Operation } from "./history/operations.ts";

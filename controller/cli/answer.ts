@@ -1,6 +1,6 @@
 /** Reads the user's answer to a question. */
 
-import { UserError } from "../shell.ts";
+import { UserError } from "../base/shell.ts";
 
 /** Input without a line break may have no end. */
 const charactersMax = 4_096;

@@ -3,7 +3,7 @@ import { truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
-import { createTestShell } from "../shell.fixture.ts";
+import { createTestShell } from "../base/shell.fixture.ts";
 
 const shell = createTestShell();
 afterAll(() => shell.remove());

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { createTestShell } from "../shell.fixture.ts";
+import { createTestShell } from "../base/shell.fixture.ts";
 
 const shell = createTestShell();
 const { adrift } = shell;

@@ -6,9 +6,9 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { EventEmitter, on } from "node:events";
 import { getHeapStatistics } from "node:v8";
+import { UserError } from "../base/shell.ts";
+import { grouped } from "../base/words.ts";
 import { type AnyVerdict, type Question, undecided } from "../check/any-verdict.ts";
-import { UserError } from "../shell.ts";
-import { grouped } from "../words.ts";
 
 /** A history to check. Its bytes follow on request. */
 export type Job = { readonly name: string; readonly question: Question };

@@ -1,9 +1,9 @@
 /** The commands of `adrift`. Each one's module is loaded only when it is called. */
 
 import { Command, Option } from "commander";
-import { adrift } from "../invocation.ts";
-import { exitStatus, type Shell } from "../shell.ts";
-import { version } from "../version.ts";
+import { adrift } from "../base/invocation.ts";
+import { exitStatus, type Shell } from "../base/shell.ts";
+import { version } from "../base/version.ts";
 import { addCardCommands } from "./cards/commands.ts";
 import type { CheckCommandOptions } from "./check.ts";
 import { addClientCommands } from "./client/commands.ts";

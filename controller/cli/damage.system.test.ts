@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { mutants } from "../../sim/mutants.ts";
+import { readyBench, readyExperiment } from "../base/ready.ts";
 import { historyOf, isContradictory } from "../check/index.ts";
 import { damageOf } from "../experiment/damage.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { simulate } from "../experiment/simulate.ts";
-import { readyBench, readyExperiment } from "../ready.ts";
 
 /** The number that `adrift run --mutant` tries. */
 const seedsMax = 40;

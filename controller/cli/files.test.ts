@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { UserError } from "../shell.ts";
+import { UserError } from "../base/shell.ts";
 import { chooseBench } from "./files.ts";
 
 describe("what --bench names", () => {

@@ -1,7 +1,7 @@
 /** Finds out how the user called Adrift. A process sees only the path of its script, not the words that were typed. */
 
 import { type PlatformPath, posix, win32 } from "node:path";
-import { commandText } from "../command-text.ts";
+import { commandText } from "../base/command-text.ts";
 
 /** What a process knows about its start. */
 export type Start = {

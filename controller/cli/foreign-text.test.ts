@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { createTestShell, type Ended, type TestShell } from "../shell.fixture.ts";
+import { createTestShell, type Ended, type TestShell } from "../base/shell.fixture.ts";
 
 const foreign = "a\u001b[5m\u009b\u007f\u202e\r</script><b id=x>\nforged";
 const experiment = {

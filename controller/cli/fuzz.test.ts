@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { createTestShell } from "../shell.fixture.ts";
+import { createTestShell } from "../base/shell.fixture.ts";
 
 const shell = createTestShell();
 const { adrift } = shell;

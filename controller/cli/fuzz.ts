@@ -3,9 +3,9 @@
 import { plainWord } from "../../device/spelling/words.ts";
 import type { Replication } from "../../hardware/model.ts";
 import { mutantsFor } from "../../sim/mutants.ts";
+import { type ExitStatus, exitStatus, type Shell } from "../base/shell.ts";
 import { withFormerLosses } from "../report/former-fields.ts";
 import { painter } from "../report/paint.ts";
-import { type ExitStatus, exitStatus, type Shell } from "../shell.ts";
 import { type CampaignListener, runCampaign } from "./campaign/campaign.ts";
 import { testMutants } from "./campaign/test-mutants.ts";
 import { type Campaign, campaignText, earlyFailureText, strengthText } from "./campaign/text.ts";

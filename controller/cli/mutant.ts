@@ -5,11 +5,11 @@ import type { Replication } from "../../hardware/model.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
 import { appliesTo, type Mutant } from "../../sim/laws.ts";
 import { mutantNamed, mutants } from "../../sim/mutants.ts";
+import { type Shell, UserError } from "../base/shell.ts";
 import type { Prepared } from "../runs/prepare.ts";
 import { simulateWithProgress } from "../runs/simulated.ts";
 import { hasWrongAnswer } from "../services/check-history.ts";
 import { services } from "../services/services.ts";
-import { type Shell, UserError } from "../shell.ts";
 
 /** @throws {UserError} for an unknown name, with suggestions; `others` are further values that the option accepts. */
 export function findMutant(name: string, others: readonly string[] = []): Mutant {

@@ -2,9 +2,9 @@
 
 import { createServer } from "node:net";
 import type { ListeningPlace } from "../../device/broker/loopback-server.ts";
-import type { BenchKind } from "../bench.ts";
+import type { BenchKind } from "../base/bench.ts";
+import { type ExitStatus, exitStatus } from "../base/shell.ts";
 import { listen, portsFrom } from "../benches/local/ports.ts";
-import { type ExitStatus, exitStatus } from "../shell.ts";
 
 /**
  * Continues this command in its own network namespace.

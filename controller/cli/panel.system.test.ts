@@ -7,12 +7,12 @@ import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { lacksBrowser, launchBrowser, visit } from "../../test/browser.fixture.ts";
 import { lacks } from "../../test/parts.fixture.ts";
+import { builtCommand } from "../base/command.fixture.ts";
 import { startLocalBench } from "../benches/local/local-bench.ts";
-import { plugInPanel } from "../benches/panel/panel.fixture.ts";
-import { builtCommand } from "../command.fixture.ts";
 import { simavrParts } from "../cutters/relay/avr-board.fixture.ts";
 import { fetchFirmata } from "../cutters/relay/firmata.fixture.ts";
 import { relayHex } from "../cutters/relay/relay-firmware.fixture.ts";
+import { plugInPanel } from "../panel/panel.fixture.ts";
 
 const firmata = fetchFirmata();
 const hex = firmata ?? "";

@@ -3,7 +3,7 @@ import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { builtCommand } from "../command.fixture.ts";
+import { builtCommand } from "../base/command.fixture.ts";
 
 const command = await builtCommand();
 const folder = mkdtempSync(join(tmpdir(), "adrift-process-"));

@@ -1,9 +1,9 @@
 /** The process of a command: connects it with the terminal, and exits with its status. */
 
 import { printable } from "../../device/printable.ts";
-import { commandText } from "../command-text.ts";
-import { exitStatus, type Interruption, type Shell, type Stream } from "../shell.ts";
-import { createOutputFilter } from "../terminal.ts";
+import { commandText } from "../base/command-text.ts";
+import { exitStatus, type Interruption, type Shell, type Stream } from "../base/shell.ts";
+import { createOutputFilter } from "../base/terminal.ts";
 import { createCommandLine } from "./command-line.ts";
 import { explain } from "./program.ts";
 

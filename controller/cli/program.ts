@@ -8,9 +8,9 @@ import { stackOf } from "../../device/errors.ts";
 import { KeysError } from "../../device/mqtt/read-keys.ts";
 import { printable } from "../../device/printable.ts";
 import { YamlFileError } from "../../hardware/yaml-file-error.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
+import { version } from "../base/version.ts";
 import { HistoryError } from "../check/history/history.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
-import { version } from "../version.ts";
 import { explainFileError } from "./file-error.ts";
 
 /** Awaits a command; the program then ends with its exit status: an `ExitStatus`, or that of a program which it ran. */

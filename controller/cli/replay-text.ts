@@ -1,8 +1,8 @@
 /** The words that all kinds of replay share. */
 
+import type { Stream } from "../base/shell.ts";
 import { painter } from "../report/paint.ts";
 import type { Difference } from "../runs/comparison.ts";
-import type { Stream } from "../shell.ts";
 
 /** Whether a repetition is the same as the stored run, as the first words of the output. */
 export function comparisonWord(isSame: boolean, { isColoured }: Stream): string {

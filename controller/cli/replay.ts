@@ -2,10 +2,13 @@
 
 import { basename, join } from "node:path";
 import { printable } from "../../device/printable.ts";
-import { commandText } from "../command-text.ts";
+import { commandText } from "../base/command-text.ts";
+import { adrift, asCalled } from "../base/invocation.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
+import { version } from "../base/version.ts";
+import { seconds } from "../base/words.ts";
 import type { RunEvent, SimulatedRecord, SimulatedRun } from "../experiment/run-result.ts";
 import { runSeed } from "../fuzz/seed-run.ts";
-import { adrift, asCalled } from "../invocation.ts";
 import { Comparison, type Difference } from "../runs/comparison.ts";
 import { isDrawnDifferently } from "../runs/drawn-run.ts";
 import { inFormerWording } from "../runs/former-wording.ts";
@@ -14,9 +17,6 @@ import { readTrial } from "../runs/keep-trial.ts";
 import { prepare } from "../runs/prepare.ts";
 import { findRunFolder, type KeptRun, readRunFolder, runFiles } from "../runs/run-folder.ts";
 import { simulateWithProgress } from "../runs/simulated.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../shell.ts";
-import { version } from "../version.ts";
-import { seconds } from "../words.ts";
 import { replaySchedule } from "./campaign/replay-schedule.ts";
 import { findMutant } from "./mutant.ts";
 import { comparisonWord, differenceText } from "./replay-text.ts";

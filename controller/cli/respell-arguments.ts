@@ -4,7 +4,7 @@ import type { Command, Option } from "commander";
 import { printable } from "../../device/printable.ts";
 import { counterpartAdvice, keysMeantBy } from "../../device/spelling/foreign-words.ts";
 import { findWord, plainText } from "../../device/spelling/words.ts";
-import { UserError } from "../shell.ts";
+import { UserError } from "../base/shell.ts";
 
 /**
  * The arguments with the names of commands and options, and an option's choice, as commander expects them.

@@ -1,7 +1,7 @@
 /** The exit status for a verdict. */
 
+import { type ExitStatus, exitStatus } from "../base/shell.ts";
 import type { VerdictName } from "../check/index.ts";
-import { type ExitStatus, exitStatus } from "../shell.ts";
 
 /** Valid is 0, invalid 1, unknown 2. */
 export function statusOf(verdict: VerdictName): ExitStatus {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { lacks } from "../../test/parts.fixture.ts";
-import { builtCommand } from "../command.fixture.ts";
+import { builtCommand } from "../base/command.fixture.ts";
 
 const command = [process.execPath, await builtCommand()];
 

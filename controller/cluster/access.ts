@@ -6,7 +6,7 @@ import type { Keys } from "../../device/mqtt/keys.ts";
 import { KeysError, readKeys } from "../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../device/transport/topics.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import { BenchFailure } from "../bench.ts";
+import { BenchFailure } from "../base/bench.ts";
 
 /** A broker, and its URL: `mqtt://host:port`, or `mqtts://` with keys. */
 export type BrokerAddress = { readonly name: string; readonly url: string };

@@ -9,7 +9,7 @@
  */
 
 import type { BoardTime } from "../../device/transport/envelope.ts";
-import type { BoardMoment, PlacedMoment } from "../bench.ts";
+import type { BoardMoment, PlacedMoment } from "../base/bench.ts";
 
 /** The connection to the boards, and the controller's clock. */
 export type BoardClocksSettings = {

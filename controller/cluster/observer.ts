@@ -21,8 +21,8 @@ import {
   type ClusterView,
   type ExperimentWorkload,
   type PlacedMoment,
-} from "../bench.ts";
-import { adrift } from "../invocation.ts";
+} from "../base/bench.ts";
+import { adrift } from "../base/invocation.ts";
 import type { BrokerAddress } from "./access.ts";
 import type { BoardStatuses } from "./agreement.ts";
 import { BoardTable } from "./board-table.ts";

@@ -4,7 +4,7 @@ import { hasSameItems } from "../../device/lists.ts";
 import { type ConnectedClient, DefiniteError, IndefiniteError, type Inquiry } from "../../device/mqtt/client.ts";
 import type { BoardStatus } from "../../device/transport/envelope.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
-import type { BenchAction } from "../bench-action.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 import { leaderOf } from "./agreement.ts";
 import type { BoardTable } from "./board-table.ts";
 import { askStatus } from "./questions.ts";

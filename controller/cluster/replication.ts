@@ -3,8 +3,8 @@
 import type { BoardStatus } from "../../device/transport/envelope.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import type { Replication } from "../../hardware/model.ts";
-import { adrift } from "../invocation.ts";
-import { listed } from "../words.ts";
+import { adrift } from "../base/invocation.ts";
+import { listed } from "../base/words.ts";
 
 /** Versions that report no replication can only push. */
 export function replicationIn({ replication = "push" }: BoardStatus): Replication {

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SerialLine } from "../../device/board/indicators/serial-line.ts";
 import { encodeConsoleLine } from "../../device/transport/console-codec.ts";
 import { lacks } from "../../test/parts.fixture.ts";
-import { builtProgram } from "../command.fixture.ts";
+import { builtProgram } from "../base/command.fixture.ts";
 
 const program = await builtProgram(new URL("./serial-console-reader.fixture.ts", import.meta.url));
 

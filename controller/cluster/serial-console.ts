@@ -7,7 +7,7 @@ import { stat } from "node:fs/promises";
 import type { SerialPort } from "serialport";
 import { messageOf } from "../../device/errors.ts";
 import { type ConsoleStatus, consoleLineBytesMax, decodeConsoleLine } from "../../device/transport/console-codec.ts";
-import { loadSerialPort } from "../serial-library.ts";
+import { loadSerialPort } from "../base/serial-library.ts";
 
 export type { ConsoleStatus } from "../../device/transport/console-codec.ts";
 

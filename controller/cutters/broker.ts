@@ -18,9 +18,9 @@ import {
 import type { Bench, Cable } from "../../hardware/bench.ts";
 import { Topology } from "../../sim/kernel/topology.ts";
 import type { CutDirection } from "../../sim/network/network-types.ts";
+import { inTime } from "../base/in-time.ts";
+import { adrift } from "../base/invocation.ts";
 import type { RackAccess } from "../cluster/access.ts";
-import { inTime } from "../in-time.ts";
-import { adrift } from "../invocation.ts";
 import { type BoardPair, type CircuitState, CutterFailure, type CutterIdentity, type PairCutter } from "./cutter.ts";
 
 /** The bench, and the access to its brokers. Those with keys accept requests to withhold messages only from the controller. */

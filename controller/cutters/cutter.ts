@@ -2,8 +2,8 @@
 
 import type { Cable } from "../../hardware/bench.ts";
 import type { CutDirection } from "../../sim/network/network-types.ts";
-import { BenchFailure } from "../bench.ts";
-import { asOneLine } from "../terminal.ts";
+import { BenchFailure } from "../base/bench.ts";
+import { asOneLine } from "../base/terminal.ts";
 
 /**
  * An open cutter, created by `openCutter`.

@@ -1,7 +1,7 @@
 /** Opens cutters and power sources. Loads only the driver that the settings name. */
 
 import type { Cutter, PowerSource } from "../../hardware/bench.ts";
-import { adrift } from "../invocation.ts";
+import { adrift } from "../base/invocation.ts";
 import { CutterFailure, type OpenCutter, type OpenPowerSource } from "./cutter.ts";
 import type { CutterContext } from "./cutter-context.ts";
 import { callDevice, openMsMax } from "./deadline.ts";

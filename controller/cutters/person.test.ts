@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
-import { createOutputFilter } from "../terminal.ts";
+import { createOutputFilter } from "../base/terminal.ts";
 import type { Person } from "./cutter-context.ts";
 import { personAt, personAtAny } from "./person.ts";
 

@@ -1,7 +1,7 @@
 /** The person at the terminal. */
 
 import { createInterface } from "node:readline";
-import { terminal } from "../terminal.ts";
+import { terminal } from "../base/terminal.ts";
 import type { Person, PersonAnswer } from "./cutter-context.ts";
 
 /** The terminal that shows requests. */

@@ -1,7 +1,7 @@
 /** Translates faults into the actions that a bench carries out, and the actions that undo them. */
 
 import type { Bench } from "../../hardware/bench.ts";
-import type { BenchAction, DiskCondition, Manner } from "../bench-action.ts";
+import type { BenchAction, DiskCondition, Manner } from "../base/bench-action.ts";
 import type { PlanAction } from "../planner/fault-actions.ts";
 import type { Fault } from "./model.ts";
 import { resolveBoards, resolveCables, resolveThings, type Surroundings } from "./resolve.ts";

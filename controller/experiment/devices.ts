@@ -1,7 +1,7 @@
 /** The devices that carry out actions, on real benches and in the simulator. */
 
 import type { Bench } from "../../hardware/model.ts";
-import type { BenchAction } from "../bench-action.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 import type { HardwareFailure } from "./run-result.ts";
 
 /** Whether a cut of this cable takes its link down, which must then be negotiated again. Drop rules leave it up. */

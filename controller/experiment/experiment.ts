@@ -3,7 +3,7 @@
 import { nameOfFile } from "../../device/spelling/words.ts";
 import { type Origin, type Problems, readYamlFile } from "../../hardware/yaml-file.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
-import { adrift } from "../invocation.ts";
+import { adrift } from "../base/invocation.ts";
 import type { Expectation } from "./file/expectations.ts";
 import { percentToPpm, resolveFaults } from "./file/faults.ts";
 import { refuseShadowedSettings, refuseUnfitPromises } from "./file/fitting.ts";

@@ -1,8 +1,8 @@
 /** The model of an experiment, with defaults applied and times in whole microseconds. */
 
 import type { Replication } from "../../hardware/model.ts";
-import type { ExperimentWorkload } from "../bench.ts";
-import type { BrokerLoss, Manner, NoiseSettings } from "../bench-action.ts";
+import type { ExperimentWorkload } from "../base/bench.ts";
+import type { BrokerLoss, Manner, NoiseSettings } from "../base/bench-action.ts";
 import type { RoleName } from "../services/services.ts";
 import type { Expectation } from "./file/expectations.ts";
 

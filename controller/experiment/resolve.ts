@@ -2,7 +2,7 @@
 
 import { type Random, shuffled } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import type { ClusterView } from "../bench.ts";
+import type { ClusterView } from "../base/bench.ts";
 import type { Target } from "./model.ts";
 
 /** The context in which a target is resolved. */

@@ -1,6 +1,6 @@
 /** Follows which boards have the roles of a service, such as `holder`, in the events of a run. */
 
-import type { BenchAction } from "../bench-action.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 import type { AnyEvent } from "../services/findings.ts";
 import type { Role, Service } from "../services/service.ts";
 

@@ -16,7 +16,7 @@ import { quietSessionMs } from "../../sim/cluster/sim-client.ts";
 import { World } from "../../sim/cluster/world.ts";
 import type { WorldSettings } from "../../sim/cluster/world-settings.ts";
 import { type Laws, lawful, unprotected } from "../../sim/laws.ts";
-import type { BenchAction } from "../bench-action.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 import { hasWrongAnswer } from "../services/check-history.ts";
 import { serviceOf } from "../services/service.ts";
 import { type Act, effectOf } from "./acts.ts";

@@ -4,8 +4,8 @@ import { boardOf } from "../../device/transport/message-codec.ts";
 import type { OnRefusal } from "../../sim/cluster/operator.ts";
 import type { World } from "../../sim/cluster/world.ts";
 import type { SimDisk } from "../../sim/kernel/disk.ts";
-import type { ClusterView } from "../bench.ts";
-import type { BenchAction, DiskCondition } from "../bench-action.ts";
+import type { ClusterView } from "../base/bench.ts";
+import type { BenchAction, DiskCondition } from "../base/bench-action.ts";
 import type { HeldMessage } from "./acts.ts";
 
 export type SimulatedBenchOptions = {

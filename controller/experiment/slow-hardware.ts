@@ -6,7 +6,7 @@
 import type { Random } from "../../device/random.ts";
 import type { Delays } from "../../hardware/model.ts";
 import type { World } from "../../sim/cluster/world.ts";
-import type { BenchAction } from "../bench-action.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 import { blameDevice, losesLink } from "./devices.ts";
 import type { HardwareEvent, StepEvent } from "./run-result.ts";
 

@@ -2,7 +2,7 @@
 
 import { createRandom } from "../../device/random.ts";
 import type { Bench } from "../../hardware/model.ts";
-import type { ClusterView } from "../bench.ts";
+import type { ClusterView } from "../base/bench.ts";
 import { effectsOf } from "./actions.ts";
 import type { FaultInjector } from "./fault-injector.ts";
 import type { Fault, FaultKind } from "./model.ts";

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { situations } from "../../sim/checks/situations.ts";
 import { mutants } from "../../sim/mutants.ts";
-import { builtCommand } from "../command.fixture.ts";
+import { builtCommand } from "../base/command.fixture.ts";
 import { faultKinds } from "./random-fault.ts";
 
 const adrift = await builtCommand();

@@ -1,5 +1,5 @@
 // The entry point of a campaign's worker threads.
-import { importSource } from "../compile.mjs";
+import { importSource } from "../base/compile.mjs";
 
 // The stack trace of a crash names the lines of the sources.
 process.setSourceMapsEnabled(true);

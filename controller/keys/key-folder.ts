@@ -15,8 +15,8 @@ import { errorCode } from "../../device/errors.ts";
 import { commonNameOf, keyFiles } from "../../device/mqtt/read-keys.ts";
 import { shellWord } from "../../device/printable.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import { UserError } from "../shell.ts";
-import { createFile, replaceFile } from "../whole-file.ts";
+import { UserError } from "../base/shell.ts";
+import { createFile, replaceFile } from "../base/whole-file.ts";
 import {
   type Authority,
   belongTogether,

@@ -3,8 +3,8 @@
 import { isIP } from "node:net";
 import { clientNamePattern, controllerName } from "../../device/transport/topics.ts";
 import type { Bench } from "../../hardware/bench.ts";
+import { UserError } from "../base/shell.ts";
 import { splitAddress } from "../cluster/access.ts";
-import { UserError } from "../shell.ts";
 import type { Subject } from "./certificates.ts";
 
 /** The name of the authority's files, which no other subject may have. */

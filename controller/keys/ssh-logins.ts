@@ -11,8 +11,8 @@ import { join, resolve } from "node:path";
 import { readTextFileOrNull } from "../../device/board/text-file.ts";
 import { errorCode } from "../../device/errors.ts";
 import { controllerName } from "../../device/transport/topics.ts";
-import { UserError } from "../shell.ts";
-import { createFile, leaveToOwner, replaceFile } from "../whole-file.ts";
+import { UserError } from "../base/shell.ts";
+import { createFile, leaveToOwner, replaceFile } from "../base/whole-file.ts";
 import { createSshKey, parseSshKey, type SshKey } from "./ssh-key.ts";
 
 /** What SSH needs to log in on a board's card. Paths are absolute. */

@@ -6,11 +6,11 @@ import { FileTooLargeError, readTextFile } from "../../device/board/text-file.ts
 import { parseBench, YamlFileError } from "../../hardware/bench.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
 import { formatDurationUs } from "../../sim/kernel/duration.ts";
+import { defaultBench, readyBench, readyBenchNames } from "../base/ready.ts";
+import { capitalized } from "../base/words.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { problems } from "../experiment/feasibility/problems.ts";
 import { hasProgram } from "../experiment/program-experiment.ts";
-import { defaultBench, readyBench, readyBenchNames } from "../ready.ts";
-import { capitalized } from "../words.ts";
 import type { Bundle, Mistake } from "./learner.ts";
 import type { LearnersExperiment, SecondRun } from "./learners-experiment.ts";
 import { readServerExperiment, realRunsFile, type ServerExperiment } from "./real-servers.ts";

@@ -1,7 +1,7 @@
 /** The gap in the clients' answers after a fault: measured in a run on any kind of bench, and drawn beside others. */
 
 import type { ConcludedRun } from "../analysis/conclude.ts";
-import { seconds } from "../words.ts";
+import { seconds } from "../base/words.ts";
 
 /** What clients noticed of a run's first fault. Times are microseconds since the fault. */
 export type Gap = {

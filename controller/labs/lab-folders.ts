@@ -5,8 +5,8 @@ import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { findWord, plainWord } from "../../device/spelling/words.ts";
 import { readYamlFile } from "../../hardware/yaml-file.ts";
-import { adrift } from "../invocation.ts";
-import { UserError } from "../shell.ts";
+import { adrift } from "../base/invocation.ts";
+import { UserError } from "../base/shell.ts";
 import { type Lab, labSchema } from "./lab.ts";
 
 const labsFolder = fileURLToPath(new URL("../../docs/labs/", import.meta.url));

@@ -1,9 +1,9 @@
 /** What learners read in the terminal. */
 
 import { printable } from "../../device/printable.ts";
+import { listed } from "../base/words.ts";
 import type { Paint } from "../report/paint.ts";
 import { wrapped } from "../report/text.ts";
-import { listed } from "../words.ts";
 import type { Grade, LabFailure } from "./grade.ts";
 import type { Hint } from "./hint.ts";
 import type { Lab, LabCheck } from "./lab.ts";

@@ -1,7 +1,7 @@
 /** A learner's experiment, and its run on a real bench. */
 
 import type { Bench } from "../../hardware/model.ts";
-import type { RealKind } from "../bench.ts";
+import type { RealKind } from "../base/bench.ts";
 import type { Experiment } from "../experiment/model.ts";
 import type { Gap } from "./gap.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import type { Json } from "../../device/json.ts";
-import { count } from "../words.ts";
+import { count } from "../base/words.ts";
 import type { Check, Failure } from "./check.ts";
 import type { Learner } from "./learner.ts";
 

@@ -3,10 +3,10 @@
 import { join, relative } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { printable } from "../../device/printable.ts";
-import { commandText } from "../command-text.ts";
-import type { Interruption, Stream } from "../shell.ts";
-import { terminal } from "../terminal.ts";
-import { count } from "../words.ts";
+import { commandText } from "../base/command-text.ts";
+import type { Interruption, Stream } from "../base/shell.ts";
+import { terminal } from "../base/terminal.ts";
+import { count } from "../base/words.ts";
 import { haveLargerCases } from "./checks.ts";
 import { isExperiment } from "./experiment-bundle.ts";
 import type { LabFailure } from "./grade.ts";

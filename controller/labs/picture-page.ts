@@ -1,9 +1,9 @@
 /** The picture of a failure as a page for the browser, for learners who work in a terminal. */
 
 import { readFileSync } from "node:fs";
+import { unbrokenHtml } from "../base/unbroken.ts";
 import { drawingSvg } from "../report/labs/drawing-svg.ts";
 import { type Markup, markup, trusted } from "../report/markup.ts";
-import { unbrokenHtml } from "../unbroken.ts";
 import type { LabFailure } from "./grade.ts";
 import type { Lab } from "./lab.ts";
 

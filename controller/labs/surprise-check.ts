@@ -13,9 +13,9 @@ import {
   type SmallCase,
   type SmallRun,
 } from "../../sim/nodes/surprises.ts";
+import { ordinal } from "../base/words.ts";
 import { surpriseDrawing } from "../report/labs/surprise-drawing.ts";
 import { type Narrator, searchText, surpriseStory } from "../report/labs/surprise-story.ts";
-import { ordinal } from "../words.ts";
 import type { Check, Failure, Sentence } from "./check.ts";
 import type { Learner } from "./learner.ts";
 import { lineOfMessage } from "./learners-program.ts";

@@ -5,16 +5,16 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
 import { mutants } from "../../sim/mutants.ts";
-import { findBundle } from "../bundled.ts";
-import { parseExperiment } from "../experiment/experiment.ts";
-import type { Experiment } from "../experiment/model.ts";
+import { findBundle } from "../base/bundled.ts";
 import {
   readyBench,
   readyBenchNames,
   readyExperiment,
   readyExperimentNames,
   simulatedExperimentNames,
-} from "../ready.ts";
+} from "../base/ready.ts";
+import { parseExperiment } from "../experiment/experiment.ts";
+import type { Experiment } from "../experiment/model.ts";
 import type { OpenedRun } from "./film/opened.ts";
 import { toPlainJson } from "./json.ts";
 import { startFile } from "./links.ts";

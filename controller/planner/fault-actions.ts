@@ -1,7 +1,7 @@
 /** The actions with which a bench separates boards for an experiment. */
 
 import type { Bench, Cable, NodeName } from "../../hardware/bench.ts";
-import type { BenchAction } from "../bench-action.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 import type { Wish } from "./demand.ts";
 import { meansOf } from "./means.ts";
 import { type Solution, solve } from "./solve.ts";

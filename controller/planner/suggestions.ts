@@ -3,8 +3,8 @@
  */
 
 import { type Bench, type Board, type Cable, type NodeName, reachability } from "../../hardware/bench.ts";
-import { adrift } from "../invocation.ts";
-import { listed } from "../words.ts";
+import { adrift } from "../base/invocation.ts";
+import { listed } from "../base/words.ts";
 import { groupsOf, type Separation, type Wish } from "./demand.ts";
 import { brokerCutter, meansOf } from "./means.ts";
 import { solve } from "./solve.ts";

@@ -1,7 +1,7 @@
 /** Explains why a wish is impossible on a bench: which connections cannot be cut, and why. */
 
 import { type Bench, reachability } from "../../hardware/bench.ts";
-import { listed } from "../words.ts";
+import { listed } from "../base/words.ts";
 import { type Demand, demandOf, groupsOf, type Separation, type Wish } from "./demand.ts";
 import type { Pair } from "./search.ts";
 import { namesOf, obstaclesTo, solveWith } from "./solve.ts";

@@ -8,8 +8,8 @@ import type { ReplicaEvent } from "../../device/replica/host.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import type { Replication } from "../../hardware/model.ts";
 import type { BoardEvent, Chronicle } from "../analysis/chronicle.ts";
-import { type StoryLine, votesText } from "../story-line.ts";
-import { listed, seconds } from "../words.ts";
+import { type StoryLine, votesText } from "../base/story-line.ts";
+import { listed, seconds } from "../base/words.ts";
 
 type EventOf<Type extends ReplicaEvent["type"]> = Extract<ReplicaEvent, { readonly type: Type }>;
 

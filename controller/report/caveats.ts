@@ -1,8 +1,8 @@
 /** Caveats about a run: a device that failed, faults that the bench supports only in part, a busy machine, and cuts without any effect. */
 
 import type { ConcludedRun } from "../analysis/conclude.ts";
+import { seconds } from "../base/words.ts";
 import { limitations } from "../experiment/feasibility/problems.ts";
-import { seconds } from "../words.ts";
 
 /** Whole sentences; none for most runs. */
 export function caveats({ experiment, bench, run, unnoticed, chronicle }: ConcludedRun): readonly string[] {

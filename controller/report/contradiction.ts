@@ -1,8 +1,8 @@
 /** Renders the operations that contradict each other as a table: client, operation, duration and answering board. */
 
 import type { ConcludedRun } from "../analysis/conclude.ts";
+import { seconds } from "../base/words.ts";
 import { type Contradiction, describeTogether, momentsOf, type Operation } from "../check/index.ts";
-import { seconds } from "../words.ts";
 import { type Markup, markup } from "./markup.ts";
 
 /** The section for the report; `null` if the history is valid. */

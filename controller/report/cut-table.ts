@@ -1,7 +1,7 @@
 /** Tabulates the times of each cut. Columns without any known time are left out. */
 
 import type { CutTimes } from "../analysis/cut-times.ts";
-import { listed, seconds } from "../words.ts";
+import { listed, seconds } from "../base/words.ts";
 
 /** A table of texts: the cut, the time of its command, and the delays of the following events. */
 export type Table = { readonly headings: readonly string[]; readonly rows: readonly (readonly string[])[] };

@@ -3,9 +3,9 @@
 import { formatDurationUs } from "../../sim/kernel/duration.ts";
 import type { FaultSpan } from "../analysis/chronicle.ts";
 import { awaited, whyMissed } from "../analysis/missed-faults.ts";
-import type { Manner } from "../bench-action.ts";
+import type { Manner } from "../base/bench-action.ts";
+import { listed, seconds } from "../base/words.ts";
 import type { TargetEvent } from "../experiment/run-result.ts";
-import { listed, seconds } from "../words.ts";
 
 /** A fault of the experiment, or a cable that a person unplugged. */
 type AnyFault = FaultSpan["fault"];

@@ -1,9 +1,9 @@
 /** The hardware's part of the story: long waits, and a device that failed. */
 
 import type { Chronicle } from "../analysis/chronicle.ts";
+import type { StoryLine } from "../base/story-line.ts";
+import { listed, seconds } from "../base/words.ts";
 import type { CommandedEvent } from "../experiment/run-result.ts";
-import type { StoryLine } from "../story-line.ts";
-import { listed, seconds } from "../words.ts";
 
 /** A shorter wait needs no explanation. */
 const toldFromUs = 1_000_000;

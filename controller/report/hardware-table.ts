@@ -1,7 +1,7 @@
 /** Tabulates the hardware's time apart from Raft's. */
 
 import type { HardwareTimes } from "../analysis/hardware-times.ts";
-import { seconds } from "../words.ts";
+import { seconds } from "../base/words.ts";
 import type { Table } from "./cut-table.ts";
 import { faultLabel } from "./fault-words.ts";
 

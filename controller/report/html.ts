@@ -2,11 +2,11 @@
 
 import { shellWord } from "../../device/printable.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
+import { adrift, asCalled } from "../base/invocation.ts";
+import { count, grouped, seconds } from "../base/words.ts";
 import { replicationOf } from "../experiment/replication.ts";
 import type { RunRecord, SimulatedRun } from "../experiment/run-result.ts";
-import { adrift, asCalled } from "../invocation.ts";
 import type { Block, Column } from "../services/findings.ts";
-import { count, grouped, seconds } from "../words.ts";
 import { caveats } from "./caveats.ts";
 import { contradictionSection } from "./contradiction.ts";
 import { cutTable, type Table } from "./cut-table.ts";

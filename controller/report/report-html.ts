@@ -1,10 +1,10 @@
 /** The parts that all HTML reports share. */
 
 import { readFileSync } from "node:fs";
-import { type FailureExplanation, sentencesOf } from "../failure-explanation.ts";
-import type { StoryLine } from "../story-line.ts";
-import { unbrokenHtml } from "../unbroken.ts";
-import { seconds } from "../words.ts";
+import { type FailureExplanation, sentencesOf } from "../base/failure-explanation.ts";
+import type { StoryLine } from "../base/story-line.ts";
+import { unbrokenHtml } from "../base/unbroken.ts";
+import { seconds } from "../base/words.ts";
 import { type Markup, markup, trusted } from "./markup.ts";
 
 const styleFile = new URL("./report.css", import.meta.url);

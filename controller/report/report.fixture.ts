@@ -1,6 +1,6 @@
 /** Reads reports in tests. */
 
-import { unbrokenTag } from "../unbroken.ts";
+import { unbrokenTag } from "../base/unbroken.ts";
 
 /** The HTML without the elements that keep names and numbers on one line. */
 export function withoutUnbroken(html: string): string {

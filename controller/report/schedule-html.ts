@@ -1,7 +1,7 @@
 /** Renders a schedule of the core alone as a single HTML page. */
 
 import type { Transcript } from "../../sim/hostile/transcript.ts";
-import { count } from "../words.ts";
+import { count } from "../base/words.ts";
 import { markup } from "./markup.ts";
 import { reportPage } from "./report-html.ts";
 

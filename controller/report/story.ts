@@ -6,14 +6,14 @@
 import { Availability, type Stall } from "../analysis/availability.ts";
 import { type Chronicle, type FaultSpan, openedCables, type Refusal } from "../analysis/chronicle.ts";
 import { type ConcludedRun, stallUsOf } from "../analysis/conclude.ts";
+import { invariantInWords } from "../base/failure-explanation-words.ts";
+import type { StoryLine } from "../base/story-line.ts";
+import { capitalized, count, listed, seconds } from "../base/words.ts";
 import type { Verdict } from "../check/check.ts";
 import type { Contradiction } from "../check/linearizability/contradiction.ts";
 import { replicationOf } from "../experiment/replication.ts";
 import type { TargetEvent } from "../experiment/run-result.ts";
-import { invariantInWords } from "../failure-explanation-words.ts";
 import type { LaneSpan } from "../services/findings.ts";
-import type { StoryLine } from "../story-line.ts";
-import { capitalized, count, listed, seconds } from "../words.ts";
 import { boardStoryOf } from "./board-story.ts";
 import { faultSentence, healSentence, targetSentence } from "./fault-words.ts";
 import { hardwareStoryOf } from "./hardware-story.ts";

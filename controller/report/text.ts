@@ -3,9 +3,9 @@
 import { printable } from "../../device/printable.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { JudgedExpectation } from "../analysis/judge.ts";
-import { type FailureExplanation, sentencesOf } from "../failure-explanation.ts";
-import type { StoryLine } from "../story-line.ts";
-import { alignedRows, count, grouped, seconds } from "../words.ts";
+import { type FailureExplanation, sentencesOf } from "../base/failure-explanation.ts";
+import type { StoryLine } from "../base/story-line.ts";
+import { alignedRows, count, grouped, seconds } from "../base/words.ts";
 import { caveats } from "./caveats.ts";
 import { cutTable, type Table } from "./cut-table.ts";
 import { explanationOf } from "./explanation/explanation.ts";

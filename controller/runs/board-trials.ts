@@ -2,18 +2,18 @@
 
 import { dirname, resolve } from "node:path";
 import type { Bench } from "../../hardware/model.ts";
-import { BenchFailure, type RealKind } from "../bench.ts";
+import { BenchFailure, type RealKind } from "../base/bench.ts";
+import { adrift } from "../base/invocation.ts";
+import type { TextFile } from "../base/ready.ts";
+import type { Shell } from "../base/shell.ts";
 import { localSites } from "../benches/agents/sites.ts";
-import { runOnBoards } from "../benches/programs/boards/board-trial.ts";
-import { bundleNodeAgent } from "../benches/programs/boards/bundles.ts";
-import type { Shipment } from "../benches/programs/boards/protocol.ts";
 import { withCleanup } from "../benches/start-cleanly.ts";
 import { rackAccess } from "../cluster/access.ts";
 import { personAt } from "../cutters/person.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
-import { adrift } from "../invocation.ts";
-import type { TextFile } from "../ready.ts";
-import type { Shell } from "../shell.ts";
+import { runOnBoards } from "../programs/boards/board-trial.ts";
+import { bundleNodeAgent } from "../programs/boards/bundles.ts";
+import type { Shipment } from "../programs/boards/protocol.ts";
 import { startBench } from "./real-time.ts";
 import type { ProgramOnBoards } from "./trials.ts";
 

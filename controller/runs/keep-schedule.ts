@@ -7,8 +7,8 @@ import { messageOf } from "../../device/errors.ts";
 import { defaultRaftOptions } from "../../device/raft/index.ts";
 import { type Schedule, trialNames } from "../../sim/hostile/steps.ts";
 import type { Transcript } from "../../sim/hostile/transcript.ts";
+import { type Shell, UserError } from "../base/shell.ts";
 import { renderScheduleReport } from "../report/schedule-html.ts";
-import { type Shell, UserError } from "../shell.ts";
 import { keepFolder, originOf } from "./keep.ts";
 import { jsonText, readFrom, runFiles } from "./run-folder.ts";
 

@@ -3,11 +3,11 @@
 import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringifyExact } from "../../device/node/exact-json.ts";
-import type { TextFile } from "../ready.ts";
+import type { TextFile } from "../base/ready.ts";
+import type { Shell } from "../base/shell.ts";
 import { trialDocument } from "../report/trial/trial-document.ts";
 import type { ReportedTrial } from "../report/trial/trial-figures.ts";
 import { renderTrialReport } from "../report/trial/trial-html.ts";
-import type { Shell } from "../shell.ts";
 import { registerHistory } from "../workload/registers.ts";
 import { keepFolder, originOf } from "./keep.ts";
 import { checkFormat, jsonText, type KeptRun, readFrom, runFiles, writeLines } from "./run-folder.ts";

@@ -5,14 +5,14 @@ import { messageOf } from "../../device/errors.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";
+import type { TextFile } from "../base/ready.ts";
+import type { Shell } from "../base/shell.ts";
+import { version } from "../base/version.ts";
 import type { Experiment } from "../experiment/model.ts";
 import type { RealRun, RunRecord, RunResult, RunSource } from "../experiment/run-result.ts";
-import type { TextFile } from "../ready.ts";
 import { renderReport } from "../report/html.ts";
 import { verdictDocument } from "../report/verdict-document.ts";
 import { services } from "../services/services.ts";
-import type { Shell } from "../shell.ts";
-import { version } from "../version.ts";
 import { createRunFolder, noOutcome, pointToLatest, RunFolder, type RunJournal } from "./run-folder.ts";
 
 /** A run that has ended, and its folder; `null` if it could not be stored. */

@@ -8,8 +8,8 @@ import type { BuildOptions, Message, Plugin } from "esbuild";
 import { messageOf } from "../../device/errors.ts";
 import type { Program } from "../../device/node/index.ts";
 import * as nodeModule from "../../device/program/index.ts";
-import { Interrupted, withGuard } from "../benches/programs/guarded.ts";
-import { UserError } from "../shell.ts";
+import { UserError } from "../base/shell.ts";
+import { Interrupted, withGuard } from "../programs/guarded.ts";
 
 /**
  * Leaves packages out of the bundle, and imports them from where the program's source finds them. `adrift-raft/node` is

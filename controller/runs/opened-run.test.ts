@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { createTestShell } from "../base/shell.fixture.ts";
 import { simulate } from "../experiment/simulate.ts";
 import { storyOf } from "../report/story.ts";
 import type { CoordinationEvent } from "../services/coordination/state.ts";
-import { createTestShell } from "../shell.fixture.ts";
 import { openedRunOf } from "./opened-run.ts";
 import { readRunFolder } from "./run-folder.ts";
 import { storeStandInRun } from "./stand-in-run.fixture.ts";

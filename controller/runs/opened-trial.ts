@@ -6,7 +6,7 @@ import { stringifyExact } from "../../device/node/exact-json.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import type { NodeEvent } from "../../sim/nodes/nodes.ts";
-import { meshBench, nodeBench } from "../benches/programs/node-bench.ts";
+import { UserError } from "../base/shell.ts";
 import { historyOf } from "../check/history/operations.ts";
 import type { Call } from "../check/workloads/calls.ts";
 import type { OpenedRun } from "../page/film/opened.ts";
@@ -14,7 +14,7 @@ import type { FilmOperation } from "../page/film/operation-list.ts";
 import { filmOperations } from "../page/film/summary.ts";
 import { filmOfTrial } from "../page/film/trial-film.ts";
 import { readFreeExperiment } from "../page/site.ts";
-import { UserError } from "../shell.ts";
+import { meshBench, nodeBench } from "../programs/node-bench.ts";
 import type { StoredTrial } from "./keep-trial.ts";
 import { parseLines } from "./run-folder.ts";
 

@@ -2,7 +2,8 @@
 
 import { type Bench, parseBench, YamlFileError } from "../../hardware/bench.ts";
 import type { Replication } from "../../hardware/model.ts";
-import type { BenchKind } from "../bench.ts";
+import type { BenchKind } from "../base/bench.ts";
+import type { TextFile } from "../base/ready.ts";
 import { forEmulatedBoards } from "../benches/qemu/emulation.ts";
 import { systemProblems } from "../benches/system-limits.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
@@ -10,7 +11,6 @@ import { problems, settingsProblem } from "../experiment/feasibility/problems.ts
 import { preferNames } from "../experiment/file/target.ts";
 import type { Experiment } from "../experiment/model.ts";
 import { withReplication } from "../experiment/replication.ts";
-import type { TextFile } from "../ready.ts";
 
 /** An experiment and its bench, with their files. */
 export type Prepared = {

@@ -1,8 +1,14 @@
 import { describe, expect, inject, test } from "vitest";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
+import {
+  defaultBench,
+  readyBench,
+  readyExperiment,
+  readyExperimentNames,
+  simulatedExperimentNames,
+} from "../base/ready.ts";
 import { simulate } from "../experiment/simulate.ts";
-import { defaultBench, readyBench, readyExperiment, readyExperimentNames, simulatedExperimentNames } from "../ready.ts";
 import { services } from "../services/services.ts";
 import { prepare } from "./prepare.ts";
 

@@ -4,11 +4,11 @@ import type { Message, Turn } from "../../device/node/index.ts";
 import { isReport } from "../../device/node/raft-reports.ts";
 import type { Death } from "../../sim/nodes/node-host.ts";
 import type { Flight, NodeEvent } from "../../sim/nodes/nodes.ts";
-import { messageIds } from "../benches/programs/message-ids.ts";
-import { type HostTools, ProcessHost } from "../benches/programs/process-host.ts";
-import type { ProgramCommand } from "../benches/programs/program-process.ts";
-import { inVirtualTime } from "../benches/programs/run-trial.ts";
 import { keyOf } from "../check/workloads/calls.ts";
+import { messageIds } from "../programs/message-ids.ts";
+import { type HostTools, ProcessHost } from "../programs/process-host.ts";
+import type { ProgramCommand } from "../programs/program-process.ts";
+import { inVirtualTime } from "../programs/run-trial.ts";
 
 /** What to repeat. */
 export type RecordedNode = {

@@ -3,10 +3,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../device/errors.ts";
+import type { Shell } from "../base/shell.ts";
+import { replaceFile } from "../base/whole-file.ts";
 import { readSingleFile } from "../page/single-file.ts";
 import { frameInReport } from "../report/page-frame.ts";
-import type { Shell } from "../shell.ts";
-import { replaceFile } from "../whole-file.ts";
 import { readTrial } from "./keep-trial.ts";
 import { openedRunOf } from "./opened-run.ts";
 import { openedTrialOf } from "./opened-trial.ts";

@@ -11,8 +11,8 @@ import {
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { unfinishedPath } from "../base/whole-file.ts";
 import type { RunRecord } from "../experiment/run-result.ts";
-import { unfinishedPath } from "../whole-file.ts";
 import { noOutcome, RunFolder, readRunFolder } from "./run-folder.ts";
 
 let base = "";

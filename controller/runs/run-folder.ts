@@ -22,11 +22,11 @@ import { readTextFile, textFileBytesMax } from "../../device/board/text-file.ts"
 import { errorCode, messageOf } from "../../device/errors.ts";
 import { parseExact } from "../../device/node/exact-json.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
+import { adrift } from "../base/invocation.ts";
+import type { TextFile } from "../base/ready.ts";
+import { UserError } from "../base/shell.ts";
+import { replaceFile, unfinishedPath } from "../base/whole-file.ts";
 import type { RealRecord, RunEvent, RunRecord, SimulatedRecord } from "../experiment/run-result.ts";
-import { adrift } from "../invocation.ts";
-import type { TextFile } from "../ready.ts";
-import { UserError } from "../shell.ts";
-import { replaceFile, unfinishedPath } from "../whole-file.ts";
 
 /** The files of a run's folder. */
 export const runFiles = {

@@ -4,12 +4,12 @@ import type { Mutant } from "../../sim/laws.ts";
 import { Chronicler } from "../analysis/chronicler.ts";
 import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";
 import { type Repeat, traceRule } from "../analysis/trace-rule.ts";
+import { createProgressBar } from "../base/progress.ts";
+import type { Shell } from "../base/shell.ts";
 import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
 import type { SimulationSettings } from "../experiment/session.ts";
 import { simulateBySeconds } from "../experiment/simulate.ts";
-import { createProgressBar } from "../progress.ts";
 import { services } from "../services/services.ts";
-import type { Shell } from "../shell.ts";
 import { type KeptRun, keepRun, openRunFolder } from "./keep.ts";
 import type { Prepared } from "./prepare.ts";
 

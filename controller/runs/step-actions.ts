@@ -1,6 +1,6 @@
 /** The actions of a stored simulated run: unlike a real bench, the simulator reports only the steps of its faults. */
 
-import type { BenchAction } from "../bench-action.ts";
+import type { BenchAction } from "../base/bench-action.ts";
 import type { StepEvent } from "../experiment/run-result.ts";
 
 /** The actions of a step on cables, switches and brokers. A flapping cable counts as cut until the fault ends. */

@@ -1,10 +1,10 @@
 /** What a service finds in a run. Findings are plain data, which the judge, the reports and the page use unchanged. */
 
 import type { Bench } from "../../hardware/model.ts";
-import type { ExperimentWorkload } from "../bench.ts";
+import type { ExperimentWorkload } from "../base/bench.ts";
+import type { StoryLine } from "../base/story-line.ts";
 import type { Verdict } from "../check/check.ts";
 import type { History, Operation } from "../check/history/operations.ts";
-import type { StoryLine } from "../story-line.ts";
 
 /** What all events of services have. */
 export type AnyEvent = { readonly atUs: number; readonly kind: string };

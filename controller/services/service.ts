@@ -6,7 +6,7 @@ import type { PeerMessage } from "../../device/transport/protocol.ts";
 import type { NodeName } from "../../hardware/model.ts";
 import type { Problems } from "../../hardware/yaml-file.ts";
 import type { ClientPlace, PortWorkload, ServiceClient } from "../../sim/services/client.ts";
-import type { ExperimentWorkload, ShownBench } from "../bench.ts";
+import type { ExperimentWorkload, ShownBench } from "../base/bench.ts";
 import type { CheckOptions, Verdict } from "../check/check.ts";
 import type { History } from "../check/history/operations.ts";
 import type { Terms } from "../check/history/terms.ts";

@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { judgeTrial } from "../../controller/analysis/trial.ts";
 import { Warden } from "../../controller/benches/local/warden.ts";
-import { runTrial } from "../../controller/benches/programs/run-trial.ts";
-import { stageSettings } from "../../controller/benches/programs/stages/in-process.ts";
 import { findCommand } from "../../controller/cli/trial/find-program.ts";
 import { allChecks } from "../../controller/labs/checks.ts";
 import { loadLearner } from "../../controller/labs/learner.ts";
 import { translate } from "../../controller/page/labs/translate.ts";
+import { runTrial } from "../../controller/programs/run-trial.ts";
+import { stageSettings } from "../../controller/programs/stages/in-process.ts";
 import type { StageCase } from "../../controller/workload/stages/schedule.ts";
 import { root, type Source } from "../fuzz/source.ts";
 

@@ -13,8 +13,8 @@ test.each([
   ["device/raft/raft.test.ts", "device/board/board.ts"],
   ["sim/harness.ts", "sim/cluster/world.ts"],
   ["controller/experiment/session.ts", "controller/services/services.ts"],
-  ["controller/check/check.ts", "controller/words.ts"],
-  ["controller/check/check.test.ts", "controller/shell.fixture.ts"],
+  ["controller/check/check.ts", "controller/base/words.ts"],
+  ["controller/check/check.test.ts", "controller/base/shell.fixture.ts"],
   ["controller/check/any.fixture.ts", "controller/cli/main.ts"],
   ["sim/any.test.ts", "test/parts.fixture.ts"],
 ])("%s may import %s", (file, target) => {
@@ -28,8 +28,8 @@ test.each([
   ["hardware/bench.ts", "device/json.ts", "hardware may import only"],
   ["sim/any.test.ts", "device/board/board.ts", "sim may import only"],
   ["controller/services/services.ts", "controller/experiment/session.ts", "controller/services may import only"],
-  ["controller/words.ts", "controller/check/check.ts", "controller/* may import only"],
-  ["controller/cli/main.ts", "controller/shell.fixture.ts", "may not import tests"],
+  ["controller/base/words.ts", "controller/check/check.ts", "controller/* may import only"],
+  ["controller/cli/main.ts", "controller/base/shell.fixture.ts", "may not import tests"],
   ["sim/harness.ts", "test/names/tree.ts", "may not import tests"],
   ["device/raft-two/raft.ts", "device/json.ts", "Add it to lint/rooms.ts"],
 ])("%s may not import %s", (file, target, reason) => {

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parse } from "yaml";
 import { z } from "zod";
-import { createTestShell, type TestShell } from "../../controller/shell.fixture.ts";
+import { createTestShell, type TestShell } from "../../controller/base/shell.fixture.ts";
 import { boardFile } from "../../device/board/configuration/configuration-schema.ts";
 import { mutants } from "../../sim/mutants.ts";
 import { root } from "../documents.ts";

@@ -6,12 +6,12 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { readyBench, readyExperiment } from "../../controller/base/ready.ts";
 import { parseExperiment } from "../../controller/experiment/experiment.ts";
 import { allParts } from "../../controller/experiment/parts.ts";
 import { Session } from "../../controller/experiment/session.ts";
 import { readSite } from "../../controller/page/site.ts";
 import type { RunDescription } from "../../controller/page/worker/protocol.ts";
-import { readyBench, readyExperiment } from "../../controller/ready.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { lacks } from "../parts.fixture.ts";
 

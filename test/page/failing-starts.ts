@@ -5,6 +5,7 @@
  */
 
 import { readFileSync, writeFileSync } from "node:fs";
+import { defaultBench } from "../../controller/base/ready.ts";
 import { damageOf } from "../../controller/experiment/damage.ts";
 import { expectsWrongAnswer } from "../../controller/experiment/file/expectations.ts";
 import type { Experiment } from "../../controller/experiment/model.ts";
@@ -13,7 +14,6 @@ import { conditionsOf } from "../../controller/fuzz/seed-run.ts";
 import { readOffered } from "../../controller/page/site.ts";
 import { type FailingStart, runOf } from "../../controller/page/tab/rules/failing-start.ts";
 import { failureKindOf } from "../../controller/page/worker/first-failure.ts";
-import { defaultBench } from "../../controller/ready.ts";
 import { serviceOf } from "../../controller/services/service.ts";
 import { services } from "../../controller/services/services.ts";
 import type { Mutant } from "../../sim/laws.ts";

@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
+import { builtCommand } from "../../controller/base/command.fixture.ts";
 import { reservePort } from "../../controller/benches/local/ports.ts";
 import { namespaceFolder, parseNamespace } from "../../controller/benches/netns/names.ts";
 import { netnsParts } from "../../controller/benches/netns/requirements.fixture.ts";
-import { builtCommand } from "../../controller/command.fixture.ts";
 import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 

@@ -6,7 +6,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { builtCommand } from "../../controller/command.fixture.ts";
+import { builtCommand } from "../../controller/base/command.fixture.ts";
 import {
   bootStartBytes,
   cloudInitFiles,

@@ -6,11 +6,11 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { startAdrift } from "../../controller/benches/speed/adrift-cluster.ts";
-import type { Contestant } from "../../controller/benches/speed/contestant.ts";
-import { keys, valueBytes } from "../../controller/benches/speed/measure.ts";
-import { residentBytes } from "../../controller/benches/speed/memory.ts";
-import { version } from "../../controller/version.ts";
+import { version } from "../../controller/base/version.ts";
+import { startAdrift } from "../../controller/speed/adrift-cluster.ts";
+import type { Contestant } from "../../controller/speed/contestant.ts";
+import { keys, valueBytes } from "../../controller/speed/measure.ts";
+import { residentBytes } from "../../controller/speed/memory.ts";
 
 const { values } = parseArgs({
   options: { minutes: { type: "string", default: "60" }, "in-flight": { type: "string", default: "64" } },

@@ -7,8 +7,8 @@
 
 import { parseArgs } from "node:util";
 import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
-import { until } from "../../controller/benches/speed/contestant.ts";
-import { MemoryWatch } from "../../controller/benches/speed/memory.ts";
+import { until } from "../../controller/speed/contestant.ts";
+import { MemoryWatch } from "../../controller/speed/memory.ts";
 import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import type { BoardStatus } from "../../device/transport/envelope.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";

@@ -3,8 +3,8 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, inject, test } from "vitest";
+import { createTestShell } from "../../controller/base/shell.fixture.ts";
 import { prepare } from "../../controller/runs/prepare.ts";
-import { createTestShell } from "../../controller/shell.fixture.ts";
 import { enabledPorts } from "../../device/board/configuration/enabled-ports.ts";
 import { readBoardConfiguration } from "../../device/board/configuration/read-configuration.ts";
 import { openDataFolder } from "../../device/board/disk/data-folder.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { expect, onTestFinished, test } from "vitest";
-import type { ExperimentBench } from "../../controller/bench.ts";
+import type { ExperimentBench } from "../../controller/base/bench.ts";
 import { connectClients } from "../../controller/benches/clients/run-clients.ts";
 import { realTime } from "../../controller/benches/time.ts";
 import { checkHistory } from "../../controller/check/check-events.ts";

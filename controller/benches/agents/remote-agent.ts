@@ -5,10 +5,10 @@ import { Socket } from "node:net";
 import { createInterface, type Interface } from "node:readline";
 import { platform } from "../../../device/board/platform.ts";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
-import { BenchFailure, type Sites } from "../../bench.ts";
-import { inTime } from "../../in-time.ts";
-import { UserError } from "../../shell.ts";
-import { capitalized } from "../../words.ts";
+import { BenchFailure, type Sites } from "../../base/bench.ts";
+import { inTime } from "../../base/in-time.ts";
+import { UserError } from "../../base/shell.ts";
+import { capitalized } from "../../base/words.ts";
 import { Channel } from "./channel.ts";
 import {
   type AgentPayload,

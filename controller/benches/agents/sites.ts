@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { Connection } from "../../../device/mqtt/connection.ts";
 import { controllerName, topicsOf } from "../../../device/transport/topics.ts";
 import type { Bench } from "../../../hardware/bench.ts";
-import { BenchFailure, type ExperimentBench, type Sites } from "../../bench.ts";
+import { BenchFailure, type ExperimentBench, type Sites } from "../../base/bench.ts";
 import type { RackAccess } from "../../cluster/access.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";

@@ -1,8 +1,8 @@
 /** What the controller and the agent that runs a board's clients send each other. */
 
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
-import type { BoardAddress, ExperimentWorkload } from "../../bench.ts";
-import type { BenchAction } from "../../bench-action.ts";
+import type { BoardAddress, ExperimentWorkload } from "../../base/bench.ts";
+import type { BenchAction } from "../../base/bench-action.ts";
 import type { CommonSetup } from "../agents/payloads.ts";
 import type { ClientIdentity, ClientNote } from "./create-client.ts";
 

@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { groupBy } from "../../../device/lists.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
-import { BenchFailure, type ExperimentBench, type ExperimentWorkload, type Sites } from "../../bench.ts";
+import { BenchFailure, type ExperimentBench, type ExperimentWorkload, type Sites } from "../../base/bench.ts";
 import { serviceOf } from "../../services/service.ts";
 import { services } from "../../services/services.ts";
 import { bundleAgent, ownModule } from "../agents/bundle.ts";

@@ -3,8 +3,8 @@
 import { createRandom, type Random } from "../../../device/random.ts";
 import type { ClientPlace, ServiceClient } from "../../../sim/services/client.ts";
 import type { ApplicationNote } from "../../../sim/services/coordination/applications/application.ts";
-import type { CallingClient, ExperimentWorkload, PortAccess } from "../../bench.ts";
-import type { BenchAction } from "../../bench-action.ts";
+import type { CallingClient, ExperimentWorkload, PortAccess } from "../../base/bench.ts";
+import type { BenchAction } from "../../base/bench-action.ts";
 import { serviceOf } from "../../services/service.ts";
 import { type ServiceEvent, services } from "../../services/services.ts";
 import type { Time } from "../time.ts";

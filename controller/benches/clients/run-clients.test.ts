@@ -1,8 +1,8 @@
 import { describe, expect, test, vi } from "vitest";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
-import { type BenchClient, BenchFailure, type ExperimentBench } from "../../bench.ts";
+import { type BenchClient, BenchFailure, type ExperimentBench } from "../../base/bench.ts";
+import { readyExperiment, readyExperimentNames } from "../../base/ready.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { readyExperiment, readyExperimentNames } from "../../ready.ts";
 import { realTime } from "../time.ts";
 import { connectClients } from "./run-clients.ts";
 

@@ -2,10 +2,10 @@
 
 import { randomBytes } from "node:crypto";
 import { boardOfClient, boardsFrom } from "../../../sim/services/client.ts";
-import { BenchFailure, type ExperimentBench, type ExperimentWorkload } from "../../bench.ts";
+import { BenchFailure, type ExperimentBench, type ExperimentWorkload } from "../../base/bench.ts";
+import { UserError } from "../../base/shell.ts";
 import { isBesideBoards } from "../../experiment/feasibility/problems.ts";
 import type { Experiment } from "../../experiment/model.ts";
-import { UserError } from "../../shell.ts";
 import { waitUntil } from "../time.ts";
 import { type ClientRecords, ClientsOnBoards } from "./clients-on-boards.ts";
 import { type ClientIdentity, createClient, type RealClient, randomOf } from "./create-client.ts";

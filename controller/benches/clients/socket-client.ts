@@ -6,7 +6,7 @@ import { secureContextOf } from "../../../device/mqtt/connection.ts";
 import { EventQueue } from "../../../sim/kernel/queue.ts";
 import type { ClientEnd } from "../../../sim/network/streams.ts";
 import type { ClientConnection, ClientPlace, ServiceClient } from "../../../sim/services/client.ts";
-import type { PortAccess } from "../../bench.ts";
+import type { PortAccess } from "../../base/bench.ts";
 import { realTime } from "../time.ts";
 
 /** Creates the pure client, with the parts of its place that sockets and timers provide. */

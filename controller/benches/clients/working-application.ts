@@ -6,8 +6,8 @@ import type { ServiceClient } from "../../../sim/services/client.ts";
 import { Application, type ApplicationNote } from "../../../sim/services/coordination/applications/application.ts";
 import type { ApplicationSettings } from "../../../sim/services/coordination/applications/settings.ts";
 import type { RecordEvent } from "../../../sim/services/operation-recorder.ts";
-import type { CallingClient } from "../../bench.ts";
-import type { BenchAction } from "../../bench-action.ts";
+import type { CallingClient } from "../../base/bench.ts";
+import type { BenchAction } from "../../base/bench-action.ts";
 import type { Time } from "../time.ts";
 
 /** The settings of a client. */

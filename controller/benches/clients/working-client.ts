@@ -6,7 +6,7 @@ import type { Random } from "../../../device/random.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { OperationSource } from "../../../sim/cluster/workload.ts";
 import type { ServiceClient } from "../../../sim/services/client.ts";
-import type { BenchClient, ExperimentWorkload } from "../../bench.ts";
+import type { BenchClient, ExperimentWorkload } from "../../base/bench.ts";
 import type { Time } from "../time.ts";
 
 /** The settings of a client. */

@@ -2,8 +2,8 @@
 
 import type { Order } from "../../../device/board/orders.ts";
 import type { JsonObject } from "../../../device/json.ts";
-import type { DiskCondition } from "../../bench-action.ts";
-import { inTime } from "../../in-time.ts";
+import type { DiskCondition } from "../../base/bench-action.ts";
+import { inTime } from "../../base/in-time.ts";
 import { type ProcessSettings, SupervisedProcess } from "./supervised-process.ts";
 
 /** The time limit for the reply to an order: a paused board does not answer. */

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { controllerNode, parseBench } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import { type CableEvent, Cabling } from "./cabling.ts";
 
 const bench = parseBench("boards: 3", "bench.yaml");

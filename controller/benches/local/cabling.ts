@@ -4,7 +4,7 @@ import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import { Topology } from "../../../sim/kernel/topology.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import { Forwarder } from "./forwarder.ts";
 
 /** A path over cables, and its forwarder. */

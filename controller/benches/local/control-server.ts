@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import { platform } from "../../../device/board/platform.ts";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 import { type ControlReply, type ControlRequest, lineBytesMax, parseRequest } from "./control-protocol.ts";
 
 /** The address of the socket of a bench. @throws {UserError} if the path of its temporary folder is too long */

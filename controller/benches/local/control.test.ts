@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
-import { readyBench } from "../../ready.ts";
+import { readyBench } from "../../base/ready.ts";
 import { type Controllable, carryOutRequest } from "./control.ts";
 import { askBench, NoBenchError } from "./control-client.ts";
 import type { ControlRequest } from "./control-protocol.ts";

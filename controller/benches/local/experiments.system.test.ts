@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { builtCommand } from "../../command.fixture.ts";
-import { readyExperimentNames } from "../../ready.ts";
+import { builtCommand } from "../../base/command.fixture.ts";
+import { readyExperimentNames } from "../../base/ready.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
 import { limitConcurrency, runUntilValid } from "../runs.fixture.ts";
 

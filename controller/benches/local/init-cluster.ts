@@ -12,7 +12,7 @@ import { Folder } from "../../../device/board/disk/folder.ts";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 
 /** The boards with which a bench starts. */
 export type ClusterMembers = {

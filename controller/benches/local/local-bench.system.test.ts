@@ -4,9 +4,9 @@ import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
 import type { BoardStatus, StatusEnvelope } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import { readyBench } from "../../base/ready.ts";
 import { ClusterObserver } from "../../cluster/observer.ts";
-import { readyBench } from "../../ready.ts";
 import { type LocalBench, type LocalBenchEvent, startLocalBench } from "./local-bench.ts";
 
 const patience = { timeout: 30_000, interval: 20 };

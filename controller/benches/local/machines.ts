@@ -1,8 +1,8 @@
 /** The boards and brokers of a bench as processes of this computer, on local and netns benches. */
 
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
-import { BenchFailure, type Death, type LocalPlace } from "../../bench.ts";
-import { inTime } from "../../in-time.ts";
+import { BenchFailure, type Death, type LocalPlace } from "../../base/bench.ts";
+import { inTime } from "../../base/in-time.ts";
 import type { MachineOrder, Machines } from "../real-bench.ts";
 import type { AtEnd } from "../start-cleanly.ts";
 import { realTime } from "../time.ts";

@@ -7,10 +7,10 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import { builtProgram } from "../../command.fixture.ts";
+import { builtProgram } from "../../base/command.fixture.ts";
+import { readyBench } from "../../base/ready.ts";
 import { fillKeyFolder } from "../../keys/key-folder.ts";
 import { rosterOf } from "../../keys/roster.ts";
-import { readyBench } from "../../ready.ts";
 import type { AttackName, AttackSettings } from "./attacker.fixture.ts";
 import { type LocalBench, startLocalBench } from "./local-bench.ts";
 

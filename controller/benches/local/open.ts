@@ -3,7 +3,7 @@
 import { withholdLeaseMsMax } from "../../../device/broker/withholding.ts";
 import type { Keys } from "../../../device/mqtt/keys.ts";
 import type { Bench, Cable } from "../../../hardware/bench.ts";
-import type { Death, ExperimentBench } from "../../bench.ts";
+import type { Death, ExperimentBench } from "../../base/bench.ts";
 import type { RackAccess } from "../../cluster/access.ts";
 import { openBrokerCutter } from "../../cutters/broker.ts";
 import { withProtocols } from "../protocol-ports.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../ready.ts";
-import { UserError } from "../../shell.ts";
+import { readyBench } from "../../base/ready.ts";
+import { UserError } from "../../base/shell.ts";
 import { completeGroups, planPartition } from "./partition.ts";
 
 function bench(name: string) {

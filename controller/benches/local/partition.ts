@@ -2,8 +2,8 @@
 
 import { type Bench, cablesToSplit, type NodeName, reachability } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
-import { UserError } from "../../shell.ts";
-import { capitalized } from "../../words.ts";
+import { UserError } from "../../base/shell.ts";
+import { capitalized } from "../../base/words.ts";
 
 /** Boards that can communicate with each other, in the order of the bench. */
 export type Group = readonly NodeName[];

@@ -5,7 +5,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 import { errorCode } from "../../../device/errors.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 
 /** Below the range that operating systems use for outgoing connections, which could otherwise take a reserved port. */
 const reservedPorts = { from: 20_000, below: 32_000 };

@@ -13,7 +13,7 @@ import { makeFolder } from "../../../device/board/disk/folder.ts";
 import { type FolderLock, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import type { Bench, Board, Broker, NodeName } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import { configurePorts, type ServedProtocol } from "../protocol-ports.ts";
 import { writeConfiguration } from "./board-files.ts";
 import { BoardProcess } from "./board-process.ts";

@@ -1,7 +1,7 @@
 /** Finds the programs of boards and brokers. */
 
 import { join } from "node:path";
-import { findBundle } from "../../bundled.ts";
+import { findBundle } from "../../base/bundled.ts";
 
 /** The paths of the programs. A board starts `lua` as a thread, from its own folder. */
 export type Programs = { readonly board: string; readonly lua: string; readonly broker: string };

@@ -8,7 +8,7 @@ import { statSync } from "node:fs";
 import { Server } from "node:net";
 import { join } from "node:path";
 import { controllerNode } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import { Warden } from "../local/warden.ts";
 import { Commands } from "./ip.ts";
 import { sweepNetnsLeftovers, thisRun } from "./leftovers.ts";

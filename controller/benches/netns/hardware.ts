@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import type { NodeName } from "../../../hardware/bench.ts";
-import { BenchFailure, type Death } from "../../bench.ts";
+import { BenchFailure, type Death } from "../../base/bench.ts";
 import { defaultSecurePort, type RackAccess, urlOf } from "../../cluster/access.ts";
 import { createRunKeys } from "../../keys/key-folder.ts";
 import type { Endpoint } from "../local/broker-process.ts";

@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { messageOf } from "../../../device/errors.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import type { Warden } from "../local/warden.ts";
 
 /** Normally a command takes milliseconds. */

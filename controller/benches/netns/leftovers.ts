@@ -5,7 +5,7 @@
 
 import { readdir } from "node:fs/promises";
 import { isAlive, thisProcess } from "../../../device/board/disk/process-identity.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import { Warden } from "../local/warden.ts";
 import { namespaceFolder, namespacePrefix, parseNamespace, type RunId } from "./names.ts";
 

@@ -7,7 +7,7 @@ import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { controllerNode, parseBench } from "../../../hardware/bench.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { readyBench, readyExperiment, readyExperimentNames } from "../../ready.ts";
+import { readyBench, readyExperiment, readyExperimentNames } from "../../base/ready.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
 import { limitConcurrency, runUntilValid } from "../runs.fixture.ts";
 import { netnsLeftovers, sweepNetnsLeftovers } from "./leftovers.ts";

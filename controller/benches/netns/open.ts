@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { cablesPulledByHand, type NodeName } from "../../../hardware/bench.ts";
-import type { ExperimentBench } from "../../bench.ts";
+import type { ExperimentBench } from "../../base/bench.ts";
 import type { RackAccess } from "../../cluster/access.ts";
 import { openBrokerCutter } from "../../cutters/broker.ts";
 import { createHosts } from "../../cutters/hosts/command-host.ts";

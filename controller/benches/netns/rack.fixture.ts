@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Bench, controllerNode, parseBench } from "../../../hardware/bench.ts";
 import type { Delays } from "../../../hardware/model.ts";
-import { builtCommand } from "../../command.fixture.ts";
+import { builtCommand } from "../../base/command.fixture.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { LogFile } from "../local/log-file.ts";
 import { SupervisedProcess } from "../local/supervised-process.ts";

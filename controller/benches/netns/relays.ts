@@ -8,7 +8,7 @@ import { createServer } from "node:net";
 import { fileURLToPath } from "node:url";
 import type { Listener } from "../../../device/board/configuration/enabled-ports.ts";
 import { type Board, controllerNode, type NodeName } from "../../../hardware/bench.ts";
-import type { BoardAddress } from "../../bench.ts";
+import type { BoardAddress } from "../../base/bench.ts";
 import type { BrokerAddress } from "../../cluster/access.ts";
 import { listen } from "../local/ports.ts";
 import type { Warden } from "../local/warden.ts";

@@ -1,7 +1,7 @@
 /** Checks that this computer supports a netns bench, before anything is created. */
 
 import { spawnSync } from "node:child_process";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import { requirePrograms } from "../system-limits.ts";
 
 /**

@@ -7,7 +7,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import { LogFile } from "../local/log-file.ts";
 import { type ProcessChange, SupervisedProcess } from "../local/supervised-process.ts";
 import type { Warden } from "../local/warden.ts";

@@ -8,7 +8,7 @@ import { homedir } from "node:os";
 import { join, relative } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import type { Warden } from "../local/warden.ts";
 import type { AtEnd } from "../start-cleanly.ts";
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import type { CommandResult } from "../../cutters/cutter-context.ts";
 import { quoted } from "../../cutters/hosts/quoted.ts";
 import { LogFile } from "../local/log-file.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { readyBench } from "../../base/ready.ts";
 import { formatPromise } from "../../experiment/file/expectations.ts";
-import { readyBench } from "../../ready.ts";
 import { prepare } from "../../runs/prepare.ts";
 
 function prepared(text: string, kind: "qemu" | "local" = "qemu", bench = "three-boards") {

@@ -6,7 +6,7 @@
 import { randomBytes } from "node:crypto";
 import { connect, type Socket } from "node:net";
 import { messageOf } from "../../../device/errors.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 
 /** A command's exit status, and its standard output and error. */
 export type ShellResult = { readonly status: number; readonly out: string };

@@ -2,7 +2,7 @@
 
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import type { Cabling } from "../local/cabling.ts";
 import type { SupervisedProcess } from "../local/supervised-process.ts";
 import { RackMachines } from "../rack/machines.ts";

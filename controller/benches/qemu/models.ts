@@ -1,7 +1,7 @@
 /** The machines that QEMU emulates, as its command lines. */
 
 import { join } from "node:path";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import { requirePrograms } from "../system-limits.ts";
 
 /** The files in a board's folder. QEMU emulates no firmware, so it needs the last three outside the card. */

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { messageOf } from "../../../device/errors.ts";
-import { BenchFailure } from "../../bench.ts";
-import { inTime } from "../../in-time.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import { inTime } from "../../base/in-time.ts";
 
 /** QEMU normally answers immediately. */
 const answerMsMax = 10_000;

@@ -4,8 +4,8 @@
  */
 
 import { type Bench, controllerNode, reachability } from "../../../hardware/bench.ts";
-import type { BrokerOutage } from "../../bench.ts";
-import type { BenchAction } from "../../bench-action.ts";
+import type { BrokerOutage } from "../../base/bench.ts";
+import type { BenchAction } from "../../base/bench-action.ts";
 
 /** A connection ends at most this long after the broker's last answer: 1.5 times the keep-alive, and some delay. */
 const detectedWithinUs = 2_500_000;

@@ -2,7 +2,7 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import type { Bench } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import type { Cutters } from "../../cutters/leases/cutters.ts";

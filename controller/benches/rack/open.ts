@@ -2,15 +2,15 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import type { Bench } from "../../../hardware/bench.ts";
-import type { ExperimentBench } from "../../bench.ts";
-import { BenchFailure } from "../../bench.ts";
+import type { ExperimentBench } from "../../base/bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import { adrift } from "../../base/invocation.ts";
+import { listed } from "../../base/words.ts";
 import { rackAccess } from "../../cluster/access.ts";
 import type { ClusterObserver } from "../../cluster/observer.ts";
 import { openBrokerCutter } from "../../cutters/broker.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
-import { adrift } from "../../invocation.ts";
-import { listed } from "../../words.ts";
 import { rackSites } from "../agents/sites.ts";
 import { Circuits } from "../circuits.ts";
 import { type BenchSettings, connectCluster, createRealBench } from "../real-bench.ts";

@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Bench } from "../../../hardware/bench.ts";
-import { BenchFailure, type BoardAddress } from "../../bench.ts";
-import { adrift } from "../../invocation.ts";
+import { BenchFailure, type BoardAddress } from "../../base/bench.ts";
+import { adrift } from "../../base/invocation.ts";
 import { type NeededProtocols, type ServedProtocol, servedProtocols, withProtocols } from "../protocol-ports.ts";
 
 /** Checks that the bench's file enables what a run needs. @throws {BenchFailure} with what to write there */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import type { KeyValueOperation } from "../../../device/client/key-value-call.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import type { BenchClient } from "../../bench.ts";
+import type { BenchClient } from "../../base/bench.ts";
 import { rackAccess, urlOf } from "../../cluster/access.ts";
 import type { CommandHost, CommandResult } from "../../cutters/cutter-context.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";

@@ -3,7 +3,7 @@
  * are deleted at its end.
  */
 
-import type { BenchClient, ExperimentBench, ExperimentWorkload } from "../../bench.ts";
+import type { BenchClient, ExperimentBench, ExperimentWorkload } from "../../base/bench.ts";
 
 /** Adds the prefix to keys, and deletes them. */
 export class RunKeys {

@@ -2,11 +2,11 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
-import type { BenchAction } from "../../bench-action.ts";
+import type { BenchAction } from "../../base/bench-action.ts";
+import { listed } from "../../base/words.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { ClusterObserver } from "../../cluster/observer.ts";
 import { retry } from "../../cutters/deadline.ts";
-import { listed } from "../../words.ts";
 
 /** The leader accepts a change only when the previous one is complete, and a new voter must first get the log. */
 const restoreMsMax = 20_000;

@@ -5,7 +5,7 @@
 
 import { isDeeperThan, isObject, type Json } from "../../../device/json.ts";
 import { printable } from "../../../device/printable.ts";
-import { shortened } from "../../words.ts";
+import { shortened } from "../../base/words.ts";
 import { largeNumberIn } from "./large-number.ts";
 import { isOnLog } from "./log-operations.ts";
 import { isTerms, type Terms } from "./terms.ts";

@@ -1,6 +1,6 @@
 /** The verdict on transactions, for `adrift test` and `adrift check`. */
 
-import { count, listed } from "../../words.ts";
+import { count, listed } from "../../base/words.ts";
 import type { VerdictName } from "../check.ts";
 import { keyOf } from "../workloads/calls.ts";
 import { anomalyOfCycle } from "./cycles.ts";

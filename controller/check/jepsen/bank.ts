@@ -1,6 +1,6 @@
 /** Jepsen's model `bank`: transfers keep the total, so every read of all accounts has the same sum. */
 
-import { count } from "../../words.ts";
+import { count } from "../../base/words.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
 import type { Finding, Model, ModelOptions } from "./model.ts";
 import { answeredReads, neverRead } from "./reads.ts";

@@ -1,7 +1,7 @@
 /** Chooses the model and the consistency models of a check. What we cannot check is refused by its name. */
 
 import type { Json } from "../../../device/json.ts";
-import { listed } from "../../words.ts";
+import { listed } from "../../base/words.ts";
 import { show } from "../history/history.ts";
 import type { JepsenOperation } from "./event.ts";
 import type { Model } from "./model.ts";

@@ -1,6 +1,6 @@
 /** Jepsen's model `counter`: each read counts the adds that were acknowledged before it, and at most those that had begun. */
 
-import { count } from "../../words.ts";
+import { count } from "../../base/words.ts";
 import { counterBounds } from "../linearizability/counter-bounds.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
 import type { Finding, Model } from "./model.ts";

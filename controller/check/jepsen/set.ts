@@ -1,6 +1,6 @@
 /** Jepsen's model `set`: the last read has all acknowledged elements, and only those that a client tried to add. */
 
-import { count } from "../../words.ts";
+import { count } from "../../base/words.ts";
 import { type Call, keyOf } from "../workloads/calls.ts";
 import { checkSet } from "../workloads/sets.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";

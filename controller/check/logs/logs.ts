@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../../device/lists.ts";
 import { printable } from "../../../device/printable.ts";
-import { count, grouped, seconds } from "../../words.ts";
+import { count, grouped, seconds } from "../../base/words.ts";
 import { type CheckOptions, type CheckResult, judge, type Verdict } from "../check.ts";
 import { diagramOf } from "../explain.ts";
 import { show, showName } from "../history/history.ts";

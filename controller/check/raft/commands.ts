@@ -3,7 +3,7 @@
 import { errorCodes } from "../../../device/node/message.ts";
 import type { ReportedEntry } from "../../../device/node/raft-reports.ts";
 import { printable } from "../../../device/printable.ts";
-import { shortened } from "../../words.ts";
+import { shortened } from "../../base/words.ts";
 import type { Call } from "../workloads/calls.ts";
 
 type Command = ReportedEntry["command"];

@@ -1,6 +1,6 @@
 /** Checks the committed entries, once all reports are known. */
 
-import { listed } from "../../words.ts";
+import { listed } from "../../base/words.ts";
 import { mayBeUnreported, mayPrecede, type Reports } from "./boots.ts";
 import { type Commit, entryText, type Holding, type Logs, type Suspicion } from "./logs.ts";
 import { rules } from "./rules.ts";

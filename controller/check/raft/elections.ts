@@ -1,6 +1,6 @@
 /** Checks terms, votes and leaders. */
 
-import { listed } from "../../words.ts";
+import { listed } from "../../base/words.ts";
 import { type Boot, mayBeUnreported, mayPrecede, type Reports, type Step } from "./boots.ts";
 import { type Entry, entryText, type Logs } from "./logs.ts";
 import { rules } from "./rules.ts";

@@ -2,7 +2,7 @@
 
 import type { Json } from "../../../device/json.ts";
 import { isEqual } from "../../../device/machine/json-equal.ts";
-import type { Sentence } from "../../failure-explanation.ts";
+import type { Sentence } from "../../base/failure-explanation.ts";
 import { showName } from "../history/history.ts";
 import { isPair, type Operation } from "../history/operations.ts";
 import { endUsOf, toldBefore, valueText } from "./words.ts";

@@ -1,8 +1,8 @@
 /** Operations in the words of an explanation. */
 
 import type { Json } from "../../../device/json.ts";
-import type { Sentence } from "../../failure-explanation.ts";
-import { count, seconds } from "../../words.ts";
+import type { Sentence } from "../../base/failure-explanation.ts";
+import { count, seconds } from "../../base/words.ts";
 import { describe } from "../explain.ts";
 import { show, showName } from "../history/history.ts";
 import { isRecordList, pollIn } from "../history/log-operations.ts";

@@ -1,7 +1,7 @@
 /** Explains the wrong answer of an invalid history: what the client received, and why that is impossible. */
 
-import type { FailureExplanation, Sentence } from "../../failure-explanation.ts";
-import { count, listed, seconds } from "../../words.ts";
+import type { FailureExplanation, Sentence } from "../../base/failure-explanation.ts";
+import { count, listed, seconds } from "../../base/words.ts";
 import type { Verdict } from "../check.ts";
 import { findMiscounts } from "../exactly-once.ts";
 import { describeTogether, lastAnswerOf } from "../explain.ts";

@@ -2,13 +2,13 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterAll, describe, expect, it } from "vitest";
+import { createTestShell } from "../../base/shell.fixture.ts";
+import type { Shell, Stream } from "../../base/shell.ts";
 import type { FromWorker } from "../../page/worker/protocol.ts";
 import { Runs } from "../../page/worker/runs.ts";
 import { wholeParts } from "../../page/worker/whole-parts.ts";
 import { openedRunOf } from "../../runs/opened-run.ts";
 import { readRunFolder } from "../../runs/run-folder.ts";
-import { createTestShell } from "../../shell.fixture.ts";
-import type { Shell, Stream } from "../../shell.ts";
 import { runCampaign } from "./campaign.ts";
 import { keepSeed } from "./keep.ts";
 

@@ -3,14 +3,14 @@
 import { relative } from "node:path";
 import type { Replication } from "../../../hardware/model.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
+import { adrift } from "../../base/invocation.ts";
+import { createProgressBar } from "../../base/progress.ts";
+import type { Shell } from "../../base/shell.ts";
 import type { SeedSummary, ShrunkFailure } from "../../fuzz/jobs.ts";
 import { WorkerPool } from "../../fuzz/pool.ts";
 import { cheapSeedsFirst, replicationOfMutant, replicationOfSeed } from "../../fuzz/seed.ts";
 import type { Failure } from "../../fuzz/seed-run.ts";
 import { Tally } from "../../fuzz/totals.ts";
-import { adrift } from "../../invocation.ts";
-import { createProgressBar } from "../../progress.ts";
-import type { Shell } from "../../shell.ts";
 import { keepSeed } from "./keep.ts";
 import { isWorthMeasuring, measureStrength } from "./strength.ts";
 import type { Campaign, FailureReport } from "./text.ts";

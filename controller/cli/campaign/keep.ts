@@ -6,21 +6,21 @@ import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
 import { concludeRun } from "../../analysis/conclude.ts";
+import { adrift } from "../../base/invocation.ts";
+import { readyBench } from "../../base/ready.ts";
+import type { Shell } from "../../base/shell.ts";
 import { formatExperiment } from "../../experiment/file/format.ts";
 import type { RunSource } from "../../experiment/run-result.ts";
 import { failingSchedule } from "../../fuzz/hostile-seed.ts";
 import { keptScenario } from "../../fuzz/kept-run.ts";
 import { isHostileSeed } from "../../fuzz/seed.ts";
 import { runSeed, settingsOfSeed } from "../../fuzz/seed-run.ts";
-import { adrift } from "../../invocation.ts";
-import { readyBench } from "../../ready.ts";
 import { writtenExperiment } from "../../runs/drawn-run.ts";
 import { keepRun, openRunFolder } from "../../runs/keep.ts";
 import { keepSchedule } from "../../runs/keep-schedule.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
 import { withBrokenRule } from "../../runs/simulated.ts";
 import { services } from "../../services/services.ts";
-import type { Shell } from "../../shell.ts";
 
 /** Repeats the run of a seed and stores it. Returns the folder, or `null` if it cannot be stored. */
 export async function keepSeed(

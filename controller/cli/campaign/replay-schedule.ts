@@ -2,10 +2,10 @@
 
 import { transcribe } from "../../../sim/hostile/transcript.ts";
 import { lawful } from "../../../sim/laws.ts";
+import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
+import { count } from "../../base/words.ts";
 import { Comparison } from "../../runs/comparison.ts";
 import { type StoredSchedule, scheduleFiles } from "../../runs/keep-schedule.ts";
-import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
-import { count } from "../../words.ts";
 import { findMutant } from "../mutant.ts";
 import { comparisonWord, differenceText } from "../replay-text.ts";
 

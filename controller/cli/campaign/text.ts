@@ -2,14 +2,14 @@
 
 import type { Replication } from "../../../hardware/model.ts";
 import { situations as allSituations } from "../../../sim/checks/situations.ts";
-import { commandText } from "../../command-text.ts";
+import { commandText } from "../../base/command-text.ts";
+import { adrift } from "../../base/invocation.ts";
+import { capitalized, count, grouped } from "../../base/words.ts";
 import { isHostileSeed } from "../../fuzz/seed.ts";
 import type { Failure } from "../../fuzz/seed-run.ts";
 import type { Totals } from "../../fuzz/totals.ts";
-import { adrift } from "../../invocation.ts";
 import type { Paint } from "../../report/paint.ts";
 import { outcomesText, wrapped } from "../../report/text.ts";
-import { capitalized, count, grouped } from "../../words.ts";
 import type { Strength } from "./strength.ts";
 
 /** The result of a campaign. */

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { builtCommand } from "../../command.fixture.ts";
-import { rooms } from "../../compile.mjs";
+import { builtCommand } from "../../base/command.fixture.ts";
+import { rooms } from "../../base/compile.mjs";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 

@@ -6,8 +6,8 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
-import { terminal } from "../../terminal.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
+import { terminal } from "../../base/terminal.ts";
 
 /** Unlike file system notifications, polling also follows editors that replace a file, and never stops silently. */
 const pollEveryMs = 200;

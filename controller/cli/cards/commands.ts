@@ -1,7 +1,7 @@
 /** The commands that prepare a rack's hardware: the boards' cards, and the microcontroller of relays. */
 
 import type { Command } from "commander";
-import type { Shell } from "../../shell.ts";
+import type { Shell } from "../../base/shell.ts";
 import { namesOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { FlashOptions } from "./flash-plan.ts";

@@ -7,7 +7,9 @@ import { readTextFile } from "../../../device/board/text-file.ts";
 import { printableLines } from "../../../device/printable.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
-import { adrift } from "../../invocation.ts";
+import { adrift } from "../../base/invocation.ts";
+import { UserError } from "../../base/shell.ts";
+import { capitalized } from "../../base/words.ts";
 import { checkAddresses } from "../../setup/cards/addresses.ts";
 import { type BoardCard, boardCard } from "../../setup/cards/board-card.ts";
 import { refuseWithoutNode } from "../../setup/cards/board-files.ts";
@@ -16,8 +18,6 @@ import { type Drive, type DriveList, refusalOf } from "../../setup/cards/drives.
 import { type ImageFile, openImage } from "../../setup/cards/image-file.ts";
 import { type NodeArchive, readNodeArchive } from "../../setup/cards/node-archive.ts";
 import { checkOutFile } from "../../setup/cards/out-file.ts";
-import { UserError } from "../../shell.ts";
-import { capitalized } from "../../words.ts";
 import { findBench, unreadable } from "../files.ts";
 
 /** The options of `adrift flash`. */

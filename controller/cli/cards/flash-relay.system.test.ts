@@ -5,10 +5,10 @@ import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
+import { type Ended, runInShell } from "../../base/shell.fixture.ts";
+import { exitStatus, UserError } from "../../base/shell.ts";
 import { SimavrBoard, simavrParts } from "../../cutters/relay/avr-board.fixture.ts";
 import { relayHex } from "../../cutters/relay/relay-firmware.fixture.ts";
-import { type Ended, runInShell } from "../../shell.fixture.ts";
-import { exitStatus, UserError } from "../../shell.ts";
 import { type FlashRelayOptions, flashRelay } from "./flash-relay.ts";
 
 describe("adrift flash relay, with a fake avrdude", () => {

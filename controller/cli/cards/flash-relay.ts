@@ -5,9 +5,9 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import * as z from "zod";
-import { commandText } from "../../command-text.ts";
+import { commandText } from "../../base/command-text.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { CutterFailure, type CutterIdentity } from "../../cutters/cutter.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { readAnswer } from "../answer.ts";
 
 /** The JSON document. `identity` is `null` if nothing was written. */

@@ -4,6 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { readBoardConfiguration } from "../../../device/board/configuration/read-configuration.ts";
+import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 import type { Drive } from "../../setup/cards/drives.ts";
 import {
   cloudInitFiles,
@@ -12,7 +13,6 @@ import {
   skipsCards,
   textOn,
 } from "../../setup/cards/stock-card.fixture.ts";
-import { createTestShell, type TestShell } from "../../shell.fixture.ts";
 import { planFlash } from "./flash-plan.ts";
 
 const benchText = `name: lab

@@ -10,8 +10,8 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 import { imageBytes, partitionTable } from "../../setup/cards/stock-card.fixture.ts";
-import { createTestShell, type TestShell } from "../../shell.fixture.ts";
 
 const benchText = `name: lab
 boards:

@@ -3,16 +3,16 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { controllerName } from "../../../device/transport/topics.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import { createProgressBar } from "../../base/progress.ts";
+import { type ExitStatus, exitStatus, type Interruption, type Shell, UserError } from "../../base/shell.ts";
 import { findPrograms } from "../../benches/local/programs.ts";
 import { recordSshLogin, sshKeyOf } from "../../keys/ssh-logins.ts";
-import { createProgressBar } from "../../progress.ts";
 import { boardFiles, type CardSettings } from "../../setup/cards/board-files.ts";
 import { type DriveList, describeDrive, gigabytes, listDrives } from "../../setup/cards/drives.ts";
 import { titles, userOf } from "../../setup/cards/first-boot.ts";
 import { openDrive, openImageFile, type Target } from "../../setup/cards/target.ts";
 import { addFilesToCards, type Card, type CardResult, writeCards } from "../../setup/cards/write-card.ts";
-import { type ExitStatus, exitStatus, type Interruption, type Shell, UserError } from "../../shell.ts";
 import { readAnswer } from "../answer.ts";
 import { type Destination, type FlashOptions, type FlashPlan, planFlash } from "./flash-plan.ts";
 

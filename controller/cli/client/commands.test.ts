@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
 import { startStandIns } from "../../../test/client/stand-in.fixture.ts";
-import { createTestShell, type TestShell } from "../../shell.fixture.ts";
+import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 
 usePatientClock();
 

@@ -1,7 +1,7 @@
 /** The commands for a running cluster: operations on keys, and the status of its boards. */
 
 import { Argument, type Command, Option } from "commander";
-import type { Shell } from "../../shell.ts";
+import type { Shell } from "../../base/shell.ts";
 import { repeatedOption, wholeOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { HoldOptions } from "./hold.ts";

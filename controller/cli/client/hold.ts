@@ -8,8 +8,8 @@ import {
   DefiniteError,
   type Lock,
 } from "../../../device/mqtt/client.ts";
-import { BenchFailure } from "../../bench.ts";
-import { exitStatus, type Shell } from "../../shell.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import { exitStatus, type Shell } from "../../base/shell.ts";
 import { findCluster, withClient } from "./find-cluster.ts";
 import { spawnGuarded } from "./guarded-command.ts";
 import { type ClientOptions, fenceText } from "./options.ts";

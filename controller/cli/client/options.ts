@@ -3,7 +3,7 @@
 import { InvalidArgumentError } from "commander";
 import type { Fence } from "../../../device/mqtt/client.ts";
 import { parseDurationUs } from "../../../sim/kernel/duration.ts";
-import { adrift } from "../../invocation.ts";
+import { adrift } from "../../base/invocation.ts";
 import { invalidValue, unambiguous } from "../options.ts";
 
 /** The values of these options. */

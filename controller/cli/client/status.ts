@@ -1,11 +1,11 @@
 /** `adrift status`: prints the status of the boards of a running cluster. */
 
 import { setTimeout as pause } from "node:timers/promises";
+import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import type { RunningCluster } from "../../cluster/access.ts";
 import { type BoardRow, BoardTable } from "../../cluster/board-table.ts";
 import { mixedReplication } from "../../cluster/replication.ts";
 import { painter } from "../../report/paint.ts";
-import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
 import { isLeading, spaceOf, tableOf } from "./board-text.ts";
 import { findCluster, withClient } from "./find-cluster.ts";
 import type { ClientOptions } from "./options.ts";

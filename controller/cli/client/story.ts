@@ -2,8 +2,8 @@
  * What happens to a running cluster, in sentences, as it happens: pulled cables, lost and elected leaders, waiting clients.
  */
 
+import { seconds } from "../../base/words.ts";
 import type { BoardRow, BoardTable } from "../../cluster/board-table.ts";
-import { seconds } from "../../words.ts";
 
 /** A link that went up or down: where it was observed, and whether a program had cut it. */
 export type LinkChange = {

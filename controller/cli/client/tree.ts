@@ -3,10 +3,10 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { ChangesLostError, DefiniteError, type TreeChange } from "../../../device/mqtt/client.ts";
 import { printable } from "../../../device/printable.ts";
-import { BenchFailure } from "../../bench.ts";
-import { adrift } from "../../invocation.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
-import { asData } from "../../terminal.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import { adrift } from "../../base/invocation.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
+import { asData } from "../../base/terminal.ts";
 import { findCluster, withClient } from "./find-cluster.ts";
 import { execute, outcomeStatus } from "./operate.ts";
 import type { ClientOptions } from "./options.ts";

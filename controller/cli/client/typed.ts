@@ -2,8 +2,8 @@
 
 import type { Json } from "../../../device/json.ts";
 import { thousandsDoubtOfValue } from "../../../device/spelling/thousands.ts";
+import { UserError } from "../../base/shell.ts";
 import { largeNumberIn } from "../../check/history/large-number.ts";
-import { UserError } from "../../shell.ts";
 
 /**
  * Parses a value: JSON, or the text itself if it is not JSON or `isText` is set.

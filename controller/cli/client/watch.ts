@@ -2,8 +2,8 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { ReadStream } from "node:tty";
+import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { BoardTable } from "../../cluster/board-table.ts";
-import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
 import { changesInWords, type Display, jsonLines, liveTable } from "./display.ts";
 import { findCluster, withClient } from "./find-cluster.ts";
 import { type Observers, startObservers } from "./observers.ts";

@@ -1,7 +1,7 @@
 /** The command that creates a bench's folder. */
 
 import type { Command } from "commander";
-import type { Shell } from "../../shell.ts";
+import type { Shell } from "../../base/shell.ts";
 import { wholeNumber } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { InitOptions } from "./init.ts";

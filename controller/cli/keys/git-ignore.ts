@@ -3,8 +3,8 @@
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { errorCode } from "../../../device/errors.ts";
-import { UserError } from "../../shell.ts";
-import { createFile } from "../../whole-file.ts";
+import { UserError } from "../../base/shell.ts";
+import { createFile } from "../../base/whole-file.ts";
 
 const privateFolders = ["keys/", "runs/", ".adrift/"];
 

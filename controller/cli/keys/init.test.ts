@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createTestShell, type TestShell } from "../../shell.fixture.ts";
+import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 
 let shell: TestShell;
 beforeEach(() => {

@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { createTestShell } from "../../base/shell.fixture.ts";
 import { readLabs } from "../../labs/lab-folders.ts";
-import { createTestShell } from "../../shell.fixture.ts";
 
 const { folder, adrift, remove } = createTestShell();
 afterAll(remove);

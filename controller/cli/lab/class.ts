@@ -3,6 +3,7 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { printable } from "../../../device/printable.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { bundle } from "../../labs/bundle.ts";
 import type { Trials } from "../../labs/grade.ts";
 import { Judge } from "../../labs/judge/judge.ts";
@@ -11,7 +12,6 @@ import { readLabs } from "../../labs/lab-folders.ts";
 import { gradeStages, type Result } from "../../labs/session.ts";
 import { labsFolderName, Workspace } from "../../labs/workspace.ts";
 import { painter } from "../../report/paint.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { gradeCommand, type LabCommand, silentFollower } from "./command-session.ts";
 
 /** The limits on the larger random cases, per lab and learner. */

@@ -4,9 +4,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
+import { createTestShell } from "../../base/shell.fixture.ts";
 import { findLab } from "../../labs/lab-folders.ts";
 import { readProgram } from "../../labs/lab-programs.ts";
-import { createTestShell } from "../../shell.fixture.ts";
 
 const { folder, adrift, remove } = createTestShell();
 const lab = findLab("19");

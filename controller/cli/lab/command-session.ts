@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join, sep } from "node:path";
-import { failureOf, stageSettings } from "../../benches/programs/stages/in-process.ts";
+import { type Shell, UserError } from "../../base/shell.ts";
 import { stageOf, stageOutcome } from "../../labs/checks/raft.ts";
 import type { CheckName } from "../../labs/checks.ts";
 import type { LabFailure } from "../../labs/grade.ts";
@@ -11,9 +11,9 @@ import type { Lab } from "../../labs/lab.ts";
 import type { Mistake } from "../../labs/learner.ts";
 import { type Follower, gradeStages, progressAfter, type Result, type Session } from "../../labs/session.ts";
 import type { Workspace } from "../../labs/workspace.ts";
+import { failureOf, stageSettings } from "../../programs/stages/in-process.ts";
 import type { ReportedTrial } from "../../report/trial/trial-figures.ts";
 import { runTrials } from "../../runs/trials.ts";
-import { type Shell, UserError } from "../../shell.ts";
 import { findCommand } from "../trial/find-program.ts";
 
 /** A learner's program, as a command that runs in `folder`. */

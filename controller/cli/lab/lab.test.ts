@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "vitest";
-import { createTestShell } from "../../shell.fixture.ts";
+import { createTestShell } from "../../base/shell.fixture.ts";
 
 const { adrift, remove } = createTestShell();
 afterAll(remove);

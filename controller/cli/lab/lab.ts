@@ -2,7 +2,8 @@
 
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { adrift } from "../../invocation.ts";
+import { adrift } from "../../base/invocation.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { Judge } from "../../labs/judge/judge.ts";
 import type { Lab } from "../../labs/lab.ts";
 import { findLab, readLabs } from "../../labs/lab-folders.ts";
@@ -11,7 +12,6 @@ import { runLoop } from "../../labs/loop.ts";
 import { LabSession, type Result, type Session } from "../../labs/session.ts";
 import { labsFolderName, Workspace } from "../../labs/workspace.ts";
 import { painter } from "../../report/paint.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { openBrowser } from "../browser.ts";
 import { gradeClass } from "./class.ts";
 import { CommandSession, silentFollower } from "./command-session.ts";

@@ -1,12 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { createTestShell } from "../../base/shell.fixture.ts";
 import { allChecks } from "../../labs/checks.ts";
 import { grade } from "../../labs/grade.ts";
 import { findLab } from "../../labs/lab-folders.ts";
 import { Workspace } from "../../labs/workspace.ts";
 import { storeStandInRun } from "../../runs/stand-in-run.fixture.ts";
-import { createTestShell } from "../../shell.fixture.ts";
 import { createRunWatch } from "./second-run.ts";
 
 const shell = createTestShell();

@@ -6,13 +6,13 @@ import { parseBench } from "../../../hardware/bench.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
 import { concludeRun } from "../../analysis/conclude.ts";
+import { UserError } from "../../base/shell.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import type { RunEvent } from "../../experiment/run-result.ts";
 import { gapOf } from "../../labs/gap.ts";
 import type { Workspace } from "../../labs/workspace.ts";
 import { findRunFolder, parseLines, readRunFolder, runFiles } from "../../runs/run-folder.ts";
 import { services } from "../../services/services.ts";
-import { UserError } from "../../shell.ts";
 import { findRealRuns } from "./real-runs.ts";
 
 /**

@@ -2,13 +2,13 @@
 
 import { join, relative, resolve } from "node:path";
 import { printable } from "../../../device/printable.ts";
-import { commandText } from "../../command-text.ts";
-import { adrift } from "../../invocation.ts";
+import { commandText } from "../../base/command-text.ts";
+import { adrift } from "../../base/invocation.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import type { LabFailure } from "../../labs/grade.ts";
 import type { Lab } from "../../labs/lab.ts";
 import type { Workspace } from "../../labs/workspace.ts";
 import { findRunFolder } from "../../runs/run-folder.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import type { StageCase } from "../../workload/stages/schedule.ts";
 
 /** Executes a command line of Adrift. */

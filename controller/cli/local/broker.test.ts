@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { freePort } from "../../../device/mqtt/free-port.fixture.ts";
-import { createTestShell, type TestShell } from "../../shell.fixture.ts";
+import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 
 let shell: TestShell;
 

@@ -8,8 +8,8 @@ import { mosquittoFiles } from "../../../device/broker/mosquitto.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { printable } from "../../../device/printable.ts";
 import { type Bench, type Broker, parseBench } from "../../../hardware/bench.ts";
-import { commandText } from "../../command-text.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
+import { commandText } from "../../base/command-text.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { findBenchHere, unwritable } from "../files.ts";
 import { untilInterrupted } from "../interruption.ts";
 

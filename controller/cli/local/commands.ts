@@ -1,7 +1,7 @@
 /** The commands that run boards and brokers on this machine, and cut cables between them. */
 
 import { type Command, Option } from "commander";
-import type { Shell } from "../../shell.ts";
+import type { Shell } from "../../base/shell.ts";
 import {
   benchHere,
   folderOption,

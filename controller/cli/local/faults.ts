@@ -1,13 +1,13 @@
 /** `adrift cut`, `adrift heal`, `adrift partition`: manual faults on the bench that `adrift up` runs in this folder. */
 
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
+import { adrift } from "../../base/invocation.ts";
+import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
+import { listed } from "../../base/words.ts";
 import type { BenchState, ControlResult } from "../../benches/local/control-protocol.ts";
 import { defaultLedgerFolder } from "../../cutters/leases/ledger.ts";
 import { personAt } from "../../cutters/person.ts";
 import { parseGroups } from "../../experiment/file/target.ts";
-import { adrift } from "../../invocation.ts";
-import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
-import { listed } from "../../words.ts";
 import { askRunning, findRunning } from "./up-file.ts";
 
 type JsonOption = { readonly json?: true };

@@ -5,10 +5,10 @@ import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
+import type { Stream } from "../../base/shell.ts";
+import { listed } from "../../base/words.ts";
 import type { LocalBenchEvent } from "../../benches/local/local-bench.ts";
 import { type Colour, painter } from "../../report/paint.ts";
-import type { Stream } from "../../shell.ts";
-import { listed } from "../../words.ts";
 
 type Line = { readonly colour: Colour; readonly text: string; readonly details?: readonly string[] };
 

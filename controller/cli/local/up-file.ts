@@ -4,11 +4,11 @@ import { mkdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { errorCode, messageOf } from "../../../device/errors.ts";
 import { Fields, parseObject } from "../../../device/transport/fields.ts";
+import { adrift } from "../../base/invocation.ts";
+import { UserError } from "../../base/shell.ts";
+import { createFile } from "../../base/whole-file.ts";
 import { askBench, NoBenchError } from "../../benches/local/control-client.ts";
 import type { ControlReply, ControlRequest } from "../../benches/local/control-protocol.ts";
-import { adrift } from "../../invocation.ts";
-import { UserError } from "../../shell.ts";
-import { createFile } from "../../whole-file.ts";
 
 /** The running process, its brokers and its control socket. */
 export type UpFile = {

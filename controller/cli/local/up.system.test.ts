@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
+import { builtCommand } from "../../base/command.fixture.ts";
 import { askBench } from "../../benches/local/control-client.ts";
 import { reservePort } from "../../benches/local/ports.ts";
-import { builtCommand } from "../../command.fixture.ts";
 import { readUpFile, type UpFile, upFilePath, type WrittenUpFile } from "./up-file.ts";
 
 const command = await builtCommand();

@@ -1,8 +1,8 @@
 /** The command that plans cuts without making them. */
 
 import type { Command } from "commander";
-import { adrift } from "../../invocation.ts";
-import type { Shell } from "../../shell.ts";
+import { adrift } from "../../base/invocation.ts";
+import type { Shell } from "../../base/shell.ts";
 import { benchHere } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { PlanOptions } from "./plan.ts";

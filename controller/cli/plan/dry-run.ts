@@ -1,7 +1,9 @@
 /** `adrift run --dry-run`: prints what each fault of an experiment would do to a bench, without doing it. */
 
 import type { Bench, Board } from "../../../hardware/bench.ts";
-import type { BenchKind } from "../../bench.ts";
+import type { BenchKind } from "../../base/bench.ts";
+import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
+import { capitalized, listed, seconds } from "../../base/words.ts";
 import { limitations, problems } from "../../experiment/feasibility/problems.ts";
 import { type RehearsedCase, type RehearsedFault, rehearse } from "../../experiment/feasibility/rehearse.ts";
 import { formatTarget } from "../../experiment/file/target.ts";
@@ -10,8 +12,6 @@ import { painter } from "../../report/paint.ts";
 import { wrapped } from "../../report/text.ts";
 import type { Prepared } from "../../runs/prepare.ts";
 import { isRoleName, roles } from "../../services/services.ts";
-import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
-import { capitalized, listed, seconds } from "../../words.ts";
 import { impossibleLines, stepLines, type TextOptions } from "./plan-text.ts";
 
 /** Prints what each fault would cut. Fails if a fault is impossible for any board that its target may select. */

@@ -2,13 +2,13 @@
 
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
+import { adrift } from "../../base/invocation.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
+import { capitalized } from "../../base/words.ts";
 import { completeGroups } from "../../benches/local/partition.ts";
 import { parseGroups, parseNames } from "../../experiment/file/target.ts";
-import { adrift } from "../../invocation.ts";
 import { type Plan, plan, type Wish } from "../../planner/plan.ts";
 import { painter } from "../../report/paint.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
-import { capitalized } from "../../words.ts";
 import { chooseBench, findBenchHere } from "../files.ts";
 import { planText } from "./plan-text.ts";
 

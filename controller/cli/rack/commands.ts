@@ -1,7 +1,7 @@
 /** The commands for the boards of a rack. */
 
 import { type Command, Option } from "commander";
-import type { Shell } from "../../shell.ts";
+import type { Shell } from "../../base/shell.ts";
 import { addOptions as addClientOptions } from "../client/commands.ts";
 import { durationOption } from "../client/options.ts";
 import { nameOption, namesOption } from "../options.ts";

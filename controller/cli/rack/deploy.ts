@@ -4,7 +4,8 @@ import { dirname, resolve } from "node:path";
 import { ConnectError } from "../../../device/mqtt/client.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import type { Replication } from "../../../hardware/model.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { findPrograms } from "../../benches/local/programs.ts";
 import { type RackAccess, rackAccess } from "../../cluster/access.ts";
 import { type BoardStatuses, leaderOf } from "../../cluster/agreement.ts";
@@ -15,7 +16,6 @@ import { BoardProgram } from "../../setup/deploy/board-program.ts";
 import { type BoardOutcome, deploy, switchReplication } from "../../setup/deploy/deploy.ts";
 import { inOrder, isLeader, whyNotWithout } from "../../setup/deploy/order.ts";
 import { type Program, readProgram } from "../../setup/deploy/program.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
 import { readAnswer } from "../answer.ts";
 import { findBench } from "../files.ts";
 

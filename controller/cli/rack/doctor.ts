@@ -3,6 +3,9 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { type Bench, parseBench, YamlFileError } from "../../../hardware/bench.ts";
+import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
+import { version } from "../../base/version.ts";
+import { count, listed } from "../../base/words.ts";
 import { defaultLedgerFolder } from "../../cutters/leases/ledger.ts";
 import { painter } from "../../report/paint.ts";
 import { machineChecks, type RackChecks, rackChecks } from "../../setup/doctor/checkup.ts";
@@ -10,9 +13,6 @@ import { type Check, examine } from "../../setup/doctor/examine.ts";
 import { ok, wrong } from "../../setup/doctor/finding.ts";
 import { trialCuts } from "../../setup/doctor/switch-power.ts";
 import { doctorText, tallyOf } from "../../setup/doctor/text.ts";
-import { type ExitStatus, exitStatus, type Shell } from "../../shell.ts";
-import { version } from "../../version.ts";
-import { count, listed } from "../../words.ts";
 import { chooseBench, findBench } from "../files.ts";
 
 /** The options of `adrift doctor`. */

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
 import { startStandIns } from "../../../test/client/stand-in.fixture.ts";
-import { createTestShell, type TestShell } from "../../shell.fixture.ts";
+import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 
 usePatientClock();
 

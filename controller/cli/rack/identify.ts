@@ -2,10 +2,10 @@
 
 import { DefiniteError, IndefiniteError } from "../../../device/mqtt/client.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
-import { BenchFailure } from "../../bench.ts";
-import { adrift } from "../../invocation.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
-import { capitalized } from "../../words.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import { adrift } from "../../base/invocation.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
+import { capitalized } from "../../base/words.ts";
 import { findCluster, withClient } from "../client/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { builtCommand } from "../../command.fixture.ts";
+import { builtCommand } from "../../base/command.fixture.ts";
 
 const command = [await builtCommand(), "bench"];
 const folder = mkdtempSync(join(tmpdir(), "adrift-speed-"));

@@ -3,16 +3,16 @@
 import { statfsSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { type Layout, layouts, type PartName, type PeerName, partNames } from "../../benches/speed/choices.ts";
-import type { OwnComparison } from "../../benches/speed/comparison.ts";
-import { findPeer, type Peer } from "../../benches/speed/peers.ts";
-import { measureSpeed, type SpeedReport } from "../../benches/speed/speed.ts";
-import { tableText } from "../../benches/speed/table.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
+import { terminal } from "../../base/terminal.ts";
+import { version } from "../../base/version.ts";
 import { painter } from "../../report/paint.ts";
 import { verdictWord, wrapped } from "../../report/text.ts";
-import { type ExitStatus, exitStatus, type Shell, UserError } from "../../shell.ts";
-import { terminal } from "../../terminal.ts";
-import { version } from "../../version.ts";
+import { type Layout, layouts, type PartName, type PeerName, partNames } from "../../speed/choices.ts";
+import type { OwnComparison } from "../../speed/comparison.ts";
+import { findPeer, type Peer } from "../../speed/peers.ts";
+import { measureSpeed, type SpeedReport } from "../../speed/speed.ts";
+import { tableText } from "../../speed/table.ts";
 import { statusOf } from "../status.ts";
 
 /** The options of `adrift bench`. */

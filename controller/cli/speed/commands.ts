@@ -1,8 +1,8 @@
 /** The command that measures speed. */
 
 import { type Command, Option } from "commander";
-import { layouts, partNames, peerNames } from "../../benches/speed/choices.ts";
-import type { Shell } from "../../shell.ts";
+import type { Shell } from "../../base/shell.ts";
+import { layouts, partNames, peerNames } from "../../speed/choices.ts";
 import { amountOf, countOption, invalidValue } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BenchOptions } from "./bench.ts";

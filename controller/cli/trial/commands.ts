@@ -1,9 +1,9 @@
 /** The command `adrift test`. */
 
 import { type Command, Option } from "commander";
-import type { LatencyDistribution } from "../../benches/programs/trial-types.ts";
+import type { Shell } from "../../base/shell.ts";
 import { type BroadcastPromise, broadcastPromises } from "../../check/workloads/orders.ts";
-import type { Shell } from "../../shell.ts";
+import type { LatencyDistribution } from "../../programs/trial-types.ts";
 import { workloadNames, workloadPromises } from "../../workload/names.ts";
 import { stageNames } from "../../workload/stages/names.ts";
 import { topologyNames } from "../../workload/topology.ts";

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createTestShell } from "../../shell.fixture.ts";
+import { createTestShell } from "../../base/shell.fixture.ts";
 
 const programs = {
   "fan.mjs": `export default ({ id, ids, send }) => {

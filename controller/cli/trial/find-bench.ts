@@ -2,10 +2,10 @@
 
 import { parseBench } from "../../../hardware/bench.ts";
 import type { Bench } from "../../../hardware/model.ts";
-import type { RealKind } from "../../bench.ts";
-import { meshBench, nodeBench } from "../../benches/programs/node-bench.ts";
-import type { TextFile } from "../../ready.ts";
-import { UserError } from "../../shell.ts";
+import type { RealKind } from "../../base/bench.ts";
+import type { TextFile } from "../../base/ready.ts";
+import { UserError } from "../../base/shell.ts";
+import { meshBench, nodeBench } from "../../programs/node-bench.ts";
 import { chooseBench, findBench } from "../files.ts";
 
 const nodeCountDefault = 5;

@@ -4,12 +4,12 @@ import { accessSync, closeSync, constants, existsSync, openSync, readSync, statS
 import { extname, resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
 import { readTextFile } from "../../../device/board/text-file.ts";
-import type { ProgramCommand } from "../../benches/programs/program-process.ts";
-import { sitecustomize, withPythonSettings } from "../../benches/programs/python.ts";
-import { commandText } from "../../command-text.ts";
-import { adrift } from "../../invocation.ts";
+import { commandText } from "../../base/command-text.ts";
+import { adrift } from "../../base/invocation.ts";
+import { UserError } from "../../base/shell.ts";
 import { codeBytesMax } from "../../labs/bundle.ts";
-import { UserError } from "../../shell.ts";
+import type { ProgramCommand } from "../../programs/program-process.ts";
+import { sitecustomize, withPythonSettings } from "../../programs/python.ts";
 
 /** The interpreter command for each file extension. */
 const interpreters: { readonly [extension: string]: string } = {

@@ -1,8 +1,8 @@
 /** The options that Maelstrom inherits from Jepsen, and that have no counterpart here. */
 
 import { type Command, Option } from "commander";
-import { adrift } from "../../invocation.ts";
-import { UserError } from "../../shell.ts";
+import { adrift } from "../../base/invocation.ts";
+import { UserError } from "../../base/shell.ts";
 
 const withoutSsh = "nodes are processes of this machine, and no SSH is used. Leave it out.";
 

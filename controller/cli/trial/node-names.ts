@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import { controllerNode } from "../../../hardware/model.ts";
 import { meshOf } from "../../../sim/nodes/nodes.ts";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 import { readText } from "../files.ts";
 import { nodeCountMax, type TestOptions } from "./options.ts";
 

@@ -2,21 +2,21 @@
 
 import { resolve } from "node:path";
 import { parseBench } from "../../../hardware/bench.ts";
-import { packModule } from "../../benches/programs/boards/bundles.ts";
-import { faultsOnBoards, stepsOnBoards } from "../../benches/programs/boards/nemesis.ts";
-import { directBench, networkProblem } from "../../benches/programs/boards/network.ts";
-import type { Shipment } from "../../benches/programs/boards/protocol.ts";
-import { packCommand } from "../../benches/programs/boards/shipment.ts";
+import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
+import { listed } from "../../base/words.ts";
 import { systemProblems } from "../../benches/system-limits.ts";
 import { problemsOf } from "../../experiment/feasibility/problems.ts";
 import { cablesToPull } from "../../experiment/feasibility/rehearse.ts";
 import type { Fault } from "../../experiment/model.ts";
+import { packModule } from "../../programs/boards/bundles.ts";
+import { faultsOnBoards, stepsOnBoards } from "../../programs/boards/nemesis.ts";
+import { directBench, networkProblem } from "../../programs/boards/network.ts";
+import type { Shipment } from "../../programs/boards/protocol.ts";
+import { packCommand } from "../../programs/boards/shipment.ts";
 import { type BoardBench, onBoards } from "../../runs/board-trials.ts";
 import { loadProgram } from "../../runs/load-program.ts";
 import { requirePerson } from "../../runs/real-time.ts";
 import type { ProgramOnBoards, TrialPlan } from "../../runs/trials.ts";
-import { type ExitStatus, type Shell, UserError } from "../../shell.ts";
-import { listed } from "../../words.ts";
 import { enterNamespace } from "../namespace.ts";
 import type { RealNodeBench } from "./find-bench.ts";
 import { findCommand, isModule, namesFile } from "./find-program.ts";

@@ -3,10 +3,10 @@
 import { InvalidArgumentError } from "commander";
 import { findWord, plainWord } from "../../../device/spelling/words.ts";
 import { closest } from "../../../hardware/suggestion.ts";
-import type { LatencyDistribution } from "../../benches/programs/trial-types.ts";
+import { listed } from "../../base/words.ts";
 import { type ConsistencyModel, consistencyModels, isConsistencyModel } from "../../check/isolation/levels.ts";
 import type { BroadcastPromise } from "../../check/workloads/orders.ts";
-import { listed } from "../../words.ts";
+import type { LatencyDistribution } from "../../programs/trial-types.ts";
 import type { WorkloadName } from "../../workload/names.ts";
 import type { StageName } from "../../workload/stages/names.ts";
 import { parseSchedule } from "../../workload/stages/schedule.ts";

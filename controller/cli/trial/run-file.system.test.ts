@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createTestShell } from "../../shell.fixture.ts";
+import { createTestShell } from "../../base/shell.fixture.ts";
 
 const { folder, adrift, remove } = createTestShell();
 afterAll(remove);

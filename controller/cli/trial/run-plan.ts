@@ -3,8 +3,9 @@
 import { join, relative } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { MessageLog } from "../../../sim/nodes/nodes.ts";
-import { meshBench } from "../../benches/programs/node-bench.ts";
-import { createProgressBar } from "../../progress.ts";
+import { createProgressBar } from "../../base/progress.ts";
+import type { ExitStatus, Shell } from "../../base/shell.ts";
+import { meshBench } from "../../programs/node-bench.ts";
 import { painter } from "../../report/paint.ts";
 import { reportedText } from "../../report/trial/reported-text.ts";
 import { trialDocument } from "../../report/trial/trial-document.ts";
@@ -12,7 +13,6 @@ import { trialText } from "../../report/trial/trial-text.ts";
 import { keepTrial, type TrialInputs } from "../../runs/keep-trial.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
 import { runTrials, type TrialPlan } from "../../runs/trials.ts";
-import type { ExitStatus, Shell } from "../../shell.ts";
 import { statusOf } from "../status.ts";
 import { repetitionOf } from "./stage.ts";
 

@@ -1,9 +1,9 @@
 /** Converts the options of `adrift test` to the settings of a trial. */
 
-import type { Latency, TrialSettings } from "../../benches/programs/trial-types.ts";
+import type { TextFile } from "../../base/ready.ts";
+import { UserError } from "../../base/shell.ts";
 import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
-import type { TextFile } from "../../ready.ts";
-import { UserError } from "../../shell.ts";
+import type { Latency, TrialSettings } from "../../programs/trial-types.ts";
 import { workloads } from "../../workload/index.ts";
 import type { WorkloadSettings } from "../../workload/workload.ts";
 import { benchOfNodes } from "./find-bench.ts";

@@ -2,12 +2,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { createTestShell } from "../../shell.fixture.ts";
+import { createTestShell } from "../../base/shell.fixture.ts";
 
 const { folder, adrift, remove } = createTestShell();
 afterAll(remove);
 
-const fixture = fileURLToPath(new URL("../../benches/programs/stages/raft.fixture.ts", import.meta.url));
+const fixture = fileURLToPath(new URL("../../programs/stages/raft.fixture.ts", import.meta.url));
 const forgetful = `import { raftOf } from ${JSON.stringify(fixture)};
 export default (node) => raftOf({})(Object.create(node, { saved: { value: null } }));
 `;

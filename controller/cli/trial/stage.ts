@@ -1,11 +1,11 @@
 /** `adrift test --stage`: its plan, and how its last run is repeated. */
 
 import type { Bench } from "../../../hardware/model.ts";
-import { meshBench } from "../../benches/programs/node-bench.ts";
-import { commandText } from "../../command-text.ts";
-import { adrift } from "../../invocation.ts";
+import { commandText } from "../../base/command-text.ts";
+import { adrift } from "../../base/invocation.ts";
+import { UserError } from "../../base/shell.ts";
+import { meshBench } from "../../programs/node-bench.ts";
 import type { StagePlan } from "../../runs/stage-runs.ts";
-import { UserError } from "../../shell.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
 import type { TestOptions } from "./options.ts";
 

@@ -1,6 +1,6 @@
 /** Finds options of `adrift test` among the arguments of a node, where they have no effect. */
 
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 
 /** Hyphens, dashes and minus signs, including the soft hyphen. */
 const dashes = /[\p{Pd}\u2212\u00ad]+/gu;

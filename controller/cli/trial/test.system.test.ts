@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { createTestShell } from "../../shell.fixture.ts";
+import { createTestShell } from "../../base/shell.fixture.ts";
 
 /** Speaks the protocol. `handle` returns the fields of the answer. */
 const skeleton = (handle: string, atStart = "") => `

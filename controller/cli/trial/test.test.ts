@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { createTestShell } from "../../shell.fixture.ts";
+import { createTestShell } from "../../base/shell.fixture.ts";
 import { checkStrayOptions } from "./stray-options.ts";
 
 const { folder, adrift, remove } = createTestShell();

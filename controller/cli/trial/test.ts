@@ -1,10 +1,10 @@
 /** `adrift test`: runs a workload on a learner's nodes, and prints the verdict. */
 
 import { resolve } from "node:path";
-import type { TextFile } from "../../ready.ts";
+import type { TextFile } from "../../base/ready.ts";
+import type { ExitStatus, Shell } from "../../base/shell.ts";
 import { loadProgram } from "../../runs/load-program.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../runs/trials.ts";
-import type { ExitStatus, Shell } from "../../shell.ts";
 import { findNodeBench, type NodeBench, requireCables } from "./find-bench.ts";
 import { findCommand, isModule } from "./find-program.ts";
 import { nodeNamesOf } from "./node-names.ts";

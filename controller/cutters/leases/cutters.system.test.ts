@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { builtCommand, builtProgram } from "../../command.fixture.ts";
+import { builtCommand, builtProgram } from "../../base/command.fixture.ts";
 import { firewallBench, firewallParts, Namespaces } from "../firewall/firewall-namespaces.fixture.ts";
 import { absentPerson } from "../person.ts";
 import { openCutters } from "./cutters.ts";

@@ -1,5 +1,5 @@
 // The entry point of the guardian process.
-import { importSource } from "../../compile.mjs";
+import { importSource } from "../../base/compile.mjs";
 
 // Ctrl-C or a closed terminal ends the controller. The guardian ignores these signals, because it must heal afterwards.
 for (const signal of ["SIGINT", "SIGHUP", "SIGTERM"]) process.on(signal, () => undefined);

@@ -7,7 +7,7 @@ import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts
 import { type FolderLock, holderOf, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
 import { messageOf } from "../../../device/errors.ts";
 import type { Bench, Cable, PowerSource } from "../../../hardware/bench.ts";
-import { capitalized } from "../../words.ts";
+import { capitalized } from "../../base/words.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { CutterContext, HostPlace } from "../cutter-context.ts";
 

@@ -1,7 +1,7 @@
 /** Lists and heals what earlier runs left cut, for `adrift heal` and `adrift doctor`. */
 
 import { messageOf } from "../../../device/errors.ts";
-import { adrift } from "../../invocation.ts";
+import { adrift } from "../../base/invocation.ts";
 import type { Person } from "../cutter-context.ts";
 import { retry } from "../deadline.ts";
 import { describeTarget, findAbandoned, readLedger } from "./ledger.ts";

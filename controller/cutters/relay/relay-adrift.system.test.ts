@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { test as baseTest, describe, expect } from "vitest";
 import type { Cable } from "../../../hardware/bench.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { builtProgram } from "../../command.fixture.ts";
+import { builtProgram } from "../../base/command.fixture.ts";
 import { type CutterPeer, describeCutter } from "../cutter.suite.ts";
 import type { OpenCutter } from "../cutter.ts";
 import { SimavrBoard, simavrParts } from "./avr-board.fixture.ts";

@@ -1,7 +1,7 @@
 /** The protocol of the relay firmware in `hardware/firmware`: one line for each request and answer. */
 
 import { randomInt } from "node:crypto";
-import { adrift } from "../../invocation.ts";
+import { adrift } from "../../base/invocation.ts";
 import { encodeLine, textsIn } from "./relay-line.ts";
 import type { RelayProtocol } from "./relay-protocol.ts";
 import { ask, type SerialConnection } from "./serial-port.ts";

@@ -3,7 +3,7 @@
  * controller heals it.
  */
 
-import { adrift } from "../../invocation.ts";
+import { adrift } from "../../base/invocation.ts";
 import type { RelayProtocol } from "./relay-protocol.ts";
 import { ask, type SerialConnection } from "./serial-port.ts";
 

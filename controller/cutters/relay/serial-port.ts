@@ -4,7 +4,7 @@ import { stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isMainThread } from "node:worker_threads";
 import { messageOf } from "../../../device/errors.ts";
-import { loadSerialPort } from "../../serial-library.ts";
+import { loadSerialPort } from "../../base/serial-library.ts";
 import { CutterFailure } from "../cutter.ts";
 import { brlttyAdvice, takenByBrltty } from "./brltty.ts";
 

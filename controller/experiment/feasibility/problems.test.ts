@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import type { BenchKind } from "../../bench.ts";
+import type { BenchKind } from "../../base/bench.ts";
 import { parseExperiment } from "../experiment.ts";
 import { limitations, problems, settingsProblem } from "./problems.ts";
 

@@ -2,7 +2,7 @@
 
 import { resolveProtocols } from "../../../hardware/protocols.ts";
 import type { Problems } from "../../../hardware/yaml-file.ts";
-import { listed } from "../../words.ts";
+import { listed } from "../../base/words.ts";
 import type { Expectation } from "./expectations.ts";
 import type { ExperimentFile } from "./schema.ts";
 import { describeKind, kindAdvice, kindOf } from "./workload.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, inject, it } from "vitest";
+import { readyExperiment, readyExperimentNames } from "../../base/ready.ts";
 import { drawScenario } from "../../fuzz/scenario.ts";
-import { readyExperiment, readyExperimentNames } from "../../ready.ts";
 import { parseExperiment } from "../experiment.ts";
 import type { Experiment } from "../model.ts";
 import { asWritable, formatExperiment } from "./format.ts";

@@ -8,7 +8,7 @@ import { protocolsEntry } from "../../../hardware/protocols.ts";
 import { replication } from "../../../hardware/schema.ts";
 import { jsonSchemaText } from "../../../hardware/yaml-file.ts";
 import { isDuration, parseDurationUs } from "../../../sim/kernel/duration.ts";
-import { manners } from "../../bench-action.ts";
+import { manners } from "../../base/bench-action.ts";
 import type { Fields } from "../../services/service.ts";
 import { services, workloadKinds } from "../../services/services.ts";
 import { workloadNames } from "../../workload/names.ts";

@@ -5,7 +5,7 @@ import { resolveProtocols } from "../../../hardware/protocols.ts";
 import type { Problems } from "../../../hardware/yaml-file.ts";
 import { defaultWorkload } from "../../../sim/cluster/workload.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
-import type { ExperimentWorkload } from "../../bench.ts";
+import type { ExperimentWorkload } from "../../base/bench.ts";
 import { boundedDurationUs, type DurationBounds } from "../../services/bounded-duration.ts";
 import { serviceOf, type WorkloadKind } from "../../services/service.ts";
 import { services, workloadKinds } from "../../services/services.ts";

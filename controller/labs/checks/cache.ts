@@ -2,8 +2,8 @@
 
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
+import { count, grouped, seconds } from "../../base/words.ts";
 import { type Pictured, pictured } from "../../report/labs/figure.ts";
-import { count, grouped, seconds } from "../../words.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { printed } from "../printed.ts";

@@ -3,8 +3,8 @@
 import type { Handlers, Message, Node, Request } from "../../../device/node/index.ts";
 import type { Random } from "../../../device/random.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../../sim/nodes/surprises.ts";
+import { count } from "../../base/words.ts";
 import type { Deed, Narrator } from "../../report/labs/surprise-story.ts";
-import { count } from "../../words.ts";
 import type { Check } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";

@@ -3,8 +3,8 @@
 import type { Json } from "../../../device/json.ts";
 import { rules } from "../../../device/raft/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
+import { count } from "../../base/words.ts";
 import { picturedLogs } from "../../report/labs/figure.ts";
-import { count } from "../../words.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { type CommitRules, PullScene } from "../scenes/pull-scene.ts";

@@ -3,8 +3,8 @@
 import type { Json } from "../../../device/json.ts";
 import type { Machine, MachineResult } from "../../../device/machine/machine.ts";
 import { createRandom } from "../../../device/random.ts";
+import { count, ordinal } from "../../base/words.ts";
 import { type EventsFigure, type FigureEvent, pictured } from "../../report/labs/figure.ts";
-import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";

@@ -4,8 +4,8 @@ import { growOnlyCounter, observedRemoveSet } from "../../../device/algorithms/c
 import type { Json } from "../../../device/json.ts";
 import { type Node, startProgram, type Turns } from "../../../device/node/index.ts";
 import { createRandom } from "../../../device/random.ts";
+import { count, ordinal } from "../../base/words.ts";
 import { type EventsFigure, type FigureEvent, pictured } from "../../report/labs/figure.ts";
-import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";

@@ -4,6 +4,7 @@ import { isBefore, type Vector } from "../../../device/algorithms/clock/index.ts
 import type { Json } from "../../../device/json.ts";
 import type { Body, Handlers, Node, Program } from "../../../device/node/index.ts";
 import type { ClientRequest, Judge, SmallCase } from "../../../sim/nodes/surprises.ts";
+import { count, ordinal } from "../../base/words.ts";
 import { broadcastCase, broadcastJudge } from "../../check/workloads/broadcast-cases.ts";
 import {
   type CausalEvent,
@@ -13,7 +14,6 @@ import {
 } from "../../check/workloads/clock-runs.ts";
 import { broadcastNarrator } from "../../report/labs/broadcast-narrator.ts";
 import { type EventsFigure, type FigureEvent, pictured } from "../../report/labs/figure.ts";
-import { count, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { Delivery, placeOfDelivery } from "../delivery.ts";
 import { beat } from "../judge/pulse.ts";

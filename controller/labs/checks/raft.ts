@@ -3,10 +3,10 @@
 import type { Json } from "../../../device/json.ts";
 import type { Program } from "../../../device/node/index.ts";
 import { MalformedReport } from "../../../device/node/raft-reports.ts";
-import { meshBench } from "../../benches/programs/node-bench.ts";
-import { drawnCase, type StageFailure, searchStage, tryCase } from "../../benches/programs/stages/in-process.ts";
+import { count, seconds } from "../../base/words.ts";
+import { meshBench } from "../../programs/node-bench.ts";
+import { drawnCase, type StageFailure, searchStage, tryCase } from "../../programs/stages/in-process.ts";
 import { reportedFigures, reportedPicture } from "../../report/trial/reported-picture.ts";
-import { count, seconds } from "../../words.ts";
 import { type StageName, stageNames } from "../../workload/stages/names.ts";
 import type { StageCase } from "../../workload/stages/schedule.ts";
 import type { Check, Failure, Outcome } from "../check.ts";

@@ -2,12 +2,12 @@
 
 import { Chronicler } from "../../analysis/chronicler.ts";
 import { type ConcludedRun, concludeRun } from "../../analysis/conclude.ts";
+import { adrift } from "../../base/invocation.ts";
+import { count } from "../../base/words.ts";
 import { simulate } from "../../experiment/simulate.ts";
-import { adrift } from "../../invocation.ts";
 import { drawLanes } from "../../report/lanes.ts";
 import { painter } from "../../report/paint.ts";
 import { services } from "../../services/services.ts";
-import { count } from "../../words.ts";
 import type { Check, Outcome } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import type { Learner } from "../learner.ts";

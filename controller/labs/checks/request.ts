@@ -4,8 +4,8 @@ import type { Body, Handlers, Node, Program } from "../../../device/node/index.t
 import type { Random } from "../../../device/random.ts";
 import { cableBetween } from "../../../sim/nodes/nodes.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../../sim/nodes/surprises.ts";
+import { count } from "../../base/words.ts";
 import type { Narrator } from "../../report/labs/surprise-story.ts";
-import { count } from "../../words.ts";
 import type { Check } from "../check.ts";
 import { functionOf, type Learner } from "../learner.ts";
 import { handlersFrom, learnersProgram } from "../learners-program.ts";

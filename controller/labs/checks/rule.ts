@@ -1,7 +1,7 @@
 /** Checks for the five Raft rules in the learner's file: small scenarios and elections first, then random runs. */
 
 import { type Rules, rules } from "../../../device/raft/index.ts";
-import { count, listed } from "../../words.ts";
+import { count, listed } from "../../base/words.ts";
 import { type Check, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { failureOfScene, failureOfSeed, play, Scene } from "../scenes/scene.ts";

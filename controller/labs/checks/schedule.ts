@@ -1,7 +1,7 @@
 /** Checks a schedule of faults: it must make a Raft with a broken rule lose an entry. */
 
 import { type Rules, rules } from "../../../device/raft/index.ts";
-import { count } from "../../words.ts";
+import { count } from "../../base/words.ts";
 import type { Check } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { failureOfScene, play, Scene } from "../scenes/scene.ts";

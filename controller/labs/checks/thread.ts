@@ -2,8 +2,8 @@
 
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
+import { count, grouped, ordinal } from "../../base/words.ts";
 import { pictured } from "../../report/labs/figure.ts";
-import { count, grouped, ordinal } from "../../words.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";

@@ -22,8 +22,8 @@ import { defaultWorkload } from "../../../sim/cluster/workload.ts";
 import { World } from "../../../sim/cluster/world.ts";
 import type { ServicePart, ServiceWorld } from "../../../sim/services/service.ts";
 import { tcp } from "../../../sim/services/tcp.ts";
+import { listed } from "../../base/words.ts";
 import type { LogRow } from "../../report/labs/figure.ts";
-import { listed } from "../../words.ts";
 import { beat } from "../judge/pulse.ts";
 
 /** The settings of a run. */

@@ -2,8 +2,8 @@
 
 import { type Rules, replicationOf, rules } from "../../../device/raft/index.ts";
 import type { Fetch, Message } from "../../../device/raft/types.ts";
+import { listed } from "../../base/words.ts";
 import type { LogRow } from "../../report/labs/figure.ts";
-import { listed } from "../../words.ts";
 import { Scene, termsOf } from "./scene.ts";
 
 /** The rules that the learner writes. */

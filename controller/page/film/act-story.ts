@@ -1,7 +1,7 @@
 /** Adds to a run's story what the user did to single messages and timers. No event of the run records the reason for these. */
 
 import type { Bench } from "../../../hardware/model.ts";
-import type { StoryLine } from "../../story-line.ts";
+import type { StoryLine } from "../../base/story-line.ts";
 import type { FilmHeldMessage, FilmSummary } from "./film.ts";
 
 /** A board that the user made time out, by its index in the bench. */

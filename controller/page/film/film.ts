@@ -8,9 +8,9 @@
 import type { Bench } from "../../../hardware/model.ts";
 import type { JudgedExpectation } from "../../analysis/judge.ts";
 import type { Recovery } from "../../analysis/recovery.ts";
-import type { FailureExplanation } from "../../failure-explanation.ts";
+import type { FailureExplanation } from "../../base/failure-explanation.ts";
+import type { StoryLine } from "../../base/story-line.ts";
 import type { AnyEvent, BoardRole, Figure, LaneSpan, Section } from "../../services/findings.ts";
-import type { StoryLine } from "../../story-line.ts";
 import { Columns, type Rows } from "./columns.ts";
 import { type FilmOperation, keyOf, OperationList } from "./operation-list.ts";
 import { Texts, type TextsPart } from "./texts.ts";

@@ -3,7 +3,7 @@
 import { type Reachability, reachability } from "../../../hardware/graph.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import type { Draft } from "../../analysis/draft.ts";
-import type { BenchAction } from "../../bench-action.ts";
+import type { BenchAction } from "../../base/bench-action.ts";
 import type { FilmOutage } from "./film.ts";
 
 /** Collects the outages of a run. */

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { isObject } from "../../../device/json.ts";
 import { parseBench } from "../../../hardware/bench.ts";
+import { readyBench, readyExperiment } from "../../base/ready.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { allParts } from "../../experiment/parts.ts";
 import { Session } from "../../experiment/session.ts";
-import { readyBench, readyExperiment } from "../../ready.ts";
 import { boardLogAt, logsAt } from "../tab/log-view/state.ts";
 import { entryWords, shortText } from "./entry-words.ts";
 import { Film } from "./film.ts";

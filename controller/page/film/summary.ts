@@ -3,10 +3,10 @@
 import type { BoardSpan, Chronicle } from "../../analysis/chronicle.ts";
 import type { ConcludedRun } from "../../analysis/conclude.ts";
 import { allFaults, type RunFailure } from "../../analysis/judge.ts";
+import { invariantInWords } from "../../base/failure-explanation-words.ts";
 import type { Verdict } from "../../check/check.ts";
 import { describeTogether } from "../../check/explain.ts";
 import type { Operation } from "../../check/history/operations.ts";
-import { invariantInWords } from "../../failure-explanation-words.ts";
 import { storyOf } from "../../report/story.ts";
 import type { KnownLoss } from "../../services/findings.ts";
 import type { ClientEntries } from "./client-entries.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { RaftReport } from "../../../device/node/raft-reports.ts";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
-import { meshBench } from "../../benches/programs/node-bench.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
+import { meshBench } from "../../programs/node-bench.ts";
 import { openingUs } from "../tab/branch.ts";
 import { boardLogAt } from "../tab/log-view/state.ts";
 import { logAt } from "../tab/logs.ts";

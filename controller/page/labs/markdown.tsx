@@ -1,7 +1,7 @@
 /** Texts of labs, which are written in Markdown. */
 
 import { marked } from "marked";
-import { unbrokenHtml } from "../../unbroken.ts";
+import { unbrokenHtml } from "../../base/unbroken.ts";
 
 type MarkdownProps = {
   readonly text: string;

@@ -1,7 +1,7 @@
 /** The result for the current code: the checks that pass, or the smallest failure with its hints. */
 
+import { count } from "../../base/words.ts";
 import type { Grade } from "../../labs/grade.ts";
-import { count } from "../../words.ts";
 import type { Attempt } from "./attempt.ts";
 import { FailureView, Place } from "./failure-view.tsx";
 import { Figures } from "./figure-view.tsx";

@@ -2,7 +2,7 @@
 
 import type { KeyValueOperation } from "../../../device/client/key-value-call.ts";
 import { createRandom } from "../../../device/random.ts";
-import type { BenchClient, ExperimentBench } from "../../bench.ts";
+import type { BenchClient, ExperimentBench } from "../../base/bench.ts";
 import { WorkingClient } from "../../benches/clients/working-client.ts";
 import type { Time } from "../../benches/time.ts";
 import type { Experiment } from "../../experiment/model.ts";

@@ -1,9 +1,9 @@
 /** Serves the page of a live bench. */
 
 import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
-import type { ShownBench } from "../../bench.ts";
-import { createPanelBench, type PanelBench } from "../../benches/panel/panel-bench.ts";
+import type { ShownBench } from "../../base/bench.ts";
 import { realTime } from "../../benches/time.ts";
+import { createPanelBench, type PanelBench } from "../../panel/panel-bench.ts";
 import type { OpenedBench } from "../film/opened.ts";
 import { servePage } from "../server.ts";
 import { readFreeExperiment, readSite } from "../site.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import type { BenchWatcher, ExperimentBench } from "../../bench.ts";
+import type { BenchWatcher, ExperimentBench } from "../../base/bench.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { services } from "../../services/services.ts";
 import { Film } from "../film/film.ts";

@@ -8,15 +8,15 @@
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { readHappening } from "../../analysis/flight-events.ts";
-import type { BenchWatcher, ShownBench } from "../../bench.ts";
-import type { BenchAction } from "../../bench-action.ts";
+import type { BenchWatcher, ShownBench } from "../../base/bench.ts";
+import type { BenchAction } from "../../base/bench-action.ts";
+import type { StoryLine } from "../../base/story-line.ts";
 import type { Time } from "../../benches/time.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { RealRun, RunEvent } from "../../experiment/run-result.ts";
 import { explanationOf } from "../../report/explanation/explanation.ts";
 import { serviceOf } from "../../services/service.ts";
 import { services } from "../../services/services.ts";
-import type { StoryLine } from "../../story-line.ts";
 import { FilmBuilder } from "../film/builder.ts";
 import { Film, type FilmContradiction, type FilmSummary } from "../film/film.ts";
 import { BoardFollower } from "./board-follower.ts";

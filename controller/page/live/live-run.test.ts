@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { BenchFailure, type ExperimentBench } from "../../bench.ts";
+import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
+import { readyBench } from "../../base/ready.ts";
 import { createStandIn } from "../../benches/stand-in-bench.fixture.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { readyBench } from "../../ready.ts";
 import { logAt } from "../tab/logs.ts";
 import { LiveRun } from "./live-run.ts";
 import { PagePerson } from "./page-person.ts";

@@ -2,15 +2,15 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import { createRandom } from "../../../device/random.ts";
-import type { ShownBench } from "../../bench.ts";
-import type { BenchAction } from "../../bench-action.ts";
+import type { ShownBench } from "../../base/bench.ts";
+import type { BenchAction } from "../../base/bench-action.ts";
+import { UserError } from "../../base/shell.ts";
 import { ActionQueue, subjectOf } from "../../benches/action-queue.ts";
 import type { Time } from "../../benches/time.ts";
 import { type Effect, effectsOf } from "../../experiment/actions.ts";
 import { type Act, effectOf } from "../../experiment/acts.ts";
 import type { Experiment, Fault } from "../../experiment/model.ts";
 import { faultActions } from "../../planner/fault-actions.ts";
-import { UserError } from "../../shell.ts";
 import { onlySimulated, simulatedActs } from "../film/opened.ts";
 import { LiveClients } from "./live-clients.ts";
 import { LiveRecorder } from "./live-recorder.ts";

@@ -1,7 +1,7 @@
 /** The acts of the page that a bench does not support, with the reasons. */
 
 import type { Bench } from "../../../hardware/model.ts";
-import type { BenchKind } from "../../bench.ts";
+import type { BenchKind } from "../../base/bench.ts";
 import { systemProblems } from "../../benches/system-limits.ts";
 import { type ActName, effectOf } from "../../experiment/acts.ts";
 import { problemsOf } from "../../experiment/feasibility/problems.ts";

@@ -1,7 +1,7 @@
 /** An experiment that the page shows while it runs. The page cannot act, since the experiment causes all faults. */
 
 import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
-import type { ExperimentBench } from "../../bench.ts";
+import type { ExperimentBench } from "../../base/bench.ts";
 import type { Journal } from "../../benches/run-settings.ts";
 import { realTime } from "../../benches/time.ts";
 import type { Experiment } from "../../experiment/model.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
+import { readyBench } from "../../base/ready.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { readyBench } from "../../ready.ts";
 import type { FilmOutage } from "../film/film.ts";
 import { formatAddress, parseAddress } from "./address.ts";
 import { findRun, hasRunOf } from "./found-run.ts";

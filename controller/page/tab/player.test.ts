@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
+import { readyBench } from "../../base/ready.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { readyBench } from "../../ready.ts";
 import { messageAt } from "../film/film-message.ts";
 import type { FromWorker, RunDescription, ToWorker } from "../worker/protocol.ts";
 import { Runs } from "../worker/runs.ts";

@@ -4,8 +4,8 @@
  */
 
 import { batch, computed, type ReadonlySignal, signal } from "@preact/signals-core";
+import type { StoryLine } from "../../base/story-line.ts";
 import type { ActName } from "../../experiment/acts.ts";
-import type { StoryLine } from "../../story-line.ts";
 import { Film, type FilmPart, type FilmSummary } from "../film/film.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 import { Acts } from "./acts.ts";

@@ -1,7 +1,7 @@
 /** Keeps names, and numbers with their units, on one line in all text that Preact renders. Components pass plain strings. */
 
 import { type ComponentChild, h, options } from "preact";
-import { unbrokenTag, wrapUnbroken } from "../../unbroken.ts";
+import { unbrokenTag, wrapUnbroken } from "../../base/unbroken.ts";
 
 /** The element around a text with such parts. Without it, each piece would become an item of a flex or grid parent. */
 const runTag = "text-run";

@@ -1,7 +1,7 @@
 /** The verdict at the shown moment, and what it is based on. */
 
 import type { ComponentChildren } from "preact";
-import { count, grouped } from "../../words.ts";
+import { count, grouped } from "../../base/words.ts";
 import { openingUs } from "./branch.ts";
 import type { RunProps } from "./props.ts";
 

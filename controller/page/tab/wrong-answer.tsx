@@ -1,7 +1,7 @@
 /** The three sentences that explain a wrong answer or another failure. Each leads to its moment. */
 
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { type FailureExplanation, type Sentence, sentencesOf } from "../../failure-explanation.ts";
+import { type FailureExplanation, type Sentence, sentencesOf } from "../../base/failure-explanation.ts";
 import type { PageProps, RunProps } from "./props.ts";
 import { openRule, ruleOfRun } from "./rules/rule-run.ts";
 import { RuleSwitch } from "./rules/rule-switch.tsx";

@@ -1,11 +1,11 @@
 /** The messages between the page and its worker, which runs the simulator. */
 
 import type { Bench } from "../../../hardware/model.ts";
-import type { BenchKind } from "../../bench.ts";
+import type { BenchKind } from "../../base/bench.ts";
+import type { FailureExplanation } from "../../base/failure-explanation.ts";
 import type { Act } from "../../experiment/acts.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { Conditions } from "../../experiment/session.ts";
-import type { FailureExplanation } from "../../failure-explanation.ts";
 import type { FilmPart } from "../film/film.ts";
 
 /** All that determines a simulated run. The same description gives the same run on every machine. */

@@ -1,8 +1,8 @@
 import { expect, inject, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
+import { readyBench } from "../../base/ready.ts";
 import type { Act } from "../../experiment/acts.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { readyBench } from "../../ready.ts";
 import type { Columns, ColumnTypes } from "../film/columns.ts";
 import { Film, logColumns, messageColumns } from "../film/film.ts";
 import type { FromWorker, RunDescription, ToWorker } from "./protocol.ts";

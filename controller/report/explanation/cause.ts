@@ -2,11 +2,11 @@
 
 import type { Chronicle, FaultSpan } from "../../analysis/chronicle.ts";
 import type { ConcludedRun } from "../../analysis/conclude.ts";
+import { type Cause, unknownCause } from "../../base/failure-explanation.ts";
+import { invariantInWords } from "../../base/failure-explanation-words.ts";
+import { listed, seconds } from "../../base/words.ts";
 import { endUsOf } from "../../check/wrong-answer/words.ts";
 import type { WrongAnswer } from "../../check/wrong-answer/wrong-answer.ts";
-import { type Cause, unknownCause } from "../../failure-explanation.ts";
-import { invariantInWords } from "../../failure-explanation-words.ts";
-import { listed, seconds } from "../../words.ts";
 
 /** @param answer `null` for a failure that no client has noticed. */
 export function causeOf(run: ConcludedRun, failedUs: number, answer: WrongAnswer | null): Cause {

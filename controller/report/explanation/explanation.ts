@@ -2,10 +2,10 @@
 
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { ConcludedRun } from "../../analysis/conclude.ts";
+import type { FailureExplanation } from "../../base/failure-explanation.ts";
+import { invariantInWords } from "../../base/failure-explanation-words.ts";
+import { seconds } from "../../base/words.ts";
 import { wrongAnswerOf } from "../../check/wrong-answer/wrong-answer.ts";
-import type { FailureExplanation } from "../../failure-explanation.ts";
-import { invariantInWords } from "../../failure-explanation-words.ts";
-import { seconds } from "../../words.ts";
 import { causeOf } from "./cause.ts";
 
 /** `null` if the run did not fail in one of these ways. */

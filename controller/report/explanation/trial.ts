@@ -1,11 +1,11 @@
 /** Explains the wrong answer of a learner's nodes. */
 
+import { type Cause, type FailureExplanation, unknownCause } from "../../base/failure-explanation.ts";
+import { seconds } from "../../base/words.ts";
 import { checkHistory } from "../../check/check-events.ts";
 import { historyOf } from "../../check/history/operations.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { wrongAnswerOf } from "../../check/wrong-answer/wrong-answer.ts";
-import { type Cause, type FailureExplanation, unknownCause } from "../../failure-explanation.ts";
-import { seconds } from "../../words.ts";
 import { registerHistory } from "../../workload/registers.ts";
 import { bodyText } from "../body-text.ts";
 import type { ReportedTrial } from "../trial/trial-figures.ts";

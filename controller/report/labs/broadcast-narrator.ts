@@ -2,7 +2,7 @@
 
 import type { Json } from "../../../device/json.ts";
 import type { Body } from "../../../device/node/index.ts";
-import { listed } from "../../words.ts";
+import { listed } from "../../base/words.ts";
 import type { Narrator } from "./surprise-story.ts";
 
 /** Describes what nodes deliver. */

@@ -1,7 +1,7 @@
 /** The pictures of the labs as data. A terminal shows them as text, and the page draws them. */
 
 import type { BoardSpan } from "../../analysis/chronicle.ts";
-import { alignedRows } from "../../words.ts";
+import { alignedRows } from "../../base/words.ts";
 import type { Timeline } from "../lanes.ts";
 
 export type Figure = EventsFigure | LogsFigure | TableFigure | LanesFigure;

@@ -13,7 +13,7 @@
 
 import type { Body, Message } from "../../../device/node/index.ts";
 import type { Call, Moment, Place, Search, SmallRun } from "../../../sim/nodes/surprises.ts";
-import { capitalized, count, listed, ordinal } from "../../words.ts";
+import { capitalized, count, listed, ordinal } from "../../base/words.ts";
 
 /** The wording for one kind of case. */
 export type Narrator = {

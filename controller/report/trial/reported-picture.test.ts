@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { meshBench } from "../../benches/programs/node-bench.ts";
-import { tryCase } from "../../benches/programs/stages/in-process.ts";
+import { meshBench } from "../../programs/node-bench.ts";
+import { tryCase } from "../../programs/stages/in-process.ts";
 import { reportedPicture } from "./reported-picture.ts";
 
 test("the table shows a crashed node as down, but not those that the bench ends after a stall", () => {

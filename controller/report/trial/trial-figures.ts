@@ -4,7 +4,7 @@ import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { MachineStalls } from "../../analysis/machine-stalls.ts";
 import type { JudgedTrial } from "../../analysis/trial.ts";
 import { quantilesOf, type TrialCosts } from "../../analysis/trial-costs.ts";
-import { count, grouped, seconds, shortened } from "../../words.ts";
+import { count, grouped, seconds, shortened } from "../../base/words.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */

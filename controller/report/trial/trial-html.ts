@@ -3,7 +3,7 @@
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { lossReasons } from "../../analysis/trial.ts";
 import { isClient, type Quantiles } from "../../analysis/trial-costs.ts";
-import { grouped, seconds } from "../../words.ts";
+import { grouped, seconds } from "../../base/words.ts";
 import { bodyText } from "../body-text.ts";
 import { trialExplanationOf } from "../explanation/trial.ts";
 import { type Markup, markup, trusted } from "../markup.ts";

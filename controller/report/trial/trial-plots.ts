@@ -1,8 +1,8 @@
 /** Plots the latencies and the rate of a trial's requests over time, with its faults. */
 
 import type { StableElement } from "../../analysis/stable-latency.ts";
+import { grouped, seconds } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import { grouped, seconds } from "../../words.ts";
 import type { NodeFault } from "../../workload/trial-result.ts";
 import { type Markup, markup } from "../markup.ts";
 import { axis, rounded, type Scale } from "../time-axis.ts";

@@ -2,10 +2,10 @@
 
 import type { CacheSettings } from "../../../device/gateway/redis/settings.ts";
 import type { CacheEvent } from "../../../sim/services/cache/events.ts";
+import type { StoryLine } from "../../base/story-line.ts";
+import { grouped, seconds } from "../../base/words.ts";
 import { type Epoch, epochsOf, judgeEpochs, numberSeenBy } from "../../check/epochs.ts";
 import type { Operation } from "../../check/history/operations.ts";
-import type { StoryLine } from "../../story-line.ts";
-import { grouped, seconds } from "../../words.ts";
 import { BoardRoles } from "../board-roles.ts";
 import type {
   AnalysedRun,

@@ -1,9 +1,9 @@
 /** Finds the acknowledged increments that are gone, and judges whether the cache's mode allows that. */
 
 import type { CacheSettings } from "../../../device/gateway/redis/settings.ts";
+import { count, grouped, seconds } from "../../base/words.ts";
 import type { Verdict } from "../../check/check.ts";
 import type { Epoch } from "../../check/epochs.ts";
-import { count, grouped, seconds } from "../../words.ts";
 import { type Cause, causeOf } from "../causes.ts";
 import type { AnalysedRun, Judged, Loss } from "../findings.ts";
 

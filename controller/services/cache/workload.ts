@@ -3,7 +3,7 @@
 import { type CacheSettings, cacheDefaults } from "../../../device/gateway/redis/settings.ts";
 import { defaultWorkload } from "../../../sim/cluster/workload.ts";
 import type { CountingSettings } from "../../../sim/services/cache/counting-client.ts";
-import { grouped } from "../../words.ts";
+import { grouped } from "../../base/words.ts";
 import type { PlannedRun } from "../findings.ts";
 import type { Fields, WorkloadKind } from "../service.ts";
 

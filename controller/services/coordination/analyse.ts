@@ -1,7 +1,7 @@
 /** Reads the records of the coordination service: who had a lock, and what became of sessions, watches and the tree. */
 
-import type { StoryLine } from "../../story-line.ts";
-import { count, seconds } from "../../words.ts";
+import type { StoryLine } from "../../base/story-line.ts";
+import { count, seconds } from "../../base/words.ts";
 import type { AnalysedRun, Findings, Judged, LaneSpan } from "../findings.ts";
 import { findTwoHolders, type HolderSpan, holdersOf, shortToken } from "./holders.ts";
 import { holdersSection } from "./holders-section.ts";

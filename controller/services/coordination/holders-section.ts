@@ -1,6 +1,6 @@
 /** The table of a lock's holders: their tokens, and their nodes in the tree. */
 
-import { count, seconds } from "../../words.ts";
+import { count, seconds } from "../../base/words.ts";
 import type { Block, Column, Section } from "../findings.ts";
 import { type HolderSpan, shortToken } from "./holders.ts";
 

@@ -2,7 +2,7 @@
 
 import { indexOfZxid } from "../../../device/machine/tree/index.ts";
 import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
-import { seconds } from "../../words.ts";
+import { seconds } from "../../base/words.ts";
 
 /** A period in which a client relied on a lock. */
 export type HolderSpan = Pick<LockEvent, "lock" | "client" | "board"> & {

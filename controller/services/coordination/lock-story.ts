@@ -4,8 +4,8 @@
  */
 
 import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
-import type { StoryLine } from "../../story-line.ts";
-import { count, listed } from "../../words.ts";
+import type { StoryLine } from "../../base/story-line.ts";
+import { count, listed } from "../../base/words.ts";
 import { shortToken } from "./holders.ts";
 
 /** The story lines for all locks. */

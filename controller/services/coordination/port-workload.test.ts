@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { mutants } from "../../../sim/mutants.ts";
+import { readyExperiment } from "../../base/ready.ts";
 import { checkHistory } from "../../check/check-events.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { settingsProblem } from "../../experiment/feasibility/problems.ts";
 import { formatExperiment } from "../../experiment/file/format.ts";
 import type { SimulationSettings } from "../../experiment/session.ts";
 import { simulate } from "../../experiment/simulate.ts";
-import { readyExperiment } from "../../ready.ts";
 
 const ready = readyExperiment("zookeeper-follower-cut")?.text ?? "";
 const parse = (text: string) => parseExperiment(text, "mine.yaml");

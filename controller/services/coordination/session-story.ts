@@ -1,7 +1,7 @@
 /** The story of sessions: those that the leader expired, and clients that received a watch event late. */
 
-import type { StoryLine } from "../../story-line.ts";
-import { count, seconds } from "../../words.ts";
+import type { StoryLine } from "../../base/story-line.ts";
+import { count, seconds } from "../../base/words.ts";
 import type { CoordinationState } from "./state.ts";
 
 /** The delay from which a watch event counts as late. Clients poll their watches every 0.1 s. */

@@ -1,6 +1,6 @@
 /** The sessions, the watches that fired, and the tree, as text for a report. */
 
-import { count, seconds } from "../../words.ts";
+import { count, seconds } from "../../base/words.ts";
 import type { Block, Column, Section } from "../findings.ts";
 import type { CoordinationState, SessionNow } from "./state.ts";
 

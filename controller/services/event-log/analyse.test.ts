@@ -1,9 +1,9 @@
 import { describe, expect, inject, test } from "vitest";
 import { type ConcludedRun, lostAnswersOf } from "../../analysis/conclude.ts";
+import { readyExperiment } from "../../base/ready.ts";
 import { judgeAny } from "../../check/any-verdict.ts";
 import { readAnyHistory } from "../../check/history/formats.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { readyExperiment } from "../../ready.ts";
 import { painter } from "../../report/paint.ts";
 import { runText } from "../../report/text.ts";
 import { verdictDocument } from "../../report/verdict-document.ts";

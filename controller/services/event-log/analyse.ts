@@ -3,14 +3,14 @@
 import { groupBy } from "../../../device/lists.ts";
 import type { EventLogEvent } from "../../../sim/services/event-log/events.ts";
 import type { EventLogSettings } from "../../../sim/services/event-log/settings.ts";
+import type { StoryLine } from "../../base/story-line.ts";
+import { capitalized, count, grouped, listed, seconds } from "../../base/words.ts";
 import type { Verdict } from "../../check/check.ts";
 import { pollIn } from "../../check/history/log-operations.ts";
 import type { Operation } from "../../check/history/operations.ts";
 import { type AllowedLoss, strictTerms, type Terms } from "../../check/history/terms.ts";
 import { allowedLossOf, sightingsOf } from "../../check/logs/fates.ts";
 import { lossSentence, type RecordLoss, type Tally, tallyOf } from "../../check/logs/logs.ts";
-import type { StoryLine } from "../../story-line.ts";
-import { capitalized, count, grouped, listed, seconds } from "../../words.ts";
 import type { AnalysedRun, Block, Figure, Findings, Judged, Lane, Section } from "../findings.ts";
 import { type LeaderSpan, leadersOf } from "./leaders.ts";
 import { rolesOf } from "./roles.ts";

@@ -6,7 +6,7 @@ import type { GatewayHead } from "../../../device/transport/gateway-codec.ts";
 import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import type { EventLogEvent } from "../../../sim/services/event-log/events.ts";
 import { MetadataRecorder } from "../../../sim/services/event-log/metadata-recorder.ts";
-import type { ShownBench } from "../../bench.ts";
+import type { ShownBench } from "../../base/bench.ts";
 import { SeenLog } from "../seen-log.ts";
 import { SeenReplicas } from "./seen-replicas.ts";
 

@@ -2,9 +2,9 @@
 
 import { isIP, isIPv4 } from "node:net";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
+import { adrift } from "../../base/invocation.ts";
+import { UserError } from "../../base/shell.ts";
 import { splitAddress } from "../../cluster/access.ts";
-import { adrift } from "../../invocation.ts";
-import { UserError } from "../../shell.ts";
 
 type Endpoint = { readonly node: NodeName; readonly what: string; readonly host: string };
 

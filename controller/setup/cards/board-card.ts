@@ -8,10 +8,10 @@ import type { BoardConfiguration } from "../../../device/board/configuration/con
 import { formatBoardConfiguration } from "../../../device/board/configuration/format-configuration.ts";
 import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, type Board, isOpenedByRelays, type NodeName, relaySpeedMbpsMax } from "../../../hardware/bench.ts";
+import { adrift } from "../../base/invocation.ts";
+import { UserError } from "../../base/shell.ts";
 import { servedProtocols } from "../../benches/protocol-ports.ts";
 import { type BrokerAddress, defaultSecurePort, rackAccess, splitAddress } from "../../cluster/access.ts";
-import { adrift } from "../../invocation.ts";
-import { UserError } from "../../shell.ts";
 import { settingsOf } from "./bench-settings.ts";
 import type { CardFile } from "./boot-partition.ts";
 

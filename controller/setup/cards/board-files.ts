@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 import type { BoardCard } from "./board-card.ts";
 import type { CardFile } from "./boot-partition.ts";
 import { withBoardSettings } from "./boot-settings.ts";

@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 import { runTool, ToolError } from "./tools.ts";
 
 /** Where a boot partition is. */

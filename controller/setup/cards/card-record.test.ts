@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../ready.ts";
+import { readyBench } from "../../base/ready.ts";
 import { decideFounding } from "./card-record.ts";
 
 test("given two commands that write cards at the same time, then neither card can get a vote again by accident", () => {

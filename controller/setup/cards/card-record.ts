@@ -9,8 +9,8 @@ import * as z from "zod/mini";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
-import { UserError } from "../../shell.ts";
-import { leaveToOwner, replaceFile } from "../../whole-file.ts";
+import { UserError } from "../../base/shell.ts";
+import { leaveToOwner, replaceFile } from "../../base/whole-file.ts";
 
 const record = z.object({
   format: z.literal(1),

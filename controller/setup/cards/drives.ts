@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import * as z from "zod/mini";
 import { messageOf } from "../../../device/errors.ts";
 import { shellWord } from "../../../device/printable.ts";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 
 /** A drive, as lsblk reports it. */
 export type Drive = {

@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { createReadStream, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import { machineFiles } from "../../benches/qemu/models.ts";
 import type { EmulatedCard } from "../../benches/qemu/open.ts";
 import { boardCard } from "./board-card.ts";

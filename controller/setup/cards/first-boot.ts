@@ -4,7 +4,7 @@
  */
 
 import { stringify } from "yaml";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 import { type BootPartition, type CardFile, listRoot, readText } from "./boot-partition.ts";
 
 /** The system on a boot partition. */

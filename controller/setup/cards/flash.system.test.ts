@@ -22,7 +22,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { builtCommand } from "../../command.fixture.ts";
+import { builtCommand } from "../../base/command.fixture.ts";
 
 const adrift = await builtCommand();
 const images = fileURLToPath(new URL("../../../hardware/image/", import.meta.url));

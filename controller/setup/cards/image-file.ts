@@ -6,7 +6,7 @@ import { open, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "../../../device/errors.ts";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 import { readSystem, type StockSystem } from "./first-boot.ts";
 import { endOfPartitions, findBootPartition, type Partition } from "./partition-table.ts";
 import { openImageFile } from "./target.ts";

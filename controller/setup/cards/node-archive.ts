@@ -2,7 +2,7 @@
 
 import { readFile, stat } from "node:fs/promises";
 import { messageOf } from "../../../device/errors.ts";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 import { runTool, ToolError } from "./tools.ts";
 
 /** An archive with Node for Linux on arm64. */

@@ -3,7 +3,7 @@
 import { lstatSync, realpathSync, type Stats, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { messageOf } from "../../../device/errors.ts";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 
 /** A place for an image. */
 export type OutFile = {

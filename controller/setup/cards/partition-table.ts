@@ -1,6 +1,6 @@
 /** Reads the partition table (MBR) in the first sector of a card. */
 
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 
 /** A partition's type, start and size. */
 export type Partition = { readonly type: number; readonly startBytes: number; readonly sizeBytes: number };

@@ -3,7 +3,7 @@
 import { constants } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { errorCode, messageOf } from "../../../device/errors.ts";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 import { unfinishedPath } from "./out-file.ts";
 import { runTool } from "./tools.ts";
 

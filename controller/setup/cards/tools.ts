@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { buffer } from "node:stream/consumers";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 
 /** A program that ran and failed. The message is what it wrote to standard error. */
 export class ToolError extends Error {

@@ -4,7 +4,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFil
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 import { type ImageFile, openImage } from "./image-file.ts";
 import {
   bootStartBytes,

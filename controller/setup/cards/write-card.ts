@@ -7,7 +7,7 @@
 
 import { createHash } from "node:crypto";
 import { buffer } from "node:stream/consumers";
-import { UserError } from "../../shell.ts";
+import { UserError } from "../../base/shell.ts";
 import { type BootPartition, type CardFile, holdsFiles, listRoot, removeFiles, writeFiles } from "./boot-partition.ts";
 import { readSystem, type StockSystem } from "./first-boot.ts";
 import type { ImageFile } from "./image-file.ts";

@@ -1,7 +1,7 @@
 /** The program on one board and its settings, replaced over SSH. */
 
 import type { Bench } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import { formatsOf, whyNotGoBack } from "./going-back.ts";

@@ -7,11 +7,11 @@ import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
 import { freePort } from "../../../device/mqtt/free-port.fixture.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
+import { type Ended, runInShell } from "../../base/shell.fixture.ts";
 import { openBench } from "../../benches/rack/open.ts";
 import { checkHistory } from "../../check/index.ts";
 import { type DeployOptions, deployToRack } from "../../cli/rack/deploy.ts";
 import { absentPerson } from "../../cutters/person.ts";
-import { type Ended, runInShell } from "../../shell.fixture.ts";
 import { WorkingClients } from "./history.fixture.ts";
 import { RackOfProcesses, rackParts } from "./rack-of-processes.fixture.ts";
 

@@ -1,7 +1,7 @@
 /** Updates the program and the settings of boards, one board after the other, while the others keep a majority. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { ClusterObserver } from "../../cluster/observer.ts";
 import type { BoardProgram } from "./board-program.ts";

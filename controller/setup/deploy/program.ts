@@ -6,7 +6,7 @@ import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { messageOf } from "../../../device/errors.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 
 /** A board's program. */
 export type Program = ProgramFile & {

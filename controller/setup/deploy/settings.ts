@@ -9,7 +9,7 @@ import {
 } from "../../../device/board/configuration/read-configuration.ts";
 import { messageOf } from "../../../device/errors.ts";
 import type { Bench } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../bench.ts";
+import { BenchFailure } from "../../base/bench.ts";
 import { onAllInterfaces } from "../../benches/protocol-ports.ts";
 import { settingsOf } from "../cards/bench-settings.ts";
 

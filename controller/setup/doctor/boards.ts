@@ -3,11 +3,11 @@
 import { sessionLimits } from "../../../device/machine/sessions.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
+import { adrift } from "../../base/invocation.ts";
+import { listed, megabytesOf } from "../../base/words.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { BoardRow } from "../../cluster/board-table.ts";
 import { mixedReplication } from "../../cluster/replication.ts";
-import { adrift } from "../../invocation.ts";
-import { listed, megabytesOf } from "../../words.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
 import { judgeLink } from "./links.ts";
 

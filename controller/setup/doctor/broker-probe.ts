@@ -6,7 +6,7 @@ import { messageOf } from "../../../device/errors.ts";
 import { Connection } from "../../../device/mqtt/connection.ts";
 import type { Keys } from "../../../device/mqtt/keys.ts";
 import { controllerName, topicsOf } from "../../../device/transport/topics.ts";
-import { inTime } from "../../in-time.ts";
+import { inTime } from "../../base/in-time.ts";
 
 /** The result of a probe. */
 export type ProbeResult =

@@ -1,7 +1,7 @@
 /** Judges the brokers: whether each accepts us, delivers messages, and is fast enough for Raft. */
 
 import type { Timing } from "../../../hardware/bench.ts";
-import { adrift } from "../../invocation.ts";
+import { adrift } from "../../base/invocation.ts";
 import type { ProbeResult } from "./broker-probe.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
 

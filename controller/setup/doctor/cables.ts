@@ -1,8 +1,8 @@
 /** Checks the cables in the bench's file. */
 
 import { type Bench, isOpenedByRelays, relaySpeedMbpsMax } from "../../../hardware/bench.ts";
+import { count } from "../../base/words.ts";
 import { meansOf } from "../../planner/means.ts";
-import { count } from "../../words.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
 import { relayAdvice } from "./switches.ts";
 

@@ -2,9 +2,9 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import type { Cable, Cutter, PowerSource } from "../../../hardware/bench.ts";
+import { adrift } from "../../base/invocation.ts";
 import type { OpenCutter, OpenPowerSource } from "../../cutters/cutter.ts";
 import { callDevice, closeCutter, deviceMsMax } from "../../cutters/deadline.ts";
-import { adrift } from "../../invocation.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
 
 /** Locks and opens the devices of a bench. */

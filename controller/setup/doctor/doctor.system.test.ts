@@ -7,7 +7,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { freePort } from "../../../device/mqtt/free-port.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { builtCommand } from "../../command.fixture.ts";
+import { builtCommand } from "../../base/command.fixture.ts";
 import { takeDevices } from "../../cutters/leases/ledger-devices.ts";
 import { KernelSwitch, kernelSwitchParts } from "../../cutters/switch/switch-peer.fixture.ts";
 import { probeBroker } from "./broker-probe.ts";

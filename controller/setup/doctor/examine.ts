@@ -1,7 +1,7 @@
 /** Runs all checks in parallel, each with a timeout. A check that fails does not affect the others. */
 
 import { messageOf } from "../../../device/errors.ts";
-import { inTime } from "../../in-time.ts";
+import { inTime } from "../../base/in-time.ts";
 import { type Finding, unchecked } from "./finding.ts";
 
 /** A check of one thing, or of several related things. */

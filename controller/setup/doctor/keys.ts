@@ -7,9 +7,9 @@ import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts
 import { shellWord } from "../../../device/printable.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import type { Bench } from "../../../hardware/bench.ts";
-import { adrift } from "../../invocation.ts";
+import { adrift } from "../../base/invocation.ts";
+import { count } from "../../base/words.ts";
 import { authorityFile, rosterOf } from "../../keys/roster.ts";
-import { count } from "../../words.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
 
 /** How long before its expiry a certificate is reported. */

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { builtCommand } from "../../command.fixture.ts";
+import { builtCommand } from "../../base/command.fixture.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
 import { FakeRouter } from "../../cutters/switch/routeros.fixture.ts";
 import { type AgentTable, TestAgent } from "../../cutters/switch/snmp-agent.fixture.ts";

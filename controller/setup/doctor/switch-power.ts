@@ -3,14 +3,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../device/errors.ts";
 import type { Bench, Cable } from "../../../hardware/bench.ts";
+import { adrift } from "../../base/invocation.ts";
+import { listed } from "../../base/words.ts";
 import type { CutterContext } from "../../cutters/cutter-context.ts";
 import { callDevice, openMsMax } from "../../cutters/deadline.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
 import { unattended } from "../../cutters/person.ts";
 import { openManagement, outletAt, type SwitchCutterSettings } from "../../cutters/switch/switch.ts";
-import { adrift } from "../../invocation.ts";
-import { listed } from "../../words.ts";
 import type { Check } from "./examine.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
 

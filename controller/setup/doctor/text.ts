@@ -1,9 +1,9 @@
 /** The doctor's report as text: one line for a group without problems, and a paragraph for each problem. */
 
 import { groupBy } from "../../../device/lists.ts";
+import { count, listed } from "../../base/words.ts";
 import type { Colour, Paint } from "../../report/paint.ts";
 import { wrapped } from "../../report/text.ts";
-import { count, listed } from "../../words.ts";
 import type { Group } from "./examine.ts";
 import type { Condition, Finding } from "./finding.ts";
 

@@ -7,8 +7,8 @@ import { type BoardNumber, minIsrOf, type Topic, type TopicsView } from "../../.
 import { DefiniteError } from "../../../../device/mqtt/client.ts";
 import { printable } from "../../../../device/printable.ts";
 import { suggestion } from "../../../../hardware/suggestion.ts";
-import { adrift } from "../../../invocation.ts";
-import { alignedRows, count, listed } from "../../../words.ts";
+import { adrift } from "../../../base/invocation.ts";
+import { alignedRows, count, listed } from "../../../base/words.ts";
 import type { EventLog, Group, Metadata, Ranges } from "./event-log.ts";
 import type { Action } from "./options.ts";
 

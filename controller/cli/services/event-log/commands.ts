@@ -1,9 +1,9 @@
 /** Declares `adrift topics`, with its help. */
 
 import { Argument, type Command, InvalidArgumentError } from "commander";
+import { adrift } from "../../../base/invocation.ts";
+import type { Shell } from "../../../base/shell.ts";
 import { splitAddress } from "../../../cluster/access.ts";
-import { adrift } from "../../../invocation.ts";
-import type { Shell } from "../../../shell.ts";
 import { addOptions } from "../../client/commands.ts";
 import { repeatedOption, wholeNumber } from "../../options.ts";
 import type { ExitWith } from "../../program.ts";

@@ -14,7 +14,7 @@ import {
   type TopicsView,
 } from "../../../../device/machine/topics/index.ts";
 import { type ConnectedClient, DefiniteError, IndefiniteError } from "../../../../device/mqtt/client.ts";
-import { adrift } from "../../../invocation.ts";
+import { adrift } from "../../../base/invocation.ts";
 import { type Address, addressText, type Directory, NoAnswer, type Ports } from "./ports.ts";
 
 /** The metadata. It is outdated if no leader has answered, and it is only one board's copy. */

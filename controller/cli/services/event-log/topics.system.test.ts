@@ -2,9 +2,9 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { lacks } from "../../../../test/parts.fixture.ts";
+import { builtCommand } from "../../../base/command.fixture.ts";
+import { createTestShell } from "../../../base/shell.fixture.ts";
 import { reservePort } from "../../../benches/local/ports.ts";
-import { builtCommand } from "../../../command.fixture.ts";
-import { createTestShell } from "../../../shell.fixture.ts";
 import { readPortAddresses, readUpFile } from "../../local/up-file.ts";
 
 describe.skipIf(lacks("kcat"))("adrift topics on three boards with keys", () => {

@@ -7,7 +7,7 @@ import { decodeRequest, encodeResponse } from "../../../../device/gateway/kafka/
 import { connect } from "../../../../device/mqtt/client.ts";
 import { usePatientClock } from "../../../../device/mqtt/patient-clock.fixture.ts";
 import { startStandIns } from "../../../../test/client/stand-in.fixture.ts";
-import { createTestShell } from "../../../shell.fixture.ts";
+import { createTestShell } from "../../../base/shell.fixture.ts";
 
 usePatientClock();
 

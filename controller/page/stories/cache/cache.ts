@@ -1,7 +1,7 @@
 /** The cache's leader is cut off: once if it answers first, and once if it copies first. */
 
 import type { CacheEvent } from "../../../../sim/services/cache/events.ts";
-import { count } from "../../../words.ts";
+import { count } from "../../../base/words.ts";
 import { formatWait } from "../../tab/services/answers.ts";
 import { cacheAt } from "../../tab/services/cache/state.ts";
 import type { Scene } from "../scene.ts";

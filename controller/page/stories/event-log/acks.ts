@@ -1,7 +1,7 @@
 /** A partition's leader is cut off: once with `acks=1`, and once with `acks=all`. */
 
 import type { EventLogEvent } from "../../../../sim/services/event-log/events.ts";
-import { count } from "../../../words.ts";
+import { count } from "../../../base/words.ts";
 import { formatWait } from "../../tab/services/answers.ts";
 import { EventLogState, type PartitionNow } from "../../tab/services/event-log/state.ts";
 import { required, type Scene } from "../scene.ts";

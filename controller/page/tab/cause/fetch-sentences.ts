@@ -1,6 +1,6 @@
 /** Explains the messages of pull in plain words. As all sentences, they state only what the film shows. */
 
-import { count } from "../../../words.ts";
+import { count } from "../../../base/words.ts";
 import { endOfFetch } from "../../film/fetches.ts";
 import type { Film } from "../../film/film.ts";
 import { type FilmMessage, hasAllMessages } from "../../film/film-message.ts";

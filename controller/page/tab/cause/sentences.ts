@@ -3,8 +3,8 @@
  * never what the rules imply: under a mutant, an acknowledged entry need not be saved.
  */
 
-import { type StoryLine, votesText } from "../../../story-line.ts";
-import { count, listed, seconds } from "../../../words.ts";
+import { type StoryLine, votesText } from "../../../base/story-line.ts";
+import { count, listed, seconds } from "../../../base/words.ts";
 import type { Film } from "../../film/film.ts";
 import { type FilmMessage, hasAllMessages, isFetch } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";

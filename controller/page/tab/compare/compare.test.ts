@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
+import { readyBench } from "../../../base/ready.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import { allParts } from "../../../experiment/parts.ts";
-import { readyBench } from "../../../ready.ts";
 import { Film } from "../../film/film.ts";
 import { Recorder } from "../../film/recorder.ts";
 import type { RunDescription } from "../../worker/protocol.ts";

@@ -1,7 +1,7 @@
 /** Two runs, A above B, over one time axis. */
 
 import { useMemo } from "preact/hooks";
-import { seconds } from "../../../words.ts";
+import { seconds } from "../../../base/words.ts";
 import type { Branch } from "../branch.ts";
 import type { ComparisonProps } from "../extras.ts";
 import { Foot } from "../frame/foot.tsx";

@@ -1,6 +1,6 @@
 /** What replication costs in a run: the figures in which push and pull differ. */
 
-import { grouped } from "../../../words.ts";
+import { grouped } from "../../../base/words.ts";
 import type { Film } from "../../film/film.ts";
 import { hasAllMessages } from "../../film/film-message.ts";
 

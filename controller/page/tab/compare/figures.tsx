@@ -2,8 +2,8 @@
 
 import { useMemo } from "preact/hooks";
 import type { Recovery } from "../../../analysis/recovery.ts";
+import { capitalized } from "../../../base/words.ts";
 import { replicationOf } from "../../../experiment/replication.ts";
-import { capitalized } from "../../../words.ts";
 import type { Film } from "../../film/film.ts";
 import type { Branch } from "../branch.ts";
 import type { Both } from "./align.ts";

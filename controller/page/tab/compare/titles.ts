@@ -1,7 +1,7 @@
 /** Names two runs by what distinguishes them. */
 
+import { capitalized, listed, seconds } from "../../../base/words.ts";
 import { replicationOf } from "../../../experiment/replication.ts";
-import { capitalized, listed, seconds } from "../../../words.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
 import type { Both } from "./align.ts";
 

@@ -1,7 +1,7 @@
 /** The page header: what is shown, and a sentence about the latest event. */
 
 import { useState } from "preact/hooks";
-import type { StoryLine } from "../../../story-line.ts";
+import type { StoryLine } from "../../../base/story-line.ts";
 import type { Film } from "../../film/film.ts";
 import type { LiveBench } from "../live.ts";
 import type { Player } from "../player.ts";

@@ -1,5 +1,5 @@
 import { expect, inject, test } from "vitest";
-import { readyExperimentNames, simulatedExperimentNames } from "../../../ready.ts";
+import { readyExperimentNames, simulatedExperimentNames } from "../../../base/ready.ts";
 import picture from "../start/first-picture.json" with { type: "json" };
 import { exhibited, exhibitOf, firstPicture, sourceOf } from "./exhibits.fixture.ts";
 import exhibits from "./exhibits.json" with { type: "json" };

@@ -1,7 +1,7 @@
 /** The rules that the user can break. The page then opens a run that fails because of that. */
 
 import { useEffect, useState } from "preact/hooks";
-import { count } from "../../../words.ts";
+import { count } from "../../../base/words.ts";
 import { Dialog } from "../frame/dialog.tsx";
 import type { PageProps } from "../props.ts";
 import { type Ready, readOffered } from "../ready.ts";

@@ -1,7 +1,7 @@
 /** Describes the operations of the user's own client at one moment: the wait, the answer, the refusal or the timeout. */
 
+import { seconds } from "../../../base/words.ts";
 import { type Act, effectOf } from "../../../experiment/acts.ts";
-import { seconds } from "../../../words.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import type { Branch } from "../branch.ts";

@@ -1,7 +1,7 @@
 /** The answers to a service's clients at one moment, and their waits. */
 
 import { groupBy } from "../../../../device/lists.ts";
-import { count, seconds } from "../../../words.ts";
+import { count, seconds } from "../../../base/words.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 

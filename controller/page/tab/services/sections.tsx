@@ -1,8 +1,8 @@
 /** The sections of a service's report, for a service without a panel. They cover the whole film, not the shown moment. */
 
 import type { JSX } from "preact";
+import { seconds } from "../../../base/words.ts";
 import type { Block, Section } from "../../../services/findings.ts";
-import { seconds } from "../../../words.ts";
 import type { FilmSummary } from "../../film/film.ts";
 
 export function Sections({ sections }: { readonly sections: readonly Section[] }) {

@@ -1,6 +1,6 @@
 import { parseBench } from "../../../../hardware/bench.ts";
+import { readyExperiment } from "../../../base/ready.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
-import { readyExperiment } from "../../../ready.ts";
 import type { Film } from "../../film/film.ts";
 import { filmed } from "../rules/failing-runs.fixture.ts";
 

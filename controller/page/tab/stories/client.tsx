@@ -1,6 +1,6 @@
 /** The reader as a client: the latest requests, and their answers or the wait for them. */
 
-import { seconds } from "../../../words.ts";
+import { seconds } from "../../../base/words.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 

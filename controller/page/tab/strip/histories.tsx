@@ -1,7 +1,7 @@
 /** The history of each board as text, for screen readers: they cannot read the strip. */
 
 import { useMemo } from "preact/hooks";
-import type { StoryLine } from "../../../story-line.ts";
+import type { StoryLine } from "../../../base/story-line.ts";
 import { formatMoment } from "../time.ts";
 
 type HistoriesProps = {

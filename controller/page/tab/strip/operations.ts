@@ -1,6 +1,6 @@
 /** Draws the operations of clients below the boards, and those that contradict each other. */
 
-import { seconds } from "../../../words.ts";
+import { seconds } from "../../../base/words.ts";
 import type { Film, FilmContradiction } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import type { Row } from "../table/layout.ts";

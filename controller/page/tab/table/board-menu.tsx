@@ -2,8 +2,8 @@
 
 import { useEffect, useRef } from "preact/hooks";
 import type { Bench, NodeName } from "../../../../hardware/model.ts";
+import { listed } from "../../../base/words.ts";
 import type { ActName } from "../../../experiment/acts.ts";
-import { listed } from "../../../words.ts";
 import type { BoardMenuProps } from "../extras.ts";
 import { changeSide, showSidePlan } from "./board-drag.ts";
 import { spanAt } from "./board-state.ts";

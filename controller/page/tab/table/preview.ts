@@ -2,7 +2,7 @@
 
 import { reachability } from "../../../../hardware/graph.ts";
 import type { Bench, NodeName } from "../../../../hardware/model.ts";
-import { count, listed } from "../../../words.ts";
+import { count, listed } from "../../../base/words.ts";
 
 /** One sentence about a cable that could be cut next. */
 export function previewCut(

@@ -1,8 +1,8 @@
 /** Plans a board's move to another side of the table: which cables to cut, and which to plug in. */
 
 import type { Bench, NodeName } from "../../../../hardware/model.ts";
+import { capitalized, listed } from "../../../base/words.ts";
 import { solve } from "../../../planner/solve.ts";
-import { capitalized, listed } from "../../../words.ts";
 import { groupsOf, previewCuts } from "./preview.ts";
 
 /** The cable changes, and a sentence about their effect. If there are no changes, the sentence explains why. */

@@ -2,7 +2,7 @@
 
 import { useMemo } from "preact/hooks";
 import type { Bench, Cable } from "../../../../hardware/model.ts";
-import { count } from "../../../words.ts";
+import { count } from "../../../base/words.ts";
 import type { Film } from "../../film/film.ts";
 import { logAt, type ShownLog } from "../logs.ts";
 import type { Player } from "../player.ts";

@@ -1,7 +1,7 @@
 /** A hundred runs at once: how long clients waited in each, for any election timeout. */
 
 import { useEffect, useState } from "preact/hooks";
-import { seconds } from "../../../words.ts";
+import { seconds } from "../../../base/words.ts";
 import type { SurveyedRun } from "../../worker/protocol.ts";
 import { Dialog } from "../frame/dialog.tsx";
 import type { PageProps } from "../props.ts";

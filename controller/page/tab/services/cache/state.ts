@@ -2,8 +2,8 @@
 
 import { groupBy } from "../../../../../device/lists.ts";
 import type { CacheEvent } from "../../../../../sim/services/cache/events.ts";
+import { count } from "../../../../base/words.ts";
 import { leadersOf } from "../../../../services/cache/leaders.ts";
-import { count } from "../../../../words.ts";
 import type { Film } from "../../../film/film.ts";
 import { cutOffSinceUs } from "../../table/board-state.ts";
 import { type Answer, answersUntil, recentUs } from "../answers.ts";

@@ -1,6 +1,7 @@
 /** The locks at one moment: their holders, their queues, the clients that only believe to hold one, and the protected writes. */
 
 import { groupBy } from "../../../../../device/lists.ts";
+import { listed, seconds } from "../../../../base/words.ts";
 import {
   type Claim,
   type CoordinationEvent,
@@ -8,7 +9,6 @@ import {
   type SessionNow,
   timeLeftAt,
 } from "../../../../services/coordination/state.ts";
-import { listed, seconds } from "../../../../words.ts";
 import type { Film } from "../../../film/film.ts";
 import { spanAt } from "../../table/board-state.ts";
 import { byNumber } from "./tree-rows.ts";

@@ -1,8 +1,8 @@
 /** The locks in words, and the writes that they protect. */
 
+import { count, seconds } from "../../../../base/words.ts";
 import { shortToken } from "../../../../services/coordination/holders.ts";
 import type { CoordinationEvent, CoordinationState } from "../../../../services/coordination/state.ts";
-import { count, seconds } from "../../../../words.ts";
 import type { Film } from "../../../film/film.ts";
 import {
   conflictSentence,

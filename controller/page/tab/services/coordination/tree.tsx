@@ -2,8 +2,8 @@
 
 import { useMemo } from "preact/hooks";
 import type { ShownNode } from "../../../../../sim/services/coordination/events.ts";
+import { count } from "../../../../base/words.ts";
 import type { CoordinationState } from "../../../../services/coordination/state.ts";
-import { count } from "../../../../words.ts";
 import { treeRows } from "./tree-rows.ts";
 
 type TreeProps = {

@@ -1,6 +1,6 @@
 /** A group of consumers: its members, and how far it has read in each partition. */
 
-import { count, grouped } from "../../../../words.ts";
+import { count, grouped } from "../../../../base/words.ts";
 import { memberSentences } from "./sentences.ts";
 import type { GroupNow, PartitionNow } from "./state.ts";
 

@@ -2,8 +2,8 @@
 
 import { useMemo } from "preact/hooks";
 import type { EventLogEvent } from "../../../../../sim/services/event-log/events.ts";
+import { count } from "../../../../base/words.ts";
 import { withoutPast } from "../../../../services/event-log/leaders.ts";
-import { count } from "../../../../words.ts";
 import type { Film } from "../../../film/film.ts";
 import { answersUntil, waitSentences } from "../answers.ts";
 import { Sections } from "../sections.tsx";

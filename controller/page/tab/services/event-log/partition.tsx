@@ -1,6 +1,6 @@
 /** A partition: a row for each replica, with the end of its log as a bar. */
 
-import { grouped } from "../../../../words.ts";
+import { grouped } from "../../../../base/words.ts";
 import type { Film } from "../../../film/film.ts";
 import { spanAt } from "../../table/board-state.ts";
 import { lossSentences, roleOf, watermarkSentence } from "./sentences.ts";

@@ -1,5 +1,5 @@
 import { expect, inject, test } from "vitest";
-import { readyExperiment } from "../../../../ready.ts";
+import { readyExperiment } from "../../../../base/ready.ts";
 import { figureOf, run } from "../../../../services/event-log/run.fixture.ts";
 import { filmedReady } from "../services.fixture.ts";
 

@@ -1,6 +1,6 @@
 /** What the panel says about a partition and a group. */
 
-import { count, grouped, listed, seconds } from "../../../../words.ts";
+import { count, grouped, listed, seconds } from "../../../../base/words.ts";
 import type { GroupNow, PartitionNow, Removal } from "./state.ts";
 
 /** A replica's role, as the controller has logged it. */

@@ -1,0 +1,56 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { rooms } from "./compile.mjs";
+
+const root = fileURLToPath(new URL("../..", import.meta.url));
+
+describe("given a checkout whose command prints a word from another module", () => {
+  let folder = "";
+  let checkout = "";
+  const writeWord = (code: string) => writeFileSync(join(checkout, "device/word.ts"), code);
+  const adrift = () => spawnSync(process.execPath, [join(checkout, "bin/adrift.mjs")], { encoding: "utf8" });
+
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), "adrift-compile-"));
+    checkout = join(folder, "checkout");
+    for (const made of [...rooms, "controller/cli", "node_modules"])
+      mkdirSync(join(checkout, made), { recursive: true });
+    for (const file of ["bin", "controller/base/compile.mjs", "package.json", "tsconfig.json"]) {
+      cpSync(join(root, file), join(checkout, file), { recursive: true });
+    }
+    symlinkSync(join(root, "node_modules/esbuild"), join(checkout, "node_modules/esbuild"), "junction");
+    const main = 'import { word } from "../../device/word.ts";\nprocess.stdout.write(word);\n';
+    writeFileSync(join(checkout, "controller/cli/main.ts"), main);
+    writeWord('export const word: string = "one";');
+    expect(adrift().stdout).toBe("one");
+  });
+
+  afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+  test("when the module changes, then the next command runs the new code", () => {
+    writeWord('export const word: string = "two";');
+    expect(adrift().stdout).toBe("two");
+  });
+
+  test("when nothing changes, then the next command does not load the compiler", () => {
+    rmSync(join(checkout, "node_modules/esbuild"));
+    expect(adrift().stdout).toBe("one");
+  });
+
+  test("when the checkout is moved, then its modules find their files in the new place", () => {
+    writeWord("export const word: string = import.meta.filename;");
+    adrift();
+    renameSync(checkout, join(folder, "moved here"));
+    checkout = join(folder, "moved here");
+    expect(adrift().stdout).toMatch(/moved here.device.word\.ts$/);
+  });
+
+  test("when the module gets a syntax error, then the command shows its line, and runs no old code", () => {
+    writeWord("\nexport const word = ;");
+    expect(adrift()).toMatchObject({ status: 70, stdout: "", stderr: expect.stringContaining("device/word.ts:2:") });
+  });
+});

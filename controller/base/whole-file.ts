@@ -1,0 +1,72 @@
+/** Writes files that other processes may read at any time: each appears whole, or not at all. */
+
+import {
+  chownSync,
+  closeSync,
+  fsyncSync,
+  linkSync,
+  openSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { errorCode } from "../../device/errors.ts";
+
+/** The errors of `link` on file systems without hard links, such as FAT and the shared folders of virtual machines. */
+const withoutLinks = ["EPERM", "ENOTSUP", "ENOSYS", "EISDIR"];
+
+/**
+ * Creates a file, and never overwrites one. Its permissions apply from the beginning. On a file system without hard
+ * links, it is empty for a moment.
+ *
+ * @throws an error with the code EEXIST if the name is taken, and other errors of the file system.
+ */
+export function createFile(path: string, text: string, mode: number): void {
+  writeBeside(path, text, mode, (unfinished) => {
+    try {
+      // Unlike rename, link fails if the file exists.
+      linkSync(unfinished, path);
+    } catch (error) {
+      if (!withoutLinks.includes(errorCode(error))) throw error;
+      closeSync(openSync(path, "wx", mode));
+      renameSync(unfinished, path);
+    }
+  });
+}
+
+/** Creates or replaces a file. A process that has opened the old one still reads all of that. */
+export function replaceFile(path: string, text: string, mode = 0o666): void {
+  writeBeside(path, text, mode, (unfinished) => renameSync(unfinished, path));
+}
+
+/** Gives files that root has written, as with `sudo`, to the owner of a folder. */
+export function leaveToOwner(folder: string, paths: readonly string[]): void {
+  if (process.getuid?.() !== 0) return;
+  const { uid, gid } = statSync(folder);
+  for (const path of paths) chownSync(path, uid, gid);
+}
+
+/** The name under which this process writes a file until it is whole. */
+export function unfinishedPath(path: string): string {
+  return `${path}.${process.pid}.unfinished`;
+}
+
+/** Writes and flushes a temporary file, which `publish` gives its final name. */
+function writeBeside(path: string, text: string, mode: number, publish: (unfinished: string) => void): void {
+  const unfinished = unfinishedPath(path);
+  // A killed process may have had the same id, as is usual in containers.
+  rmSync(unfinished, { force: true });
+  const descriptor = openSync(unfinished, "wx", mode);
+  try {
+    try {
+      writeFileSync(descriptor, text);
+      fsyncSync(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
+    publish(unfinished);
+  } finally {
+    rmSync(unfinished, { force: true });
+  }
+}

@@ -1,0 +1,88 @@
+/** A learner's node on a board, as the controller sees it. */
+
+import { parseExact, stringifyExact } from "../../../device/node/exact-json.ts";
+import { RemoteAgent, type RemoteAgentParts } from "../../benches/agents/remote-agent.ts";
+import type { AgentGreeting, AgentSetup, BoardRecord, Handover, Order } from "./protocol.ts";
+
+/** What the nodes of a trial share. */
+export type RemoteParts = Pick<RemoteAgentParts, "sites" | "nowUs" | "onLoss"> & {
+  onRecord(board: string, record: BoardRecord): void;
+};
+
+const noHandover: Handover = { saved: null, hasFiles: false, clients: 0, messages: 0 };
+
+/** Starts the agents of one board, one after each power cut. */
+export class RemoteNode {
+  readonly name: string;
+  readonly #setup: Omit<AgentSetup, "handover">;
+  readonly #agent: RemoteAgent;
+  /** Whether the present agent has reported that it reaches all inboxes. */
+  #reachesInboxes = false;
+  #handover = noHandover;
+  /** The nodes to which its board drops all packets. A new agent must do so too. */
+  readonly #dropped = new Set<string>();
+
+  constructor(name: string, setup: Omit<AgentSetup, "handover">, { onRecord, ...parts }: RemoteParts) {
+    this.name = name;
+    this.#setup = setup;
+    const onLine = (line: string): void => {
+      const record = parseExact(line) as BoardRecord;
+      if (record.kind === "connection") this.#reachesInboxes = record.isUp;
+      if (record.kind === "left") {
+        this.#handover = record.handover;
+        this.#agent.detach();
+      }
+      onRecord(name, record);
+    };
+    this.#agent = new RemoteAgent({ ...parts, board: name, what: "the program", onLine });
+  }
+
+  /** Whether an agent may have records that have not arrived yet. */
+  get hasAgent(): boolean {
+    return this.#agent.channel !== null;
+  }
+
+  get isInReach(): boolean {
+    return this.#agent.isInReach;
+  }
+
+  /** Whether the agent reaches the controller and the inboxes of all boards. */
+  get isConnected(): boolean {
+    return this.isInReach && this.#reachesInboxes;
+  }
+
+  get hasAllOrders(): boolean {
+    return this.#agent.channel?.isDrained ?? true;
+  }
+
+  /** Starts an agent. Returns why it does not confine the program, or `null`. @throws {UserError} if it does not start */
+  async launch(): Promise<string | null> {
+    const setup: AgentSetup = { ...this.#setup, handover: this.#handover };
+    this.#reachesInboxes = false;
+    const { unconfined } = await this.#agent.launch<AgentGreeting>(setup);
+    if (this.#dropped.size > 0) this.order({ kind: "drop", to: [...this.#dropped] });
+    return unconfined;
+  }
+
+  /** Decides whether all that the node sends to another one is lost. */
+  setDropping(to: string, isDropped: boolean): void {
+    if (isDropped) this.#dropped.add(to);
+    else this.#dropped.delete(to);
+    this.order({ kind: "drop", to: [...this.#dropped] });
+  }
+
+  /** Sends an order. It waits while the board is cut off, and is lost while the board has no agent. */
+  order(order: Order): void {
+    if (order.kind === "eraseCard") this.#handover = { ...this.#handover, saved: null, hasFiles: false };
+    this.#agent.channel?.write(stringifyExact(order));
+  }
+
+  tick(): void {
+    this.#agent.channel?.tick();
+  }
+
+  /** Ends the agent. Returns false if it is cut off. */
+  close(): Promise<boolean> {
+    return this.#agent.close();
+  }
+}

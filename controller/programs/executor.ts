@@ -1,0 +1,81 @@
+/** Carries out the actions of all faults, random or scheduled, on learners' nodes. */
+
+import type { NodeWorld } from "../../sim/nodes/nodes.ts";
+import type { BenchAction, NoiseSettings } from "../base/bench-action.ts";
+import { setCondition } from "../experiment/simulated-bench.ts";
+import type { Liars } from "./liars.ts";
+import type { Traffic } from "./traffic.ts";
+
+/** The executor of one trial. */
+export class Executor {
+  /** The noise that the last `setNoise` has set; `null` if there is none. */
+  noise: NoiseSettings | null = null;
+  readonly #world: NodeWorld;
+  readonly #traffic: Traffic;
+  readonly #liars: Liars;
+
+  constructor(world: NodeWorld, traffic: Traffic, liars: Liars) {
+    this.#world = world;
+    this.#traffic = traffic;
+    this.#liars = liars;
+  }
+
+  carryOut(action: BenchAction): void {
+    const world = this.#world;
+    switch (action.kind) {
+      case "cut":
+        world.cut(action.cable, action.direction);
+        return;
+      case "heal":
+        world.heal(action.cable);
+        return;
+      case "setNoise":
+        this.noise = action.noise;
+        return;
+      case "powerOff":
+      case "kill":
+        this.#traffic.setUnready(action.board);
+        world.crash(action.board);
+        return;
+      case "start":
+        world.start(action.board);
+        return;
+      case "pause":
+        world.pause(action.board);
+        return;
+      case "resume":
+        world.resume(action.board);
+        return;
+      case "setDisk":
+        setCondition(world.diskOf(action.board), action.condition);
+        return;
+      case "eraseCard":
+        world.diskOf(action.board).wipe();
+        return;
+      case "setClockDrift":
+        world.setClockDrift(action.board, action.driftPpm);
+        return;
+      case "jumpClock":
+        world.clockOf(action.board).jumpWall(action.byUs);
+        return;
+      case "setManner":
+        this.#liars.set(action.board, action.manner);
+        return;
+      case "withhold":
+      case "deliver":
+      case "switchOff":
+      case "switchOn":
+      case "stopBroker":
+      case "startBroker":
+      case "flipBit":
+      case "loseFlush":
+      case "transferLeadership":
+      case "addMembers":
+      case "removeMembers":
+      case "demoteMembers":
+        throw new RangeError(`Learners' nodes do not support "${action.kind}".`);
+      default:
+        action satisfies never;
+    }
+  }
+}

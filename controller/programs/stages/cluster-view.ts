@@ -1,0 +1,91 @@
+/** What the reports show of the nodes right now, and how long their election timeout is. */
+
+import type { RaftRole } from "../../../device/node/raft-reports.ts";
+import type { ReportEvent } from "../../../sim/nodes/nodes.ts";
+
+/** What a node has reported since its start. */
+export type NodeView = {
+  role: RaftRole;
+  term: number;
+  commitIndex: number;
+  /** When its role or term changed last. */
+  changedUs: number;
+  hasReported: boolean;
+  /** Whether it has stepped down as leader, and has not been a candidate since. */
+  isDeposed: boolean;
+};
+
+const timeoutUsMin = 150_000;
+/** Otherwise nodes that double their timeout would put off every deadline forever. */
+const timeoutUsMax = 10_000_000;
+
+/** The state of all nodes. */
+export class ClusterView {
+  /** The election timeout: the longest time that the stage has waited for a term to rise. */
+  timeoutUs = timeoutUsMin;
+  /** While the stage waits for a leader: when it began to, or when a term rose last. Otherwise `null`. */
+  quietSinceUs: number | null = null;
+  readonly #views = new Map<string, NodeView>();
+
+  of(node: string): NodeView {
+    const view = this.#views.get(node) ?? {
+      role: "follower",
+      term: 0,
+      commitIndex: 0,
+      changedUs: 0,
+      hasReported: false,
+      isDeposed: false,
+    };
+    this.#views.set(node, view);
+    return view;
+  }
+
+  /** A node has crashed. */
+  forget(node: string): void {
+    this.#views.delete(node);
+  }
+
+  /** Returns whether the node has become a leader. */
+  add({ node, atUs, report }: ReportEvent): boolean {
+    const view = this.of(node);
+    if (report.type === "raft_commit") view.commitIndex = Math.max(view.commitIndex, report.index);
+    if (report.type !== "raft_role") return false;
+    const { role, term } = report;
+    view.hasReported = true;
+    if (role === view.role && term === view.term) return false;
+    if (term > view.term && this.quietSinceUs !== null) {
+      this.timeoutUs = Math.min(timeoutUsMax, Math.max(this.timeoutUs, atUs - this.quietSinceUs));
+      this.quietSinceUs = atUs;
+    }
+    const isDeposed = role === "follower" && (view.isDeposed || view.role === "leader");
+    Object.assign(view, { role, term, changedUs: atUs, isDeposed });
+    return role === "leader";
+  }
+
+  /** The node that leads the highest term among these nodes. */
+  leaderOf(nodes: readonly string[]): string | undefined {
+    const term = Math.max(...nodes.map((node) => this.of(node).term));
+    return nodes.find((node) => this.of(node).role === "leader" && this.of(node).term === term);
+  }
+
+  /** Since when one of these nodes has led, and all others have followed it; `null` if they do not. */
+  calmSinceUs(nodes: readonly string[]): number | null {
+    const leader = this.leaderOf(nodes);
+    if (leader === undefined) return null;
+    const follows = (node: string) => this.of(node).role === "follower" && this.of(node).term === this.of(leader).term;
+    if (!nodes.every((node) => node === leader || follows(node))) return null;
+    return Math.max(...nodes.map((node) => this.of(node).changedUs));
+  }
+
+  /** Whether two of these nodes are candidates of the same term. */
+  hasRivals(nodes: readonly string[]): boolean {
+    const terms = nodes.flatMap((node) => (this.of(node).role === "candidate" ? [this.of(node).term] : []));
+    return new Set(terms).size < terms.length;
+  }
+
+  /** `n0 is a leader in term 2`. */
+  textOf(node: string): string {
+    const { role, term } = this.of(node);
+    return `${node} is a ${role} in term ${term}`;
+  }
+}

@@ -1,0 +1,132 @@
+/** The network of a stage: groups of nodes, one-way cuts, and messages that are lost, late or repeated. */
+
+import { stringifyExact } from "../../../device/node/exact-json.ts";
+import type { Random } from "../../../device/random.ts";
+import type { Bench } from "../../../hardware/model.ts";
+import type { Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
+
+/** How many different messages to a node are repeated: its first ones, and as many of its last ones. */
+const repeatedMax = 40;
+const repeatEveryUs = 50;
+
+/** The state of all cables. The bench must have one between every two nodes. */
+export class StageNetwork {
+  /** Whether every message arrives twice. */
+  isDoubling = false;
+  /** How late noise makes a message at most; `null` without noise. */
+  noiseUs: number | null = null;
+  readonly #world: NodeWorld;
+  readonly #bench: Bench;
+  readonly #random: Random;
+  /** Nodes reach each other if they are in the same group. Those without an item form a group too. */
+  readonly #groups = new Map<string, readonly string[]>();
+  readonly #oneWay = { mute: new Set<string>(), deaf: new Set<string>() };
+  /** By cable: the direction that is cut. */
+  readonly #cuts = new Map<string, string>();
+  readonly #late = new Set<string>();
+  #held: Flight[] = [];
+  /** The messages that may be repeated. */
+  readonly #sent: Flight[] = [];
+
+  constructor(world: NodeWorld, bench: Bench, random: Random) {
+    this.#world = world;
+    this.#bench = bench;
+    this.#random = random;
+  }
+
+  /** Whether a fault is active with which even a correct Raft may make no progress. */
+  get isDisturbed(): boolean {
+    return this.noiseUs !== null || this.#late.size + this.#oneWay.mute.size + this.#oneWay.deaf.size > 0;
+  }
+
+  /** The running nodes of the group that has a majority of all; empty if none has. */
+  majority(): readonly string[] {
+    const nodes = this.#bench.boards.map(({ name }) => name);
+    const alive = nodes.filter((node) => this.#world.isAlive(node));
+    const groups = alive.map((node) => alive.filter((other) => this.#groups.get(other) === this.#groups.get(node)));
+    return groups.find((group) => 2 * group.length > nodes.length) ?? [];
+  }
+
+  /** Lets these nodes reach each other, and no others. */
+  separate(nodes: readonly string[]): void {
+    for (const node of nodes) this.#groups.set(node, nodes);
+    this.#setCables();
+  }
+
+  /** Cuts the direction from these nodes (`mute`), or to them (`deaf`). */
+  cutOneWay(kind: "mute" | "deaf", nodes: readonly string[]): void {
+    for (const node of nodes) this.#oneWay[kind].add(node);
+    this.#setCables();
+  }
+
+  /** Holds the messages to these nodes until `release`. */
+  hold(nodes: readonly string[]): void {
+    for (const node of nodes) this.#late.add(node);
+  }
+
+  release(): void {
+    this.#late.clear();
+    for (const flight of this.#held) this.#world.travel(flight);
+    this.#held = [];
+  }
+
+  /** Ends all faults. */
+  heal(): void {
+    for (const each of [this.#groups, this.#oneWay.mute, this.#oneWay.deaf]) each.clear();
+    this.isDoubling = false;
+    this.noiseUs = null;
+    this.#setCables();
+    this.release();
+  }
+
+  /** Delivers copies of earlier messages to a node, the newest first. They have passed all cables already. */
+  repeat(node: string): void {
+    const world = this.#world;
+    const distinct = new Map<string, Flight>();
+    for (const flight of this.#sent) {
+      const { dest, body } = flight.message;
+      if (dest === node && flight.arrivedUs !== null) {
+        distinct.set(stringifyExact([flight.by, { ...body, msg_id: 0, in_reply_to: 0 }]), flight);
+      }
+    }
+    const all = [...distinct.values()];
+    const chosen = all.filter((_, place) => place < repeatedMax || place >= all.length - repeatedMax);
+    for (const [place, { message, by }] of chosen.reverse().entries()) {
+      world.soon((place + 1) * repeatEveryUs, () => world.deliver(world.depart(message, by)));
+    }
+  }
+
+  /** Sends a message between two nodes on its way. */
+  carry(flight: Flight, isFromLeader: boolean): void {
+    const world = this.#world;
+    const random = this.#random;
+    const { noiseUs } = this;
+    // Raft does not promise that a client's request, which a follower forwards, takes effect only once.
+    const mayRepeat = isFromLeader || !/key/i.test(JSON.stringify(flight.message.body));
+    if (mayRepeat) this.#sent.push(flight);
+    if (this.#late.has(flight.message.dest)) this.#held.push(flight);
+    else if (noiseUs !== null && random.chance(15, 100)) flight.lost = "noise";
+    else {
+      const isTwice = mayRepeat && (this.isDoubling || (noiseUs !== null && random.chance(15, 100)));
+      for (const each of isTwice ? [flight, world.depart(flight.message, flight.by)] : [flight]) {
+        if (noiseUs === null || random.chance(3, 4)) world.travel(each);
+        else world.soon(random.between(0, noiseUs), () => world.travel(each));
+      }
+    }
+  }
+
+  #setCables(): void {
+    const { mute, deaf } = this.#oneWay;
+    const isCut = (from: string, to: string) =>
+      this.#groups.get(from) !== this.#groups.get(to) || mute.has(from) || deaf.has(to);
+    for (const { name, ends } of this.#bench.cables) {
+      const [there, back] = [isCut(ends[0].node, ends[1].node), isCut(ends[1].node, ends[0].node)];
+      const direction = there && back ? "both" : there ? "fromFirstEnd" : back ? "fromSecondEnd" : undefined;
+      if (direction === this.#cuts.get(name)) continue;
+      if (this.#cuts.delete(name)) this.#world.heal(name);
+      if (direction === undefined) continue;
+      this.#cuts.set(name, direction);
+      this.#world.cut(name, direction);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+/** The messages to learners' nodes: they wait until their receiver is ready, and noise and liars change them. */
+
+import type { Random } from "../../device/random.ts";
+import type { Flight, NodeWorld } from "../../sim/nodes/nodes.ts";
+import type { NoiseSettings } from "../base/bench-action.ts";
+import type { Liars } from "./liars.ts";
+import type { TrialSettings } from "./trial-types.ts";
+
+/** A probability, as numerator and denominator. */
+type Chance = readonly [number, number];
+
+/** What noise does to the messages between nodes. */
+export type Noise = {
+  readonly lost: Chance;
+  readonly repeated: Chance;
+  readonly late: Chance;
+  readonly lateUsMax: number;
+};
+
+/** The noise of a random fault. */
+export const drawnNoise: Noise = { lost: [10, 100], repeated: [10, 100], late: [20, 100], lateUsMax: 500_000 };
+
+/** What affects the messages of a trial. */
+export type TrafficConditions = {
+  readonly random: Random;
+  readonly liars: Liars;
+  /** The current noise; `null` if there is none. */
+  noise(): Noise | null;
+  /** Sends a message between nodes on its way while there is no noise. */
+  carry(flight: Flight): void;
+};
+
+/** Sends the messages of one trial on their way. */
+export class Traffic {
+  readonly #world: NodeWorld;
+  readonly #nodes: readonly string[];
+  readonly #conditions: TrafficConditions;
+  readonly #ready = new Set<string>();
+  /** Messages to nodes that have started, but are not ready yet. */
+  #held: Flight[] = [];
+
+  constructor({ bench }: TrialSettings, world: NodeWorld, conditions: TrafficConditions) {
+    this.#world = world;
+    this.#nodes = bench.boards.map(({ name }) => name);
+    this.#conditions = conditions;
+  }
+
+  /** A node that cannot receive messages yet; `undefined` if all can. */
+  get unreadyNode(): string | undefined {
+    return this.#nodes.find((node) => !this.#ready.has(node));
+  }
+
+  isReady(node: string): boolean {
+    return this.#ready.has(node);
+  }
+
+  /** A node is ready: sends the messages that have waited for it. */
+  setReady(node: string): void {
+    this.#ready.add(node);
+    const held = this.#held;
+    this.#held = [];
+    for (const flight of held) {
+      if (this.#nodes.includes(flight.by)) this.fromNode(flight);
+      else this.fromClient(flight);
+    }
+  }
+
+  /** A node is killed: after its next start, messages wait again until it is ready. */
+  setUnready(node: string): void {
+    this.#ready.delete(node);
+  }
+
+  fromClient(flight: Flight): void {
+    if (!this.#holdUntilReady(flight)) this.#world.travel(flight);
+  }
+
+  /** Sends a message to another node. During noise it may be lost, late, or arrive twice. */
+  fromNode(flight: Flight): void {
+    if (this.#holdUntilReady(flight)) return;
+    if (!this.#conditions.liars.falsify(flight, this.#nodes.indexOf(flight.message.dest))) return;
+    const noise = this.#conditions.noise();
+    if (noise === null) this.#conditions.carry(flight);
+    else this.#disturb(flight, noise);
+  }
+
+  /** A program that has not answered `init` yet may not know its own name, so messages to it wait. */
+  #holdUntilReady(flight: Flight): boolean {
+    const { dest } = flight.message;
+    if (this.#ready.has(dest) || !this.#world.isAlive(dest)) return false;
+    this.#held.push(flight);
+    return true;
+  }
+
+  #disturb(flight: Flight, { lost, repeated, late, lateUsMax }: Noise): void {
+    const world = this.#world;
+    const { random } = this.#conditions;
+    if (random.chance(...lost)) {
+      flight.lost = "noise";
+      return;
+    }
+    const travel = (): void => world.travel(flight);
+    if (random.chance(...repeated)) travel();
+    if (random.chance(...late)) world.queue.at(world.nowUs + random.between(0, Math.max(1, lateUsMax)), travel);
+    else travel();
+  }
+}
+
+/** The noise that an experiment's file describes. */
+export function scheduledNoise(settings: NoiseSettings | null): Noise | null {
+  if (settings === null) return null;
+  const chance = (ppm: number): Chance => [ppm, 1_000_000];
+  const { lossPpm, duplicationPpm, delayPpm, delayUsMax } = settings;
+  return { lost: chance(lossPpm), repeated: chance(duplicationPpm), late: chance(delayPpm), lateUsMax: delayUsMax };
+}

@@ -1,0 +1,98 @@
+/** Three members of etcd as processes of this machine, with default settings. */
+
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { reservePort } from "../benches/local/ports.ts";
+import type { Warden } from "../benches/local/warden.ts";
+import type { Contestant } from "./contestant.ts";
+import { MemberProcess } from "./member-process.ts";
+import { startPeer } from "./peer-cluster.ts";
+
+const memberNames = ["etcd-1", "etcd-2", "etcd-3"];
+
+type Member = { readonly clientUrl: string; readonly process: MemberProcess };
+
+/** The installed version of etcd; `null` if it is not installed. */
+export function etcdVersion(): string | null {
+  const { stdout, status } = spawnSync("etcd", ["--version"], { encoding: "utf8" });
+  if (status !== 0) return null;
+  return /^etcd Version: (\S+)/m.exec(stdout)?.[1] ?? "of unknown version";
+}
+
+/** Starts three members. The load process asks the leader. */
+export function startEtcd(): Promise<Contestant> {
+  return startPeer({
+    title: `etcd ${etcdVersion()}`,
+    startMsMax: 20_000,
+    configure,
+    leaderOf,
+    hasCaughtUp,
+    targetOf: (members, leader) => {
+      const inOrder = [leader, ...members.filter((member) => member !== leader)];
+      return { kind: "etcd", endpoints: inOrder.map(({ clientUrl }) => new URL(clientUrl).host) };
+    },
+  });
+}
+
+async function configure(folder: string, warden: Warden): Promise<readonly Member[]> {
+  const ports: number[] = [];
+  for (let count = 0; count < 2 * memberNames.length; count += 1) ports.push(await reservePort());
+  const urlOf = (at: number): string => `http://127.0.0.1:${ports[at]}`;
+  const cluster = memberNames.map((name, at) => `${name}=${urlOf(2 * at + 1)}`).join(",");
+  return memberNames.map((name, at) => {
+    const clientUrl = urlOf(2 * at);
+    const peerUrl = urlOf(2 * at + 1);
+    const args = [
+      ["--name", name],
+      ["--data-dir", join(folder, name)],
+      ["--listen-client-urls", clientUrl],
+      ["--advertise-client-urls", clientUrl],
+      ["--listen-peer-urls", peerUrl],
+      ["--initial-advertise-peer-urls", peerUrl],
+      ["--initial-cluster", cluster],
+      ["--initial-cluster-token", folder],
+      ["--logger", "zap"],
+      ["--log-level", "error"],
+    ].flat();
+    const command = { name, program: "etcd", args, logFile: join(folder, `${name}.log`) };
+    return { clientUrl, process: new MemberProcess(command, warden) };
+  });
+}
+
+/** Clients write continuously, so a member counts as caught up if it is at most this number of entries behind. */
+const behindMax = 1_000;
+
+type Status = { readonly member: string; readonly leader: string; readonly appliedIndex: number };
+
+async function leaderOf(members: readonly Member[]): Promise<Member | null> {
+  const statuses = await Promise.all(members.map(statusOf));
+  const at = statuses.findIndex((status) => status !== null && status.leader === status.member);
+  return members[at] ?? null;
+}
+
+async function hasCaughtUp(member: Member, members: readonly Member[]): Promise<boolean> {
+  const status = await statusOf(member);
+  const leader = await leaderOf(members);
+  if (status === null || leader === null || status.leader === "0") return false;
+  const leading = await statusOf(leader);
+  return leading !== null && status.appliedIndex >= leading.appliedIndex - behindMax;
+}
+
+/** A member's status, from its JSON gateway; `null` if it does not answer. */
+async function statusOf({ clientUrl }: Member): Promise<Status | null> {
+  try {
+    const response = await fetch(`${clientUrl}/v3/maintenance/status`, {
+      method: "POST",
+      body: "{}",
+      signal: AbortSignal.timeout(1_000),
+    });
+    const { header, leader, raftAppliedIndex } = (await response.json()) as {
+      readonly header?: { readonly member_id?: string };
+      readonly leader?: string;
+      readonly raftAppliedIndex?: string;
+    };
+    return { member: header?.member_id ?? "", leader: leader ?? "0", appliedIndex: Number(raftAppliedIndex ?? 0) };
+  } catch {
+    return null;
+  }
+}
