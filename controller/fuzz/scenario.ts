@@ -15,14 +15,20 @@ import type { Experiment, ScheduledFault } from "../experiment/model.ts";
 import { isRoleName } from "../services/services.ts";
 import { campaignBench } from "./benches.ts";
 import { drawWrongClocks } from "./clocks.ts";
-import { dataStories } from "./data-story.ts";
 import { drawDifferences } from "./differences.ts";
-import { drawLeaderFaults } from "./leader-story.ts";
 import { drawFault, type FaultDraw, faultKinds } from "./random-fault.ts";
-import { expiryWaitsForDisks, leaderDiskHangs, wipedWhileJoining } from "./replica-story.ts";
+import { dataSequences } from "./sequences/data.ts";
+import { drawLeaderFaults } from "./sequences/leader.ts";
+import { expiryWaitsForDisks, leaderDiskHangs, wipedWhileJoining } from "./sequences/replica.ts";
+import {
+  drawElectionSequence,
+  drawSequence,
+  drawSessionSequence,
+  drawSnapshotSequence,
+  type Sequence,
+} from "./sequences/sequence.ts";
 import { drawSettings, type Focus, type Settings } from "./settings.ts";
 import { withSlowMember } from "./slow-member.ts";
-import { drawElectionStory, drawSessionStory, drawSnapshotStory, drawStory, type Story } from "./story.ts";
 import { drawTriggeredFault } from "./triggered-fault.ts";
 
 /** Everything that a seed determines. */
@@ -110,12 +116,12 @@ function drawBench(random: Random): Bench {
 }
 
 function drawFaults(random: Random, draw: FaultDraw, durationUs: number, focus: Focus): readonly ScheduledFault[] {
-  if (focus === "snapshots") return drawStories(random, draw, durationUs, drawSnapshotStory);
-  if (focus === "elections") return drawStories(random, draw, durationUs, drawElectionStory);
+  if (focus === "snapshots") return drawSequences(random, draw, durationUs, drawSnapshotSequence);
+  if (focus === "elections") return drawSequences(random, draw, durationUs, drawElectionSequence);
   const plot = random.pick(["independent", "stories", "both"] as const);
   return [
     ...(plot === "stories" ? [] : drawIndependentFaults(random, draw, durationUs)),
-    ...(plot === "independent" ? [] : drawStories(random, draw, durationUs, drawStory)),
+    ...(plot === "independent" ? [] : drawSequences(random, draw, durationUs, drawSequence)),
   ];
 }
 
@@ -127,13 +133,13 @@ function drawSessionFaults(
   { timeoutUs, leader, follower }: DrawnService,
 ): readonly ScheduledFault[] {
   if (leader !== undefined && isRoleName(leader)) {
-    const stories = follower !== undefined && isRoleName(follower) ? dataStories({ kind: follower }) : undefined;
-    return drawLeaderFaults(random, { bench: draw.bench, target: { kind: leader }, timeoutUs }, durationUs, stories);
+    const sequences = follower !== undefined && isRoleName(follower) ? dataSequences({ kind: follower }) : undefined;
+    return drawLeaderFaults(random, { bench: draw.bench, target: { kind: leader }, timeoutUs }, durationUs, sequences);
   }
   const faults: ScheduledFault[] = [];
   for (let beginUs = random.between(second, 3 * second); beginUs < durationUs - 3 * second; beginUs += 6 * second) {
-    const story = random.fork(`expiry ${beginUs}`).chance(1, 4) ? expiryWaitsForDisks : drawSessionStory;
-    faults.push(...story(random.fork(`story ${beginUs}`), draw, beginUs, timeoutUs));
+    const sequence = random.fork(`expiry ${beginUs}`).chance(1, 4) ? expiryWaitsForDisks : drawSessionSequence;
+    faults.push(...sequence(random.fork(`story ${beginUs}`), draw, beginUs, timeoutUs));
   }
   return faults;
 }
@@ -180,12 +186,17 @@ function drawTriggeredFaults(random: Random, draw: FaultDraw, durationUs: number
   ).flat();
 }
 
-/** Draws one story after another, with little time to recover in between. */
-function drawStories(random: Random, draw: FaultDraw, durationUs: number, story: Story): readonly ScheduledFault[] {
+/** Draws one sequence after another, with little time to recover in between. */
+function drawSequences(
+  random: Random,
+  draw: FaultDraw,
+  durationUs: number,
+  sequence: Sequence,
+): readonly ScheduledFault[] {
   const faults: ScheduledFault[] = [];
   let beginUs = random.between(second, 3 * second);
   while (beginUs < durationUs - 3 * second) {
-    faults.push(...story(random.fork(`story ${beginUs}`), draw, beginUs));
+    faults.push(...sequence(random.fork(`story ${beginUs}`), draw, beginUs));
     beginUs += random.between(2 * second, 6 * second);
   }
   return faults;

@@ -15,10 +15,10 @@ import { report } from "./broken.ts";
 import { ElectionChecks } from "./election-checks.ts";
 import { Leases } from "./leases.ts";
 import { LogChecks } from "./log-checks.ts";
-import { Mail } from "./mail.ts";
 import { checkTarget } from "./member-checks.ts";
 import { Prefixes } from "./prefix.ts";
 import { ReadChecks } from "./read-checks.ts";
+import { SentMessages } from "./sent-messages.ts";
 import type { Input, Setup, Step } from "./steps.ts";
 
 /** Follows the course of a schedule. */
@@ -34,7 +34,7 @@ export type Observer = {
 export class HostileCluster {
   readonly setup: Setup;
   readonly boards = new Map<MemberId, Board>();
-  readonly mail = new Mail();
+  readonly mail = new SentMessages();
   readonly elections = new ElectionChecks();
   readonly reads = new ReadChecks();
   readonly logs: LogChecks;

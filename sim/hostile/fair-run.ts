@@ -4,7 +4,7 @@ import type { Message } from "../../device/raft/index.ts";
 import type { Board } from "./board.ts";
 import { report } from "./broken.ts";
 import type { HostileCluster } from "./cluster.ts";
-import { delivery } from "./mail.ts";
+import { delivery } from "./sent-messages.ts";
 import type { Input } from "./steps.ts";
 
 /** Far more steps than a recovery needs. Boards that answer each other without end would never let time pass. */

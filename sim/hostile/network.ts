@@ -2,35 +2,35 @@
 
 import type { MemberId, Message, Term } from "../../device/raft/index.ts";
 import type { Random } from "../../device/random.ts";
-import type { Letter, Mail } from "./mail.ts";
-import type { Temper } from "./temper.ts";
+import type { SentMessage, SentMessages } from "./sent-messages.ts";
+import type { SwarmSettings } from "./swarm-settings.ts";
 
 /** Further messages displace the oldest ones, which can then arrive only as replays. */
 const inFlightMax = 64;
 
 /** The messages in flight of one schedule. */
 export class Network {
-  readonly #mail: Mail;
+  readonly #mail: SentMessages;
   readonly #boards: readonly MemberId[];
-  readonly #temper: Temper;
+  readonly #swarm: SwarmSettings;
   readonly #random: Random;
-  #inFlight: Letter[] = [];
-  #held: Letter[] = [];
+  #inFlight: SentMessage[] = [];
+  #held: SentMessage[] = [];
   /** How many of the mail's messages have been put in flight. */
   #taken = 0;
   #isCut: (message: Message) => boolean = () => false;
 
-  constructor(mail: Mail, boards: readonly MemberId[], temper: Temper, random: Random) {
+  constructor(mail: SentMessages, boards: readonly MemberId[], swarm: SwarmSettings, random: Random) {
     this.#mail = mail;
     this.#boards = boards;
-    this.#temper = temper;
+    this.#swarm = swarm;
     this.#random = random;
   }
 
   /** Takes the next message that arrives; `null` if none is in flight. */
-  next(): Letter | null {
+  next(): SentMessage | null {
     const random = this.#random;
-    const { loss, reordering, duplication, echo } = this.#temper;
+    const { loss, reordering, duplication, echo } = this.#swarm;
     const inFlight = this.#inFlight;
     for (let sent = this.#mail.all[this.#taken]; sent !== undefined; sent = this.#mail.all[++this.#taken]) {
       inFlight.push(sent);
@@ -51,7 +51,7 @@ export class Network {
   }
 
   /** Takes the messages that were sent since the last call of `next`, so that they arrive only if the caller delivers them. */
-  intercept(): readonly Letter[] {
+  intercept(): readonly SentMessage[] {
     const letters = this.#mail.all.slice(this.#taken);
     this.#taken += letters.length;
     return letters;
@@ -80,7 +80,7 @@ export class Network {
   /** Ends the cut. The messages that it has held may arrive now. */
   heal(): void {
     this.#isCut = () => false;
-    if (this.#random.chance(this.#temper.lateness, 100)) this.#inFlight = [...this.#held, ...this.#inFlight];
+    if (this.#random.chance(this.#swarm.lateness, 100)) this.#inFlight = [...this.#held, ...this.#inFlight];
     this.#held = [];
   }
 
@@ -88,7 +88,7 @@ export class Network {
    * Chooses old messages for a board that is in `term`: mostly of that term, since the core rejects others early. Either
    * one message, or one of the same type and term from each sender, so that they can form a majority.
    */
-  old(board: MemberId, term: Term): readonly Letter[] {
+  old(board: MemberId, term: Term): readonly SentMessage[] {
     const random = this.#random;
     const isAnyTerm = random.chance(1, 4);
     const fitting = this.#mail.all.filter(({ message }) => message.to === board && (isAnyTerm || message.term >= term));
@@ -104,7 +104,7 @@ export class Network {
     });
   }
 
-  #recent(): Letter | undefined {
+  #recent(): SentMessage | undefined {
     return this.#mail.all.at(-this.#random.between(1, 20));
   }
 }

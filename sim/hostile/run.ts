@@ -17,7 +17,7 @@ import { HostileCluster, type Observer } from "./cluster.ts";
 import { demandRecovery } from "./recovery.ts";
 import { Scheduler } from "./scheduler.ts";
 import type { Schedule } from "./steps.ts";
-import { drawSetup } from "./temper.ts";
+import { drawSetup } from "./swarm-settings.ts";
 
 /** The outcome of one or more schedules. The same schedules always give the same. */
 export type Outcome = {

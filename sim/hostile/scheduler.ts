@@ -7,10 +7,10 @@ import { isJoint, isVoter, type MemberId } from "../../device/raft/index.ts";
 import type { Random } from "../../device/random.ts";
 import type { Board } from "./board.ts";
 import type { HostileCluster } from "./cluster.ts";
-import { delivery } from "./mail.ts";
 import { Network } from "./network.ts";
+import { delivery } from "./sent-messages.ts";
 import type { Input, Step } from "./steps.ts";
-import { drawTemper, type Move, type Temper } from "./temper.ts";
+import { drawSwarmSettings, type Move, type SwarmSettings } from "./swarm-settings.ts";
 
 const requests: readonly Move[] = ["propose", "propose", "propose", "read", "changeMembers"];
 const lastMoves: readonly Move[] = ["propose", "read", "transfer", "transfer", "changeMembers", "leaveBehind", "pause"];
@@ -22,7 +22,7 @@ export class Scheduler {
   readonly #cluster: HostileCluster;
   readonly #boards: readonly Board[];
   readonly #random: Random;
-  readonly #temper: Temper;
+  readonly #swarm: SwarmSettings;
   readonly #network: Network;
   /** The boards whose disks complete no save. */
   #stalled: readonly Board[] = [];
@@ -33,14 +33,14 @@ export class Scheduler {
     this.#cluster = cluster;
     this.#boards = [...cluster.boards.values()];
     this.#random = random;
-    this.#temper = drawTemper(random);
-    this.#network = new Network(cluster.mail, cluster.setup.boards, this.#temper, random);
+    this.#swarm = drawSwarmSettings(random);
+    this.#network = new Network(cluster.mail, cluster.setup.boards, this.#swarm, random);
   }
 
   /** Executes about `count` steps. @throws {Broken} if a check fails. */
   run(count: number): void {
     const random = this.#random;
-    const { moves, attacks, restlessness } = this.#temper;
+    const { moves, attacks, restlessness } = this.#swarm;
     while (this.steps.length < count) {
       if (this.#ambush !== null && this.#ambush.atStep <= this.steps.length) {
         const { board } = this.#ambush;
@@ -60,7 +60,7 @@ export class Scheduler {
   /** Completes a save or delivers a message. Returns `false` if there is neither. */
   #work(): boolean {
     const random = this.#random;
-    if (random.chance(this.#temper.diskSpeed, 100) && this.#flush()) return true;
+    if (random.chance(this.#swarm.diskSpeed, 100) && this.#flush()) return true;
     const letter = this.#network.next();
     if (letter === null) return this.#flush();
     this.#execute(delivery(letter, this.#isBatched()));
@@ -90,7 +90,7 @@ export class Scheduler {
     if (random.chance(1, 10)) for (const board of this.#boards) this.#input(board, { kind: "tick", us });
     else if (leader === null) this.#move(random.pick(["timeOut", "timeOut", "heal"]), null);
     else if (random.chance(1, 2)) this.#input(leader, { kind: "tick", us });
-    else this.#move(random.pick(this.#temper.moves), null);
+    else this.#move(random.pick(this.#swarm.moves), null);
   }
 
   #leaders(): readonly Board[] {
@@ -111,7 +111,7 @@ export class Scheduler {
     switch (move) {
       case "propose":
         for (let left = random.pick([1, 1, 2, 5]); left > 0; left -= 1) {
-          const sizes = random.chance(this.#temper.largeCommands, 100) ? [300_000, 600_000] : [1, 1, 20, 100];
+          const sizes = random.chance(this.#swarm.largeCommands, 100) ? [300_000, 600_000] : [1, 1, 20, 100];
           this.#input(leader, { kind: "propose", bytes: random.pick(sizes) });
         }
         return;
@@ -244,7 +244,7 @@ export class Scheduler {
   }
 
   #isBatched(): boolean {
-    return this.#random.chance(this.#temper.batching, 100);
+    return this.#random.chance(this.#swarm.batching, 100);
   }
 
   #execute(step: Step): void {
@@ -255,7 +255,7 @@ export class Scheduler {
     this.#cluster.execute(step);
     if (this.#ambush !== null || milestoneOf(board) === before) return;
     const random = this.#random;
-    if (random.chance(this.#temper.ambush, 100)) {
+    if (random.chance(this.#swarm.ambush, 100)) {
       this.#ambush = { board, atStep: this.steps.length + random.pick([0, 0, 1, 3, 8, 20]) };
     }
   }

@@ -16,13 +16,13 @@ import type { OpenCutter } from "../../cutters/cutter.ts";
 import { callDevice, deviceMsMax } from "../../cutters/deadline.ts";
 import { watchLinks } from "../../cutters/link-watch.ts";
 import { unattended } from "../../cutters/person.ts";
-import type { Story } from "./story.ts";
+import type { ChangeReporter } from "./change-reporter.ts";
 
 /** What the observers need. */
 export type ObserverSettings = {
   readonly cluster: RunningCluster;
   readonly client: ConnectedClient;
-  readonly story: Story;
+  readonly reporter: ChangeReporter;
   /** Called once for each switch or console that cannot be observed, with the reason. */
   readonly warn: (sentence: string) => void;
 };
@@ -42,11 +42,11 @@ const reportedMsMin = 250;
 
 /** Starts all observers that the bench allows. */
 export async function startObservers(settings: ObserverSettings): Promise<Observers> {
-  const { client, story, cluster } = settings;
+  const { client, reporter, cluster } = settings;
   const cutters = cluster.rack === null ? [] : await openSwitches(cluster.rack, settings.warn);
-  const stopLinks = cluster.rack === null ? () => undefined : followLinks(cluster.rack.bench, cutters, story);
+  const stopLinks = cluster.rack === null ? () => undefined : followLinks(cluster.rack.bench, cutters, reporter);
   const consoles = cluster.rack === null ? [] : followConsoles(cluster.rack.bench, settings);
-  const stopReading = startReading(client, story);
+  const stopReading = startReading(client, reporter);
   const read = new Map<string, number>();
   return {
     async readOutage(board) {
@@ -54,7 +54,7 @@ export async function startObservers(settings: ObserverSettings): Promise<Observ
       const last = records.at(-1);
       if (last !== undefined) read.set(board, last.number);
       const outMs = carrierOutMs(records);
-      if (outMs !== null) story.wasOut(board, outMs);
+      if (outMs !== null) reporter.wasOut(board, outMs);
     },
     async end() {
       stopReading();
@@ -84,7 +84,7 @@ async function openSwitches(
   return (await Promise.all(opened)).flat();
 }
 
-function followLinks(bench: Bench, cutters: readonly OpenCutter[], story: Story): () => void {
+function followLinks(bench: Bench, cutters: readonly OpenCutter[], reporter: ChangeReporter): () => void {
   const watched = bench.cables.flatMap((cable) => {
     const cutter = cutters.find(({ name }) => name === cable.cutter.name);
     return cutter === undefined ? [] : [{ cable, cutter }];
@@ -103,11 +103,11 @@ function followLinks(bench: Bench, cutters: readonly OpenCutter[], story: Story)
     const isCommanded = commanded.has(cable.name);
     if (up) commanded.delete(cable.name);
     const board = cable.ends.find(({ node }) => bench.boards.some(({ name }) => name === node))?.node ?? null;
-    story.cable({ cable: cable.name, board, up, how: "its switch port", isCommanded }, nowMs);
+    reporter.cable({ cable: cable.name, board, up, how: "its switch port", isCommanded }, nowMs);
   }
 }
 
-function followConsoles({ boards }: Bench, { story, warn }: ObserverSettings) {
+function followConsoles({ boards }: Bench, { reporter, warn }: ObserverSettings) {
   return boards.flatMap(({ name, console }) => {
     if (console === null) return [];
     const onTrouble = (trouble: string | null): void => {
@@ -117,14 +117,14 @@ function followConsoles({ boards }: Bench, { story, warn }: ObserverSettings) {
       readSerialConsole({
         path: console,
         onTrouble,
-        onStatus: ({ board, role, term }) => story.believes(board, role, term),
+        onStatus: ({ board, role, term }) => reporter.believes(board, role, term),
       }),
     ];
   });
 }
 
 /** Reads a key repeatedly, as any client would. @returns stops it */
-function startReading(client: ConnectedClient, story: Story): () => void {
+function startReading(client: ConnectedClient, reporter: ChangeReporter): () => void {
   let isEnded = false;
   let timer: NodeJS.Timeout | undefined;
   const ask = async (sinceMs: number): Promise<void> => {
@@ -132,7 +132,7 @@ function startReading(client: ConnectedClient, story: Story): () => void {
     if (isEnded) return;
     const waitedMs = performance.now() - sinceMs;
     if (type !== "ok") return void ask(sinceMs);
-    if (waitedMs > reportedMsMin) story.clientsWaited(waitedMs);
+    if (waitedMs > reportedMsMin) reporter.clientsWaited(waitedMs);
     timer = setTimeout(() => void ask(performance.now()), readEveryMs);
   };
   void ask(performance.now());

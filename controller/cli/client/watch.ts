@@ -4,11 +4,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import { ReadStream } from "node:tty";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { BoardTable } from "../../cluster/board-table.ts";
+import { ChangeReporter } from "./change-reporter.ts";
 import { changesInWords, type Display, jsonLines, liveTable } from "./display.ts";
 import { findCluster, withClient } from "./find-cluster.ts";
 import { type Observers, startObservers } from "./observers.ts";
 import type { ClientOptions } from "./options.ts";
-import { Story } from "./story.ts";
 
 const pollEveryMs = 100;
 
@@ -20,11 +20,13 @@ export async function watch(shell: Shell, options: ClientOptions): Promise<ExitS
   try {
     await withClient(cluster, options, async (client) => {
       const boards = new BoardTable({ client, ...cluster });
-      const story = new Story((sentence) => display.log(sentence));
-      client.onBroker((url, isUp) => story.broker(cluster.brokers.find((each) => each.url === url)?.name ?? url, isUp));
+      const reporter = new ChangeReporter((sentence) => display.log(sentence));
+      client.onBroker((url, isUp) =>
+        reporter.broker(cluster.brokers.find((each) => each.url === url)?.name ?? url, isUp),
+      );
       const warn = (sentence: string): void => shell.err.write(`${sentence}\n`);
-      const observers = await startObservers({ cluster, client, story, warn });
-      await show({ boards, display, story, observers }, quit).finally(() => observers.end());
+      const observers = await startObservers({ cluster, client, reporter, warn });
+      await show({ boards, display, reporter, observers }, quit).finally(() => observers.end());
     });
     return exitStatus.done;
   } finally {
@@ -36,19 +38,19 @@ export async function watch(shell: Shell, options: ClientOptions): Promise<ExitS
 type WatchParts = {
   readonly boards: BoardTable;
   readonly display: Display;
-  readonly story: Story;
+  readonly reporter: ChangeReporter;
   readonly observers: Observers;
 };
 
-async function show({ boards, display, story, observers }: WatchParts, quit: QuitListener): Promise<void> {
+async function show({ boards, display, reporter, observers }: WatchParts, quit: QuitListener): Promise<void> {
   const offline = new Set<string>();
   void boards.ask();
   while (!quit.isRequested()) {
     await pause(pollEveryMs);
     const nowMs = performance.now();
     const rows = boards.rows();
-    story.leader(boards.leader, nowMs);
-    story.boards(rows, nowMs);
+    reporter.leader(boards.leader, nowMs);
+    reporter.boards(rows, nowMs);
     for (const { board, presence } of rows) {
       if (presence !== "online") offline.add(board);
       else if (offline.delete(board)) void observers.readOutage(board);

@@ -9,10 +9,10 @@ import { deleteGroups, describeGroups, listGroups, noDescription } from "./admin
 import { Epoch } from "./epoch.ts";
 import { type Caller, type Context, type CoordinatorHost, machineOf } from "./host.ts";
 import { type CoordinatorLimits, coordinatorLimits } from "./limits.ts";
+import type { Identity } from "./member-sessions.ts";
 import { commitOffsets, commitResponse, deleteOffsets, fetchOffsets, fetchRefusal } from "./offsets.ts";
 import { joinRefusal, leaveResponse, syncRefusal } from "./refusals.ts";
 import { type CoordinatorRules, coordinatorRules } from "./rules.ts";
-import type { Identity } from "./seats.ts";
 import { type Done, requestBytesOf } from "./writer.ts";
 
 /** Replacements for experiments, tests and mutants. */

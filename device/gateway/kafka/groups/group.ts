@@ -10,6 +10,7 @@ import { groupLimits, type Member, type Membership, membersBytesOf } from "../..
 import { hasFormat4 } from "../../formats.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
 import { type Caller, type Context, machineOf } from "./host.ts";
+import { type Identity, type MemberSession, MemberSessions } from "./member-sessions.ts";
 import {
   chooseProtocol,
   hasSameProtocols,
@@ -20,7 +21,6 @@ import {
   subscriptionBytesOf,
 } from "./members.ts";
 import { joinRefusal, syncRefusal } from "./refusals.ts";
-import { type Identity, type Seat, Seats } from "./seats.ts";
 import type { Done } from "./writer.ts";
 
 /** The states of a group, as Kafka names them. */
@@ -38,7 +38,7 @@ type JoinCaller = Caller<ResponseInput<"joinGroup">>;
 /** A group that has members, or is about to have some. */
 export class Group {
   readonly id: string;
-  readonly seats = new Seats();
+  readonly seats = new MemberSessions();
   readonly #context: GroupContext;
   #state: GroupState;
   #generation: number;
@@ -183,7 +183,7 @@ export class Group {
     return hasFormat4(this.#context.host) ? groupLimits.membersBytesMax : groupLimits.memberBytesMaxOfFormat3;
   }
 
-  #whyNoSeat(member: Member, protocolType: string, own: Seat | undefined): ErrorCode {
+  #whyNoSeat(member: Member, protocolType: string, own: MemberSession | undefined): ErrorCode {
     const { limits, roomBytes } = this.#context;
     const { seats } = this;
     const others = seats.members.filter((other) => other !== own?.member);
@@ -211,7 +211,7 @@ export class Group {
   }
 
   /** A member joins again, or a static member's new process takes its place. Neither needs a rebalance by itself. */
-  #readmit(seat: Seat, member: Member, protocolType: string, caller: JoinCaller, nowUs: number): void {
+  #readmit(seat: MemberSession, member: Member, protocolType: string, caller: JoinCaller, nowUs: number): void {
     const before = seat.member;
     const isReplaced = member.id !== before.id;
     const isLeader = before.id === this.#leader;
@@ -229,7 +229,7 @@ export class Group {
     else if (isReplaced) this.#store();
   }
 
-  #assign(leader: Seat, { assignments }: RequestBody<"syncGroup">, nowUs: number): void {
+  #assign(leader: MemberSession, { assignments }: RequestBody<"syncGroup">, nowUs: number): void {
     const given = new Map(assignments.map(({ memberId, assignment }) => [memberId, assignment]));
     const parts = this.seats.all.map((seat) => ({ seat, bytes: given.get(seat.member.id) ?? new Uint8Array(0) }));
     const sizes = parts.map(({ seat, bytes }) => subscriptionBytesOf(seat.member) + 4 * Math.ceil(bytes.length / 3));
@@ -245,7 +245,7 @@ export class Group {
     this.#store();
   }
 
-  #remove(seats: readonly Seat[], nowUs: number): void {
+  #remove(seats: readonly MemberSession[], nowUs: number): void {
     if (seats.length === 0) return;
     for (const seat of seats) {
       seat.refuse(errors.unknownMemberId, nowUs);

@@ -6,7 +6,7 @@ import { parseCount, wrongType } from "./arguments.ts";
 import type { Keyspace } from "./keyspace.ts";
 
 /** Short steps that end with a result. */
-export type Work<Result> = Generator<undefined, Result, undefined>;
+export type OriginRequest<Result> = Generator<undefined, Result, undefined>;
 
 /** The positions from `start` to before `end`. */
 export type Span = readonly [start: number, end: number];
@@ -28,7 +28,7 @@ export function collectionAt<Type extends keyof Collections>(
 }
 
 /** Calls `visit` for each item in short steps, until it returns `"stop"`. */
-export function* each<Item>(items: Iterable<Item>, visit: (item: Item) => unknown): Work<void> {
+export function* each<Item>(items: Iterable<Item>, visit: (item: Item) => unknown): OriginRequest<void> {
   let bytes = 0;
   for (const item of items) {
     if (visit(item) === "stop") return;
@@ -40,7 +40,7 @@ export function* each<Item>(items: Iterable<Item>, visit: (item: Item) => unknow
 }
 
 /** Collects items in short steps. */
-export function* collect<Item>(items: Iterable<Item>): Work<Item[]> {
+export function* collect<Item>(items: Iterable<Item>): OriginRequest<Item[]> {
   const all: Item[] = [];
   yield* each(items, (item) => all.push(item));
   return all;
@@ -58,7 +58,7 @@ export function parsePositions(firstText?: string, lastText?: string): ((size: n
 }
 
 /** Lists members, alone or with their scores: in pairs, or else in turns. */
-export function* listScored(all: Iterable<Scored>, withScores: boolean, inPairs: boolean): Work<Reply[]> {
+export function* listScored(all: Iterable<Scored>, withScores: boolean, inPairs: boolean): OriginRequest<Reply[]> {
   const items: Reply[] = [];
   yield* each(all, ({ member, score }) => {
     if (!withScores) items.push(member);

@@ -10,8 +10,8 @@ import type { Clock } from "./clock.ts";
 import { type Context, machineOf } from "./context.ts";
 import { Copy } from "./copy.ts";
 import { Jobs } from "./jobs.ts";
+import { OriginRequests, replyOf, type StartGet } from "./origin-requests.ts";
 import { parseCall } from "./requests.ts";
-import { replyOf, type StartGet, Works } from "./works.ts";
 
 const tryAgain = error("TRYAGAIN this board reaches no leader of the cache; try again, or use another board");
 
@@ -20,13 +20,13 @@ export class Between implements Executor {
   readonly jobs: Jobs;
   readonly #context: Context;
   readonly #clock: Clock;
-  readonly #works: Works;
+  readonly #works: OriginRequests;
 
   constructor(context: Context, clock: Clock, startGet: StartGet) {
     this.#context = context;
     this.#clock = clock;
     this.jobs = new Jobs(context.host.hasTime, () => true);
-    this.#works = new Works(context, 0, startGet);
+    this.#works = new OriginRequests(context, 0, startGet);
   }
 
   /** This board's own state. It hides expired keys. */

@@ -27,11 +27,11 @@ import type { Job, Jobs } from "./jobs.ts";
 import type { Growth, Memory } from "./memory.ts";
 import type { HeldMessages } from "./messages.ts";
 import { once } from "./once.ts";
+import { type OriginRequest, type OriginRequests, replyOf } from "./origin-requests.ts";
 import { type Call, type CommandCall, fetchExpiryOf, growthOf, outdatesAtMsOf, parseCall } from "./requests.ts";
 import type { Uploads } from "./uploads.ts";
 import type { Waits } from "./waits.ts";
 import type { Watches } from "./watches.ts";
-import { replyOf, type Work, type Works } from "./works.ts";
 
 /** The parts of a leader that commands use. */
 export type ExecutionParts = {
@@ -46,7 +46,7 @@ export type ExecutionParts = {
   readonly blocked: Blocked;
   readonly scripts: Scripts;
   readonly waits: Waits;
-  readonly works: Works;
+  readonly works: OriginRequests;
   /** Ends the copy's current command. Returns its reply, or holds it. */
   readonly finish: (caller: CacheCaller, steps: readonly TransactionStep[], reply: Reply) => Reply | Pending;
 };
@@ -293,14 +293,14 @@ export class LeaderExecutor implements Executor {
     const expiry = fetchExpiryOf(layer, request);
     const reply = isError(expiry) ? expiry : stringAt(layer, key);
     if (reply !== null) return finish(caller, [request], reply);
-    // Work whose result cannot be kept would be repeated for every request.
+    // OriginRequest whose result cannot be kept would be repeated for every request.
     if (!(yield* this.#makeRoom({ bytes: overheadBytes + key.length, keys: 1 })))
       return finish(caller, [request], outOfMemory);
     return works.join(caller, key, request, copy.nowMs);
   }
 
   /** Stores the result of a work unless it is outdated, and replies with it unless a client has set the key meanwhile. */
-  *#keep(work: Work, result: string | null | ErrorReply): Job {
+  *#keep(work: OriginRequest, result: string | null | ErrorReply): Job {
     const { copy, clock, works, finish } = this.#parts;
     const { database, key, waiting } = work;
     const layer = copy.database(database);

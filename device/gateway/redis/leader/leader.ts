@@ -18,10 +18,10 @@ import { HeldReplies } from "./held.ts";
 import { Jobs } from "./jobs.ts";
 import { Memory } from "./memory.ts";
 import { HeldMessages } from "./messages.ts";
+import { OriginRequests, type StartGet } from "./origin-requests.ts";
 import { Uploads } from "./uploads.ts";
 import { Waits } from "./waits.ts";
 import { Watches } from "./watches.ts";
-import { type StartGet, Works } from "./works.ts";
 import { Writer } from "./writer.ts";
 
 /** How a leader reaches the cluster and the origin. Queries have their own client, so that they never wait for entries. */
@@ -69,7 +69,7 @@ export class Leader {
     const { host, rules, observer } = context;
     const { token } = node;
     const watches = new Watches();
-    const works = new Works(context, token, links.startGet);
+    const works = new OriginRequests(context, token, links.startGet);
     const copy: Copy = new Copy(machineOf(context), {
       random: host.random,
       deletesExpired: rules.logsExpiry(),

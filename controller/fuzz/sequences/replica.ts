@@ -1,12 +1,12 @@
-/** Stories for what a board does beside consensus: it admits new members, ends sessions, and notices a disk that hangs. */
+/** Sequences for what a board does beside consensus: it admits new members, ends sessions, and notices a disk that hangs. */
 
-import type { Random } from "../../device/random.ts";
-import type { ScheduledFault, Target } from "../experiment/model.ts";
-import { type FaultDraw, named, once } from "./random-fault.ts";
-import type { Story } from "./story.ts";
+import type { Random } from "../../../device/random.ts";
+import type { ScheduledFault, Target } from "../../experiment/model.ts";
+import { type FaultDraw, named, once } from "../random-fault.ts";
+import type { Sequence } from "./sequence.ts";
 
 /** A board loses its disk repeatedly among late messages, so that requests and offers of its earlier identities arrive. */
-export const wipedWhileJoining: Story = (random, { bench }, beginUs) => {
+export const wipedWhileJoining: Sequence = (random, { bench }, beginUs) => {
   const target = named(random.pick(bench.boards).name);
   const delay = { delayPpm: random.between(700_000, 1_000_000), delayUsMax: random.between(150_000, 400_000) };
   const faults = [once({ kind: "noise", lossPpm: 0, duplicationPpm: 0, ...delay }, beginUs, 2_000_000)];

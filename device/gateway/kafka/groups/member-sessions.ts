@@ -9,8 +9,8 @@ import { joinRefusal, syncRefusal } from "./refusals.ts";
 export type Identity = { readonly memberId: string; readonly instanceId: string | null };
 
 /** A place in a group. A static member keeps it when it restarts and gets another id. */
-export class Seat {
-  /** Changed only by `Seats.replace`. */
+export class MemberSession {
+  /** Changed only by `MemberSessions.replace`. */
   member: Member;
   /** True until a JoinGroup has succeeded. */
   isNew = true;
@@ -77,14 +77,14 @@ export class Seat {
 }
 
 /** The seats of a group, the oldest first. */
-export class Seats {
+export class MemberSessions {
   /** The ids that clients were given and have not joined with yet, with their expiry. */
   readonly promised = new Map<string, number>();
-  #all: readonly Seat[] = [];
+  #all: readonly MemberSession[] = [];
   #bytes = 0;
 
   /** A list that later changes leave as it is. */
-  get all(): readonly Seat[] {
+  get all(): readonly MemberSession[] {
     return this.#all;
   }
 
@@ -102,7 +102,7 @@ export class Seats {
   }
 
   /** The seat of the instance, if the request names one. It may belong to another member by now. */
-  find({ memberId, instanceId }: Identity): Seat | undefined {
+  find({ memberId, instanceId }: Identity): MemberSession | undefined {
     return this.#all.find(({ member }) =>
       instanceId === null ? member.id === memberId : member.instance === instanceId,
     );
@@ -114,20 +114,20 @@ export class Seats {
     return seat.member.id === identity.memberId ? errors.none : errors.fencedInstanceId;
   }
 
-  add(member: Member, nowUs: number): Seat {
-    const seat = new Seat(member, nowUs);
+  add(member: Member, nowUs: number): MemberSession {
+    const seat = new MemberSession(member, nowUs);
     this.promised.delete(member.id);
     this.#all = [...this.#all, seat];
     this.#bytes += memberBytesOf(member);
     return seat;
   }
 
-  replace(seat: Seat, member: Member): void {
+  replace(seat: MemberSession, member: Member): void {
     this.#bytes += memberBytesOf(member) - memberBytesOf(seat.member);
     seat.member = member;
   }
 
-  remove(seat: Seat): void {
+  remove(seat: MemberSession): void {
     this.#all = this.#all.filter((other) => other !== seat);
     this.#bytes -= memberBytesOf(seat.member);
   }
@@ -137,7 +137,7 @@ export class Seats {
   }
 
   /** Forgets the promised ids that have expired, and returns the seats whose sessions have. */
-  expire(nowUs: number): readonly Seat[] {
+  expire(nowUs: number): readonly MemberSession[] {
     for (const [id, expiryUs] of this.promised) if (nowUs >= expiryUs) this.promised.delete(id);
     return this.#all.filter(({ expiryUs }) => nowUs >= expiryUs);
   }

@@ -18,7 +18,7 @@ export type LinkChange = {
 type Leader = NonNullable<BoardTable["leader"]>;
 
 /** Compares each observation with the previous ones, and emits a sentence for each change. Times are in milliseconds of one clock. */
-export class Story {
+export class ChangeReporter {
   readonly #emit: (sentence: string) => void;
   readonly #presence = new Map<string, BoardRow["presence"]>();
   /** When each board was lost, as far as observed. */

@@ -5,13 +5,13 @@ import type { Sent } from "./board.ts";
 import type { Step } from "./steps.ts";
 
 /** A sent message, with the list of those that have the same sender, receiver and type, and its place there. */
-export type Letter = Sent & { readonly series: readonly Letter[]; readonly place: number };
+export type SentMessage = Sent & { readonly series: readonly SentMessage[]; readonly place: number };
 
 /** The messages of one schedule. */
-export class Mail {
+export class SentMessages {
   /** In the order of sending. */
-  readonly all: Letter[] = [];
-  readonly #series = new Map<MemberId, Map<MemberId, Map<string, Letter[]>>>();
+  readonly all: SentMessage[] = [];
+  readonly #series = new Map<MemberId, Map<MemberId, Map<string, SentMessage[]>>>();
 
   add({ message, createdAt }: Sent): void {
     const series = this.seriesOf(message.from, message.to, message.type);
@@ -21,7 +21,7 @@ export class Mail {
   }
 
   /** The messages with this sender, receiver and type, oldest first. */
-  seriesOf(from: MemberId, to: MemberId, type: string): Letter[] {
+  seriesOf(from: MemberId, to: MemberId, type: string): SentMessage[] {
     const byReceiver = this.#series.get(from) ?? put(this.#series, from, new Map());
     const byType = byReceiver.get(to) ?? put(byReceiver, to, new Map());
     return byType.get(type) ?? put(byType, type, []);
@@ -29,7 +29,7 @@ export class Mail {
 }
 
 /** The step that delivers a message now. It counts from the newest one, so that shrinking seldom changes its meaning. */
-export function delivery({ message: { from, to, type }, series, place }: Letter, isBatched = false): Step {
+export function delivery({ message: { from, to, type }, series, place }: SentMessage, isBatched = false): Step {
   return { kind: "deliver", board: to, isBatched, from, type, back: series.length - 1 - place };
 }
 

@@ -1,48 +1,48 @@
 /**
- * Stories: sequences of faults that independent faults seldom produce. Each leads to a state in which implementations
+ * Sequences: sequences of faults that independent faults seldom produce. Each leads to a state in which implementations
  * of Raft are known to fail. The times, and where possible the boards, remain random.
  */
 
-import { type Random, shuffled } from "../../device/random.ts";
-import type { Bench } from "../../hardware/bench.ts";
-import type { Fault, ScheduledFault, Target } from "../experiment/model.ts";
-import { addAll, type FaultDraw, named, once } from "./random-fault.ts";
-import { drawWithEnds } from "./ranges.ts";
-import { whenBoard } from "./triggered-fault.ts";
+import { type Random, shuffled } from "../../../device/random.ts";
+import type { Bench } from "../../../hardware/bench.ts";
+import type { Fault, ScheduledFault, Target } from "../../experiment/model.ts";
+import { addAll, type FaultDraw, named, once } from "../random-fault.ts";
+import { drawWithEnds } from "../ranges.ts";
+import { whenBoard } from "../triggered-fault.ts";
 
 /** Draws faults that begin at about `beginUs`. */
-export type Story = (random: Random, draw: FaultDraw, beginUs: number) => readonly ScheduledFault[];
+export type Sequence = (random: Random, draw: FaultDraw, beginUs: number) => readonly ScheduledFault[];
 
-/** Draws a story that begins at about `beginUs`. */
-export function drawStory(random: Random, draw: FaultDraw, beginUs: number): readonly ScheduledFault[] {
-  return random.pick(draw.hasLeases ? [...stories, ...leaseStories] : stories)(random, draw, beginUs);
+/** Draws a sequence that begins at about `beginUs`. */
+export function drawSequence(random: Random, draw: FaultDraw, beginUs: number): readonly ScheduledFault[] {
+  return random.pick(draw.hasLeases ? [...sequences, ...leaseSequences] : sequences)(random, draw, beginUs);
 }
 
-/** Draws a story in which a follower gets a snapshot. */
-export function drawSnapshotStory(random: Random, draw: FaultDraw, beginUs: number): readonly ScheduledFault[] {
+/** Draws a sequence in which a follower gets a snapshot. */
+export function drawSnapshotSequence(random: Random, draw: FaultDraw, beginUs: number): readonly ScheduledFault[] {
   return random.pick([snapshotInterrupted, disksFallBehind, longLogDiscarded])(random, draw, beginUs);
 }
 
-/** Draws a story in which elections follow each other closely. */
-export function drawElectionStory(random: Random, draw: FaultDraw, beginUs: number): readonly ScheduledFault[] {
-  const story = random.chance(2, 3) ? restartsAmongLateMessages : random.pick([transferFails, leadsAgain, toAndFro]);
-  return story(random, draw, beginUs);
+/** Draws a sequence in which elections follow each other closely. */
+export function drawElectionSequence(random: Random, draw: FaultDraw, beginUs: number): readonly ScheduledFault[] {
+  const sequence = random.chance(2, 3) ? restartsAmongLateMessages : random.pick([transferFails, leadsAgain, toAndFro]);
+  return sequence(random, draw, beginUs);
 }
 
-/** Draws a story for the sessions of a service. `timeoutUs` is when they expire. */
-export function drawSessionStory(
+/** Draws a sequence for the sessions of a service. `timeoutUs` is when they expire. */
+export function drawSessionSequence(
   random: Random,
   draw: FaultDraw,
   beginUs: number,
   timeoutUs: number,
 ): readonly ScheduledFault[] {
-  return random.pick(sessionStories)(random, draw, beginUs, timeoutUs);
+  return random.pick(sessionSequences)(random, draw, beginUs, timeoutUs);
 }
 
 const leader: Target = { kind: "leader" };
 
 /** A leader with a slow clock is cut off. The others elect the next one before it steps down (§6.4). */
-const deposedWithoutNoticing: Story = (random, draw, beginUs) => {
+const deposedWithoutNoticing: Sequence = (random, draw, beginUs) => {
   const lastsUs = random.between(1_000_000, 3_000_000);
   return [
     once({ kind: "clock-drift", target: leader, driftPpm: -draw.driftPpmMax }, beginUs, lastsUs + 1_500_000),
@@ -51,7 +51,7 @@ const deposedWithoutNoticing: Story = (random, draw, beginUs) => {
 };
 
 /** A leader is cut off with entries that no other board has, and returns two elections later (§3.5, Figure 3.6). */
-const deposedTwice: Story = (random, draw, beginUs) => {
+const deposedTwice: Sequence = (random, draw, beginUs) => {
   const secondUs = beginUs + random.between(700_000, 1_800_000);
   return [
     once(cutOffLeader(draw.bench), beginUs, random.between(2_500_000, 4_000_000)),
@@ -60,7 +60,7 @@ const deposedTwice: Story = (random, draw, beginUs) => {
 };
 
 /** All boards lose power during an election, and restart immediately (§3.8). */
-const cutBetweenVotes: Story = (random, _draw, beginUs) => {
+const cutBetweenVotes: Sequence = (random, _draw, beginUs) => {
   const electionUs = beginUs + random.between(250_000, 700_000);
   return [
     once({ kind: "crash", target: leader }, beginUs, random.between(500_000, 2_000_000)),
@@ -73,7 +73,7 @@ const cutBetweenVotes: Story = (random, _draw, beginUs) => {
  * returns and leads again while that follower is still away, with other entries than when they last communicated
  * (§3.5).
  */
-const leadsAgain: Story = (random, { bench }, beginUs) => {
+const leadsAgain: Sequence = (random, { bench }, beginUs) => {
   const { few, many } = drawSides(random, bench);
   const [first = "", friend = first] = few;
   const splitUs = beginUs + random.between(200_000, 600_000);
@@ -92,7 +92,7 @@ const leadsAgain: Story = (random, { bench }, beginUs) => {
  * A minority's log grows without being committed. When the split heals, all boards except one of the majority
  * restart, so that a candidate needs a vote from the other side (§3.6.1).
  */
-const longerButOlder: Story = (random, { bench }, beginUs) => {
+const longerButOlder: Sequence = (random, { bench }, beginUs) => {
   const { few, many } = drawSides(random, bench);
   const splitUs = beginUs + random.between(200_000, 600_000);
   // Just long enough for an election; later the majority's log is longer too.
@@ -109,7 +109,7 @@ const longerButOlder: Story = (random, { bench }, beginUs) => {
 };
 
 /** A leader that is cut off changes the members just before it is replaced, so that the change is undone (§4.1). */
-const changeTakenBack: Story = (random, { bench }, beginUs) => {
+const changeTakenBack: Sequence = (random, { bench }, beginUs) => {
   const { few, many } = drawSides(random, bench);
   const splitUs = beginUs + random.between(200_000, 600_000);
   const gone = named(random.pick(bench.boards).name);
@@ -123,7 +123,7 @@ const changeTakenBack: Story = (random, { bench }, beginUs) => {
 };
 
 /** The leader fails during a change of half of the cluster. Old and new voters elect the next one (§4.3). */
-const changeInterrupted: Story = (random, _draw, beginUs) => {
+const changeInterrupted: Sequence = (random, _draw, beginUs) => {
   const change = { kind: "remove-member", target: { kind: "minority" } } as const;
   const end = { kind: random.pick(["crash", "isolate", "pause"] as const), target: leader } as const;
   return [
@@ -135,7 +135,7 @@ const changeInterrupted: Story = (random, _draw, beginUs) => {
 };
 
 /** Each new leader is cut off soon after its election (§3.4). */
-const cutsFollowTheLeader: Story = (random, { bench }, beginUs) => {
+const cutsFollowTheLeader: Sequence = (random, { bench }, beginUs) => {
   const cuts: ScheduledFault[] = [];
   let atUs = beginUs;
   for (let left = random.between(3, 7); left > 0; left -= 1) {
@@ -146,7 +146,7 @@ const cutsFollowTheLeader: Story = (random, { bench }, beginUs) => {
 };
 
 /** The leader's disk falls behind, then its power fails, so that it loses entries that its followers have (§10.2.1). */
-const slowDiskThenPowerCut: Story = (random, _draw, beginUs) => {
+const slowDiskThenPowerCut: Sequence = (random, _draw, beginUs) => {
   const disk = random.chance(1, 2)
     ? ({ kind: "disk-stall", target: leader } as const)
     : ({ kind: "disk-slow", target: leader, flushUs: random.between(50_000, 300_000) } as const);
@@ -164,7 +164,7 @@ const slowDiskThenPowerCut: Story = (random, _draw, beginUs) => {
  * A follower receives entries, but its answers are lost. The leader compacts its log meanwhile, and sends a snapshot
  * (§5.1).
  */
-const acknowledgementsLost: Story = (random, _draw, beginUs) => [
+const acknowledgementsLost: Sequence = (random, _draw, beginUs) => [
   once(
     { kind: "one-way", target: { kind: "follower" }, loses: "outgoing" },
     beginUs,
@@ -176,7 +176,7 @@ const acknowledgementsLost: Story = (random, _draw, beginUs) => [
  * Disks fall behind repeatedly. Followers hold entries that they cannot acknowledge yet, and the leader, which has
  * compacted its log meanwhile, sends a snapshot that their logs already cover (§5.1).
  */
-const disksFallBehind: Story = (random, _draw, beginUs) => {
+const disksFallBehind: Sequence = (random, _draw, beginUs) => {
   const target: Target = { kind: random.pick(["majority", "minority"] as const) };
   const faults: ScheduledFault[] = [];
   let atUs = beginUs;
@@ -194,7 +194,7 @@ const disksFallBehind: Story = (random, _draw, beginUs) => {
  * A board needs a snapshot, which its slow disk receives part by part. It or its leader restarts during the transfer
  * (§5.1).
  */
-const snapshotInterrupted: Story = (random, { bench }, beginUs) => {
+const snapshotInterrupted: Sequence = (random, { bench }, beginUs) => {
   const target = named(random.pick(bench.boards).name);
   const lastsUs = random.between(300_000, 1_500_000);
   const faults = [
@@ -213,7 +213,7 @@ const snapshotInterrupted: Story = (random, { bench }, beginUs) => {
  * A board stops receiving heartbeats and asks for votes, while others restart quickly that may just have renewed the
  * leader's lease (§6.4.1).
  */
-const restartsWithinALease: Story = (random, { bench }, beginUs) => {
+const restartsWithinALease: Sequence = (random, { bench }, beginUs) => {
   const [asker = "", ...others] = shuffledBoards(random, bench);
   const restartUs = beginUs + random.between(400_000, 650_000);
   const deaf = { kind: "one-way", target: named(asker), loses: "incoming" } as const;
@@ -226,7 +226,7 @@ const restartsWithinALease: Story = (random, { bench }, beginUs) => {
 };
 
 /** Two boards transfer leadership back and forth, while messages of the previous term are still in flight (§3.10). */
-const toAndFro: Story = (random, { bench }, beginUs) => {
+const toAndFro: Sequence = (random, { bench }, beginUs) => {
   const [one = "", other = ""] = shuffledBoards(random, bench);
   const transfers: ScheduledFault[] = [];
   let atUs = beginUs;
@@ -241,7 +241,7 @@ const toAndFro: Story = (random, { bench }, beginUs) => {
  * Elections take place while most messages are late, and boards restart just after a step of an election. Requests
  * and votes then reach a later process than the one that they were meant for (§3.4, §3.8).
  */
-const restartsAmongLateMessages: Story = (random, _draw, beginUs) => {
+const restartsAmongLateMessages: Sequence = (random, _draw, beginUs) => {
   const noise = {
     kind: "noise",
     lossPpm: 0,
@@ -260,7 +260,7 @@ const restartsAmongLateMessages: Story = (random, _draw, beginUs) => {
 };
 
 /** The target of a transfer fails just before or during it, so that the leader must give it up (§3.10). */
-const transferFails: Story = (random, { bench }, beginUs) => {
+const transferFails: Sequence = (random, { bench }, beginUs) => {
   const { name } = random.pick(bench.boards);
   const fails = { kind: random.pick(["crash", "power-cut", "isolate", "pause"] as const), target: named(name) };
   return [
@@ -273,7 +273,7 @@ const transferFails: Story = (random, { bench }, beginUs) => {
  * A leader appends for seconds while no other disk works, at last a change of members. All boards fail, and it returns
  * after the others have elected a leader. Its log is longer than theirs and conflicts with it (§3.5, §4.1, §5.1).
  */
-const longLogDiscarded: Story = (random, { bench }, beginUs) => {
+const longLogDiscarded: Sequence = (random, { bench }, beginUs) => {
   const [first = "", ...names] = shuffledBoards(random, bench);
   const others: Target = { kind: "named", names };
   const stallUs = beginUs + random.between(100_000, 400_000);
@@ -289,16 +289,21 @@ const longLogDiscarded: Story = (random, { bench }, beginUs) => {
   ];
 };
 
-type SessionStory = (random: Random, draw: FaultDraw, beginUs: number, timeoutUs: number) => readonly ScheduledFault[];
+type SessionSequence = (
+  random: Random,
+  draw: FaultDraw,
+  beginUs: number,
+  timeoutUs: number,
+) => readonly ScheduledFault[];
 
 /** A board is cut off with its clients until the leader has ended their sessions. */
-const cutOffWithClients: SessionStory = (random, { bench }, beginUs, timeoutUs) => {
+const cutOffWithClients: SessionSequence = (random, { bench }, beginUs, timeoutUs) => {
   const target = named(random.pick(bench.boards).name);
   return [once({ kind: "isolate", target }, beginUs, random.between(timeoutUs, 3 * timeoutUs))];
 };
 
 /** The next leader's clock differs from that of the last one. It must not count this as silence of the clients. */
-const leaderWithAnotherClock: SessionStory = (random, { bench }, beginUs, timeoutUs) => {
+const leaderWithAnotherClock: SessionSequence = (random, { bench }, beginUs, timeoutUs) => {
   const next = random.pick(bench.boards).name;
   const byUs = random.pick([-1, 1]) * random.between(timeoutUs, 20 * timeoutUs);
   return [
@@ -308,7 +313,7 @@ const leaderWithAnotherClock: SessionStory = (random, { bench }, beginUs, timeou
 };
 
 /** Messages overtake each other while the leader changes, so that gateways repeat commands in flight. */
-const leaderChangesAmongLateMessages: SessionStory = (random, { bench }, beginUs) => {
+const leaderChangesAmongLateMessages: SessionSequence = (random, { bench }, beginUs) => {
   const delayPpm = random.between(50_000, 150_000);
   const noise = { kind: "noise", lossPpm: 50_000, duplicationPpm: 0, delayPpm, delayUsMax: 1_000_000 } as const;
   const transfers = [1, 2, 3].map((number) =>
@@ -317,15 +322,15 @@ const leaderChangesAmongLateMessages: SessionStory = (random, { bench }, beginUs
   return [once(noise, beginUs, 3_000_000), ...transfers];
 };
 
-const sessionStories: readonly SessionStory[] = [
+const sessionSequences: readonly SessionSequence[] = [
   cutOffWithClients,
   cutOffWithClients,
   leaderWithAnotherClock,
   leaderChangesAmongLateMessages,
 ];
 
-/** Stories that need a certain bench or workload are listed repeatedly, so that they are drawn more often. */
-const stories: readonly Story[] = [
+/** Sequences that need a certain bench or workload are listed repeatedly, so that they are drawn more often. */
+const sequences: readonly Sequence[] = [
   deposedWithoutNoticing,
   deposedTwice,
   cutBetweenVotes,
@@ -354,7 +359,7 @@ const stories: readonly Story[] = [
   acknowledgementsLost,
 ];
 
-const leaseStories: readonly Story[] = new Array(12).fill(restartsWithinALease);
+const leaseSequences: readonly Sequence[] = new Array(12).fill(restartsWithinALease);
 
 function transferTo(board: string, atUs: number): ScheduledFault {
   return once({ kind: "transfer-leadership", target: named(board) }, atUs, null);

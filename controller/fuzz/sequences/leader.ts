@@ -1,41 +1,41 @@
-/** Stories for a service that elects a leader of its own, which need not be Raft's. */
+/** Sequences for a service that elects a leader of its own, which need not be Raft's. */
 
-import { sessionLimits } from "../../device/machine/sessions.ts";
-import type { Random } from "../../device/random.ts";
-import type { Bench } from "../../hardware/bench.ts";
-import type { ScheduledFault, Target } from "../experiment/model.ts";
-import { named, once } from "./random-fault.ts";
+import { sessionLimits } from "../../../device/machine/sessions.ts";
+import type { Random } from "../../../device/random.ts";
+import type { Bench } from "../../../hardware/bench.ts";
+import type { ScheduledFault, Target } from "../../experiment/model.ts";
+import { named, once } from "../random-fault.ts";
 
 /** The service's leader, and how long it may be silent before another board takes over. */
 export type Election = { readonly bench: Bench; readonly target: Target; readonly timeoutUs: number };
 
-/** Draws the faults of one story. */
-export type LeaderStory = (random: Random, election: Election, beginUs: number) => readonly ScheduledFault[];
+/** Draws the faults of one sequence. */
+export type LeaderSequence = (random: Random, election: Election, beginUs: number) => readonly ScheduledFault[];
 
-/** Draws one story after another. Between two of them, the service has a moment to work. */
+/** Draws one sequence after another. Between two of them, the service has a moment to work. */
 export function drawLeaderFaults(
   random: Random,
   election: Election,
   durationUs: number,
-  stories = electionStories,
+  sequences = electionSequences,
 ): readonly ScheduledFault[] {
   const faults: ScheduledFault[] = [];
   for (let beginUs = random.between(1_000_000, 2_000_000); beginUs < durationUs - election.timeoutUs; ) {
-    const story = random.pick(stories)(random.fork(`story ${beginUs}`), election, beginUs);
-    faults.push(...story);
-    beginUs = Math.max(...story.map(endUsOf)) + random.between(300_000, 1_500_000);
+    const sequence = random.pick(sequences)(random.fork(`story ${beginUs}`), election, beginUs);
+    faults.push(...sequence);
+    beginUs = Math.max(...sequence.map(endUsOf)) + random.between(300_000, 1_500_000);
   }
   return faults;
 }
 
 /** The leader continues for its own clients, and its messages arrive after its successor's. */
-const deposed: LeaderStory = (random, { target, timeoutUs }, beginUs) => {
+const deposed: LeaderSequence = (random, { target, timeoutUs }, beginUs) => {
   const kind = random.pick(["isolate", "isolate", "isolate", "pause", "crash"] as const);
   return [once({ kind, target }, beginUs, random.between(timeoutUs + 300_000, 2 * timeoutUs + 300_000))];
 };
 
 /** One process leads twice: before and after its cut, all other boards restart and lose their places. */
-const leadsAgain: LeaderStory = (random, { bench, timeoutUs }, beginUs) => {
+const leadsAgain: LeaderSequence = (random, { bench, timeoutUs }, beginUs) => {
   const names = bench.boards.map(({ name }) => name);
   const board = random.pick(names);
   const restart = { kind: "crash", target: { kind: "named", names: names.filter((name) => name !== board) } } as const;
@@ -52,7 +52,7 @@ const leadsAgain: LeaderStory = (random, { bench, timeoutUs }, beginUs) => {
  * The leader's entry waits for all disks, and loses its answer with Raft's leader. Then the clocks end all client sessions
  * while the leader's own board applies nothing, so it sends the committed entry again in a new session.
  */
-const repeatsInANewSession: LeaderStory = (random, { target }, beginUs) => {
+const repeatsInANewSession: LeaderSequence = (random, { target }, beginUs) => {
   const stallUs = beginUs + 200_000;
   const waitUs = random.between(200_000, 500_000);
   const all = { kind: "all" } as const;
@@ -70,7 +70,7 @@ const repeatsInANewSession: LeaderStory = (random, { target }, beginUs) => {
   ];
 };
 
-const electionStories: readonly LeaderStory[] = [deposed, leadsAgain, repeatsInANewSession];
+const electionSequences: readonly LeaderSequence[] = [deposed, leadsAgain, repeatsInANewSession];
 
 function endUsOf({ schedule, lastsUs }: ScheduledFault): number {
   return (schedule.kind === "once" ? schedule.atUs : 0) + (lastsUs ?? 0);

@@ -1,5 +1,5 @@
 /**
- * What a seed decides about a schedule: its boards, and the scheduler's temper. As in swarm testing (Groce et al., 2012),
+ * What a seed decides about a schedule: its boards, and the scheduler's swarm. As in swarm testing (Groce et al., 2012),
  * each schedule omits some kinds of input and exaggerates others.
  */
 
@@ -33,7 +33,7 @@ export const moves = [
 export type Move = (typeof moves)[number];
 
 /** How a scheduler behaves in one schedule. Chances are in per cent. */
-export type Temper = {
+export type SwarmSettings = {
   /** Each kind appears as often as it is likely. */
   readonly moves: readonly Move[];
   /** The same for the moves of an ambush. */
@@ -71,8 +71,8 @@ const weights: Partial<Record<Move, readonly number[]>> = {
 
 const attacks: readonly Move[] = ["restart", "timeOut", "replay", "replay", "cut", "depose"];
 
-/** Draws the temper of a schedule. */
-export function drawTemper(random: Random): Temper {
+/** Draws the swarm of a schedule. */
+export function drawSwarmSettings(random: Random): SwarmSettings {
   const weighted = moves.flatMap((move) => {
     return new Array<Move>(random.pick(weights[move] ?? [0, 0, 1, 2, 6])).fill(move);
   });

@@ -13,7 +13,7 @@ import type { Context } from "./context.ts";
 import { nameOf } from "./watches.ts";
 
 /** The work for one key, and the commands that wait for it. */
-export type Work = {
+export type OriginRequest = {
   readonly id: number;
   readonly database: number;
   readonly key: string;
@@ -26,13 +26,13 @@ export type Work = {
 export type StartGet = (request: Omit<HttpGet, "id">) => number;
 
 /** The work under one token, or with the token 0 between leaders. */
-export class Works {
+export class OriginRequests {
   readonly #context: Context;
   readonly #token: number;
   readonly #startGet: StartGet;
   /** The latest work of each key, and all that is running. */
-  readonly #byName = new Map<string, Work>();
-  readonly #byId = new Map<number, Work>();
+  readonly #byName = new Map<string, OriginRequest>();
+  readonly #byId = new Map<number, OriginRequest>();
 
   constructor(context: Context, token: number, startGet: StartGet) {
     this.#context = context;
@@ -64,7 +64,7 @@ export class Works {
     return pending;
   }
 
-  get(id: number): Work | undefined {
+  get(id: number): OriginRequest | undefined {
     return this.#byId.get(id);
   }
 
@@ -77,12 +77,12 @@ export class Works {
   }
 
   /** From now on, a further `FETCH` of the missing key begins new work. */
-  end(work: Work): void {
+  end(work: OriginRequest): void {
     this.#byId.delete(work.id);
     if (this.#byName.get(nameOf(work.database, work.key)) === work) this.#close(work);
   }
 
-  #close({ database, key }: Work): void {
+  #close({ database, key }: OriginRequest): void {
     this.#byName.delete(nameOf(database, key));
     this.#context.observer?.worked?.(this.#token, database, key, "ended");
   }
