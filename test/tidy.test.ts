@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 
 const linesMax = 500;
+const sourcesMax = 30;
 
 /** Rooms in which every export must have a docstring. */
 const documentedRooms = [
@@ -57,6 +58,14 @@ describe("house rules", () => {
   test(`no file of code has more than ${linesMax} lines`, () => {
     const long = code.map(({ path, text }) => ({ path, lines: text.split("\n").length - 1 }));
     expect(long.filter(({ lines }) => lines > linesMax)).toEqual([]);
+  });
+
+  test(`no folder has more than ${sourcesMax} source files`, () => {
+    const folders = code
+      .filter(({ path }) => !isTest(path) && !/\.fixture\./.test(path))
+      .map(({ path }) => dirname(path));
+    const isCrowded = (folder: string): boolean => folders.filter((each) => each === folder).length > sourcesMax;
+    expect([...new Set(folders)].filter(isCrowded)).toEqual([]);
   });
 
   test("no test is retried", () => {

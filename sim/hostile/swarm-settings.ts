@@ -1,5 +1,5 @@
 /**
- * What a seed decides about a schedule: its boards, and the scheduler's swarm. As in swarm testing (Groce et al., 2012),
+ * What a seed decides about a schedule: its boards, and the scheduler's settings. As in swarm testing (Groce et al., 2012),
  * each schedule omits some kinds of input and exaggerates others.
  */
 

@@ -28,7 +28,7 @@ test.each([
   ["hardware/bench.ts", "device/json.ts", "hardware may import only"],
   ["sim/any.test.ts", "device/board/board.ts", "sim may import only"],
   ["controller/services/services.ts", "controller/experiment/session.ts", "controller/services may import only"],
-  ["controller/base/words.ts", "controller/check/check.ts", "controller/* may import only"],
+  ["controller/base/words.ts", "controller/check/check.ts", "controller/base may import only"],
   ["controller/cli/main.ts", "controller/base/shell.fixture.ts", "may not import tests"],
   ["sim/harness.ts", "test/names/tree.ts", "may not import tests"],
   ["device/raft-two/raft.ts", "device/json.ts", "Add it to lint/rooms.ts"],

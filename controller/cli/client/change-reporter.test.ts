@@ -26,7 +26,7 @@ function observe(reporter: ChangeReporter, rows: readonly ReturnType<typeof line
   reporter.boards(rows, nowMs);
 }
 
-function storyOf(run: (reporter: ChangeReporter) => void): readonly string[] {
+function sentencesOf(run: (reporter: ChangeReporter) => void): readonly string[] {
   const sentences: string[] = [];
   run(new ChangeReporter((sentence) => sentences.push(sentence)));
   return sentences;
@@ -34,10 +34,10 @@ function storyOf(run: (reporter: ChangeReporter) => void): readonly string[] {
 
 const port = { board: "pi-3", cable: "pi-3", how: "its switch port", isCommanded: false } as const;
 
-describe("the reporter of a running cluster", () => {
-  it("given a leader's cable that a person pulls, then the reporter has the old leader, the new one, the time between, and how long clients waited", () => {
+describe("the changes of a running cluster", () => {
+  it("given a leader's cable that a person pulls, then it names the old leader, the new one, the time between, and how long clients waited", () => {
     expect(
-      storyOf((reporter) => {
+      sentencesOf((reporter) => {
         observe(reporter, [line("pi-1", "follower", 7), line("pi-3", "leader", 7)], 0);
         reporter.cable({ ...port, up: false }, 1_000);
         observe(reporter, [line("pi-1", "leader", 8), line("pi-3", "leader", 7)], 1_610);
@@ -60,7 +60,7 @@ describe("the reporter of a running cluster", () => {
 
   it("given a cut by a program, then the reporter does not attribute it to a person", () => {
     expect(
-      storyOf((reporter) => {
+      sentencesOf((reporter) => {
         reporter.cable({ ...port, isCommanded: true, up: false }, 0);
         reporter.cable({ ...port, isCommanded: true, up: false }, 100);
         reporter.cable({ ...port, isCommanded: true, up: true }, 2_500);
@@ -70,7 +70,7 @@ describe("the reporter of a running cluster", () => {
 
   it("given a board that became silent, then the reporter says so once, and names the previous leader", () => {
     expect(
-      storyOf((reporter) => {
+      sentencesOf((reporter) => {
         observe(reporter, [line("pi-1", "follower", 1), line("pi-3", "leader", 1)], 0);
         observe(reporter, [line("pi-1", "leader", 2), line("pi-3", "leader", 1)], 500);
         observe(reporter, [line("pi-1", "leader", 2), line("pi-3", "leader", 1, "offline")], 1_500);
@@ -87,7 +87,7 @@ describe("the reporter of a running cluster", () => {
 
   it("given a broker that cannot be reached, then the reporter names it, and says nothing about the boards behind it", () => {
     expect(
-      storyOf((reporter) => {
+      sentencesOf((reporter) => {
         observe(reporter, [line("pi-1", "leader", 1)], 0);
         reporter.broker("broker", true);
         reporter.broker("broker", false);

@@ -1,4 +1,4 @@
-/** Sequences for a service that replicates data outside Raft's log, from a leader to followers. */
+/** Sequences of faults for a service that replicates data outside Raft's log, from a leader to followers. */
 
 import { shuffled } from "../../../device/random.ts";
 import type { Target } from "../../experiment/model.ts";

@@ -1,4 +1,4 @@
-/** Sequences for a service that elects a leader of its own, which need not be Raft's. */
+/** Sequences of faults for a service that elects a leader of its own, which need not be Raft's. */
 
 import { sessionLimits } from "../../../device/machine/sessions.ts";
 import type { Random } from "../../../device/random.ts";

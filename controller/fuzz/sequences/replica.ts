@@ -1,4 +1,4 @@
-/** Sequences for what a board does beside consensus: it admits new members, ends sessions, and notices a disk that hangs. */
+/** Sequences of faults for what a board does beside consensus: it admits new members, ends sessions, and notices a disk that hangs. */
 
 import type { Random } from "../../../device/random.ts";
 import type { ScheduledFault, Target } from "../../experiment/model.ts";

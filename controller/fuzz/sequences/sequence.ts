@@ -1,5 +1,5 @@
 /**
- * Sequences: sequences of faults that independent faults seldom produce. Each leads to a state in which implementations
+ * Sequences of faults that independent faults seldom produce. Each leads to a state in which implementations
  * of Raft are known to fail. The times, and where possible the boards, remain random.
  */
 
