@@ -1,12 +1,10 @@
 import { readFileSync } from "node:fs";
-import type { Browser, BrowserContextOptions, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import type { Page } from "playwright-core";
+import { describe, expect, test } from "vitest";
 import { applyPatch } from "../../controller/labs/patch.ts";
-import { servePage } from "../../controller/page/server.ts";
-import { readSite } from "../../controller/page/site.ts";
-import type { LoopbackServer } from "../../device/broker/loopback-server.ts";
-import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import { button, headline, lacksBrowser } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
+import { usePage } from "./page.fixture.ts";
 
 const endlessLoop = `export default function tell() {
   return {
@@ -18,25 +16,7 @@ const endlessLoop = `export default function tell() {
 `;
 
 describe.skipIf(lacksBrowser)("the labs in a browser", () => {
-  const errors: string[] = [];
-  let browser: Browser;
-  let server: LoopbackServer;
-
-  beforeAll(async () => {
-    browser = await launchBrowser();
-    server = await servePage(await readSite(null), 0);
-  });
-  afterEach(async () => {
-    for (const context of browser.contexts()) await context.close();
-    expect(errors.splice(0)).toEqual([]);
-  });
-  afterAll(async () => {
-    await browser.close();
-    await server.close();
-  });
-
-  const open = (place: string, options?: BrowserContextOptions) =>
-    visit(browser, `http://127.0.0.1:${server.port}/${place}`, errors, options);
+  const { open } = usePage();
 
   test("given a learner with a common mistake, then the failure has its line and hint, until the answer passes", async () => {
     const page = await open("");

@@ -1,9 +1,7 @@
-import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { servePage } from "../../controller/page/server.ts";
-import { readSite } from "../../controller/page/site.ts";
-import type { LoopbackServer } from "../../device/broker/loopback-server.ts";
-import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import type { Page } from "playwright-core";
+import { describe, expect, test } from "vitest";
+import { button, headline, lacksBrowser } from "../browser.fixture.ts";
+import { usePage } from "./page.fixture.ts";
 
 const phone = { width: 390, height: 844 };
 const screens = [{ width: 1440, height: 900 }, { width: 1280, height: 720 }, { width: 1024, height: 768 }, phone];
@@ -48,25 +46,7 @@ const findFlaws = `(() => {
 })()`;
 
 describe.skipIf(lacksBrowser)("the layout of the page", () => {
-  const errors: string[] = [];
-  let browser: Browser;
-  let server: LoopbackServer;
-
-  beforeAll(async () => {
-    browser = await launchBrowser();
-    server = await servePage(await readSite(null), 0);
-  });
-  afterEach(async () => {
-    for (const context of browser.contexts()) await context.close();
-    expect(errors.splice(0)).toEqual([]);
-  });
-  afterAll(async () => {
-    await browser.close();
-    await server.close();
-  });
-
-  const open = (place: string, options = {}) =>
-    visit(browser, `http://127.0.0.1:${server.port}/${place}`, errors, options);
+  const { open } = usePage();
 
   /** The page draws itself again in the frame after its size has changed. */
   async function expectNoFlaws(page: Page, where: string): Promise<void> {

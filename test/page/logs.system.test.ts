@@ -1,35 +1,16 @@
-import type { Browser } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { servePage } from "../../controller/page/server.ts";
-import { readSite } from "../../controller/page/site.ts";
-import { button, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import { describe, expect, test } from "vitest";
+import { button, lacksBrowser } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
+import { usePage } from "./page.fixture.ts";
 
 /** The leader is cut off, and accepts a write of a text that looks like HTML. */
 const run = "#five-boards/free?seed=6&do=3:writeAt:pi-3.x=0,4:cut:pi-3,4.05:writeAt:pi-3.x=%3Cb%3E1,5:healAll:";
 
 describe.skipIf(lacksBrowser)("the view of logs and state", () => {
-  const errors: string[] = [];
-  let browser: Browser;
-  let server: Awaited<ReturnType<typeof servePage>>;
-
-  beforeAll(async () => {
-    browser = await launchBrowser();
-    server = await servePage(await readSite(null), 0);
-  });
-  afterEach(async () => {
-    for (const context of browser.contexts()) await context.close();
-    expect(errors.splice(0)).toEqual([]);
-  });
-  afterAll(async () => {
-    await browser.close();
-    await server.close();
-  });
+  const site = usePage();
 
   async function open(view: string, width: number, height: number) {
-    const page = await visit(browser, `http://127.0.0.1:${server.port}/${run}&${view}`, errors, {
-      viewport: { width, height },
-    });
+    const page = await site.open(`${run}&${view}`, { viewport: { width, height } });
     const logs = page.getByRole("region", { name: "Logs and values" });
     return { page, logs, row: logs.getByRole("row", { name: /^pi-3/ }) };
   }

@@ -1,56 +1,30 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Browser, BrowserContextOptions } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { createTestShell } from "../../controller/base/shell.fixture.ts";
 import { Film } from "../../controller/page/film/film.ts";
-import type { OpenedRun } from "../../controller/page/film/opened.ts";
 import { serveLivePage } from "../../controller/page/live/live-page.ts";
-import { servePage } from "../../controller/page/server.ts";
-import { readFreeExperiment, readSite } from "../../controller/page/site.ts";
+import { readFreeExperiment } from "../../controller/page/site.ts";
 import { openedRunOf } from "../../controller/runs/opened-run.ts";
 import { readRunFolder } from "../../controller/runs/run-folder.ts";
 import { parseBench } from "../../hardware/bench.ts";
-import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import { button, headline, lacksBrowser } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
+import { usePage } from "./page.fixture.ts";
 
 /** Text that a page must show as it is. Drawn as HTML, it would load an image, and its script would throw. */
 const hostile = `</script><img src=nothing><script>throw new Error("executed")</script>`;
 
 describe.skipIf(lacksBrowser)("the page in a browser", () => {
   const shell = createTestShell();
-  const toClose: (() => Promise<void>)[] = [];
-  const errors: string[] = [];
-  let browser: Browser;
-  /** The page with a new run. */
-  let address: string;
+  const { open, serve, addressOf } = usePage();
+  afterAll(() => shell.remove());
 
-  beforeAll(async () => {
-    browser = await launchBrowser();
-    address = await serve(null);
-  });
-  afterEach(async () => {
-    for (const context of browser.contexts()) await context.close();
-    expect(errors.splice(0)).toEqual([]);
-  });
-  afterAll(async () => {
-    await browser.close();
-    for (const close of toClose) await close();
-    shell.remove();
-  });
-
-  async function serve(opened: OpenedRun | null): Promise<string> {
-    const server = await servePage(await readSite(opened), 0);
-    toClose.push(() => server.close());
-    return `http://127.0.0.1:${server.port}/`;
-  }
-
-  const open = (place: string, options?: BrowserContextOptions) => visit(browser, place, errors, options);
   const openLatest = async () => open(await serve(openedRunOf(readRunFolder("latest", shell.folder))));
 
   test("given a new run, when a click cuts the leader's cable, then another board leads and all answers stay valid", async () => {
-    const page = await open(`${address}#play`);
+    const page = await open("#play");
     await button(page, "Pause").waitFor();
     await button(page, "pi-3 leads, term 1").waitFor();
     await button(page, "Cut cable pi-3").hover();
@@ -62,7 +36,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given a moment that was rewound, when a cable is cut, then the old future remains as a branch", async () => {
-    const page = await open(`${address}#five-boards/free?seed=6&at=6`);
+    const page = await open("#five-boards/free?seed=6&at=6");
     await button(page, "pi-3 leads, term 1").waitFor();
     await page.keyboard.press("ArrowLeft");
     await button(page, "Cut cable pi-1").click();
@@ -73,7 +47,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given an election, when the user clicks the leader's bar, then the votes are shown, until Escape", async () => {
-    const page = await open(`${address}#five-boards/cut-leader?seed=6&at=5.6`);
+    const page = await open("#five-boards/cut-leader?seed=6&at=5.6");
     const { x = 0, y = 0, height = 0 } = (await button(page, /^pi-4 leads/).boundingBox()) ?? {};
     await page.mouse.click(x - 30, y + height / 2);
     await headline(page, "vote for pi-4. In all, it has 3 of 5 votes").waitFor();
@@ -86,7 +60,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given clients with a lock, when one is cut off, then both views of its session, its node and its late watch are shown", async () => {
-    const page = await open(`${address}#five-boards/lock-holder-cut?seed=1&at=4&do=2:cut:pi-2`);
+    const page = await open("#five-boards/lock-holder-cut?seed=1&at=4&do=2:cut:pi-2");
     const service = page.getByRole("region", { name: "Coordination service" });
     const row = (name: RegExp) => service.getByRole("row", { name });
     await service.getByText("c2 on pi-2 holds the lock, but does not know it yet").waitFor();
@@ -106,18 +80,18 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given acks=1 and a leader that is cut off, then its records are shown as doomed, and later as deleted", async () => {
-    const page = await open(`${address}#five-boards/log-acks-one?seed=1&at=8.5`);
+    const page = await open("#five-boards/log-acks-one?seed=1&at=8.5");
     const service = page.getByRole("region", { name: "Event log" });
     await service.getByText(/^pi-\d has \d+ records that the new leader lacks/).waitFor();
     await service.getByRole("row", { name: /^pi-\d out of sync \d+$/ }).waitFor();
     await service.getByRole("row", { name: /^events, 0 \d+ \d+ records?$/ }).waitFor();
     await (await barrierFinder(page))("the event log");
-    await page.goto(`${address}#five-boards/log-acks-one?seed=1&at=11`);
+    await page.goto(addressOf("#five-boards/log-acks-one?seed=1&at=11"));
     await service.getByText(/pi-\d deleted \d+ records from offset \d+ on, to match the leader/).waitFor();
   });
 
   test("given the address of a moment, then another browser shows the same", async () => {
-    const page = await open(`${address}#play`);
+    const page = await open("#play");
     await button(page, "Cut cable pi-3").click();
     await button(page, /^pi-[1245] leads, term 2$/).waitFor();
     await button(page, "Pause").click();
@@ -128,7 +102,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given a cut, when its branch is compared with the old future, then both are shown, also from their address", async () => {
-    const page = await open(`${address}#five-boards/free?seed=6&at=6`);
+    const page = await open("#five-boards/free?seed=6&at=6");
     await button(page, "pi-3 leads, term 1").waitFor();
     await page.getByRole("slider").press("ArrowLeft");
     await button(page, "Cut cable pi-3").click();
@@ -154,7 +128,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given pull, then a fetch is found and explained, and one click shows push beside it, also from the address", async () => {
-    const page = await open(`${address}#five-boards/cut-leader?seed=6&at=2`);
+    const page = await open("#five-boards/cut-leader?seed=6&at=2");
     await button(page, "more").click();
     await page.getByRole("combobox", { name: "Replication" }).selectOption("pull");
     await button(page, "beside push").waitFor();
@@ -275,7 +249,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   test.each(["light", "dark"] as const)(
     "given %s colours, then axe finds no barrier on the page or in any dialog",
     async (colorScheme) => {
-      const page = await open(`${address}#five-boards/cut-leader?seed=6&at=5.6`, { colorScheme });
+      const page = await open("#five-boards/cut-leader?seed=6&at=5.6", { colorScheme });
       const findBarriers = await barrierFinder(page);
       await button(page, /^pi-4 leads/).click();
       await page.getByRole("heading", { level: 1 }).getByRole("button").click();
@@ -297,7 +271,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
       await button(page, /^Another seed/).click();
       await page.getByRole("region", { name: /^B: / }).waitFor();
       await findBarriers("two runs");
-      await page.goto(`${address}#five-boards/lock-holder-cut?seed=1&at=4&do=2:cut:pi-2`);
+      await page.goto(addressOf("#five-boards/lock-holder-cut?seed=1&at=4&do=2:cut:pi-2"));
       await page.getByText("Sessions, tree and watches").click();
       await page.getByRole("row", { name: /^c2 .* in jeopardy$/ }).waitFor();
       await findBarriers("clients with a lock");
@@ -305,7 +279,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   );
 
   test("given a board that is dragged to a free place, then its cable is shown and cut, unless Escape ends it", async () => {
-    const page = await open(`${address}#two-switches/free?seed=6&at=2`);
+    const page = await open("#two-switches/free?seed=6&at=2");
     const drag = async (board: string): Promise<void> => {
       const { x = 0, y = 0 } = (await button(page, new RegExp(`^${board} follows `)).boundingBox()) ?? {};
       await page.mouse.move(x + 60, y + 20);
@@ -331,21 +305,21 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     ["no-preference", "0.24s"],
     ["reduce", "0s"],
   ] as const)("given the preference %s for less motion, then a cable parts in %s", async (reducedMotion, duration) => {
-    const page = await open(`${address}#five-boards/free?seed=6&at=2`, { reducedMotion });
+    const page = await open("#five-boards/free?seed=6&at=2", { reducedMotion });
     await button(page, "Cut cable pi-1").waitFor();
     const style = `getComputedStyle(document.querySelector(".cable .line"))`;
     expect(await page.evaluate(`${style}.transitionDuration`)).toBe(duration);
   });
 
   test("given a touch screen, then two taps separate a board", async () => {
-    const page = await open(`${address}#two-switches/free?seed=6&at=2`, { hasTouch: true });
+    const page = await open("#two-switches/free?seed=6&at=2", { hasTouch: true });
     await button(page, /^pi-1 /).tap();
     await button(page, "Separate").tap();
     await button(page, "Plug in cable pi-1").waitFor();
   });
 
   test("given an edited experiment, then other runs have it as well, and the editor keeps its text", async () => {
-    const page = await open(`${address}#play`);
+    const page = await open("#play");
     await button(page, "more").click();
     await button(page, "edit").click();
     await page.getByRole("dialog").getByRole("textbox").press("ControlOrMeta+End");
@@ -363,7 +337,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given any run, when the user breaks a rule, then a run that fails is opened, also from its address", async () => {
-    const page = await open(`${address}#play`);
+    const page = await open("#play");
     await button(page, "break a rule").click();
     await page.getByText(/^Raft \(\d+\)$/).click();
     await button(page, /counts-itself-before-durable: wrong answer$/).click();
@@ -381,7 +355,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   });
 
   test("given a search for a failing run, when its dialog is closed, then the search ends", async () => {
-    const page = await open(`${address}#play`);
+    const page = await open("#play");
     // The search cannot end without its worker.
     await page.route("**/whole-worker.js", () => undefined);
     await button(page, "break a rule").click();
@@ -405,13 +379,13 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
       opened,
       place: 0,
     });
-    toClose.push(() => served.close("The lesson is over."));
+    onTestFinished(() => served.close("The lesson is over."));
     const page = await open(`http://127.0.0.1:${served.port}/#five-boards/cut-leader?seed=6&at=2`);
     await page.getByText("lesson, live").waitFor();
   });
 
   test("given only a keyboard, then a cable is cut and plugged in, and a board is killed", async () => {
-    const page = await open(`${address}#five-boards/free?seed=6&at=2`);
+    const page = await open("#five-boards/free?seed=6&at=2");
     await button(page, "Cut cable pi-1").focus();
     await headline(page, "pi-1 would be alone").waitFor();
     await page.keyboard.press("Enter");

@@ -1,9 +1,8 @@
-import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { servePage } from "../../controller/page/server.ts";
-import { readSite } from "../../controller/page/site.ts";
-import { browsers, button, headline, visit } from "../browser.fixture.ts";
+import type { Page } from "playwright-core";
+import { describe, expect, test } from "vitest";
+import { browsers, button, headline } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
+import { usePage } from "./page.fixture.ts";
 
 const said = (page: Page, text: string) =>
   page.getByRole("region", { name: "Sandbox" }).getByRole("status").getByText(text).waitFor();
@@ -20,24 +19,8 @@ async function press(page: Page, name: string): Promise<void> {
 
 for (const { name, isLacking, launch } of browsers) {
   describe.skipIf(isLacking)(`the sandbox in ${name}`, () => {
-    const errors: string[] = [];
-    let browser: Browser;
-    let server: Awaited<ReturnType<typeof servePage>>;
-    const open = (hash: string, width: number, height: number) =>
-      visit(browser, `http://127.0.0.1:${server.port}/${hash}`, errors, { viewport: { width, height } });
-
-    beforeAll(async () => {
-      server = await servePage(await readSite(null), 0);
-      browser = await launch();
-    });
-    afterEach(async () => {
-      for (const context of browser.contexts()) await context.close();
-      expect(errors.splice(0)).toEqual([]);
-    });
-    afterAll(async () => {
-      await browser.close();
-      await server.close();
-    });
+    const site = usePage(launch);
+    const open = (hash: string, width: number, height: number) => site.open(hash, { viewport: { width, height } });
 
     test("by pointer: the minority cannot commit a write, the majority can, and a link repeats it", async () => {
       const page = await open("#play", 1440, 900);

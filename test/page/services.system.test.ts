@@ -1,11 +1,8 @@
-import type { Browser } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { servePage } from "../../controller/page/server.ts";
-import { readSite } from "../../controller/page/site.ts";
+import { describe, expect, test } from "vitest";
 import { storyLink } from "../../controller/page/stories/list.ts";
-import type { LoopbackServer } from "../../device/broker/loopback-server.ts";
-import { button, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import { button, lacksBrowser } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
+import { usePage } from "./page.fixture.ts";
 import { walk } from "./story-walk.ts";
 
 const phone = { viewport: { width: 390, height: 844 }, reducedMotion: "reduce" } as const;
@@ -22,24 +19,8 @@ const findOverlaps = `(() => {
 })()`;
 
 describe.skipIf(lacksBrowser)("the services on the page", () => {
-  const errors: string[] = [];
-  let browser: Browser;
-  let server: LoopbackServer;
-
-  beforeAll(async () => {
-    browser = await launchBrowser();
-    server = await servePage(await readSite(null), 0);
-  });
-  afterEach(async () => {
-    for (const context of browser.contexts()) await context.close();
-    expect(errors.splice(0)).toEqual([]);
-  });
-  afterAll(async () => {
-    await browser.close();
-    await server.close();
-  });
-
-  const open = (place: string) => visit(browser, `http://127.0.0.1:${server.port}/${place}`, errors, phone);
+  const site = usePage();
+  const open = (place: string) => site.open(place, phone);
 
   test.each([
     ["log-acks-one", 8.5, "partition leader"],

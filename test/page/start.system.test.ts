@@ -1,55 +1,30 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Browser, BrowserContextOptions, FrameLocator, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import type { FrameLocator, Page } from "playwright-core";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { createTestShell } from "../../controller/base/shell.fixture.ts";
 import { Film } from "../../controller/page/film/film.ts";
-import type { OpenedRun } from "../../controller/page/film/opened.ts";
 import { serveLivePage } from "../../controller/page/live/live-page.ts";
-import { servePage } from "../../controller/page/server.ts";
-import { readFreeExperiment, readOffered, readSite } from "../../controller/page/site.ts";
+import { readFreeExperiment, readOffered } from "../../controller/page/site.ts";
 import { storyLink, storyList } from "../../controller/page/stories/list.ts";
 import { parseBench } from "../../hardware/bench.ts";
-import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
+import { button, headline, lacksBrowser, visit } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
+import { usePage } from "./page.fixture.ts";
 
 const link = (page: Page | FrameLocator, name: string | RegExp) => page.getByRole("link", { name, exact: true });
 const firstScreen = (page: Page | FrameLocator) => headline(page, "See how Raft");
 
 describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
   const shell = createTestShell();
-  const toClose: (() => Promise<void>)[] = [];
-  const errors: string[] = [];
   const bench = parseBench("boards: 3", "lesson.yaml");
-  let browser: Browser;
-  let address: string;
-
-  beforeAll(async () => {
-    browser = await launchBrowser();
-    address = await serve(null);
-  });
-  afterEach(async () => {
-    for (const context of browser.contexts()) await context.close();
-    expect(errors.splice(0)).toEqual([]);
-  });
-  afterAll(async () => {
-    await browser.close();
-    for (const close of toClose) await close();
-    shell.remove();
-  });
-
-  async function serve(opened: OpenedRun | null): Promise<string> {
-    const server = await servePage(await readSite(opened), 0);
-    toClose.push(() => server.close());
-    return `http://127.0.0.1:${server.port}/`;
-  }
-
-  const open = (place: string, options?: BrowserContextOptions) => visit(browser, place, errors, options);
+  const { open, serve, addressOf, browser } = usePage();
+  afterAll(() => shell.remove());
 
   test("given a simulator that has not loaded, then the first screen names Raft, shows a run and lists the stories", async () => {
-    const page = await browser.newPage();
+    const page = await browser().newPage();
     await page.route(/(worker|extras)\.js$/, () => undefined);
-    await page.goto(address, { waitUntil: "commit" });
+    await page.goto(addressOf(""), { waitUntil: "commit" });
     await firstScreen(page).waitFor();
     await page.getByRole("figure").getByText("is elected, and leads").waitFor();
     expect(await page.title()).toContain("Raft");
@@ -60,7 +35,7 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
   });
 
   test("given a cut in play, when the user visits the first screen and goes back, then the cut is still there", async () => {
-    const page = await open(address);
+    const page = await open("");
     await link(page, /^Play/).press("Enter");
     await button(page, "Cut cable pi-1").click();
     await button(page, "Plug in cable pi-1").waitFor();
@@ -70,11 +45,11 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
     await button(page, "Plug in cable pi-1").waitFor();
     await page.goBack();
     await firstScreen(page).waitFor();
-    expect(page.url()).toBe(address);
+    expect(page.url()).toBe(addressOf(""));
   });
 
   test("given no keyboard, then an election is explained from the first screen and from a run", async () => {
-    const page = await open(address);
+    const page = await open("");
     await link(page, "See this election, vote by vote").click();
     await headline(page, "3 of 5 votes").waitFor();
     await button(page, "show everything again").click();
@@ -83,7 +58,7 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
   });
 
   test("given the gallery, when a question is chosen, then its answer is shown, and back returns to the question", async () => {
-    const page = await open(`${address}#gallery`);
+    const page = await open("#gallery");
     await headline(page, "Experiments").waitFor();
     const questions = readOffered().experiments.flatMap(({ question }) => question ?? []);
     expect((await page.locator(".exhibits strong").allTextContents()).toSorted()).toEqual(questions.toSorted());
@@ -99,7 +74,7 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
   ] as const)(
     "given $colorScheme colours and $viewport.width pixels, then both fit and have no barrier",
     async (options) => {
-      const page = await open(address, options);
+      const page = await open("", options);
       const findBarriers = await barrierFinder(page);
       for (const [name, heading] of [
         ["Adrift", "See how Raft"],
@@ -137,9 +112,9 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
     const source = { recorder, notice: null, act: () => undefined };
     const opened = { bench, experiment: readFreeExperiment(), pulledByHand: [], refusal: null, refusals: [] };
     const served = await serveLivePage({ source, person: null, opened, place: 0 });
-    toClose.push(() => served.close("The lesson is over."));
+    onTestFinished(() => served.close("The lesson is over."));
     // Leaving the page aborts its request for the film, which is no error.
-    const page = await visit(browser, `http://127.0.0.1:${served.port}/`, []);
+    const page = await visit(browser(), `http://127.0.0.1:${served.port}/`, []);
     await link(page, "Adrift").click();
     await firstScreen(page).waitFor();
     await page.goBack();
