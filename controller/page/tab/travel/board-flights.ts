@@ -31,8 +31,10 @@ export function boardFlights(film: Film, fromUs: number, toUs: number, isWanted:
     const isRepeated = endUs - (lastUs.get(key) ?? Number.NEGATIVE_INFINITY) < repeatedWithinUs;
     lastUs.set(key, endUs);
     if (sentUs >= toUs || endUs + usualFlightUs <= fromUs) continue;
-    if (!isWanted(message, !isRepeated || commitOf(film, message) !== null)) continue;
-    flights.push({ from, to, term, isReply, ...journeyOf(film, message), ...labelOf(film, message) });
+    const journey = journeyOf(film, message);
+    // A delayed message may arrive after its own repetition.
+    if (!isWanted(message, !isRepeated || journey.fate === "delayed" || commitOf(film, message) !== null)) continue;
+    flights.push({ from, to, term, isReply, ...journey, ...labelOf(film, message) });
   }
   return flights.filter(({ startUs, endUs }) => startUs < toUs && endUs > fromUs);
 }

@@ -1,0 +1,68 @@
+import { describe, expect, test } from "vitest";
+import { stories } from "../../stories/all.ts";
+import { told } from "../../stories/stories.fixture.ts";
+import { slitsOf } from "../strip/disconnections.ts";
+import { boardFlights } from "./board-flights.ts";
+import { type Flight, isUnderWay, progressOf } from "./flight.ts";
+import { pacedUs } from "./pace.ts";
+import { routeOf } from "./routes.ts";
+
+const write = await told(stories.write);
+const preVote = await told(stories["pre-vote"]);
+
+describe("given the story of one write", () => {
+  const flights = write.slice(1, 5).flatMap((step) => [...step.flights.values()].flat());
+
+  test("then the request, the copies, their confirmations and the answer travel in this order", () => {
+    const names = flights.toSorted((one, other) => one.startUs - other.startUs).map(({ name }) => name);
+    expect([...new Set(names)]).toEqual(["write", "append", "stored", "done"]);
+  });
+
+  test("then the slow copies are under way while the step says so", () => {
+    const { flights, atUs } = write[2] ?? expect.unreachable();
+    const slow = [...flights.values()].flat().filter((flight) => isUnderWay(flight, atUs));
+    expect(slow).toMatchObject([3, 4].map((to) => ({ to, name: "append", fate: "delayed" })));
+  });
+
+  test("then each message between boards has the leader's term", () => {
+    const ofBoards = flights.filter(({ from, to }) => from !== "you" && to !== "you");
+    expect(new Set(ofBoards.map(({ term }) => term))).toEqual(new Set([1]));
+  });
+});
+
+test("given a board that is cut off, then its messages and those for it end at its slit", () => {
+  const { branch, fromUs, atUs } = preVote[1] ?? expect.unreachable();
+  const { film } = branch;
+  const names = film.bench.boards.map(({ name }) => name);
+  const rows = names.map((name, at) => ({ name, y: 100 * (at + 1) }));
+  const shape = {
+    width: 250,
+    arcWidth: 110,
+    clientY: 0,
+    rows,
+    slits: slitsOf(film.bench, names, film.summary.outages),
+  };
+  const flights = boardFlights(film, fromUs, atUs, ({ from, to }) => from === 2 || to === 2);
+  expect(new Set(flights.map(({ from }) => from === 2))).toEqual(new Set([true, false]));
+  expect(new Set(flights.map(({ fate }) => fate))).toEqual(new Set(["lost"]));
+  expect(new Set(flights.map((flight) => Math.round(routeOf(film, shape, flight, 1).tip.y)))).toEqual(new Set([250]));
+});
+
+describe("given a message that takes 0.4 ms", () => {
+  const label = { name: "append", detail: "", term: 1, isReply: false };
+  const flight: Flight = { ...label, from: 0, to: 1, startUs: 50_000, endUs: 50_400, fate: "arrived" };
+
+  test("then it travels for a second, and the time around it passes as usual", () => {
+    const moments = [0];
+    for (let nowUs = 0; nowUs < 100_000; moments.push(nowUs)) {
+      nowUs = pacedUs([flight], { nowUs, usualToUs: nowUs + 10_000, elapsedMs: 10 }, 1_000);
+    }
+    expect(Math.abs(moments.filter((atUs) => isUnderWay(flight, atUs)).length - 100)).toBeLessThanOrEqual(1);
+    expect(moments.length).toBeLessThanOrEqual(112);
+  });
+
+  test("if it is delayed, then it waits halfway", () => {
+    const delayed: Flight = { ...flight, endUs: 150_000, fate: "delayed" };
+    expect([50_000, 60_000, 140_000, 150_000].map((atUs) => progressOf(delayed, atUs))).toEqual([0, 0.5, 0.5, 1]);
+  });
+});
