@@ -118,10 +118,10 @@ function drawBench(random: Random): Bench {
 function drawFaults(random: Random, draw: FaultDraw, durationUs: number, focus: Focus): readonly ScheduledFault[] {
   if (focus === "snapshots") return drawSequences(random, draw, durationUs, drawSnapshotSequence);
   if (focus === "elections") return drawSequences(random, draw, durationUs, drawElectionSequence);
-  const plot = random.pick(["independent", "stories", "both"] as const);
+  const mix = random.pick(["independent", "sequences", "both"] as const);
   return [
-    ...(plot === "stories" ? [] : drawIndependentFaults(random, draw, durationUs)),
-    ...(plot === "independent" ? [] : drawSequences(random, draw, durationUs, drawSequence)),
+    ...(mix === "sequences" ? [] : drawIndependentFaults(random, draw, durationUs)),
+    ...(mix === "independent" ? [] : drawSequences(random, draw, durationUs, drawSequence)),
   ];
 }
 

@@ -33,11 +33,12 @@ function play(
       return { atUs: Math.round(seconds * 1_000_000), name, target };
     });
   const run = { bench, experiment, seed, mutant: null, acts };
-  const course = new InteractiveRun(run, 0, { ...allParts, mutants: [] });
-  while (course.nowUs < untilUs && !course.recorder.isOver) course.to(Math.min(untilUs, course.nowUs + stepUs));
+  const simulation = new InteractiveRun(run, 0, { ...allParts, mutants: [] });
+  while (simulation.nowUs < untilUs && !simulation.recorder.isOver)
+    simulation.to(Math.min(untilUs, simulation.nowUs + stepUs));
   const film = new Film(bench);
-  film.append(course.recorder.takePart());
-  const { world, fingerprint } = course.recorder.session;
+  film.append(simulation.recorder.takePart());
+  const { world, fingerprint } = simulation.recorder.session;
   expect([film.summary.failure, film.summary.contradiction]).toEqual([null, null]);
   const answers = [...film.operations].map(({ text, outcome, board }) => [text.split(" → ")[1], outcome, board]);
   return { run, film, world, fingerprint, answers };

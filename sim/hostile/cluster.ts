@@ -34,7 +34,7 @@ export type Observer = {
 export class HostileCluster {
   readonly setup: Setup;
   readonly boards = new Map<MemberId, Board>();
-  readonly mail = new SentMessages();
+  readonly sentMessages = new SentMessages();
   readonly elections = new ElectionChecks();
   readonly reads = new ReadChecks();
   readonly logs: LogChecks;
@@ -65,10 +65,10 @@ export class HostileCluster {
       this.#input(board, { kind: "pause", us: this.#leases.catchUp(board, "us" in step ? step.us : 0) });
     }
     if (step.kind === "deliver") {
-      const letter = this.mail.seriesOf(step.from, board.id, step.type).at(-1 - step.back);
-      if (letter === undefined) return;
-      this.#observer?.step(step, letter.message);
-      this.#deliver(board, letter);
+      const sent = this.sentMessages.seriesOf(step.from, board.id, step.type).at(-1 - step.back);
+      if (sent === undefined) return;
+      this.#observer?.step(step, sent.message);
+      this.#deliver(board, sent);
     } else {
       this.#observer?.step(step, null);
       this.#input(board, step);
@@ -243,6 +243,6 @@ export class HostileCluster {
     this.#leases?.sent(message);
     const acknowledged = acknowledgementOf(message);
     if (acknowledged !== null) this.logs.acknowledged(board, message.term, acknowledged);
-    this.mail.add(sent);
+    this.sentMessages.add(sent);
   }
 }

@@ -28,7 +28,7 @@ export class FairRun {
     this.#cluster = cluster;
     this.boards = [...cluster.boards.values()];
     this.#lastStep = cluster.steps + stepsMax;
-    this.#delivered = cluster.mail.all.length;
+    this.#delivered = cluster.sentMessages.all.length;
   }
 
   /** Gives a board an input, and completes all that follows from it without the passing of time. */
@@ -65,12 +65,12 @@ export class FairRun {
   }
 
   #settle(): void {
-    const { mail } = this.#cluster;
+    const { sentMessages } = this.#cluster;
     while (this.#cluster.steps < this.#lastStep) {
-      const letter = mail.all[this.#delivered];
-      if (letter !== undefined) {
+      const sent = sentMessages.all[this.#delivered];
+      if (sent !== undefined) {
         this.#delivered += 1;
-        if (!this.isCut(letter.message)) this.#cluster.execute(delivery(letter));
+        if (!this.isCut(sent.message)) this.#cluster.execute(delivery(sent));
         continue;
       }
       const saving = this.boards.find((board) => board.disk.pending.length > 0 && !this.stalled.includes(board));

@@ -10,18 +10,18 @@ const inFlightMax = 64;
 
 /** The messages in flight of one schedule. */
 export class Network {
-  readonly #mail: SentMessages;
+  readonly #sent: SentMessages;
   readonly #boards: readonly MemberId[];
   readonly #swarm: SwarmSettings;
   readonly #random: Random;
   #inFlight: SentMessage[] = [];
   #held: SentMessage[] = [];
-  /** How many of the mail's messages have been put in flight. */
+  /** How many of the sent messages have been put in flight. */
   #taken = 0;
   #isCut: (message: Message) => boolean = () => false;
 
-  constructor(mail: SentMessages, boards: readonly MemberId[], swarm: SwarmSettings, random: Random) {
-    this.#mail = mail;
+  constructor(sent: SentMessages, boards: readonly MemberId[], swarm: SwarmSettings, random: Random) {
+    this.#sent = sent;
     this.#boards = boards;
     this.#swarm = swarm;
     this.#random = random;
@@ -32,29 +32,29 @@ export class Network {
     const random = this.#random;
     const { loss, reordering, duplication, echo } = this.#swarm;
     const inFlight = this.#inFlight;
-    for (let sent = this.#mail.all[this.#taken]; sent !== undefined; sent = this.#mail.all[++this.#taken]) {
+    for (let sent = this.#sent.all[this.#taken]; sent !== undefined; sent = this.#sent.all[++this.#taken]) {
       inFlight.push(sent);
     }
     while (inFlight.length > inFlightMax) inFlight.shift();
     for (;;) {
       const mayOvertake = inFlight.length > 1 && random.chance(reordering, 100);
-      const letter = mayOvertake ? inFlight.splice(random.between(0, inFlight.length), 1)[0] : inFlight.shift();
-      if (letter === undefined) return null;
-      if (this.#isCut(letter.message)) this.#held.push(letter);
+      const next = mayOvertake ? inFlight.splice(random.between(0, inFlight.length), 1)[0] : inFlight.shift();
+      if (next === undefined) return null;
+      if (this.#isCut(next.message)) this.#held.push(next);
       else if (!random.chance(loss, 100)) {
-        if (random.chance(duplication, 100)) inFlight.push(letter);
-        if (letter.place === 0 || !random.chance(echo, 100)) return letter;
-        inFlight.unshift(letter);
-        return letter.series[random.between(0, letter.place)] ?? letter;
+        if (random.chance(duplication, 100)) inFlight.push(next);
+        if (next.place === 0 || !random.chance(echo, 100)) return next;
+        inFlight.unshift(next);
+        return next.series[random.between(0, next.place)] ?? next;
       }
     }
   }
 
   /** Takes the messages that were sent since the last call of `next`, so that they arrive only if the caller delivers them. */
   intercept(): readonly SentMessage[] {
-    const letters = this.#mail.all.slice(this.#taken);
-    this.#taken += letters.length;
-    return letters;
+    const intercepted = this.#sent.all.slice(this.#taken);
+    this.#taken += intercepted.length;
+    return intercepted;
   }
 
   /** Replaces the cut by another one, which affects `board`. With `isSplit`, it separates two sides completely. */
@@ -91,7 +91,7 @@ export class Network {
   old(board: MemberId, term: Term): readonly SentMessage[] {
     const random = this.#random;
     const isAnyTerm = random.chance(1, 4);
-    const fitting = this.#mail.all.filter(({ message }) => message.to === board && (isAnyTerm || message.term >= term));
+    const fitting = this.#sent.all.filter(({ message }) => message.to === board && (isAnyTerm || message.term >= term));
     if (fitting.length === 0) return [];
     // Choosing the type first keeps rare messages from drowning in heartbeats.
     const type = random.pick([...new Set(fitting.map(({ message }) => message.type))]);
@@ -105,6 +105,6 @@ export class Network {
   }
 
   #recent(): SentMessage | undefined {
-    return this.#mail.all.at(-this.#random.between(1, 20));
+    return this.#sent.all.at(-this.#random.between(1, 20));
   }
 }

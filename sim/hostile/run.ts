@@ -79,7 +79,7 @@ function conclude(cluster: HostileCluster, executeSteps: () => void): Outcome {
     violation = { invariant, detail: `${cluster.current}: ${messageOf(error)}` };
   }
   const fingerprint = new Fingerprint();
-  for (const { message } of cluster.mail.all) mixMessage(fingerprint, message);
+  for (const { message } of cluster.sentMessages.all) mixMessage(fingerprint, message);
   const { steps, elections } = cluster;
   return { violation, steps, elections: elections.elections, fingerprint: fingerprint.digest() };
 }

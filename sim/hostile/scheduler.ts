@@ -34,7 +34,7 @@ export class Scheduler {
     this.#boards = [...cluster.boards.values()];
     this.#random = random;
     this.#swarm = drawSwarmSettings(random);
-    this.#network = new Network(cluster.mail, cluster.setup.boards, this.#swarm, random);
+    this.#network = new Network(cluster.sentMessages, cluster.setup.boards, this.#swarm, random);
   }
 
   /** Executes about `count` steps. @throws {Broken} if a check fails. */
@@ -61,9 +61,9 @@ export class Scheduler {
   #work(): boolean {
     const random = this.#random;
     if (random.chance(this.#swarm.diskSpeed, 100) && this.#flush()) return true;
-    const letter = this.#network.next();
-    if (letter === null) return this.#flush();
-    this.#execute(delivery(letter, this.#isBatched()));
+    const sent = this.#network.next();
+    if (sent === null) return this.#flush();
+    this.#execute(delivery(sent, this.#isBatched()));
     return true;
   }
 
@@ -133,8 +133,8 @@ export class Scheduler {
         this.#input(board, { kind: move });
         return;
       case "replay":
-        for (const letter of this.#network.old(board.id, board.raft.term)) {
-          this.#execute(delivery(letter, this.#isBatched()));
+        for (const sent of this.#network.old(board.id, board.raft.term)) {
+          this.#execute(delivery(sent, this.#isBatched()));
         }
         return;
       case "restart":
@@ -201,7 +201,7 @@ export class Scheduler {
       this.#move(random.pick(["propose", "changeMembers", "changeMembers", "compact"]), leader);
       this.#workFor(6 * boards.length);
     }
-    for (const letter of late) this.#execute(delivery(letter, this.#isBatched()));
+    for (const sent of late) this.#execute(delivery(sent, this.#isBatched()));
   }
 
   /** The latest leader commits and mostly compacts entries that boards behind the fault lack, or have not acknowledged. */

@@ -15,9 +15,9 @@ export class SentMessages {
 
   add({ message, createdAt }: Sent): void {
     const series = this.seriesOf(message.from, message.to, message.type);
-    const letter = { message, createdAt, series, place: series.length };
-    series.push(letter);
-    this.all.push(letter);
+    const sent = { message, createdAt, series, place: series.length };
+    series.push(sent);
+    this.all.push(sent);
   }
 
   /** The messages with this sender, receiver and type, oldest first. */

@@ -71,7 +71,7 @@ const weights: Partial<Record<Move, readonly number[]>> = {
 
 const attacks: readonly Move[] = ["restart", "timeOut", "replay", "replay", "cut", "depose"];
 
-/** Draws the swarm of a schedule. */
+/** Draws the scheduler's settings for one schedule. */
 export function drawSwarmSettings(random: Random): SwarmSettings {
   const weighted = moves.flatMap((move) => {
     return new Array<Move>(random.pick(weights[move] ?? [0, 0, 1, 2, 6])).fill(move);

@@ -12,7 +12,7 @@ export class Runs {
   readonly #later: (callback: () => void) => void;
   readonly #parts: WorkerParts;
   /** By the number of the run; `null` for one that has not started yet. */
-  readonly #courses = new Map<number, InteractiveRun | null>();
+  readonly #simulations = new Map<number, InteractiveRun | null>();
   readonly #parked: Parked;
   /** The run in which the user can act. */
   #branching = 0;
@@ -40,7 +40,7 @@ export class Runs {
     const { id } = message;
     switch (message.type) {
       case "run":
-        this.#courses.set(id, null);
+        this.#simulations.set(id, null);
         // Deferred: if the user acts several times in quick succession, the page needs only the last run.
         this.#later(() => this.#attempt(id, () => this.#begin(message)));
         return;
@@ -53,7 +53,7 @@ export class Runs {
         // See `SeedWork` and `Explanations`.
         return;
       case "forget":
-        this.#courses.delete(id);
+        this.#simulations.delete(id);
         return;
       default:
         message satisfies never;
@@ -61,25 +61,25 @@ export class Runs {
   }
 
   #begin({ id, run, sinceUs, untilUs }: Extract<ToWorker, { readonly type: "run" }>): void {
-    if (!this.#courses.has(id)) return;
+    if (!this.#simulations.has(id)) return;
     const parked = sinceUs === null ? null : this.#parked.take(run, sinceUs);
-    this.#courses.set(id, parked ?? new InteractiveRun(run, sinceUs ?? 0, this.#parts));
+    this.#simulations.set(id, parked ?? new InteractiveRun(run, sinceUs ?? 0, this.#parts));
     if (sinceUs !== null) this.#branching = id;
     this.#extend(id, untilUs);
   }
 
   #extend(id: number, untilUs: number): void {
-    const course = this.#courses.get(id);
-    if (course == null) return;
-    const { recorder } = course;
-    course.to(Math.min(untilUs, course.nowUs + sliceUs));
+    const simulation = this.#simulations.get(id);
+    if (simulation == null) return;
+    const { recorder } = simulation;
+    simulation.to(Math.min(untilUs, simulation.nowUs + sliceUs));
     if (this.#branching === id) this.#parked.keepPace();
-    if (course.nowUs < untilUs && !recorder.isOver) {
+    if (simulation.nowUs < untilUs && !recorder.isOver) {
       this.#later(() => this.#attempt(id, () => this.#extend(id, untilUs)));
       return;
     }
     const { fingerprint } = recorder.session;
     this.#reply({ type: "part", id, part: recorder.takePart(), fingerprint, isLast: recorder.isOver });
-    if (this.#branching === id && !recorder.isOver) this.#parked.follow(course);
+    if (this.#branching === id && !recorder.isOver) this.#parked.follow(simulation);
   }
 }

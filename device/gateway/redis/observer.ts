@@ -19,8 +19,8 @@ export type CacheObserver = {
   sealed?(token: number, batch: number, copy: Contents): void;
   /** An entry is sent for the first time. The batch takes effect with the entry that lacks `more`. */
   sent?(entry: CacheEntry, batch: number): void;
-  /** The work of `FETCH` has begun or ended. The token is 0 between two leaders. */
-  worked?(token: number, database: number, key: string, phase: "started" | "ended"): void;
+  /** A request to the origin has started or ended. The token is 0 between two leaders. */
+  originRequested?(token: number, database: number, key: string, phase: "started" | "ended"): void;
 };
 
 /** A command, or the commands of a transaction, with the reply. */

@@ -66,8 +66,8 @@ export const redisRules = {
     return 0;
   },
 
-  /** A write of a key outdates the work of `FETCH` that is running for it: the origin may have answered before. */
-  outdatesWork(): boolean {
+  /** A write of a key outdates the running request of `FETCH` for it: the origin may have answered before. */
+  outdatesOriginRequest(): boolean {
     return true;
   },
 

@@ -21,8 +21,8 @@ type Executed = {
 /** The checks of one token. */
 export class LeaderChecks {
   readonly token: number;
-  /** The keys for which its work is running. */
-  readonly #working = new Set<string>();
+  /** The keys for which a request to the origin is running. */
+  readonly #requested = new Set<string>();
   /** For each key of database 0: the number of the origin's last result that a `DEL` or `SET` has outdated. */
   readonly #outdated = new Map<string, number>();
   readonly #settings: CacheSettings;
@@ -42,12 +42,12 @@ export class LeaderChecks {
     this.#wrong = wrong;
   }
 
-  /** `works`: the number of requests that the origin has received, which it appends to each result. */
-  executed(execution: Execution, works: number): void {
+  /** @param originRequests How many requests the origin has received. It appends that number to each result. */
+  executed(execution: Execution, originRequests: number): void {
     const { database, requests, reply, batch, ownChanges } = execution;
     const [name, key = ""] = database === 0 && requests.length === 1 ? (requests[0] ?? []) : [];
     if (ownChanges > 0 && (name === "SET" || name === "INCR")) this.#writes.set(key, batch);
-    if ((name === "DEL" || name === "SET") && !isError(reply)) this.#outdated.set(key, works);
+    if ((name === "DEL" || name === "SET") && !isError(reply)) this.#outdated.set(key, originRequests);
     const stored = name === "FETCH" && ownChanges > 0 ? Number(String(reply).split(" ")[1]) : Number.NaN;
     if (stored <= (this.#outdated.get(key) ?? 0)) {
       this.#wrong(
@@ -67,11 +67,11 @@ export class LeaderChecks {
     else this.#checkLag(execution);
   }
 
-  worked(key: string, phase: "started" | "ended"): void {
-    const wasRunning = this.#working.delete(key);
+  originRequested(key: string, phase: "started" | "ended"): void {
+    const wasRunning = this.#requested.delete(key);
     if (phase === "ended") return;
     if (wasRunning) this.#wrong("the work for a key does not run twice at once", key);
-    this.#working.add(key);
+    this.#requested.add(key);
   }
 
   #checkCommitted(execution: Execution): void {

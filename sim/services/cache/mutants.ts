@@ -75,7 +75,7 @@ export const cacheMutants: readonly Mutant[] = [
     section: "cache",
     consequence: "A slow fetch from the database stores an old value after its key was deleted.",
     decision: "went on fetching the value of a key, although a client had written that key meanwhile",
-    laws: broken({ outdatesWork: () => false }),
+    laws: broken({ outdatesOriginRequest: () => false }),
   },
   {
     name: "snapshots-without-once-replies",

@@ -41,7 +41,7 @@ export class SimCache implements ServicePart {
   /** The last entry that any board has applied. */
   #index = 0;
   #latestLeader: NodeName | null = null;
-  #works = 0;
+  #originRequests = 0;
 
   constructor(world: ServiceWorld<CacheEvent>, settings: CacheSettings, rules: CacheServiceRules) {
     this.#world = world;
@@ -52,7 +52,7 @@ export class SimCache implements ServicePart {
     this.gateway = {
       protocol: redis.name,
       create: (host) => createGateway(host, settings, { rules: rules.gateway, observer: this.#observerOf(host) }),
-      get: (request, done) => this.#work(request, done),
+      get: (request, done) => this.#answerAsOrigin(request, done),
     };
   }
 
@@ -118,24 +118,24 @@ export class SimCache implements ServicePart {
           if (name === "SET" && key === "safe" && batch > 0) appendTo(this.#safeWrites, value, { token, batch });
           this.attempts.executed(request, { token, sinceUs: leading?.sinceUs ?? 0 }, wrong);
         }
-        this.#leaders.get(board)?.executed(execution, this.#works);
+        this.#leaders.get(board)?.executed(execution, this.#originRequests);
         if (leading !== undefined) this.#expiry.executed(leading, execution);
       },
       expired: (database, key, expiresAtMs) => simBoard && this.#expiry.expired(simBoard, database, key, expiresAtMs),
       released: (execution) => this.#leaders.get(board)?.released(execution),
       sealed: (token, batch, copy) => this.log.sealed(token, batch, copy),
       sent: (entry, batch) => this.log.sent(entry, batch),
-      worked: (token, database, key, phase) => {
-        if (token !== 0) this.#leaders.get(board)?.worked(`${database} ${key}`, phase);
+      originRequested: (token, database, key, phase) => {
+        if (token !== 0) this.#leaders.get(board)?.originRequested(`${database} ${key}`, phase);
       },
     };
   }
 
-  /** The origin. Each result is different, and some requests fail. */
-  #work({ id, path }: HttpGet, done: (result: HttpResult) => void): void {
+  /** Each result is different, and some requests fail. */
+  #answerAsOrigin({ id, path }: HttpGet, done: (result: HttpResult) => void): void {
     const { queue, random } = this.#world;
-    this.#works += 1;
-    const found: HttpResult = { id, kind: "ok", body: bytesOf(`${path} ${this.#works}`) };
+    this.#originRequests += 1;
+    const found: HttpResult = { id, kind: "ok", body: bytesOf(`${path} ${this.#originRequests}`) };
     const failure = random.pick<HttpResult>([
       { id, kind: "missing" },
       { id, kind: "failed", reason: "status 503" },

@@ -268,7 +268,7 @@ const noTransactions = "Adrift does not support transactions. Remove transaction
 
 function run(task: Task, epoch: Epoch, nowUs: number): void {
   const { sender, needsWriter, refuse } = task;
-  const isFenced = sender && epoch.groups.get(sender.groupId)?.seats.whyUnknown(sender) === errors.fencedInstanceId;
+  const isFenced = sender && epoch.groups.get(sender.groupId)?.sessions.whyUnknown(sender) === errors.fencedInstanceId;
   if ((needsWriter || isFenced) && epoch.writer.isFull) {
     refuse(errors.notCoordinator);
   } else if (isFenced) {

@@ -37,7 +37,7 @@ export class Epoch {
       },
       roomBytes: () => {
         let bytes = context.limits.allMembersBytesMax;
-        for (const { seats } of this.groups.values()) bytes -= seats.bytes;
+        for (const { sessions } of this.groups.values()) bytes -= sessions.bytes;
         return Math.max(0, bytes);
       },
     };
@@ -78,8 +78,8 @@ export class Epoch {
   /** Sends all parked requests to the next coordinator. */
   close(nowUs: number): void {
     this.writer.close(nowUs);
-    for (const { seats } of this.groups.values())
-      for (const seat of seats.all) seat.refuse(errors.notCoordinator, nowUs);
+    for (const { sessions } of this.groups.values())
+      for (const session of sessions.all) session.refuse(errors.notCoordinator, nowUs);
   }
 
   #load(nowUs: number): void {

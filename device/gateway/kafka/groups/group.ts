@@ -38,7 +38,7 @@ type JoinCaller = Caller<ResponseInput<"joinGroup">>;
 /** A group that has members, or is about to have some. */
 export class Group {
   readonly id: string;
-  readonly seats = new MemberSessions();
+  readonly sessions = new MemberSessions();
   readonly #context: GroupContext;
   #state: GroupState;
   #generation: number;
@@ -62,9 +62,9 @@ export class Group {
     this.#protocolType = membership.protocolType;
     this.#protocol = membership.protocol;
     this.#leader = membership.leader;
-    for (const member of membership.members) this.seats.add(member, nowUs).isNew = false;
+    for (const member of membership.members) this.sessions.add(member, nowUs).isNew = false;
     this.#state = membership.isAssigned ? "Stable" : "CompletingRebalance";
-    if (this.seats.size === 0) this.#state = "Empty";
+    if (this.sessions.size === 0) this.#state = "Empty";
     this.#startDeadline(nowUs);
   }
 
@@ -79,33 +79,34 @@ export class Group {
       protocol: this.#protocol,
       leader: this.#leader,
       isAssigned: this.#state === "Stable",
-      members: this.seats.members,
+      members: this.sessions.members,
     };
   }
 
   /** Whether the machine has the complete state of this group. */
   get isIdle(): boolean {
-    return this.#state === "Empty" && this.#unlogged === 0 && this.seats.promised.size === 0;
+    return this.#state === "Empty" && this.#unlogged === 0 && this.sessions.promised.size === 0;
   }
 
   join(request: RequestBody<"joinGroup">, caller: JoinCaller, nowUs: number): void {
     const { memberId, instanceId, protocolType } = request;
     const { host, limits } = this.#context;
-    const { seats } = this;
-    const isKnown = memberId !== "" && !(instanceId === null && seats.promised.has(memberId));
-    const seat = seats.find(request);
+    const { sessions } = this;
+    const isKnown = memberId !== "" && !(instanceId === null && sessions.promised.has(memberId));
+    const session = sessions.find(request);
     const id = memberId || `${shortClientId(caller)}-${host.createSecret()}`;
-    const member = { ...memberOf(id, request, caller), instance: seat?.member.instance ?? instanceId };
-    const error = (isKnown ? seats.whyUnknown(request) : errors.none) || this.#whyNoSeat(member, protocolType, seat);
+    const member = { ...memberOf(id, request, caller), instance: session?.member.instance ?? instanceId };
+    const error =
+      (isKnown ? sessions.whyUnknown(request) : errors.none) || this.#whyNoJoin(member, protocolType, session);
     if (error !== errors.none) {
       caller.respond(joinRefusal(error, memberId));
     } else if (memberId === "" && instanceId === null && caller.version >= 4) {
       // A client that loses this response leaves no member behind, for which rebalances would wait.
-      seats.promised.set(id, nowUs + 1_000 * limits.promisedIdMs);
+      sessions.promised.set(id, nowUs + 1_000 * limits.promisedIdMs);
       caller.respond(joinRefusal(errors.memberIdRequired, id));
     } else {
-      if (seat === undefined) this.#admit(member, caller, nowUs);
-      else this.#readmit(seat, member, protocolType, caller, nowUs);
+      if (session === undefined) this.#admit(member, caller, nowUs);
+      else this.#readmit(session, member, protocolType, caller, nowUs);
       this.#protocolType = protocolType;
       this.#advance(nowUs);
     }
@@ -113,32 +114,33 @@ export class Group {
 
   sync(request: RequestBody<"syncGroup">, caller: Caller<ResponseInput<"syncGroup">>, nowUs: number): void {
     const error = this.heartbeat(request, nowUs);
-    const seat = this.seats.find(request);
-    if (error !== errors.none || seat === undefined) {
+    const session = this.sessions.find(request);
+    if (error !== errors.none || session === undefined) {
       caller.respond(syncRefusal(error));
       return;
     }
-    seat.parkSync(caller);
-    if (this.#state === "CompletingRebalance" && seat.member.id === this.#leader) this.#assign(seat, request, nowUs);
+    session.parkSync(caller);
+    if (this.#state === "CompletingRebalance" && session.member.id === this.#leader)
+      this.#assign(session, request, nowUs);
     this.#advance(nowUs);
   }
 
   /** A member that waits for its assignment gets no error: it would join again, and cause the next rebalance. */
   heartbeat(request: Identity & { readonly generation: number }, nowUs: number): ErrorCode {
-    const error = this.seats.whyUnknown(request);
+    const error = this.sessions.whyUnknown(request);
     if (error !== errors.none) return error;
     if (request.generation !== this.#generation) return errors.illegalGeneration;
-    this.seats.find(request)?.renew(nowUs);
+    this.sessions.find(request)?.renew(nowUs);
     return this.#state === "PreparingRebalance" ? errors.rebalanceInProgress : errors.none;
   }
 
   /** A tool may name a static member by its instance alone. */
   leave(identity: Identity, nowUs: number): ErrorCode {
-    if (this.seats.promised.delete(identity.memberId)) return errors.none;
-    const seat = this.seats.find(identity);
-    if (seat === undefined) return errors.unknownMemberId;
-    if (identity.memberId !== "" && identity.memberId !== seat.member.id) return errors.fencedInstanceId;
-    this.#remove([seat], nowUs);
+    if (this.sessions.promised.delete(identity.memberId)) return errors.none;
+    const session = this.sessions.find(identity);
+    if (session === undefined) return errors.unknownMemberId;
+    if (identity.memberId !== "" && identity.memberId !== session.member.id) return errors.fencedInstanceId;
+    this.#remove([session], nowUs);
     return errors.none;
   }
 
@@ -153,22 +155,22 @@ export class Group {
 
   /** Drops a connection's parked requests. A member that was never answered is removed, and the others time out. */
   disconnected(connection: number, nowUs: number): void {
-    const unanswered = this.seats.all.filter((seat) => seat.isNew && seat.join?.connection === connection);
-    for (const seat of this.seats.all) seat.unpark(connection, nowUs);
+    const unanswered = this.sessions.all.filter((session) => session.isNew && session.join?.connection === connection);
+    for (const session of this.sessions.all) session.unpark(connection, nowUs);
     this.#remove(unanswered, nowUs);
   }
 
   nextWakeUs(): number {
     const isRebalancing = this.#state === "PreparingRebalance" || this.#awaitsAssignment;
     const ownUs = isRebalancing ? (this.#delayedUntilUs ?? this.#deadlineUs) : Number.POSITIVE_INFINITY;
-    return Math.min(ownUs, this.seats.nextExpiryUs());
+    return Math.min(ownUs, this.sessions.nextExpiryUs());
   }
 
   wake(nowUs: number): void {
-    this.#remove(this.seats.expire(nowUs), nowUs);
+    this.#remove(this.sessions.expire(nowUs), nowUs);
     if (nowUs >= (this.#delayedUntilUs ?? 0)) this.#delayedUntilUs = null;
     if (this.#awaitsAssignment && nowUs >= this.#deadlineUs) {
-      for (const seat of this.seats.all) if (!seat.isParked) this.seats.remove(seat);
+      for (const session of this.sessions.all) if (!session.isParked) this.sessions.remove(session);
       this.#prepare(nowUs);
     }
     this.#advance(nowUs);
@@ -183,19 +185,19 @@ export class Group {
     return hasFormat4(this.#context.host) ? groupLimits.membersBytesMax : groupLimits.memberBytesMaxOfFormat3;
   }
 
-  #whyNoSeat(member: Member, protocolType: string, own: MemberSession | undefined): ErrorCode {
+  #whyNoJoin(member: Member, protocolType: string, own: MemberSession | undefined): ErrorCode {
     const { limits, roomBytes } = this.#context;
-    const { seats } = this;
-    const others = seats.members.filter((other) => other !== own?.member);
+    const { sessions } = this;
+    const others = sessions.members.filter((other) => other !== own?.member);
     if (others.length > 0 && (protocolType !== this.#protocolType || chooseProtocol([member, ...others]) === null))
       return errors.inconsistentGroupProtocol;
     const bytes = subscriptionBytesOf(member);
     // A member keeps its assignment until it has the next.
     const ownBytes = bytes + (own?.member.assignment.length ?? 0);
     if (bytes > limits.subscriptionsBytesMax || ownBytes > this.#memberBytesMax) return errors.messageTooLarge;
-    const hasPlace = own !== undefined || seats.promised.has(member.id);
+    const hasPlace = own !== undefined || sessions.promised.has(member.id);
     const isFull =
-      (!hasPlace && seats.size + seats.promised.size >= groupLimits.membersMax) ||
+      (!hasPlace && sessions.size + sessions.promised.size >= groupLimits.membersMax) ||
       others.reduce((sum, other) => sum + subscriptionBytesOf(other), bytes) > limits.subscriptionsBytesMax ||
       membersBytesOf(others) + ownBytes > groupLimits.membersBytesMax ||
       bytes - (own === undefined ? 0 : subscriptionBytesOf(own.member)) > roomBytes();
@@ -204,25 +206,25 @@ export class Group {
 
   #admit(member: Member, caller: JoinCaller, nowUs: number): void {
     const isFirst = this.#state === "Empty" || this.#delayedUntilUs !== null;
-    this.seats.add(member, nowUs).parkJoin(caller);
+    this.sessions.add(member, nowUs).parkJoin(caller);
     this.#prepare(nowUs);
     const delayUs = 1_000 * this.#context.limits.initialDelayMs;
     if (isFirst && delayUs > 0) this.#delayedUntilUs = Math.min(nowUs + delayUs, this.#deadlineUs);
   }
 
   /** A member joins again, or a static member's new process takes its place. Neither needs a rebalance by itself. */
-  #readmit(seat: MemberSession, member: Member, protocolType: string, caller: JoinCaller, nowUs: number): void {
-    const before = seat.member;
+  #readmit(session: MemberSession, member: Member, protocolType: string, caller: JoinCaller, nowUs: number): void {
+    const before = session.member;
     const isReplaced = member.id !== before.id;
     const isLeader = before.id === this.#leader;
-    if (isReplaced) seat.refuse(errors.fencedInstanceId, nowUs);
+    if (isReplaced) session.refuse(errors.fencedInstanceId, nowUs);
     if (isLeader) this.#leader = member.id;
-    this.seats.replace(seat, { ...member, assignment: before.assignment });
-    seat.parkJoin(caller);
+    this.sessions.replace(session, { ...member, assignment: before.assignment });
+    session.parkJoin(caller);
     // An assignment that is being computed names the old id. A stable group's leader joins when the topics have changed.
     const isSame = isReplaced
       ? this.#state === "Stable" &&
-        chooseProtocol(this.seats.members) === this.#protocol &&
+        chooseProtocol(this.sessions.members) === this.#protocol &&
         (protocolType !== "consumer" || hasSameTopics(before, member, this.#protocol))
       : hasSameProtocols(before, member) && !(isLeader && this.#state === "Stable");
     if (!isSame || protocolType !== this.#protocolType) this.#prepare(nowUs);
@@ -231,25 +233,31 @@ export class Group {
 
   #assign(leader: MemberSession, { assignments }: RequestBody<"syncGroup">, nowUs: number): void {
     const given = new Map(assignments.map(({ memberId, assignment }) => [memberId, assignment]));
-    const parts = this.seats.all.map((seat) => ({ seat, bytes: given.get(seat.member.id) ?? new Uint8Array(0) }));
-    const sizes = parts.map(({ seat, bytes }) => subscriptionBytesOf(seat.member) + 4 * Math.ceil(bytes.length / 3));
+    const parts = this.sessions.all.map((session) => ({
+      session,
+      bytes: given.get(session.member.id) ?? new Uint8Array(0),
+    }));
+    const sizes = parts.map(
+      ({ session, bytes }) => subscriptionBytesOf(session.member) + 4 * Math.ceil(bytes.length / 3),
+    );
     const total = sizes.reduce((sum, size) => sum + size, 0);
-    const roomBytes = membersBytesOf(this.seats.members) + this.#context.roomBytes();
+    const roomBytes = membersBytesOf(this.sessions.members) + this.#context.roomBytes();
     if (Math.max(...sizes) > this.#memberBytesMax || total > Math.min(groupLimits.membersBytesMax, roomBytes)) {
       leader.refuse(errors.messageTooLarge, nowUs);
       this.#prepare(nowUs);
       return;
     }
-    for (const { seat, bytes } of parts) this.seats.replace(seat, { ...seat.member, assignment: encodeBase64(bytes) });
+    for (const { session, bytes } of parts)
+      this.sessions.replace(session, { ...session.member, assignment: encodeBase64(bytes) });
     this.#state = "Stable";
     this.#store();
   }
 
-  #remove(seats: readonly MemberSession[], nowUs: number): void {
-    if (seats.length === 0) return;
-    for (const seat of seats) {
-      seat.refuse(errors.unknownMemberId, nowUs);
-      this.seats.remove(seat);
+  #remove(sessions: readonly MemberSession[], nowUs: number): void {
+    if (sessions.length === 0) return;
+    for (const session of sessions) {
+      session.refuse(errors.unknownMemberId, nowUs);
+      this.sessions.remove(session);
     }
     this.#prepare(nowUs);
     this.#advance(nowUs);
@@ -260,40 +268,40 @@ export class Group {
     if (this.#state === "PreparingRebalance") return;
     this.#state = "PreparingRebalance";
     this.#startDeadline(nowUs);
-    for (const seat of this.seats.all) seat.answerSync(syncRefusal(errors.rebalanceInProgress), nowUs);
+    for (const session of this.sessions.all) session.answerSync(syncRefusal(errors.rebalanceInProgress), nowUs);
   }
 
   #startDeadline(nowUs: number): void {
-    this.#deadlineUs = nowUs + 1_000 * Math.max(0, ...this.seats.members.map((each) => each.rebalanceTimeoutMs));
+    this.#deadlineUs = nowUs + 1_000 * Math.max(0, ...this.sessions.members.map((each) => each.rebalanceTimeoutMs));
   }
 
   /** Starts the next generation if it is due, and answers the parked requests that need not wait any longer. */
   #advance(nowUs: number): void {
     if (this.#state === "PreparingRebalance") this.#completeJoins(nowUs);
     if (this.#state === "PreparingRebalance" || this.#context.rules.waitsForLog(this.#unlogged)) return;
-    for (const seat of this.seats.all) {
-      if (seat.join !== null) seat.answerJoin(this.#joinResponse(seat.member), nowUs);
-      if (seat.sync !== null && this.#state === "Stable")
-        seat.answerSync({ error: errors.none, assignment: decodeBase64(seat.member.assignment) }, nowUs);
+    for (const session of this.sessions.all) {
+      if (session.join !== null) session.answerJoin(this.#joinResponse(session.member), nowUs);
+      if (session.sync !== null && this.#state === "Stable")
+        session.answerSync({ error: errors.none, assignment: decodeBase64(session.member.assignment) }, nowUs);
     }
   }
 
   #completeJoins(nowUs: number): void {
     const { host, rules } = this.#context;
-    const { seats } = this;
-    if (seats.size === 0) this.#delayedUntilUs = null;
-    const late = seats.all.filter(({ join }) => join === null);
+    const { sessions } = this;
+    if (sessions.size === 0) this.#delayedUntilUs = null;
+    const late = sessions.all.filter(({ join }) => join === null);
     if (this.#delayedUntilUs !== null || (late.length > 0 && nowUs < this.#deadlineUs)) return;
     // A static member stays until its session ends, since it may be restarting.
-    for (const seat of late) if (seat.member.instance === null) seats.remove(seat);
-    const joined = seats.all.filter(({ join }) => join !== null).map(({ member }) => member.id);
+    for (const session of late) if (session.member.instance === null) sessions.remove(session);
+    const joined = sessions.all.filter(({ join }) => join !== null).map(({ member }) => member.id);
     this.#startDeadline(nowUs);
-    if (joined.length === 0 && seats.size > 0) return;
+    if (joined.length === 0 && sessions.size > 0) return;
     const stored = machineOf(host).groupOrEmpty(this.id).membership.generation;
     this.#generation = rules.nextGeneration(Math.max(this.#generation, stored));
-    this.#protocol = chooseProtocol(seats.members) ?? "";
+    this.#protocol = chooseProtocol(sessions.members) ?? "";
     if (!joined.includes(this.#leader)) this.#leader = joined[0] ?? "";
-    this.#state = seats.size === 0 ? "Empty" : "CompletingRebalance";
+    this.#state = sessions.size === 0 ? "Empty" : "CompletingRebalance";
     this.#store();
   }
 
@@ -301,7 +309,7 @@ export class Group {
     const isLeader = memberId === this.#leader;
     // A static leader that returns to a stable group must not assign again: the others would never receive the result.
     const mustAssign = isLeader && this.#state !== "Stable";
-    const members = (mustAssign ? this.seats.members : []).map((member) => {
+    const members = (mustAssign ? this.sessions.members : []).map((member) => {
       return { memberId: member.id, instanceId: member.instance, metadata: metadataOf(member, this.#protocol) };
     });
     const leader = isLeader && !mustAssign ? "" : this.#leader;
@@ -330,9 +338,9 @@ export class Group {
   /** The membership does not fit into the cluster. The members try again, without those that are new. */
   #retreat(nowUs: number): void {
     this.#context.host.warn("The cluster is too full for the members of a consumer group", { group: this.id });
-    for (const seat of this.seats.all) {
-      seat.refuse(seat.isNew ? errors.groupMaxSizeReached : errors.coordinatorNotAvailable, nowUs);
-      if (seat.isNew) this.seats.remove(seat);
+    for (const session of this.sessions.all) {
+      session.refuse(session.isNew ? errors.groupMaxSizeReached : errors.coordinatorNotAvailable, nowUs);
+      if (session.isNew) this.sessions.remove(session);
     }
     this.#prepare(nowUs);
   }

@@ -8,7 +8,7 @@ import { joinRefusal, syncRefusal } from "./refusals.ts";
 /** How a request names a member. */
 export type Identity = { readonly memberId: string; readonly instanceId: string | null };
 
-/** A place in a group. A static member keeps it when it restarts and gets another id. */
+/** A member's session. A static member keeps it when it restarts and gets another id. */
 export class MemberSession {
   /** Changed only by `MemberSessions.replace`. */
   member: Member;
@@ -76,7 +76,7 @@ export class MemberSession {
   }
 }
 
-/** The seats of a group, the oldest first. */
+/** The sessions of a group's members, the oldest first. */
 export class MemberSessions {
   /** The ids that clients were given and have not joined with yet, with their expiry. */
   readonly promised = new Map<string, number>();
@@ -101,7 +101,7 @@ export class MemberSessions {
     return this.#bytes + 400 * this.promised.size;
   }
 
-  /** The seat of the instance, if the request names one. It may belong to another member by now. */
+  /** The session of the instance, if the request names one. It may belong to another member by now. */
   find({ memberId, instanceId }: Identity): MemberSession | undefined {
     return this.#all.find(({ member }) =>
       instanceId === null ? member.id === memberId : member.instance === instanceId,
@@ -109,34 +109,34 @@ export class MemberSessions {
   }
 
   whyUnknown(identity: Identity): ErrorCode {
-    const seat = this.find(identity);
-    if (seat === undefined || identity.memberId === "") return errors.unknownMemberId;
-    return seat.member.id === identity.memberId ? errors.none : errors.fencedInstanceId;
+    const session = this.find(identity);
+    if (session === undefined || identity.memberId === "") return errors.unknownMemberId;
+    return session.member.id === identity.memberId ? errors.none : errors.fencedInstanceId;
   }
 
   add(member: Member, nowUs: number): MemberSession {
-    const seat = new MemberSession(member, nowUs);
+    const session = new MemberSession(member, nowUs);
     this.promised.delete(member.id);
-    this.#all = [...this.#all, seat];
+    this.#all = [...this.#all, session];
     this.#bytes += memberBytesOf(member);
-    return seat;
+    return session;
   }
 
-  replace(seat: MemberSession, member: Member): void {
-    this.#bytes += memberBytesOf(member) - memberBytesOf(seat.member);
-    seat.member = member;
+  replace(session: MemberSession, member: Member): void {
+    this.#bytes += memberBytesOf(member) - memberBytesOf(session.member);
+    session.member = member;
   }
 
-  remove(seat: MemberSession): void {
-    this.#all = this.#all.filter((other) => other !== seat);
-    this.#bytes -= memberBytesOf(seat.member);
+  remove(session: MemberSession): void {
+    this.#all = this.#all.filter((other) => other !== session);
+    this.#bytes -= memberBytesOf(session.member);
   }
 
   nextExpiryUs(): number {
     return Math.min(...this.promised.values(), ...this.#all.map(({ expiryUs }) => expiryUs));
   }
 
-  /** Forgets the promised ids that have expired, and returns the seats whose sessions have. */
+  /** Forgets the promised ids that have expired, and returns the sessions that have. */
   expire(nowUs: number): readonly MemberSession[] {
     for (const [id, expiryUs] of this.promised) if (nowUs >= expiryUs) this.promised.delete(id);
     return this.#all.filter(({ expiryUs }) => nowUs >= expiryUs);

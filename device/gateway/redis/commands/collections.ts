@@ -3,10 +3,7 @@
 import { type Collections, empty, type Scored, type Value } from "../../../machine/cache/index.ts";
 import { double, type ErrorReply, error, isError, type Reply } from "../resp/index.ts";
 import { parseCount, wrongType } from "./arguments.ts";
-import type { Keyspace } from "./keyspace.ts";
-
-/** Short steps that end with a result. */
-export type OriginRequest<Result> = Generator<undefined, Result, undefined>;
+import type { Keyspace, Steps } from "./keyspace.ts";
 
 /** The positions from `start` to before `end`. */
 export type Span = readonly [start: number, end: number];
@@ -28,7 +25,7 @@ export function collectionAt<Type extends keyof Collections>(
 }
 
 /** Calls `visit` for each item in short steps, until it returns `"stop"`. */
-export function* each<Item>(items: Iterable<Item>, visit: (item: Item) => unknown): OriginRequest<void> {
+export function* each<Item>(items: Iterable<Item>, visit: (item: Item) => unknown): Steps<void> {
   let bytes = 0;
   for (const item of items) {
     if (visit(item) === "stop") return;
@@ -40,7 +37,7 @@ export function* each<Item>(items: Iterable<Item>, visit: (item: Item) => unknow
 }
 
 /** Collects items in short steps. */
-export function* collect<Item>(items: Iterable<Item>): OriginRequest<Item[]> {
+export function* collect<Item>(items: Iterable<Item>): Steps<Item[]> {
   const all: Item[] = [];
   yield* each(items, (item) => all.push(item));
   return all;
@@ -58,7 +55,7 @@ export function parsePositions(firstText?: string, lastText?: string): ((size: n
 }
 
 /** Lists members, alone or with their scores: in pairs, or else in turns. */
-export function* listScored(all: Iterable<Scored>, withScores: boolean, inPairs: boolean): OriginRequest<Reply[]> {
+export function* listScored(all: Iterable<Scored>, withScores: boolean, inPairs: boolean): Steps<Reply[]> {
   const items: Reply[] = [];
   yield* each(all, ({ member, score }) => {
     if (!withScores) items.push(member);

@@ -3,7 +3,7 @@
 import { empty, type MemberSet, type SortedSet } from "../../../machine/cache/index.ts";
 import { type ErrorReply, error, isError, members, type Request } from "../resp/index.ts";
 import { optionAt, outOfMemory, parseCount, parseDouble, syntaxError, wrongType } from "./arguments.ts";
-import { collect, each, listScored, noKeys, type OriginRequest } from "./collections.ts";
+import { collect, each, listScored, noKeys } from "./collections.ts";
 import type { Command, Keyspace, Steps } from "./keyspace.ts";
 
 type Combination = "union" | "intersection" | "difference";
@@ -114,11 +114,7 @@ function parseOptions(words: Request, names: readonly string[], sources: readonl
 }
 
 /** Returns the members of the result with their scores. Redis adds scores in the order of their sets' sizes. */
-function* combine(
-  combination: Combination,
-  all: readonly Source[],
-  aggregate: Aggregate,
-): OriginRequest<Map<string, number>> {
+function* combine(combination: Combination, all: readonly Source[], aggregate: Aggregate): Steps<Map<string, number>> {
   const sources = combination === "difference" ? all : all.toSorted((one, other) => one.set.size - other.set.size);
   const scores = new Map<string, number>();
   for (const [place, { set, weight }] of sources.entries()) {

@@ -86,7 +86,7 @@ export type Wait = { readonly keys: readonly string[]; readonly timeoutMs: numbe
  * A command whose work grows with the cache or the request, such as `KEYS`. It yields after each short step, so that the
  * board can serve Raft in between. To keep it atomic, the caller runs no other command and logs no changes until it returns.
  */
-export type Steps = Generator<undefined, Reply, undefined>;
+export type Steps<Result = Reply> = Generator<undefined, Result, undefined>;
 
 /** Whether a command has returned steps instead of its reply. */
 export function isSteps(result: Reply | Steps): result is Steps {

@@ -2,7 +2,7 @@
 
 import { type ErrorReply, error, isError, nullArray, type Reply, type Request } from "../resp/index.ts";
 import { optionAt, parseCount, parseDouble, syntaxError, wrongArity } from "./arguments.ts";
-import { collect, collectionAt, each, listScored, noKeys, notPositive, type OriginRequest } from "./collections.ts";
+import { collect, collectionAt, each, listScored, noKeys, notPositive } from "./collections.ts";
 import type { Command, Keyspace, Steps, Wait } from "./keyspace.ts";
 
 type End = "left" | "right" | "min" | "max";
@@ -119,7 +119,7 @@ function* take(
   end: End,
   count: number,
   inPairs: boolean,
-): OriginRequest<Reply[] | ErrorReply | null> {
+): Steps<Reply[] | ErrorReply | null> {
   const value = collectionAt(keyspace, key, end === "left" || end === "right" ? "list" : "zset");
   if (isError(value)) return value;
   if (value.size === 0) return null;

@@ -20,13 +20,13 @@ export class Between implements Executor {
   readonly jobs: Jobs;
   readonly #context: Context;
   readonly #clock: Clock;
-  readonly #works: OriginRequests;
+  readonly #originRequests: OriginRequests;
 
   constructor(context: Context, clock: Clock, startGet: StartGet) {
     this.#context = context;
     this.#clock = clock;
     this.jobs = new Jobs(context.host.hasTime, () => true);
-    this.#works = new OriginRequests(context, 0, startGet);
+    this.#originRequests = new OriginRequests(context, 0, startGet);
   }
 
   /** This board's own state. It hides expired keys. */
@@ -46,7 +46,7 @@ export class Between implements Executor {
     const call = parseCall(request);
     if (call.kind === "error") return call;
     if (call.kind === "fetch" && between === "work")
-      return this.#works.join(caller, call.key, request, this.#clock.nowMs);
+      return this.#originRequests.join(caller, call.key, request, this.#clock.nowMs);
     if (between !== "stale" || call.kind === "wait" || call.kind === "script") return this.#refusal();
     const view = this.view();
     view.respVersion = caller.version;
@@ -76,11 +76,11 @@ export class Between implements Executor {
   }
 
   fetched(result: HttpResult): void {
-    const work = this.#works.get(result.id);
-    if (work === undefined) return;
-    this.#works.end(work);
+    const running = this.#originRequests.get(result.id);
+    if (running === undefined) return;
+    this.#originRequests.end(running);
     const reply = replyOf(result);
-    for (const { pending } of work.waiting) pending.settle(reply);
+    for (const { pending } of running.waiting) pending.settle(reply);
   }
 
   #refusal(): ErrorReply {

@@ -46,7 +46,7 @@ export type ExecutionParts = {
   readonly blocked: Blocked;
   readonly scripts: Scripts;
   readonly waits: Waits;
-  readonly works: OriginRequests;
+  readonly originRequests: OriginRequests;
   /** Ends the copy's current command. Returns its reply, or holds it. */
   readonly finish: (caller: CacheCaller, steps: readonly TransactionStep[], reply: Reply) => Reply | Pending;
 };
@@ -127,8 +127,8 @@ export class LeaderExecutor implements Executor {
   }
 
   fetched(result: HttpResult): void {
-    const work = this.#parts.works.get(result.id);
-    if (work !== undefined) this.#parts.jobs.add(this.#keep(work, replyOf(result)));
+    const running = this.#parts.originRequests.get(result.id);
+    if (running !== undefined) this.#parts.jobs.add(this.#keep(running, replyOf(result)));
   }
 
   /** Runs the command of a blocked connection again, as the last step of its wait. */
@@ -140,7 +140,7 @@ export class LeaderExecutor implements Executor {
   }
 
   #run(caller: CacheCaller, { command, request, id }: CommandCall, version = caller.version): Reply | Steps {
-    const { context, copy, memory, works } = this.#parts;
+    const { context, copy, memory, originRequests } = this.#parts;
     if (command.type !== undefined && command.access === "grows") {
       const obstacle = context.host.whyNotUsable?.("cache", ofFormat5) ?? null;
       if (obstacle !== null) return error(`ERR lists, sets and sorted sets cannot be used yet: ${obstacle}`);
@@ -148,7 +148,8 @@ export class LeaderExecutor implements Executor {
     copy.respVersion = version;
     const layer = copy.database(caller.database);
     copy.isReading = command.access === "reads";
-    if (!works.isIdle) works.outdate(layer.index, request[1] ?? "", outdatesAtMsOf(command, request, layer));
+    if (!originRequests.isIdle)
+      originRequests.outdate(layer.index, request[1] ?? "", outdatesAtMsOf(command, request, layer));
     return id === null
       ? command.run(layer, request)
       : once(copy, memory, id, command, () => command.run(layer, request));
@@ -286,35 +287,35 @@ export class LeaderExecutor implements Executor {
   }
 
   *#fetch(caller: CacheCaller, key: string, request: Request): Job {
-    const { copy, clock, works, finish } = this.#parts;
+    const { copy, clock, originRequests, finish } = this.#parts;
     copy.begin(clock);
     copy.isReading = true;
     const layer = copy.database(caller.database);
     const expiry = fetchExpiryOf(layer, request);
     const reply = isError(expiry) ? expiry : stringAt(layer, key);
     if (reply !== null) return finish(caller, [request], reply);
-    // OriginRequest whose result cannot be kept would be repeated for every request.
+    // If its result could not be kept, every `FETCH` would ask the origin again.
     if (!(yield* this.#makeRoom({ bytes: overheadBytes + key.length, keys: 1 })))
       return finish(caller, [request], outOfMemory);
-    return works.join(caller, key, request, copy.nowMs);
+    return originRequests.join(caller, key, request, copy.nowMs);
   }
 
-  /** Stores the result of a work unless it is outdated, and replies with it unless a client has set the key meanwhile. */
-  *#keep(work: OriginRequest, result: string | null | ErrorReply): Job {
-    const { copy, clock, works, finish } = this.#parts;
-    const { database, key, waiting } = work;
+  /** Stores the origin's answer unless it is outdated, and replies with it unless a client has set the key meanwhile. */
+  *#keep(running: OriginRequest, result: string | null | ErrorReply): Job {
+    const { copy, clock, originRequests, finish } = this.#parts;
+    const { database, key, waiting } = running;
     const layer = copy.database(database);
     copy.begin(clock);
-    const keeps = typeof result === "string" && work.outdatedAtMs > copy.nowMs;
+    const keeps = typeof result === "string" && running.outdatedAtMs > copy.nowMs;
     const hasRoom = keeps && (yield* this.#makeRoom({ bytes: overheadBytes + key.length + result.length, keys: 1 }));
-    works.end(work);
+    originRequests.end(running);
     copy.isReading = false;
     for (const { pending, request } of waiting) {
       copy.begin(clock);
       const present = stringAt(layer, key);
       const expiry = fetchExpiryOf(layer, request);
       if (present === null && hasRoom && !isError(expiry)) {
-        const atMs = Math.min(expiry ?? Number.POSITIVE_INFINITY, work.outdatedAtMs);
+        const atMs = Math.min(expiry ?? Number.POSITIVE_INFINITY, running.outdatedAtMs);
         layer.set(key, result, Number.isFinite(atMs) ? atMs : null);
       }
       pending.settle(finish(pending.caller, [request], present ?? (keeps && !hasRoom ? outOfMemory : result)));

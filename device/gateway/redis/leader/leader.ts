@@ -69,7 +69,7 @@ export class Leader {
     const { host, rules, observer } = context;
     const { token } = node;
     const watches = new Watches();
-    const works = new OriginRequests(context, token, links.startGet);
+    const originRequests = new OriginRequests(context, token, links.startGet);
     const copy: Copy = new Copy(machineOf(context), {
       random: host.random,
       deletesExpired: rules.logsExpiry(),
@@ -79,7 +79,7 @@ export class Leader {
         if (key !== null) this.#blocked.changing(database, key);
       },
       makeRoom: (bytes) => this.#memory.makeRoom({ bytes, keys: 1 }),
-      onWrite: (database, key) => works.outdate(database, key),
+      onWrite: (database, key) => originRequests.outdate(database, key),
       onExpired: observer?.expired,
       onSealed: (batch) => observer?.sealed?.(token, batch, copy),
     });
@@ -111,7 +111,7 @@ export class Leader {
       blocked: this.#blocked,
       scripts: this.#scripts,
       waits: this.#waits,
-      works,
+      originRequests,
       finish: (caller, steps, reply) => this.#finish(caller, steps, reply),
     });
     // The first entry marks the cache as used, and discards a predecessor's incomplete batch.

@@ -79,8 +79,8 @@ const unitsOfExpire = new Map([
 ]);
 
 /**
- * When a command outdates the work for its first key, which is absent meanwhile. One that only sets an expiry does so at
- * that time: clients that renew it with each read would otherwise keep every result from being stored.
+ * When a command outdates the origin's answer for its first key, which is absent meanwhile. One that only sets an expiry
+ * does so at that time: clients that renew it with each read would otherwise keep every result from being stored.
  */
 export function outdatesAtMsOf({ name, access, keys }: Command, request: Request, layer: Layer): number {
   const never = Number.POSITIVE_INFINITY;
