@@ -29,7 +29,7 @@ describe("late writes", () => {
     expect(checkHistory(history).verdict).toBe("invalid");
     expect(lateWritesIn(history)?.reason).toBe(
       'c1 wrote 2 to "till" at 6.00 s, and believed that it still had the lock. But c2 and c3 have had it since 2.00 s. ' +
-        "This overwrote 2 later writes, the last of them 3 by c3. The tokens show the order: 10 is older than 30.",
+        "This overwrote 2 later writes, the last of them 3 by c3. The tokens in the history show the order: 10 is older than 30.",
     );
     expect(lateWritesIn(history)?.operations.map(({ process }) => process)).toEqual(["c3", "c1"]);
   });

@@ -65,7 +65,7 @@ function reasonOf(late: Held, newest: Held, held: readonly Held[]): string {
     `${showName(late.process)} wrote ${written(late)} to "${showName(late.key)}" at ${seconds(late.invokedAtUs)}, and believed that it still had the lock. ` +
     `But ${holders.join(" and ")} ${have} had it since ${seconds(first.invokedAtUs)}. ` +
     `This overwrote ${countOf(lost, "later write")}, the last of them ${written(newest)} by ${showName(newest.process)}. ` +
-    `The tokens show the order: ${late.token} is older than ${newest.token}.`
+    `The tokens in the history show the order: ${late.token} is older than ${newest.token}.`
   );
 }
 

@@ -40,7 +40,7 @@ export function wrongAnswerOf({ byKey }: History, verdict: Verdict): WrongAnswer
 function lostLock(late: Operation, newer: Operation): Sentence {
   const text =
     `Only the holder of the lock may write, and ${showName(late.process)} had lost it: ${showName(newer.process)} had ` +
-    `written at ${seconds(endUsOf(newer))} as a later holder (token ${newer.token}, after ${late.token}).`;
+    `written at ${seconds(endUsOf(newer))} as a later holder, with a greater token.`;
   return { atUs: endUsOf(newer), text };
 }
 
