@@ -20,7 +20,7 @@ const callbacksMax = 5_000_000;
 /** How much memory one call may take, as in the labs. Node.js ends the process at an array of twice that size. */
 const growthMibMax = 700;
 
-/** Shared with `memory-guard.mjs`. */
+/** Shared with `memory-guard.mjs`: the number of the running call, and that of the last one which it has interrupted. */
 const [call, stopped] = [new Int32Array(new SharedArrayBuffer(4)), new Int32Array(new SharedArrayBuffer(4))];
 let calls = 0;
 let memoryGuard: Worker | null = null;
@@ -65,7 +65,7 @@ export async function withGuard<Result>(work: (guard: Guard) => Result | Promise
   }
 }
 
-/** It needs signals, as a pause does. */
+/** The guard interrupts with a signal, so it does not start where signals cannot pause a process either. */
 async function startMemoryGuard(): Promise<void> {
   if (memoryGuard !== null || platform.whyNoPause !== null) return;
   const workerData = { call, stopped, growthBytesMax: growthMibMax << 20 };

@@ -9,7 +9,7 @@ import { type Laws, lawful } from "../laws.ts";
 import type { WorldSettings } from "./world-settings.ts";
 
 /** The rules of consensus that differ. Lease reads rely on `isLeaderProtected`, so they must be off. */
-export const paperRules: Partial<Rules> = {
+const paperRules: Partial<Rules> = {
   mustPreVote: () => false,
   mustLeaderResign: () => false,
   // A leader that never resigns would otherwise keep its followers from electing another one.

@@ -5,7 +5,7 @@ import type { Source } from "../../gateway/redis/scripts/messages.ts";
 import { cjsonLibrary } from "./cjson.ts";
 import { pushReply, ReplyReader } from "./conversions.ts";
 import { defaultJsonSettings, type JsonSettings } from "./json-settings.ts";
-import { bitLibrary, type Generator, randomLibrary, wideFormat, wideToNumber } from "./numbers.ts";
+import { bitLibrary, type RandomState, randomLibrary, wideFormat, wideToNumber } from "./numbers.ts";
 import { prelude } from "./prelude.ts";
 import { type Call, protectedCall, redisLibrary } from "./redis-library.ts";
 import {
@@ -24,7 +24,7 @@ import {
 import { c, takeSnapshot } from "./wasm.ts";
 
 /** All that a script can change outside of Lua's memory. */
-type ScriptState = { version: RespVersion; seeded: Generator | null; readonly json: JsonSettings };
+type ScriptState = { version: RespVersion; seeded: RandomState | null; readonly json: JsonSettings };
 
 const bytecodeBytesMax = 8 * 2 ** 20;
 /** What each compiled script counts beside its bytecode. */

@@ -68,11 +68,11 @@ export function wideToNumber(toNumber: LuaFunction): LuaFunction {
 }
 
 /** The state of POSIX's `lrand48`. */
-export type Generator = { state: bigint };
+export type RandomState = { state: bigint };
 
 /** `math.random` and `math.randomseed`, which yield the same numbers as in Redis. `seeded` belongs to the running script. */
-export function randomLibrary(script: () => { seeded: Generator | null }): Library {
-  const unseeded: Generator = { state: 0x1234_abcd_330en };
+export function randomLibrary(script: () => { seeded: RandomState | null }): Library {
+  const unseeded: RandomState = { state: 0x1234_abcd_330en };
   const integerAt = (L: State, index: number): number => c.luaL_checknumber(L, index) | 0;
   return {
     random: (L) => {

@@ -1,13 +1,14 @@
 /** Parses arguments as Redis does, with its errors. */
 
 import { type ErrorReply, error, type Request } from "../resp/index.ts";
+import type { Steps } from "./keyspace.ts";
 import { parseLongDouble } from "./long-double.ts";
 
 /** Options may be repeated, but are parsed in one step. So a later argument is never an option. */
 const optionsMax = 1_000;
 
-/** `eachArgument` yields after arguments of this size, where each counts 256 bytes more than its length. */
-const stepBytes = 65_536;
+/** A step ends after items of `bytesMax` in all, where each counts `itemBytes` more than its length. */
+export const step = { bytesMax: 65_536, itemBytes: 256 } as const;
 
 /** The reply to an unknown option, or to options that exclude each other. */
 export const syntaxError = error("ERR syntax error");
@@ -70,12 +71,12 @@ export function* eachArgument(
   first: number,
   stride: number,
   visit: (argument: string, following: string) => void,
-): Generator<undefined, void, undefined> {
+): Steps<void> {
   for (let at = first, bytes = 0; at < request.length; at += stride) {
     const argument = request[at] ?? "";
     visit(argument, request[at + 1] ?? "");
-    bytes += 256 + argument.length;
-    if (bytes < stepBytes) continue;
+    bytes += step.itemBytes + argument.length;
+    if (bytes < step.bytesMax) continue;
     bytes = 0;
     yield;
   }

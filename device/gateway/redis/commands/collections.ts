@@ -2,8 +2,8 @@
 
 import { type Collections, empty, type Scored, type Value } from "../../../machine/cache/index.ts";
 import { double, type ErrorReply, error, isError, type Reply } from "../resp/index.ts";
-import { parseCount, wrongType } from "./arguments.ts";
-import type { Keyspace, Steps } from "./keyspace.ts";
+import { parseCount, step, wrongType } from "./arguments.ts";
+import type { Command, Keyspace, Steps } from "./keyspace.ts";
 
 /** The positions from `start` to before `end`. */
 export type Span = readonly [start: number, end: number];
@@ -24,13 +24,21 @@ export function collectionAt<Type extends keyof Collections>(
   return hasType(value, type) ? value : wrongType;
 }
 
+/** `SCARD key`, `ZCARD` and `LLEN` */
+export function size(type: "list" | "set" | "zset"): Command["run"] {
+  return (keyspace, [, key = ""]) => {
+    const collection = collectionAt(keyspace, key, type);
+    return isError(collection) ? collection : collection.size;
+  };
+}
+
 /** Calls `visit` for each item in short steps, until it returns `"stop"`. */
 export function* each<Item>(items: Iterable<Item>, visit: (item: Item) => unknown): Steps<void> {
   let bytes = 0;
   for (const item of items) {
     if (visit(item) === "stop") return;
-    bytes += 256 + (typeof item === "string" ? item.length : 0);
-    if (bytes < 65_536) continue;
+    bytes += step.itemBytes + (typeof item === "string" ? item.length : 0);
+    if (bytes < step.bytesMax) continue;
     bytes = 0;
     yield;
   }

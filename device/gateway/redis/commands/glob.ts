@@ -6,6 +6,7 @@
  */
 
 import { type ErrorReply, error } from "../resp/index.ts";
+import type { Steps } from "./keyspace.ts";
 
 const patternBytesMax = 4_096;
 
@@ -66,7 +67,7 @@ export class Glob {
   }
 
   /** Returns the names that match, in short steps. */
-  *filter(names: readonly string[]): Generator<undefined, readonly string[], undefined> {
+  *filter(names: readonly string[]): Steps<readonly string[]> {
     if (this.#isEverything) return names;
     const found: string[] = [];
     const reached = new Int32Array(this.#words);

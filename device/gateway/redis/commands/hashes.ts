@@ -13,7 +13,7 @@ export function fieldAt(keyspace: Keyspace, key: string, field: string): string 
 }
 
 /** Calls `visit` for every field, in short steps. */
-function* eachField(hash: Hash, visit: (field: string, value: string) => void): Generator<undefined, void, undefined> {
+function* eachField(hash: Hash, visit: (field: string, value: string) => void): Steps<void> {
   for (let page = hash.scan(0); ; page = hash.scan(page.next)) {
     for (const field of page.names) visit(field, hash.get(field) ?? "");
     if (page.next === 0) return;
@@ -104,7 +104,7 @@ function* list(
   keyspace: Keyspace,
   [, key = ""]: Request,
   itemsOf: (field: string, value: string) => readonly string[],
-): Generator<undefined, readonly string[] | ErrorReply, undefined> {
+): Steps<readonly string[] | ErrorReply> {
   const hash = collectionAt(keyspace, key, "hash");
   if (isError(hash)) return hash;
   const items: string[] = [];

@@ -13,7 +13,7 @@ import {
 import { createRandom } from "../../../random.ts";
 import type { Reply, Request } from "../resp/index.ts";
 import { wrongArity } from "./arguments.ts";
-import { isSteps, type Keyspace } from "./keyspace.ts";
+import { isSteps, type Keyspace, type Steps } from "./keyspace.ts";
 import { commands, hasArity } from "./table.ts";
 import { unknownCommand } from "./unknown.ts";
 
@@ -132,7 +132,7 @@ export class MemoryKeyspace implements Keyspace {
     this.#replace(key, ((this.get(key) ?? empty.list) as typeof empty.list).splice(start, count, element));
   }
 
-  *store(key: string, value: Fields): Generator<undefined, boolean, undefined> {
+  *store(key: string, value: Fields): Steps<boolean> {
     yield;
     this.delete(key);
     this.#replace(key, value);

@@ -54,7 +54,7 @@ export interface Keyspace {
   /** Changes a list as `List.splice` does. An absent key is an empty list, and the reverse. */
   splice(key: string, start: number, count: number, element: string | null): void;
   /** Replaces whatever the key holds with a collection, which may be empty. Returns `false` if the cache has no room. */
-  store(key: string, value: Fields): Generator<undefined, boolean, undefined>;
+  store(key: string, value: Fields): Steps<boolean>;
   /** Deletes all keys of this database. */
   flush(): void;
 }

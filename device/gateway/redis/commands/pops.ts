@@ -72,9 +72,10 @@ export function popMany(type: "list" | "zset", keyCountAt: 1 | 2): Command["run"
 /** `LMOVE key target end targetEnd` and `RPOPLPUSH key target`. Their forms with `B` end with a timeout. */
 export function move(keyspace: Keyspace, request: Request): Reply {
   const [, key = "", target = ""] = request;
-  const [from, to] = request.length < 5 ? ["right", "left"] : [optionAt(request, 3), optionAt(request, 4)];
+  const name = optionAt(request, 0);
+  const [from, to] = name.endsWith("lmove") ? [optionAt(request, 3), optionAt(request, 4)] : ["right", "left"];
   if (![from, to].every((end) => end === "left" || end === "right")) return syntaxError;
-  const wait = request.length % 2 === 0 ? waitOfMove(request) : null;
+  const wait = name.startsWith("b") ? waitOfMove(request) : null;
   if (isError(wait)) return wait;
   const list = collectionAt(keyspace, key, "list");
   if (isError(list)) return list;

@@ -8,7 +8,7 @@ import type { Command, Keyspace, Steps } from "./keyspace.ts";
 
 type By = "rank" | "score" | "member";
 
-/** What the name of a command determines. Options may set the rest. */
+/** What the name of a command determines. Options may set the rest, so `withScores: false` forbids that option. */
 type Form = { by?: By; isReversed?: boolean; withScores?: boolean };
 
 /** Whether a member lies before a bound. */

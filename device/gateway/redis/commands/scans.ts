@@ -74,7 +74,7 @@ function* find(
   cursor: number,
   { glob, count }: Search,
   keeps: (name: string) => boolean = () => true,
-): Generator<undefined, Page, undefined> {
+): Steps<Page> {
   const names: string[] = [];
   let seen = 0;
   for (let page = source.scan(cursor); ; page = source.scan(page.next)) {

@@ -1,6 +1,6 @@
-/** The commands on one set, and those that other collections share with sets. */
+/** The commands on one set, and those that sorted sets share with them. */
 
-import type { Fields } from "../../../machine/cache/index.ts";
+import type { Fields, Scored } from "../../../machine/cache/index.ts";
 import { error, isError, members, type Reply, type Request } from "../resp/index.ts";
 import { eachArgument, optionAt, parseCount, syntaxError } from "./arguments.ts";
 import { collect, collectionAt, each, listScored, notPositive } from "./collections.ts";
@@ -36,14 +36,6 @@ export function remove(type: "set" | "zset"): Command["run"] {
       keyspace.deleteField(key, member);
     });
     return removed.size;
-  };
-}
-
-/** `SCARD key`, `ZCARD` and `LLEN` */
-export function size(type: "list" | "set" | "zset"): Command["run"] {
-  return (keyspace, [, key = ""]) => {
-    const collection = collectionAt(keyspace, key, type);
-    return isError(collection) ? collection : collection.size;
   };
 }
 
@@ -107,7 +99,7 @@ export function sample(type: "set" | "zset"): Command["run"] {
     if (isError(set)) return set;
     const drawn = yield* collect(draw(keyspace, set, count));
     if (!withScores) return text === undefined ? (drawn[0] ?? null) : drawn;
-    const scored: { member: string; score: number }[] = [];
+    const scored: Scored[] = [];
     yield* each(drawn, (member) => scored.push({ member, score: Number(set.get(member)) }));
     return yield* listScored(scored, true, keyspace.respVersion() === 3);
   };

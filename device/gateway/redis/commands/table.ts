@@ -1,6 +1,7 @@
 /** The table of the commands on keys. */
 
 import type { Request } from "../resp/index.ts";
+import * as collections from "./collections.ts";
 import * as combinations from "./combinations.ts";
 import * as expiry from "./expiry.ts";
 import * as hashes from "./hashes.ts";
@@ -104,7 +105,7 @@ const listRows: readonly Row[] = [
   ["rpush", -3, oneKey, "grows", lists.push("right", true)],
   ["lpushx", -3, oneKey, "grows", lists.push("left", false)],
   ["rpushx", -3, oneKey, "grows", lists.push("right", false)],
-  ["llen", 2, oneKey, "reads", sets.size("list")],
+  ["llen", 2, oneKey, "reads", collections.size("list")],
   ["lindex", 3, oneKey, "reads", lists.get],
   ["lrange", 4, oneKey, "reads", lists.range],
   ["lpos", -3, oneKey, "reads", lists.find],
@@ -129,7 +130,7 @@ const setRows: readonly Row[] = [
   ["srem", -3, oneKey, "writes", sets.remove("set")],
   ["smove", 4, twoKeys, "grows", sets.move],
   ["spop", -2, oneKey, "writes", sets.pop],
-  ["scard", 2, oneKey, "reads", sets.size("set")],
+  ["scard", 2, oneKey, "reads", collections.size("set")],
   ["sismember", 3, oneKey, "reads", sets.has],
   ["smismember", -3, oneKey, "reads", sets.hasEach],
   ["smembers", 2, oneKey, "reads", sets.getAll],
@@ -148,7 +149,7 @@ const sortedSetRows: readonly Row[] = [
   ["zadd", -4, oneKey, "grows", sortedSets.add],
   ["zincrby", 4, oneKey, "grows", sortedSets.increment],
   ["zrem", -3, oneKey, "writes", sets.remove("zset")],
-  ["zcard", 2, oneKey, "reads", sets.size("zset")],
+  ["zcard", 2, oneKey, "reads", collections.size("zset")],
   ["zscore", 3, oneKey, "reads", sortedSets.score],
   ["zmscore", -3, oneKey, "reads", sortedSets.scores],
   ["zrank", -3, oneKey, "reads", sortedSets.rank(false)],

@@ -13,6 +13,7 @@ import {
   type Item,
   type Uploaded,
 } from "../../../machine/cache/index.ts";
+import type { Steps } from "../commands/index.ts";
 import type { RespVersion } from "../resp/index.ts";
 import { Batch, type Change } from "./batch.ts";
 import type { Moment } from "./clock.ts";
@@ -103,10 +104,7 @@ export class Copy implements Contents, Shared {
   }
 
   /** Runs steps whose changes are kept only if `keeps` accepts their result. */
-  *attempt<Result>(
-    steps: Generator<undefined, Result, undefined>,
-    keeps: (result: Result) => boolean,
-  ): Generator<undefined, Result, undefined> {
+  *attempt<Result>(steps: Steps<Result>, keeps: (result: Result) => boolean): Steps<Result> {
     const { changes } = this;
     const journal = new Journal();
     this.journal = journal;

@@ -23,7 +23,7 @@ import type { Candidate } from "../backend.ts";
 import { type Context, sessionUsOf } from "./context.ts";
 
 /** The path of a node is this, its board, a hyphen and ten digits. Its data is the board's mode. */
-export const candidatePrefix = "/zookeeper/cache-leader-";
+const candidatePrefix = "/zookeeper/cache-leader-";
 
 const folder = "/zookeeper";
 const reportsPerSession = 5;

@@ -213,7 +213,7 @@ export class LeaderExecutor implements Executor {
   }
 
   /** A command that needs no room must run in a full cache too: `DEL`, or a `ONCE` that has its reply. */
-  *#makeRoom(growth: Growth): Generator<undefined, boolean, undefined> {
+  *#makeRoom(growth: Growth): Steps<boolean> {
     return growth.bytes + growth.keys === 0 || (yield* this.#parts.memory.makeRoom(growth));
   }
 

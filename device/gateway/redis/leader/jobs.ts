@@ -2,11 +2,12 @@
 
 import { Queue } from "../../../client/queue.ts";
 import type { Pending } from "../backend.ts";
+import type { Steps } from "../commands/index.ts";
 import type { Reply } from "../resp/index.ts";
 import { type CacheCaller, Deferred } from "./caller.ts";
 
 /** The steps of a command, up to its reply. */
-export type Job = Generator<undefined, Reply | Pending, undefined>;
+export type Job = Steps<Reply | Pending>;
 
 /** The commands that have not finished. Only the first has started, so each is atomic. */
 export class Jobs {

@@ -1,5 +1,6 @@
 /** Records how to undo the changes of a script, in case it exceeds a limit. */
 
+import type { Steps } from "../commands/index.ts";
 import type { Change } from "./batch.ts";
 
 /** The undo steps of one attempt. */
@@ -17,7 +18,7 @@ export class Journal {
   }
 
   /** Runs the steps, the latest first. */
-  *undo(): Generator<undefined, void, undefined> {
+  *undo(): Steps<void> {
     for (let step = this.#steps.pop(); step !== undefined; step = this.#steps.pop()) {
       step();
       if (this.#steps.length % 256 === 255) yield;

@@ -15,7 +15,7 @@ import {
 } from "../../../machine/cache/index.ts";
 import { bucketCount, CopyOnWriteMap } from "../../../machine/copy-on-write-map.ts";
 import type { Random } from "../../../random.ts";
-import type { Keyspace } from "../commands/index.ts";
+import type { Keyspace, Steps } from "../commands/index.ts";
 import type { RespVersion } from "../resp/index.ts";
 import { type Batch, type Change, differencesOf } from "./batch.ts";
 import type { Journal } from "./journal.ts";
@@ -34,7 +34,7 @@ export type CopySettings = {
   /** Called when a key is found to have expired. */
   readonly onExpired: ((database: number, key: string, expiresAtMs: number) => void) | undefined;
   /** Evicts keys until a further one of this size fits. Returns whether it does. */
-  readonly makeRoom?: (bytes: number) => Generator<undefined, boolean, undefined>;
+  readonly makeRoom?: (bytes: number) => Steps<boolean>;
   readonly onSealed?: (batch: number) => void;
 };
 
@@ -222,13 +222,14 @@ export class Layer implements Keyspace {
     this.#grow(change, operationBytes + (element?.length ?? 0));
   }
 
-  *store(key: string, value: Fields): Generator<undefined, boolean, undefined> {
+  *store(key: string, value: Fields): Steps<boolean> {
     if (value.size === 0) {
       this.delete(key);
       return true;
     }
     const bytes = bytesOf(key, new Item(value, null, 0)) - bytesOf(key, this.peek(key));
-    if (bytes > 0 && (yield* this.#copy.settings.makeRoom?.(bytes) ?? []) === false) return false;
+    const { makeRoom } = this.#copy.settings;
+    if (bytes > 0 && makeRoom !== undefined && !(yield* makeRoom(bytes))) return false;
     this.put(key, new Item(value, null, this.#nextUse()));
     this.#copy.changes += 1;
     return true;

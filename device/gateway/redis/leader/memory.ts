@@ -7,6 +7,7 @@
 
 import { heapBytesPerKey, type Item } from "../../../machine/cache/index.ts";
 import { bucketCount } from "../../../machine/copy-on-write-map.ts";
+import type { Steps } from "../commands/index.ts";
 import { maxmemoryBytesOf } from "../settings.ts";
 import type { Context } from "./context.ts";
 import type { Copy } from "./copy.ts";
@@ -57,7 +58,7 @@ export class Memory {
   }
 
   /** Evicts keys for a command, and returns whether it may run. As in Redis, the last one may exceed `maxmemory`. */
-  *makeRoom(growth: Growth): Generator<undefined, boolean, undefined> {
+  *makeRoom(growth: Growth): Steps<boolean> {
     const copy = this.#copy;
     if (this.fits(growth)) return true;
     if (copy.usedBytes + growth.bytes <= this.#bytesMax) {

@@ -6,8 +6,10 @@ import type { Source } from "./messages.ts";
 /** A script, and whether its `#!` line allows it to write. */
 export type Script = Source & { readonly mayWrite: boolean };
 
-/** Above this size, the scripts that were not used for the longest time are dropped. Each counts 256 bytes more. */
+/** Above this size, the scripts that were not used for the longest time are dropped. */
 const bytesMax = 8_000_000;
+/** What each script counts beside its text. */
+const entryBytes = 256;
 
 /** Only `no-writes` has an effect here. */
 const flags = new Set(["", "no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys"]);
@@ -24,12 +26,12 @@ export class Library {
 
   /** Adds a script, or notes its use. */
   keep(script: Script): void {
-    if (!this.#scripts.delete(script.sha)) this.#bytes += 256 + script.body.length;
+    if (!this.#scripts.delete(script.sha)) this.#bytes += entryBytes + script.body.length;
     this.#scripts.set(script.sha, script);
     for (const { sha, body } of this.#scripts.values()) {
       if (this.#bytes <= bytesMax) return;
       this.#scripts.delete(sha);
-      this.#bytes -= 256 + body.length;
+      this.#bytes -= entryBytes + body.length;
     }
   }
 }

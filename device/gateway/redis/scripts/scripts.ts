@@ -132,7 +132,7 @@ export class Scripts {
     }
   }
 
-  *#load(text: string): Generator<undefined, Script | ErrorReply, undefined> {
+  *#load(text: string): Steps<Script | ErrorReply> {
     if (text.length > limits.scriptBytes) return error("ERR a script is limited to 1 MB");
     const sha = this.#host.sha1?.(bytesOf(text));
     if (sha === undefined) return noLua;
@@ -166,7 +166,7 @@ export class Scripts {
   }
 
   /** Gives the thread a task, and serves it until that has ended. */
-  *#perform(task: ToLua, calls: Calls | null): Generator<undefined, End, undefined> {
+  *#perform(task: ToLua, calls: Calls | null): Steps<End> {
     const isStarting = this.#thread === null;
     this.#thread ??= this.#host.startThread?.("lua") ?? null;
     const thread = this.#thread;
@@ -192,7 +192,7 @@ export class Scripts {
   }
 }
 
-type Calls = (request: Request, version: RespVersion) => Generator<undefined, End, undefined>;
+type Calls = (request: Request, version: RespVersion) => Steps<End>;
 
 function failed(reason: string): End {
   return { kind: "failed", reason };
