@@ -64,6 +64,14 @@ export class Chronicler {
     this.#manualCuts = new ManualCutDetector(bench);
   }
 
+  /** Notes a board's term. A follower without a leader enters later terms without an event. */
+  addTerm(name: string, term: number, atUs: number): void {
+    const board = this.#boards.get(name);
+    if (board?.state !== "follower" || term <= board.term) return;
+    board.term = term;
+    board.extendLane(atUs);
+  }
+
   add(event: RunEvent): void {
     switch (event.kind) {
       case "board": {

@@ -10,7 +10,7 @@ const screens = [{ width: 1440, height: 900 }, { width: 1280, height: 720 }, { w
 const parts = [
   ".head nav :is(a, button, select)",
   ".head h1 button",
-  ".aids button",
+  ".help-buttons button",
   ".verdict > :is(h2, p)",
   ".story",
   ".strip",

@@ -25,8 +25,8 @@ describe.skipIf(lacksBrowser)("messages that travel", () => {
   });
 
   test("given reduced motion, then a story's step has still arrows, and names what is lost at the cut", async () => {
-    const page = await open(storyLink("pre-vote", 2), { reducedMotion: "reduce" });
-    await page.getByRole("img", { name: /pi-3 to pi-1: vote\?, term 5, lost\./ }).waitFor();
+    const page = await open(storyLink("figure-8", 2), { reducedMotion: "reduce" });
+    await page.getByRole("img", { name: /pi-1 to pi-3: append x = 2, term 1, lost\./ }).waitFor();
     expect(await page.locator(".lane .stop").count()).toBeGreaterThan(0);
     await (await barrierFinder(page))("still arrows");
   });

@@ -37,6 +37,12 @@ export class BoardReader {
     }
   }
 
+  /** Records the term of a board that has no leader. */
+  readTerm(member: string, atUs: number): void {
+    const raft = this.#replicaAt(this.#builder.placeOf(member) ?? -1)?.raft;
+    if (raft?.leader === null) this.#builder.addTerm(member, raft.term, atUs);
+  }
+
   /** Records the value that an entry has just changed. */
   readValue(board: string, entry: Entry, atUs: number): void {
     const key = keyOf(entry);

@@ -75,6 +75,10 @@ export class FilmBuilder {
     }
   }
 
+  addTerm(member: string, term: number, atUs: number): void {
+    this.#chronicler.addTerm(boardOf(member), term, atUs);
+  }
+
   /** @param leaseEndsUs When a cut expires; `null` if it does not. */
   addAction(action: BenchAction, atUs: number, leaseEndsUs: number | null = null): void {
     this.#outages.add(action, atUs, leaseEndsUs);

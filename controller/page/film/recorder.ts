@@ -50,6 +50,7 @@ export class Recorder {
           arrived: (message) => {
             this.#addMessage(message, "arrived");
             this.#readLog(message.to);
+            this.#boards.readTerm(message.to, this.session.nowUs);
           },
           stopped: (message) => this.#addMessage(message, "lost"),
           held: (message, delayUs) => this.#addHeld(message, delayUs),

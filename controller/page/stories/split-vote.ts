@@ -12,7 +12,7 @@ const sameTimeoutUs = 299_000;
 const rivals = ["pi-1", "pi-5"] as const;
 const four = ["pi-1", "pi-2", "pi-4", "pi-5"];
 /** The time in which all votes are requested and answered. */
-const votesUs = 5_000;
+const votesUs = 2_600;
 
 /** A run in which the rivals' timers end together, this many times. */
 function tied(times: number): StoryRun {
@@ -99,7 +99,10 @@ export const splitVote: Story = {
       from: () => tieUs + sameTimeoutUs - 1,
       at: () => tieUs + 3 * sameTimeoutUs + 50_000,
       text: "They started together, so they time out together again. Terms 3, 4 and 5 end like term 2, and only luck could end this.",
-      claims: (run) => ({ "each term is a tie": [2, 3, 4, 5].every((term) => isTie(run, term)) }),
+      claims: (run) => ({
+        "each term is a tie": [2, 3, 4, 5].every((term) => isTie(run, term)),
+        "all four are in term 5": four.every((name) => run.board(name).term === 5),
+      }),
       show: ["strip", "boards", "terms"],
       spanUs: 1_400_000,
       messages: ["vote"],

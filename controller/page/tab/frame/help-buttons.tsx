@@ -4,7 +4,7 @@ import type { Player } from "../player.ts";
 
 export function HelpButtons({ player }: { readonly player: Player }) {
   return (
-    <p class="aids">
+    <p class="help-buttons">
       <ProjectorButton player={player} />
       <button type="button" aria-label="Legend and keys" onClick={() => player.ui.dialog("legend")}>
         ?

@@ -17,10 +17,10 @@ const free = readFreeExperiment();
 
 /** Films a run into `film`, from `sinceUs` on, as the page does for a branch. */
 function record(acts: readonly Act[], { film = new Film(bench), sinceUs = 0, experiment = free } = {}): Film {
-  const course = new InteractiveRun({ bench, experiment, seed: 6, mutant: null, acts }, sinceUs, wholeParts);
-  course.to(11_000_000);
+  const simulation = new InteractiveRun({ bench, experiment, seed: 6, mutant: null, acts }, sinceUs, wholeParts);
+  simulation.to(11_000_000);
   film.cut(sinceUs);
-  film.append(course.recorder.takePart());
+  film.append(simulation.recorder.takePart());
   return film;
 }
 

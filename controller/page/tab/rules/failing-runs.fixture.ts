@@ -31,9 +31,9 @@ export function search(start: FailingStart, seedsMax = 30): Progress {
 }
 
 export function filmed(run: RunDescription, untilUs = run.experiment.durationUs): Branch {
-  const course = new InteractiveRun(run, 0, wholeParts);
-  course.to(untilUs);
+  const simulation = new InteractiveRun(run, 0, wholeParts);
+  simulation.to(untilUs);
   const film = new Film(run.bench);
-  film.append(course.recorder.takePart());
+  film.append(simulation.recorder.takePart());
   return { run, film };
 }

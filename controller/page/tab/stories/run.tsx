@@ -84,7 +84,7 @@ export function Run(props: RunProps) {
       ref={element}
     >
       {step.beside !== null && (
-        <h2>{titlesOf([step.branch.run, step.beside.run])[film === step.branch.film ? 0 : 1]}</h2>
+        <h2>{shortTitle(titlesOf([step.branch.run, step.beside.run])[film === step.branch.film ? 0 : 1])}</h2>
       )}
       {left === "strip" && (
         <Strip
@@ -116,6 +116,11 @@ export function Run(props: RunProps) {
       )}
     </div>
   );
+}
+
+/** Without what follows a colon, which would cover the indexes of the logs. */
+function shortTitle(title: string): string {
+  return title.replace(/:.*/, "");
 }
 
 /** More entries than this do not fit side by side on a phone. */

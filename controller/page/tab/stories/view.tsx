@@ -46,7 +46,7 @@ export function StoryView({ player: page, ready, listed, reading, number }: View
         </a>
         <h1>{listed.title}</h1>
         <StepList key={`${listed.id}/${place}`} listed={listed} reading={reading} />
-        <p class="aids">
+        <p class="help-buttons">
           <ProjectorButton player={page} />
         </p>
       </header>

@@ -67,20 +67,19 @@ function commitOf(film: Film, { to, endUs, fate }: FilmMessage): number | null {
 
 function labelOf(film: Film, message: FilmMessage): Label {
   const { kind, isReply, isGranted, entries, number } = message;
-  const label = (name: string, detail = ""): Label => ({ name, detail });
   switch (kind) {
     case "preVote":
       return isReply ? label(isGranted ? "yes" : "no", "to pre-vote") : label("pre-vote?");
     case "vote":
       return isReply ? label(isGranted ? "yes" : "no", "to vote") : label("vote?");
     case "append":
-      if (!isReply) return label("append", cargoOf(film, message));
-      return number === 0 ? label("rejected") : label("stored", `up to ${number}`);
+      if (!isReply) return withCargo("append", film, message);
+      return number === 0 ? label("rejected") : indexed("stored", `up to ${number}`);
     case "heartbeat":
-      return isReply ? label("heartbeat", "reply") : label("heartbeat", cargoOf(film, message));
+      return isReply ? label("heartbeat", "reply") : withCargo("heartbeat", film, message);
     case "fetch":
-      if (!isReply) return label("fetch", `after ${number}`);
-      return label(entries === 0 ? "no entry" : "entries", cargoOf(film, message));
+      if (!isReply) return indexed("fetch", `after ${number}`);
+      return withCargo(entries === 0 ? "no entry" : "entries", film, message);
     case "snapshot":
       return label(kind, isReply ? "reply" : "");
     case "announce":
@@ -94,14 +93,22 @@ function labelOf(film: Film, message: FilmMessage): Label {
   }
 }
 
-/** The entries in a leader's message or, without any, the commit that it announces. */
-function cargoOf(film: Film, message: FilmMessage): string {
+/** Names the entries in a leader's message or, without any, the commit that it announces. */
+function withCargo(name: string, film: Film, message: FilmMessage): Label {
   const { from, sentUs, entries, number } = message;
   if (entries === 0) {
     const commit = commitOf(film, message);
-    return commit === null ? "" : `commit ${commit}`;
+    return commit === null ? label(name) : indexed(name, `commit ${commit}`);
   }
-  if (entries > 1) return `${number - entries + 1} to ${number}`;
+  if (entries > 1) return indexed(name, `${number - entries + 1} to ${number}`);
   const command = entriesAt(film, film.bench.boards[from]?.name ?? "", sentUs, number, number)[0]?.command ?? null;
-  return command !== null && command.length <= commandLengthMax ? command : `no. ${number}`;
+  return command !== null && command.length <= commandLengthMax ? label(name, command) : indexed(name, `no. ${number}`);
+}
+
+function label(name: string, detail = ""): Label {
+  return { name, detail };
+}
+
+function indexed(name: string, detail: string): Label {
+  return { name, detail, hasIndex: true };
 }

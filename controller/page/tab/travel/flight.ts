@@ -8,6 +8,8 @@ export type Label = {
   readonly name: string;
   /** What it carries; may be empty. */
   readonly detail: string;
+  /** Whether the detail is about indexes of the log. */
+  readonly hasIndex?: true;
 };
 
 export type Flight = Label & {
@@ -52,12 +54,15 @@ export function progressOf(flight: Flight, nowUs: number): number {
 }
 
 /**
- * What a still picture shows of a period: one message for each direction between two parties, if possible no heartbeat.
- * In the order in which they were sent.
+ * What a still picture shows of a period: the client's messages and those of the latest term, one for each direction between
+ * two parties, if possible no heartbeat. In the order in which they were sent.
  */
 export function summarize(flights: readonly Flight[]): readonly Flight[] {
   const rank = ({ name }: Flight): number => Number(name !== "heartbeat");
-  const ranked = flights.toSorted((one, other) => rank(one) - rank(other) || one.startUs - other.startUs);
+  const latest = Math.max(...flights.map(({ term }) => term));
+  const ranked = flights
+    .filter(({ term }) => term === 0 || term === latest)
+    .sort((one, other) => rank(one) - rank(other) || one.startUs - other.startUs);
   return [...new Map(ranked.map((flight) => [`${flight.from} ${flight.to}`, flight])).values()].sort(
     (one, other) => one.startUs - other.startUs,
   );

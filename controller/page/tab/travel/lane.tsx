@@ -9,6 +9,7 @@ import { arrange, type LaneShape, listed, routeOf, straightY } from "./routes.ts
 export type Traffic = {
   /** Those that are under way move. The others are drawn as still arrows. */
   readonly flights: readonly Flight[];
+  /** Whether the reader knows terms and indexes. */
   readonly hasTerms: boolean;
   readonly hasClient: boolean;
 };
@@ -25,6 +26,8 @@ export const laneWidths = { wide: 250, narrow: 70 } as const;
 /** A wide lane has room for the labels beside the arcs. */
 const arcWidths = { wide: 110, narrow: 62 } as const;
 const labelHeights = { wide: 42, narrow: 34 } as const;
+/** A longer first line would cover the values beside the lane. */
+const titleLengthMax = 15;
 
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
@@ -96,10 +99,14 @@ function fateWords(flight: Flight, isStopped: boolean, nowUs: number): string {
   return flight.fate === "delayed" && isUnderWay(flight, nowUs) ? "delayed" : "";
 }
 
-function linesOf({ name, detail, term }: Flight, hasTerms: boolean, isNarrow: boolean, fate: string) {
+function linesOf(flight: Flight, hasTerms: boolean, isNarrow: boolean, fate: string) {
+  const { name, term, hasIndex } = flight;
+  const detail = hasIndex && !hasTerms ? "" : flight.detail;
   const ofTerm = hasTerms && term > 0 ? `term ${term}` : "";
   if (isNarrow) return [name, fate || ofTerm || detail] as const;
-  return [`${name} ${detail}`.trim(), [ofTerm, fate].filter(Boolean).join(", ")] as const;
+  const title = `${name} ${detail}`.trim();
+  const fits = title.length <= titleLengthMax;
+  return [fits ? title : name, [fits ? "" : detail, ofTerm, fate].filter(Boolean).join(", ")] as const;
 }
 
 function describe({ bench }: Film, { flights, hasTerms }: Traffic, nowUs: number): string {
