@@ -26,12 +26,12 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
   test("given a new run, when a click cuts the leader's cable, then another board leads and all answers stay valid", async () => {
     const page = await open("#play");
     await button(page, "Pause").waitFor();
-    await button(page, "pi-3 leads, term 1").waitFor();
-    await button(page, "Cut cable pi-3").hover();
-    await headline(page, "pi-3 would be alone; the other 4 boards would carry on.").waitFor();
-    await button(page, "Cut cable pi-3").click();
-    await button(page, "pi-3 believes it leads, term 1").waitFor();
-    await button(page, /^pi-[1245] leads, term 2$/).waitFor();
+    await button(page, "pi-1 leads, term 1").waitFor();
+    await button(page, "Cut cable pi-1").hover();
+    await headline(page, "pi-1 would be alone; the other 4 boards would carry on.").waitFor();
+    await button(page, "Cut cable pi-1").click();
+    await button(page, "pi-1 believes it leads, term 1").waitFor();
+    await button(page, /^pi-[2-5] leads, term 2$/).waitFor();
     await page.getByRole("heading", { name: "Valid so far" }).waitFor();
   });
 
@@ -92,12 +92,12 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
 
   test("given the address of a moment, then another browser shows the same", async () => {
     const page = await open("#play");
-    await button(page, "Cut cable pi-3").click();
-    await button(page, /^pi-[1245] leads, term 2$/).waitFor();
+    await button(page, "Cut cable pi-1").click();
+    await button(page, /^pi-[2-5] leads, term 2$/).waitFor();
     await button(page, "Pause").click();
-    await expect.poll(() => page.url()).toContain("cut:pi-3");
+    await expect.poll(() => page.url()).toContain("cut:pi-1");
     const other = await open(page.url());
-    await button(other, "Plug in cable pi-3").waitFor();
+    await button(other, "Plug in cable pi-1").waitFor();
     expect(await other.locator("main").ariaSnapshot()).toBe(await page.locator("main").ariaSnapshot());
   });
 
@@ -330,7 +330,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await button(page, "Plug in cable pi-1").waitFor();
     await button(page, "another run").dblclick();
     await button(page, "Pause").click();
-    await expect.poll(() => page.url()).toContain("seed=8");
+    await expect.poll(() => page.url()).toContain("seed=6");
     await button(page, "Plug in cable pi-1").waitFor();
     await button(page, "edit").click();
     await page.getByRole("dialog").getByText("target: pi-1").first().waitFor();

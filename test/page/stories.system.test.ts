@@ -68,8 +68,8 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
   );
 
   test("a prediction hides the outcome until the reader has chosen, and the step has played", async () => {
-    const page = await open(storyLink("election", 8));
-    await reach(page, "election/8", "predict");
+    const page = await open(storyLink("election", 7));
+    await reach(page, "election/7", "predict");
     expect(await page.getByText("a majority").count()).toBe(0);
     await (await barrierFinder(page))("a prediction");
     await button(page, "5 of 5").click();

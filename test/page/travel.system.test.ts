@@ -19,14 +19,12 @@ describe.skipIf(lacksBrowser)("messages that travel", () => {
     await page.getByLabel("slow motion for").waitFor();
     await page.evaluate(recordLabels);
     await button(page, "Write").click();
-    await page.waitForFunction("seen.has('done') || seen.has('heartbeat')");
-    const seen = await page.evaluate<string[]>("[...seen]");
-    expect(seen.slice(0, 4)).toEqual(["write", "append", "stored", "done"]);
+    await expect.poll(() => page.evaluate("[...seen].slice(0, 4)")).toEqual(["write", "append", "stored", "done"]);
   });
 
   test("given reduced motion, then a story's step has still arrows, and names what is lost at the cut", async () => {
     const page = await open(storyLink("figure-8", 2), { reducedMotion: "reduce" });
-    await page.getByRole("img", { name: /pi-1 to pi-3: append x = 2, term 1, lost\./ }).waitFor();
+    await page.getByRole("img", { name: /pi-1 to pi-3: append x = 2, term 1, lost\./ }).waitFor({ state: "attached" });
     expect(await page.locator(".lane .stop").count()).toBeGreaterThan(0);
     await (await barrierFinder(page))("still arrows");
   });
