@@ -26,7 +26,7 @@ export const collectionCommands =
   LINDEX list place, LRANGE list place place, LRANGE list 0 -1, LSET list place member, LTRIM list place place,
   LINSERT list side member member, LREM list place member, LPOS list member searchOption*, LPOP list count?, RPOP list count?,
   LMOVE list list end end, RPOPLPUSH list list, LMPOP 2 list list end popOption?, BLPOP list list timeout, BRPOP list timeout,
-  BLMOVE list list end end timeout, BLMPOP timeout 1 list end popOption?,
+  BLMOVE list list end end timeout, BRPOPLPUSH list list timeout, BLMPOP timeout 1 list end popOption?,
   SADD set member member*, SADD set member member*, SREM set member member?, SMOVE set set member, SCARD set, SISMEMBER set member,
   SMISMEMBER set member member*, SMEMBERS set, SSCAN set cursor COUNT 1000 scanOption*, SUNION set set*, SINTER set set*,
   SDIFF set set*, SUNIONSTORE set set set*, SINTERSTORE set set set*, SDIFFSTORE set set set*, SINTERCARD 2 set set limit?,
