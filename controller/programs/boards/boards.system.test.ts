@@ -67,7 +67,7 @@ node.run()
 function writeFiles(folder: string): void {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   for (const path of ["guide/own-node/adrift.py", "labs/19-your-own-raft/answer/raft.py"]) {
-    cpSync(new URL(`../../../../docs/${path}`, import.meta.url), join(folder, path.split("/").at(-1) ?? ""));
+    cpSync(new URL(`../../../docs/${path}`, import.meta.url), join(folder, path.split("/").at(-1) ?? ""));
   }
 }
 
