@@ -51,3 +51,14 @@ function causeOf(outages: readonly FilmOutage[]): string {
   }
   return first.kind === "cable" ? `cable ${first.name} is cut` : `${first.name} is down`;
 }
+
+/** A message's rows, by their indexes, and the period of its flight. */
+type Way = Readonly<Record<"from" | "to" | "sentUs" | "endUs", number>>;
+
+/** The slits that are open during a message's flight, from its sender to its receiver. */
+export function slitsOnWay(slits: readonly Slit[], { from, to, sentUs, endUs }: Way): readonly Slit[] {
+  return slits
+    .filter(({ after }) => after >= Math.min(from, to) && after < Math.max(from, to))
+    .filter(({ fromUs, toUs }) => fromUs <= endUs && (toUs === null || toUs > sentUs))
+    .sort((one, other) => (one.after - other.after) * (to - from));
+}

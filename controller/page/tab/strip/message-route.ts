@@ -1,7 +1,7 @@
 /** Where a message is drawn on the strip. Only a message that did cross a cut touches its slit. */
 
 import type { FilmMessage } from "../../film/film-message.ts";
-import type { Slit } from "./disconnections.ts";
+import { slitsOnWay } from "./disconnections.ts";
 import { along, type PlacedView, type Point, slitHalf, slitY } from "./drawing.ts";
 
 export type Line = readonly [from: Point, to: Point];
@@ -23,7 +23,7 @@ export function routeOf(view: PlacedView, flight: Flight, isSloped: boolean): Ro
   const start = { x: xOf(sentUs), y: boards[from]?.y ?? 0 };
   const end = { x: xOf(isSloped ? endUs : sentUs), y: boards[to]?.y ?? 0 };
   const done = isSloped ? Math.min(1, (nowUs - sentUs) / Math.max(1, endUs - sentUs)) : 1;
-  const slits = slitsOnWay(view, flight);
+  const slits = slitsOnWay(view.slits, flight);
   const [first, last] = [slits[0], slits.at(-1)];
   if (first === undefined || last === undefined) return [[start, along(start, end, done)]];
 
@@ -47,12 +47,4 @@ export function routeOf(view: PlacedView, flight: Flight, isSloped: boolean): Ro
   const partAt = (y: number): number => (y - start.y) / (end.y - start.y);
   const before: Line = [start, along(start, end, Math.min(done, partAt(beforeY)))];
   return done <= partAt(behindY) ? [before] : [before, [along(start, end, partAt(behindY)), along(start, end, done)]];
-}
-
-/** The slits that are open during a message's flight, from its sender to its receiver. */
-function slitsOnWay({ slits }: PlacedView, { from, to, sentUs, endUs }: Flight): readonly Slit[] {
-  return slits
-    .filter(({ after }) => after >= Math.min(from, to) && after < Math.max(from, to))
-    .filter(({ fromUs, toUs }) => fromUs <= endUs && (toUs === null || toUs > sentUs))
-    .sort((one, other) => (one.after - other.after) * (to - from));
 }

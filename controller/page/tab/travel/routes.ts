@@ -1,7 +1,7 @@
 /** The geometry of a lane: the arc that each message follows, and the places of the labels. */
 
 import type { Film } from "../../film/film.ts";
-import type { Slit } from "../strip/disconnections.ts";
+import { type Slit, slitsOnWay } from "../strip/disconnections.ts";
 import type { Point } from "../strip/drawing.ts";
 import { spanAt } from "../table/board-state.ts";
 import { arrives, type Flight, type Party } from "./flight.ts";
@@ -64,10 +64,7 @@ function rowOf({ bench }: Film, { rows }: LaneShape, party: Party): number {
 function lossY(film: Film, shape: LaneShape, { from, to, startUs, endUs }: Flight): number {
   const { rows, slits } = shape;
   const [first, last] = [rowOf(film, shape, from), rowOf(film, shape, to)];
-  const onWay = slits
-    .filter(({ after }) => after >= Math.min(first, last) && after < Math.max(first, last))
-    .filter(({ fromUs, toUs }) => fromUs <= endUs && (toUs === null || toUs > startUs))
-    .sort((one, other) => (one.after - other.after) * (last - first));
+  const onWay = slitsOnWay(slits, { from: first, to: last, sentUs: startUs, endUs });
   const slit = onWay.at(spanAt(film.spansOf(rows[first]?.name ?? null), startUs).isCutOff ? 0 : -1);
   const [above, below] = slit === undefined ? [first, last] : [slit.after, slit.after + 1];
   return ((rows[above]?.y ?? 0) + (rows[below]?.y ?? 0)) / 2;
