@@ -68,6 +68,8 @@ describe.concurrent("records", () => {
     });
     for (const [at, compression] of library.compressions.entries()) {
       await library.write(log, topic, sent.slice(4 * at, 4 * at + 4), { compression, idempotent: at % 2 === 1 });
+      // With `acks=1`, the default of two libraries, a write ends before searches see it.
+      await expect.poll(() => log.admin.fetchTopicOffsets(topic), slowly).toMatchObject([{ high: `${4 * at + 4}` }]);
       expect(await library.find(log, topic, (sent[4 * at + 2]?.timestamp ?? 0) - 1)).toBe(4 * at + 2);
     }
     expect(await compressionsIn(log, topic)).toEqual(new Set(library.compressions));

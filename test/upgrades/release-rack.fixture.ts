@@ -9,9 +9,11 @@ import { isInAgreement, leaderOf } from "../../controller/cluster/agreement.ts";
 import { ClusterObserver } from "../../controller/cluster/observer.ts";
 import { hasCaughtUp } from "../../controller/setup/deploy/order.ts";
 import { RackOfProcesses } from "../../controller/setup/deploy/rack-of-processes.fixture.ts";
+import type { Happening } from "../../device/board/telemetry/happening.ts";
 import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import { readKeys } from "../../device/mqtt/read-keys.ts";
-import type { Release } from "./release.fixture.ts";
+import type { ReplicaEvent } from "../../device/replica/host.ts";
+import { type Release, trailingEntries } from "./release.fixture.ts";
 
 /** The boards of the rack. */
 export const boards: readonly string[] = ["pi-1", "pi-2", "pi-3"];
@@ -59,18 +61,35 @@ export class ReleaseRack {
   }
 
   /**
-   * Stops a board, and adds to the key `count` until the others have compacted the entries that it needs. Returns the sum
-   * that was added, when the board follows a leader again.
+   * Stops a board, and adds to the key `count` until `leader` has compacted the entries that the board needs. Returns the
+   * sum that was added, when the board follows a leader again.
    */
-  async leaveBehind(board: string, client: ConnectedClient): Promise<number> {
-    const [rounds, together] = [5, 50];
+  async leaveBehind(board: string, leader: string, client: ConnectedClient): Promise<number> {
+    // A leader keeps its entries for a board that has just got a snapshot from it. So its term begins after the stop.
+    await this.lead(board);
     await this.rack.control(board, "stop");
-    for (let round = 0; round < rounds; round += 1) {
+    await this.lead(leader);
+    const { lastIndex } = await until("a board leads", async () => leaderOf(await this.cluster.statuses()));
+    const together = 50;
+    let sum = 0;
+    await until(`${leader} compacts its log`, async () => {
       await Promise.all(Array.from({ length: together }, () => client.add("count", 1)));
-    }
+      sum += together;
+      const events = await this.eventsOf(leader);
+      return events.some((event) => event.type === "compacted" && event.index > lastIndex + trailingEntries) || null;
+    });
     await this.rack.control(board, "start");
     await until(`${board} follows`, async () => isInAgreement(board, await this.cluster.statuses()) || null);
-    return rounds * together;
+    return sum;
+  }
+
+  /** Reads this boot's events from the flight recorder: a board may publish one before a client has reconnected to its broker. */
+  async eventsOf(board: string): Promise<readonly ReplicaEvent[]> {
+    const { boot } = await until(`${board} answers`, () => this.cluster.askTime(board));
+    return (await this.cluster.flightOf(board)).flatMap((record) => {
+      const happening = record.happening as Happening;
+      return record.boot === boot && happening.kind === "replica" ? [happening.event] : [];
+    });
   }
 
   /** Changes a board's `board.yaml`. It takes effect with the board's next start. */

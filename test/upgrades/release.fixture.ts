@@ -15,6 +15,9 @@ import { type ReleaseName, releases } from "./stored.fixture.ts";
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const run = promisify(execFile);
 
+/** How many entries below its snapshot a board keeps. */
+export const trailingEntries = 10;
+
 /** What the tests use of a release's modules. */
 type Library = { readonly connect: typeof connect; formatBoardConfiguration(configuration: object): string };
 
@@ -76,7 +79,7 @@ export class Release implements RackOrigin {
       ...(this.name === "22ce4df" ? {} : { zookeeper }),
       // A busy machine must not cause elections. A board that stops hands over, so no test waits for these timeouts.
       timing: { heartbeatMs: 100, electionMinMs: 2_000, electionMaxMs: 3_000 },
-      raft: { ...raft, snapshotAfterEntries: 100, trailingEntries: 10 },
+      raft: { ...raft, snapshotAfterEntries: 100, trailingEntries },
       rejoinAfterDamage: true,
     });
   }

@@ -63,16 +63,14 @@ describe.skipIf(isSkipped).each(releases)("given a rack with the program, keys a
   }
 
   async function leaveBehind(board: string, leader: string): Promise<void> {
-    await running.lead(leader);
-    count += await running.leaveBehind(board, client);
+    count += await running.leaveBehind(board, leader, client);
   }
 
-  /** Reads the flight recorder: the board may publish the event before a client has reconnected to the board's own broker. */
   async function expectSnapshotAt(board: string): Promise<void> {
     await running.awaitCaughtUp();
-    const { boot } = await until(`${board} answers`, () => running.cluster.askTime(board));
-    const ofThisBoot = async () => (await running.cluster.flightOf(board)).filter((record) => record.boot === boot);
-    await expect.poll(async () => JSON.stringify(await ofThisBoot())).toContain('"snapshotReceived"');
+    await expect
+      .poll(async () => (await running.eventsOf(board)).map(({ type }) => type))
+      .toContain("snapshotReceived");
   }
 
   it("then today's client sees the status of all boards", async () => {

@@ -57,7 +57,7 @@ async function recordRack(): Promise<void> {
     const [anna, ben] = [await running.connect("anna", release.library), await running.connect("ben", release.library)];
     await ben.add("once", 7);
     for (const [key, value] of ballast) await anna.write(key, value);
-    await running.leaveBehind("pi-3", anna);
+    await running.leaveBehind("pi-3", "pi-1", anna);
     await running.awaitCaughtUp();
     for (const kind of ["demoteMembers", "addMembers"] as const) {
       await until(kind, async () => ((await cluster.carryOut({ kind, boards: ["pi-2"] })) === null ? true : null));
@@ -90,7 +90,7 @@ async function recordServices(): Promise<void> {
   try {
     await useServices(running);
     await addStopped("services/pi-1", "pi-1");
-    await running.leaveBehind("pi-3", await running.connect("anna"));
+    await running.leaveBehind("pi-3", "pi-2", await running.connect("anna"));
     await addStopped("services/pi-3", "pi-3");
   } finally {
     await running.stop();
