@@ -1,6 +1,6 @@
 /**
  * A long steady load: `npx tsx test/speed/soak.ts --minutes 60`. Prints a line of JSON each minute, to show that the
- * boards' memory, their disk space and the latencies do not grow.
+ * boards' memory, their disk space and the latencies do not grow. With `--small`, boards collect garbage as with 512 MB.
  */
 
 import { lstatSync, readdirSync } from "node:fs";
@@ -13,11 +13,18 @@ import { keys, valueBytes } from "../../controller/speed/measure.ts";
 import { residentBytes } from "../../controller/speed/memory.ts";
 
 const { values } = parseArgs({
-  options: { minutes: { type: "string", default: "60" }, "in-flight": { type: "string", default: "64" } },
+  options: {
+    minutes: { type: "string", default: "60" },
+    "in-flight": { type: "string", default: "64" },
+    small: { type: "boolean", default: false },
+  },
 });
 const minutes = Number(values.minutes);
 const inFlight = Number(values["in-flight"]);
 if (!(minutes >= 1) || !(inFlight >= 1)) throw new Error("--minutes and --in-flight must be numbers, 1 or more.");
+
+// The boards inherit this variable, and then see the limit of a container.
+if (values.small) process.env["NODE_OPTIONS"] = "--import=data:text/javascript,process.constrainedMemory=()=>512e6";
 
 const contestant = await startAdrift({
   version,
