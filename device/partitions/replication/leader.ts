@@ -55,7 +55,7 @@ export class Leader {
   #waiters: Waiter[] = [];
   /** The deletions that wait for the disk. They may outlast their waiters. */
   #deletions = 0;
-  /** The follower that takes over, from `#yieldsTo` until it is fenced or restarts. Meanwhile this log stays as it is. */
+  /** The follower that takes over, from `yieldsTo` until it is fenced or restarts. Meanwhile this log stays as it is. */
   #successor: { readonly board: BoardNumber; readonly epoch: number } | null = null;
 
   constructor(replica: Replica, host: LeaderHost, nowUs: number) {
@@ -173,12 +173,24 @@ export class Leader {
     return own.epoch === lastEpoch && endOffset <= own.endOffset ? null : own;
   }
 
+  /**
+   * Whether a follower's log is better than this one, by Raft's comparison. Recovery cannot notice that a file has lost
+   * its durable end, and truncating the follower would spread that loss. Topics with weaker settings behave as in Kafka.
+   */
+  yieldsTo([, , , , lastEpoch, safeOffset, , startOffset]: FetchPart): boolean {
+    const { log, partition, settings, isCompared } = this.replica;
+    if (isCompared || !settings.flushFirst || settings.uncleanElections) return false;
+    if (partition.isr.length > 1 || log.endOffset > this.#epochStartOffset) return false;
+    const isNewer = log.lastEpoch === -1 ? startOffset >= log.startOffset : lastEpoch >= log.lastEpoch;
+    return isNewer && safeOffset > log.endOffset;
+  }
+
   /** Records a follower's fetch. One from a diverging log acknowledges nothing. */
   fetched(board: BoardNumber, { epoch: boardEpoch, isFull }: Fetch, part: FetchPart, nowUs: number): void {
     const progress = this.#followers.get(board);
     if (progress === undefined) return;
     if (this.divergenceOf(part) !== null) {
-      if (!this.#yieldsTo(part) || !this.#isCurrent(board, boardEpoch)) return;
+      if (!this.yieldsTo(part) || !this.#isCurrent(board, boardEpoch)) return;
       this.#successor = { board, epoch: boardEpoch };
       progress.boardEpoch = boardEpoch;
       this.#reviewIsr(nowUs);
@@ -242,18 +254,6 @@ export class Leader {
   get #hasMinIsr(): boolean {
     const { settings, partition } = this.replica;
     return partition.isr.length >= minIsrOf(settings, partition);
-  }
-
-  /**
-   * Whether a follower's log is better than this one, by Raft's comparison. Recovery cannot notice that a file has lost
-   * its durable end, and truncating the follower would spread that loss. Topics with weaker settings behave as in Kafka.
-   */
-  #yieldsTo([, , , , lastEpoch, safeOffset, , startOffset]: FetchPart): boolean {
-    const { log, partition, settings, isCompared } = this.replica;
-    if (isCompared || !settings.flushFirst || settings.uncleanElections) return false;
-    if (partition.isr.length > 1 || log.endOffset > this.#epochStartOffset) return false;
-    const isNewer = log.lastEpoch === -1 ? startOffset >= log.startOffset : lastEpoch >= log.lastEpoch;
-    return isNewer && safeOffset > log.endOffset;
   }
 
   #addFollowers(nowUs: number): void {

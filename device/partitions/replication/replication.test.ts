@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { isObject } from "../../json.ts";
 import type { TopicSettings } from "../../machine/topics/index.ts";
-import { Cluster, names } from "./cluster.fixture.ts";
+import { Cluster, type Name, names } from "./cluster.fixture.ts";
 import { responseBytesMax } from "./settings.ts";
 
 const everywhere = (log: string) => ({ a: log, b: log, c: log });
@@ -346,19 +346,36 @@ describe("recovery", () => {
     ["all its bytes", () => new Uint8Array(0)],
   ])("when all boards lose power, and a segment loses %s", (_, harm) => {
     const orders = ["abc", "acb", "bac", "bca", "cab", "cba"];
+    const cases = names.flatMap((name) => orders.map((order) => [name, order] as const));
 
-    test.each(names.flatMap((name) => orders.map((order) => [name, order] as const)))(
-      "on %s, and the boards start in the order %s, then no record is lost",
+    function restart(harmed: Name, order: string, start: (cluster: Cluster, name: Name) => void): Cluster {
+      const cluster = Cluster.withTopic();
+      for (const value of ["x", "y"]) cluster.write("a", value);
+      for (const name of names) cluster.stop(name);
+      for (const file of cluster.disks[harmed].files.values()) file.bytes = harm(file.bytes);
+      for (const name of names.toSorted((one, other) => order.indexOf(one) - order.indexOf(other)))
+        start(cluster, name);
+      cluster.heal();
+      cluster.run(2_000);
+      return cluster;
+    }
+
+    test.each(cases)("on %s, and the boards start in the order %s, then no record is lost", (harmed, order) => {
+      const cluster = restart(harmed, order, (booting, name) => {
+        booting.start(name);
+        booting.run(order < "b" ? 1_000 : 20);
+      });
+      expect([cluster.roles().isr, cluster.logs()]).toEqual(["abc", everywhere("x y")]);
+    });
+
+    test.each(cases)(
+      "on %s, which learns of the last start in %s after the others, then no record is lost",
       (harmed, order) => {
-        const cluster = Cluster.withTopic();
-        for (const value of ["x", "y"]) cluster.write("a", value);
-        for (const name of names) cluster.stop(name);
-        for (const file of cluster.disks[harmed].files.values()) file.bytes = harm(file.bytes);
-        for (const name of names.toSorted((one, other) => order.indexOf(one) - order.indexOf(other))) {
-          cluster.start(name);
-          cluster.run(order < "b" ? 1_000 : 20);
-        }
-        cluster.run(2_000);
+        const cluster = restart(harmed, order, (booting, name) => {
+          if (order.endsWith(name)) booting.cut(harmed, "controller");
+          booting.start(name);
+          booting.run(40);
+        });
         expect([cluster.roles().isr, cluster.logs()]).toEqual(["abc", everywhere("x y")]);
       },
     );

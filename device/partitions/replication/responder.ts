@@ -63,7 +63,7 @@ export class Responder {
     for (let step = fetch.parts.length - 1; step >= 0; step -= 1) {
       const place = (this.#firstPlace + step) % fetch.parts.length;
       const part = fetch.parts[place];
-      if (part !== undefined && hasNews(this.#leaderOf(part), part)) places.push(place);
+      if (part !== undefined && hasNews(this.#answererOf(part), part)) places.push(place);
     }
     if (places.length === 0) return;
     this.#draft = { fetch, places, parts: [], diverged: [], batches: [], sizeBytes: 0 };
@@ -74,7 +74,7 @@ export class Responder {
   #fill(draft: Draft): void {
     for (let place = draft.places.pop(); place !== undefined; place = draft.places.pop()) {
       const part = draft.fetch.parts[place];
-      const leader = part === undefined ? undefined : this.#leaderOf(part);
+      const leader = part === undefined ? undefined : this.#answererOf(part);
       if (part === undefined || leader === undefined) continue;
       const [topic, partition, leaderEpoch, fetchOffset] = part;
       const divergence = leader.divergenceOf(part);
@@ -132,6 +132,15 @@ export class Responder {
     }
     this.#firstPlace = fits ? place + 1 : place;
     if (!fits || draft.sizeBytes >= responseBytesMax) draft.places.length = 0;
+  }
+
+  /**
+   * A follower with a better log gets no answer, which would truncate it. If its fetch came before the leadership began,
+   * the leader yields when it is repeated.
+   */
+  #answererOf(part: FetchPart): Leader | undefined {
+    const leader = this.#leaderOf(part);
+    return leader?.yieldsTo(part) === false ? leader : undefined;
   }
 
   #leaderOf([topic, partition, leaderEpoch]: FetchPart): Leader | undefined {
