@@ -47,6 +47,8 @@ class DocumentShell {
   readonly #running: Running[] = [];
   /** The port of the document's web server, which takes a free one instead of 8000. */
   #webPort = "0";
+  /** The saved files that name a port, as the document has them. */
+  readonly #filesWithPorts = new Map<string, string>();
 
   constructor() {
     const bin = join(this.#folder, ".bin");
@@ -62,6 +64,7 @@ exec "${process.execPath}" "$command" "$@"`;
   }
 
   save(fileName: string, text: string): void {
+    if (text.includes("127.0.0.1")) this.#filesWithPorts.set(fileName, text);
     writeFileSync(join(this.#folder, fileName), this.#asHere(withAbsoluteImports(text)));
   }
 
@@ -76,6 +79,8 @@ exec "${process.execPath}" "$command" "$@"`;
     const runsUntilStopped = /^npx adrift (?:up|broker|watch|open)\b/.test(line) && !line.includes("--mosquitto");
     if (!runsUntilStopped) return this.#executeUntilAnswered(this.#asHere(line));
     await this.#start(line);
+    // The ports of the last cluster may now belong to another test.
+    for (const [fileName, text] of this.#filesWithPorts) this.save(fileName, text);
     return "";
   }
 

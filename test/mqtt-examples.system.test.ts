@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { builtCommand } from "../controller/base/command.fixture.ts";
 import { freePort } from "../device/mqtt/free-port.fixture.ts";
@@ -11,6 +12,9 @@ import { lacks } from "./parts.fixture.ts";
 const blocks = blocksOf(readDocument("docs/reference/mqtt.md"));
 const writtenLeader = "pi-1";
 const writtenSession = 2;
+
+/** The default bench with long timeouts. A subscription names a follower, so a busy machine must not cause elections. */
+const bench = "name: five-boards\nboards: 5\ntiming: { heartbeatMs: 50, electionMinMs: 5000, electionMaxMs: 7000 }\n";
 
 /** The status of a leader. */
 const leads = /board\/([\w-]+)\/status .*"role":"leader"/;
@@ -34,7 +38,8 @@ describe.skipIf(lacks("mosquitto_pub"))(
 
     beforeAll(async () => {
       port = await freePort();
-      const args = [await builtCommand(), "up", "--port", String(port)];
+      writeFileSync(join(folder, "bench.yaml"), bench);
+      const args = [await builtCommand(), "up", "--bench", "bench.yaml", "--port", String(port)];
       const up = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });
       children.push(up);
       const found = await waitFor(startedWithinMs, () => {
@@ -105,7 +110,7 @@ describe.skipIf(lacks("mosquitto_pub"))(
       if (command.includes('"register"')) session = sessionIn(shown.slice(from)) ?? session;
     }
 
-    /** On a busy machine, boards may elect another leader at any time. The first subscription shows it. */
+    /** The first subscription shows a new leader. */
     function followLeader(): void {
       leader = shown.flatMap((line) => leads.exec(line)?.[1] ?? []).at(-1) ?? leader;
     }
