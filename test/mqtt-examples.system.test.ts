@@ -92,27 +92,18 @@ describe.skipIf(lacks("mosquitto_pub"))(
         rest = lines.pop() ?? "";
         shown.push(...lines);
       });
-      await waitFor(startedWithinMs, () => {
-        followLeader();
-        return missing(0, expected).length === 0 ? true : null;
-      });
+      await waitForLines(0, expected, startedWithinMs);
       expect(missing(0, expected)).toEqual([]);
     }
 
     async function ask(command: string, expected: readonly string[]): Promise<void> {
       const from = shown.length;
       for (let attempt = 0; attempt < tries && missing(from, expected).length > 0; attempt += 1) {
-        followLeader();
         expect(spawnSync("sh", ["-c", asHere(command)], { encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
         await waitForLines(from, expected, answeredWithinMs);
       }
       expect(missing(from, expected)).toEqual([]);
       if (command.includes('"register"')) session = sessionIn(shown.slice(from)) ?? session;
-    }
-
-    /** The first subscription shows a new leader. */
-    function followLeader(): void {
-      leader = shown.flatMap((line) => leads.exec(line)?.[1] ?? []).at(-1) ?? leader;
     }
 
     async function waitForLines(from: number, expected: readonly string[], deadlineMs: number): Promise<void> {

@@ -5,11 +5,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { connect as connectTls, type TLSSocket } from "node:tls";
+import { readHappening } from "../../controller/analysis/flight-events.ts";
 import { isInAgreement, leaderOf } from "../../controller/cluster/agreement.ts";
 import { ClusterObserver } from "../../controller/cluster/observer.ts";
 import { hasCaughtUp } from "../../controller/setup/deploy/order.ts";
 import { RackOfProcesses } from "../../controller/setup/deploy/rack-of-processes.fixture.ts";
-import type { Happening } from "../../device/board/telemetry/happening.ts";
 import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import { readKeys } from "../../device/mqtt/read-keys.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
@@ -87,8 +87,8 @@ export class ReleaseRack {
   async eventsOf(board: string): Promise<readonly ReplicaEvent[]> {
     const { boot } = await until(`${board} answers`, () => this.cluster.askTime(board));
     return (await this.cluster.flightOf(board)).flatMap((record) => {
-      const happening = record.happening as Happening;
-      return record.boot === boot && happening.kind === "replica" ? [happening.event] : [];
+      const happening = readHappening(record.happening);
+      return record.boot === boot && happening?.kind === "replica" ? [happening.event] : [];
     });
   }
 

@@ -78,7 +78,8 @@ class KafkaPython:
         import kafka
 
         self.kafka = kafka
-        self.common = {"bootstrap_servers": servers}
+        # By default it gives up if connecting and asking for the versions take 2 s, as on a busy machine.
+        self.common = {"bootstrap_servers": servers, "api_version_auto_timeout_ms": 60_000}
         if keys:
             self.common.update(security_protocol="SSL", ssl_cafile=keys["authority"])
             self.common.update(ssl_certfile=keys["certificate"], ssl_keyfile=keys["privateKey"])
