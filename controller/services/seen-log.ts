@@ -45,7 +45,7 @@ export class SeenLog {
       if (this.#termOf(prevIndex - 1) < prevTerm) this.#keep({ kind: "empty", index: prevIndex, term: prevTerm });
       for (const entry of entries) this.#keep(entry);
     }
-    if (isFromLeader(message) && "commit" in message) this.#applyUntil(message.commit, nowUs);
+    if (isFromLeader(message) && "commit" in message) this.#applyUntil(message.commit, message.term, nowUs);
   }
 
   /** Each leader begins with an empty entry. If there were more entries before, some of them may have changed the machines. */
@@ -64,11 +64,13 @@ export class SeenLog {
     if (entry.index > (this.#applied ?? 0) && entry.term >= (known?.term ?? 0)) this.#entries.set(entry.index, entry);
   }
 
-  #applyUntil(commit: number, nowUs: number): void {
+  #applyUntil(commit: number, leaderTerm: number, nowUs: number): void {
     while (this.#applied !== null && this.#applied < commit) {
       const index = this.#applied + 1;
       const next = this.#entries.get(index);
       if (next === undefined) {
+        // It may be a new leader's empty entry. Only the next entry shows that, which can take long in an idle cluster.
+        if (index === commit && leaderTerm > this.#appliedTerm) return;
         this.#missingSinceUs ??= nowUs;
         if (nowUs - this.#missingSinceUs > missingUsMax) this.#lose(index);
         return;
