@@ -66,8 +66,8 @@ const usual = {
   hookTimeout: 300_000,
 } as const;
 
-/** On a slow machine these tests get almost no time until "light" and "alone" have ended, so their deadlines must outlast both. */
-const lowPriority = { setupFiles: "test/low-priority.ts", testTimeout: 3_600_000, hookTimeout: 3_600_000 } as const;
+/** These tests get only the time that others leave, so their deadlines are far away. */
+const lowPriority = { setupFiles: "test/low-priority.ts", testTimeout: 1_800_000, hookTimeout: 1_800_000 } as const;
 
 const plugins = [nativeModules()];
 
