@@ -4,6 +4,7 @@ import { Chronicler } from "../analysis/chronicler.ts";
 import { concludeRun } from "../analysis/conclude.ts";
 import type { BenchAction } from "../base/bench-action.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
+import { caveats } from "../report/caveats.ts";
 import { coordination } from "../services/coordination/service.ts";
 import { type CoordinationEvent, stateAfter } from "../services/coordination/state.ts";
 import { services } from "../services/services.ts";
@@ -104,7 +105,9 @@ faults: [{ fault: cut, target: holder, at: 0s, for: 1s }]
     const hurried = cutLeader.replace("leader within 2s", "leader within 10ms");
     const verdictWith = async (fromUs) => {
       const watchStalls = () => [{ fromUs, toUs: fromUs + 500_000, lostUs: 500_000 }];
-      return (await run(hurried, { watchStalls })).concluded.judgement.verdict;
+      const { concluded } = await run(hurried, { watchStalls });
+      expect(caveats(concluded).join()).toContain("This machine stalled or was overloaded for 0.50 s.");
+      return concluded.judgement.verdict;
     };
     expect([await verdictWith(900_000), await verdictWith(2_000_000)]).toEqual(["unknown", "invalid"]);
   });

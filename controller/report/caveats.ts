@@ -5,7 +5,7 @@ import { seconds } from "../base/words.ts";
 import { limitations } from "../experiment/feasibility/problems.ts";
 
 /** Whole sentences; none for most runs. */
-export function caveats({ experiment, bench, run, unnoticed, chronicle }: ConcludedRun): readonly string[] {
+export function caveats({ experiment, bench, run, unnoticed, chronicle, machine }: ConcludedRun): readonly string[] {
   const failure = chronicle.failure === null ? [] : [chronicle.failure.detail];
   const outages = chronicle.outages.flatMap(({ broker, atUs, toUs }) =>
     toUs === null
@@ -30,10 +30,12 @@ export function caveats({ experiment, bench, run, unnoticed, chronicle }: Conclu
   }
 
   function busyMachine(): readonly string[] {
+    const hasStalled = machine.lostUs > 0;
     // Delays of a few heartbeats can cause election timeouts by themselves.
-    if (run.kind === "simulated" || run.lateUsMax <= 2_000 * bench.timing.heartbeatMs) return [];
+    if (run.kind === "simulated" || (!hasStalled && run.lateUsMax <= 2_000 * bench.timing.heartbeatMs)) return [];
+    const late = `This machine was too busy: actions were up to ${Math.round(run.lateUsMax / 1_000)} ms late.`;
     return [
-      `This machine was too busy: actions were up to ${Math.round(run.lateUsMax / 1_000)} ms late. This alone may ` +
+      `${hasStalled ? machine.sentence : late} This alone may ` +
         "have caused elections and missed deadlines. Repeat the run with less load on the machine.",
     ];
   }
