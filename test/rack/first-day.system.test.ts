@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runUntilValid } from "../../controller/benches/runs.fixture.ts";
+import { validRun } from "../../controller/benches/stalls.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { boardNames, Classroom, classroomParts } from "./classroom.fixture.ts";
 import { checkout } from "./machine.fixture.ts";
@@ -36,9 +36,9 @@ describe.skipIf(lacks(...classroomParts))("a teacher with an empty home folder f
     return screen;
   }
 
-  /** Repeats a run until it is valid, and returns its verdict. */
+  /** Types a run that must be valid, and returns its verdict. */
   function run(line: string) {
-    return runUntilValid(async () => {
+    return validRun(async () => {
       const { screen } = await room.type(line);
       expect(screen).toContain("Stored in runs/");
       return JSON.parse(room.laptop.sh("cat /home/teacher/my-rack/runs/latest/verdict.json"));

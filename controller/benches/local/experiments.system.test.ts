@@ -7,7 +7,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { readyExperimentNames } from "../../base/ready.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
-import { limitConcurrency, runUntilValid } from "../runs.fixture.ts";
+import { limitConcurrency } from "../runs.fixture.ts";
+import { type JudgedRun, validRun } from "../stalls.fixture.ts";
 
 /**
  * Runs the ready experiments on local benches, as a user would. Boards are mostly idle, so three runs fit on two cores at the
@@ -39,7 +40,7 @@ describe.concurrent("the ready experiments on local benches", () => {
     ["cut-leader.yaml", "local:inbox-per-board"] as const,
     ["inbox-loss.yaml", "local:inbox-per-board"] as const,
   ])("given %s on %s, then the run is valid", { timeout: 1_200_000 }, async (experiment, bench) => {
-    const last = await inTurn(() => runUntilValid(() => run(experiment, bench)));
+    const last = await inTurn(() => validRun(() => run(experiment, bench)));
     expect(last).toMatchObject({ verdict: "valid", kind: "local", interrupted: false });
     for (const { commandedUs, seenUs, ledAgainUs } of last.cuts) {
       expect(seenUs).toBeGreaterThanOrEqual(commandedUs);
@@ -61,7 +62,7 @@ describe("kill -9 in a loop", () => {
     let kills = 0;
     // On a machine with slow disks, one run is not enough evidence.
     while (answered <= 500 || kills <= 100) {
-      const document = await runUntilValid(() => run("kill-loop.yaml", "local"));
+      const document = await validRun(() => run("kill-loop.yaml", "local"));
       expect(document).toMatchObject({ verdict: "valid", interrupted: false });
       answered += document.history.ok;
       kills += actionsOf(document).filter((kind) => kind === "kill").length;
@@ -110,11 +111,7 @@ expect:
   - exactly-once
 `;
 
-type Document = {
-  readonly verdict: string;
-  readonly expectations: readonly { readonly expects: string; readonly outcome: string; readonly detail: string }[];
-  readonly findings: readonly unknown[];
-  readonly history: { readonly ok: number };
+type Document = JudgedRun & {
   readonly cuts: readonly { readonly commandedUs: number; readonly seenUs: number; readonly ledAgainUs: number }[];
   readonly services?: Partial<
     Record<"cache" | "event-log", { acknowledged: number; losses: { cause: string | null }[] }>

@@ -9,7 +9,8 @@ import { controllerNode, parseBench } from "../../../hardware/bench.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { readyBench, readyExperiment, readyExperimentNames } from "../../base/ready.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
-import { limitConcurrency, runUntilValid } from "../runs.fixture.ts";
+import { limitConcurrency } from "../runs.fixture.ts";
+import { validRun } from "../stalls.fixture.ts";
 import { netnsLeftovers, sweepNetnsLeftovers } from "./leftovers.ts";
 import { addressOf, planNetwork } from "./plan-network.ts";
 import { netnsParts } from "./requirements.fixture.ts";
@@ -115,7 +116,7 @@ describe.skipIf(isSkipped)("a bench of network namespaces", () => {
       ["cut-leader.yaml", "netns:inbox-per-board"] as const,
       ["ring-faults.yaml", "netns:ring.yaml"] as const,
     ])("given %s on %s, then the run is valid", { timeout: 1_200_000 }, async (experiment, bench) => {
-      const last = await inTurn(() => runUntilValid(() => runToEnd(experiment, bench)));
+      const last = await inTurn(() => validRun(() => runToEnd(experiment, bench)));
       expect(last).toMatchObject({ verdict: "valid", interrupted: false });
       for (const { commandedUs, seenUs, ledAgainUs } of last.cuts) {
         expect(seenUs).toBeGreaterThanOrEqual(commandedUs);

@@ -7,7 +7,7 @@ import { readyExperiment, readyExperimentNames } from "../../base/ready.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { problems, settingsProblem } from "../../experiment/feasibility/problems.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
-import { runUntilValid } from "../runs.fixture.ts";
+import { validRun } from "../stalls.fixture.ts";
 import { type NetnsRack, netnsRackParts, startNetnsRack } from "./rack.fixture.ts";
 import type { Document } from "./run.fixture.ts";
 
@@ -76,7 +76,7 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
     "given a restart and wrong clocks since the last run, then %s is valid, and has only its own faults",
     { timeout: 1_200_000 },
     async (name) => {
-      const { verdict, cuts, run } = await runUntilValid(async (): Promise<Document> => {
+      const { verdict, cuts, run } = await validRun(async (): Promise<Document> => {
         await disturb();
         runs += 1;
         const { status, out, err } = await rack.adrift("run", name, "--bench", "rack:./bench.yaml", "--json");
@@ -98,10 +98,10 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
     },
   );
 
-  /** Runs an experiment until it is valid, and `losing` has lost writes. Its clients must have run on the boards. */
+  /** Runs an experiment that must be valid, and in which `losing` must lose writes. Its clients must have run on the boards. */
   async function runOnBoards(name: string, text: string, losing?: string) {
     writeFileSync(join(rack.hardware.folder, `${name}.yaml`), text);
-    const document = await runUntilValid(
+    const document = await validRun(
       async () => {
         const { out, err } = await rack.adrift("run", `${name}.yaml`, "--bench", "rack:./bench.yaml", "--json");
         expect(out, err).not.toBe("");

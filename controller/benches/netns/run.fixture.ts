@@ -5,17 +5,14 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { vi } from "vitest";
 import { builtCommand } from "../../base/command.fixture.ts";
+import type { JudgedRun } from "../stalls.fixture.ts";
 import { namespaceFolder, parseNamespace } from "./names.ts";
 
 const command = await builtCommand();
 
 /** The fields of `adrift run --json` that tests use. */
-export type Document = {
-  readonly verdict: string;
+export type Document = JudgedRun & {
   readonly interrupted: boolean;
-  readonly expectations: readonly { readonly expects: string; readonly outcome: string }[];
-  readonly findings: readonly unknown[];
-  readonly history: { readonly ok: number };
   readonly cuts: readonly {
     readonly fault: string;
     readonly cables: readonly string[];

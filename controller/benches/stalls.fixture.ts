@@ -1,0 +1,84 @@
+/** The only way in which tests repeat something: it missed a deadline, and recorded a stall of this machine that explains it. */
+
+import { expect } from "vitest";
+import { MachineStalls } from "../analysis/machine-stalls.ts";
+import { watchMachine } from "../programs/machine-watch.ts";
+
+/** What did not happen in time, and the recorded stall that explains it, if there is one. */
+export type Miss = { readonly what: string; readonly stall: string | undefined };
+
+/** The fields of `adrift run --json` that show whether the run is evidence. */
+export type JudgedRun = {
+  readonly verdict: string;
+  readonly caveats: readonly string[];
+  readonly expectations: readonly { readonly expects: string; readonly outcome: string; readonly detail: string }[];
+  readonly findings: readonly unknown[];
+  readonly history: { readonly ok: number };
+};
+
+const attemptsMax = 5;
+/** A verdict on fewer answered operations is no evidence. */
+const answersMin = 21;
+
+/** Returns the first result without a miss. An attempt that throws is never repeated, so assert safety inside it. */
+export async function repeatAfterStall<Result>(
+  attempt: () => Promise<Result>,
+  missOf: (result: Result) => Miss | null,
+): Promise<Result> {
+  for (let attempts = 1; ; attempts += 1) {
+    const result = await attempt();
+    const miss = missOf(result);
+    if (miss === null) return result;
+    if (miss.stall === undefined) throw new Error(`${miss.what} No recorded stall explains it.`);
+    if (attempts === attemptsMax) throw new Error(`${miss.what} All ${attempts} attempts stalled. ${miss.stall}`);
+    // The console of Vitest may hide or decorate the output of tests that pass.
+    process.stdout.write(`\nREPEATED: ${expect.getState().testPath}: ${miss.what} ${miss.stall}\n`);
+  }
+}
+
+/** The sentence about stalls in the output or the caveats of `adrift run` or `adrift test`. */
+export function stallIn(...texts: readonly string[]): string | undefined {
+  return /This machine stalled or was overloaded for [\d.,]+ s\./.exec(texts.join("\n"))?.[0];
+}
+
+/**
+ * Runs an experiment that must be valid, and returns its document.
+ *
+ * @param showsLesson whether a permitted loss has occurred, which needs a client that reached its leader before the fault
+ */
+export function validRun<Document extends JudgedRun>(
+  run: () => Promise<Document>,
+  showsLesson: (document: Document) => boolean = () => true,
+): Promise<Document> {
+  return repeatAfterStall(run, (document: Document): Miss | null => {
+    const { verdict, caveats, expectations, findings, history } = document;
+    expect(verdict, JSON.stringify({ expectations, findings, caveats })).not.toBe("invalid");
+    const stall = stallIn(...caveats);
+    if (verdict !== "valid") {
+      const open = expectations.filter(({ outcome }) => outcome === "undecided");
+      const what = [`The run is ${verdict}.`, ...open.map(({ expects, detail }) => `${expects}: ${detail}`)].join(" ");
+      // The judge has compared the times of the stalls with those of the deadlines.
+      return { what, stall: what.includes("this machine stalled") ? stall : undefined };
+    }
+    if (history.ok < answersMin) return { what: `Only ${history.ok} operations were answered.`, stall };
+    return showsLesson(document) ? null : { what: "The permitted loss did not occur.", stall };
+  });
+}
+
+/**
+ * Records this machine's stalls while `attempt` runs. The processes under test must descend from this one: then the time in
+ * which they block themselves, or crowd out each other, is no stall.
+ *
+ * @param slackMs how much time stalls must take to explain a miss, such as an election timeout
+ * @param attempt returns a sentence about the deadline that it missed, or `null`
+ */
+export async function expectInTime(slackMs: number, attempt: () => Promise<string | null>): Promise<void> {
+  async function watched(): Promise<Miss | null> {
+    const { watch, stop } = watchMachine(() => performance.now() * 1_000);
+    const what = await attempt().finally(stop);
+    watch.tick();
+    const { lostUs, sentence } = new MachineStalls({ stalls: watch.stalls, beganAtUs: 0 });
+    return what === null ? null : { what, stall: lostUs > slackMs * 1_000 ? sentence : undefined };
+  }
+  await repeatAfterStall(watched, (miss: Miss | null) => miss);
+}
