@@ -21,6 +21,7 @@ export default defineConfig({
   plugins: [nativeModules()],
   test: {
     environment: "node",
+    setupFiles: "test/seed.ts",
     provide: { isThorough: false },
     include: ["{device,hardware,sim,controller,test}/**/*.test.ts"],
     exclude: ["**/node_modules/**", "**/dist/**", "**/*.system.test.ts"],

@@ -26,7 +26,7 @@ test("numbers and bytes are read as they were written, across the writer's block
       }));
       expect([read, reader.left, reader.isMalformed]).toEqual([items, 0, false]);
     }),
-    { seed: 29, numRuns: 40 },
+    { numRuns: 40 },
   );
 });
 

@@ -47,6 +47,16 @@ const directWriters = [
   "controller/programs/boards/bundles.ts",
 ];
 
+const usersOfMathRandom = [
+  // They have it in the text of a program under test.
+  "controller/cli/trial/test.system.test.ts",
+  "controller/labs/judge/judge.system.test.ts",
+  "controller/programs/boards/boards.system.test.ts",
+  "test/lint/purity.test.ts",
+  // It chooses when to kill a real process, which no seed can repeat.
+  "device/board/disk/kill.system.test.ts",
+];
+
 const root = fileURLToPath(new URL("..", import.meta.url));
 const files = projectFiles().map((path) => ({ path, text: readFileSync(join(root, path), "utf8") }));
 const code = files.filter(({ path }) => /\.(tsx?|mjs)$/.test(path));
@@ -71,6 +81,20 @@ describe("house rules", () => {
   test("no test is retried", () => {
     const tests = code.filter(({ path }) => /\.(?:test|suite)\.tsx?$|^vitest\./.test(path));
     expect(linesMatching(tests, /(?<!const )\bretr[y]: /)).toEqual([]);
+  });
+
+  test("property tests take their seed from test/seed.ts", () => {
+    const properties = code.filter(({ path, text }) => /from "fast-check";$/m.test(text) && path !== "test/seed.ts");
+    // A seed for the code under test is an arbitrary, a parameter, or part of a first argument.
+    const local =
+      /(?<!\(\{[^{}]*)\bseed: (?!fc\.|number|string)|(?:numRuns\b.*|, \{) seed(?:,| \})|\bseed, numRuns|configureGlobal/;
+    expect(linesMatching(properties, local)).toEqual([]);
+  });
+
+  test("tests draw their cases from fast-check or createRandom, so that a run can be repeated", () => {
+    const tests = code.filter(({ path }) => isTest(path) || /^test\/|\.fixture\./.test(path));
+    const guarded = tests.filter(({ path }) => !usersOfMathRandom.includes(path));
+    expect(linesMatching(guarded, /\bMath\.random\b/)).toEqual([]);
   });
 
   test("signals that may be combined come from abortedAfter, whose timer survives a garbage collection", () => {

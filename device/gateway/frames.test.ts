@@ -16,7 +16,6 @@ test("frames arrive whole and in order, wherever the stream is cut", () => {
       });
       expect([received, splitter.heldBytes, splitter.refusedLength]).toEqual([sent, 0, null]);
     }),
-    { seed: 29 },
   );
 });
 

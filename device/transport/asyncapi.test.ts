@@ -204,7 +204,7 @@ function schemaOf(name: string): z.ZodType {
 }
 
 function samplesOf<Value>(arbitrary: fc.Arbitrary<Value>): readonly Value[] {
-  return fc.sample(arbitrary, { numRuns: inject("isThorough") ? 400 : 100, seed: 1 });
+  return fc.sample(arbitrary, { numRuns: inject("isThorough") ? 400 : 100 });
 }
 
 /** Adds the checksum to a payload between boards. */

@@ -118,8 +118,8 @@ describe("given clients that send almost valid requests", () => {
   test("accepted payloads are well-formed: they can be encoded and decoded again", () => {
     const random = createRandom("requests");
     const real = [
-      ...fc.sample(requestEnvelope("alice"), { numRuns: 50, seed: 1 }),
-      ...fc.sample(requestEnvelope("controller"), { numRuns: 50, seed: 1 }),
+      ...fc.sample(requestEnvelope("alice"), { numRuns: 50 }),
+      ...fc.sample(requestEnvelope("controller"), { numRuns: 50 }),
     ].map(encodeRequests);
     let passed = 0;
     for (let round = 0; round < rounds; round += 1) {
@@ -159,7 +159,7 @@ function receivingBoard() {
 
 /** Valid payloads from pi-1 to pi-2, in order. */
 function realPayloads(): readonly string[] {
-  const samples = fc.sample(peerEnvelope, { numRuns: 400, seed: 1 });
+  const samples = fc.sample(peerEnvelope, { numRuns: 400 });
   return samples
     .filter(({ envelope, to }) => envelope.from === "pi-1" && to === me)
     .filter(({ envelope }) => encodePeer(envelope).length < 700)

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, inject, test } from "vitest";
+import { createRandom } from "../../../device/random.ts";
 import { isExplainable, simulate } from "./database.fixture.ts";
 import { checkIsolation } from "./isolation.ts";
 import { type ConsistencyModel, consistencyModels, isAtLeast, levelOf } from "./levels.ts";
@@ -137,16 +138,32 @@ describe.each(["lists", "registers"] as const)("on simulated %s", (data) => {
     fc.assert(property, { numRuns });
   });
 
-  test("small histories of any database get the verdict of trying every order", () => {
-    const strong = models.filter((model) => isAtLeast(levelOf(model), "snapshot"));
-    const property = fc.property(fc.record(shape), models, strong, (workload, kept, demanded) => {
-      const history = simulate({ ...workload, data, level: levelOf(kept), count: 6, writesPerKeyMax: 12 });
-      fc.pre(history.some(({ outcome }) => outcome === "ok"));
+  const strong = consistencyModels.filter((model) => isAtLeast(levelOf(model), "snapshot"));
+  const small = { data, count: 6, writesPerKeyMax: 12 };
+
+  test("a small history of any database is valid if some order explains it", () => {
+    const property = fc.property(fc.record(shape), models, fc.constantFrom(...strong), (workload, kept, demanded) => {
+      const history = simulate({ ...workload, ...small, level: levelOf(kept) });
+      fc.pre(history.some(({ outcome }) => outcome === "ok") && isExplainable(history, data, levelOf(demanded)));
       const { verdict, reason } = verdictOf(history, demanded);
-      expect(verdict, reason).toBe(isExplainable(history, data, levelOf(demanded)) ? "valid" : "invalid");
+      expect(verdict, reason).toBe("valid");
     });
-    // Inference is not complete, so the cases are fixed.
-    fc.assert(property, { numRuns: numRuns * 2, seed: 1 });
+    fc.assert(property, { numRuns });
+  });
+
+  // Inference is not complete, so this is not a property of all histories, and the cases are fixed.
+  test("small histories of any database get the verdict of trying every order", () => {
+    for (let seed = 0; seed < numRuns * 2; seed += 1) {
+      const random = createRandom(`small ${seed}`);
+      const workload = { seed, clientCount: random.between(1, 6), keyCount: random.between(1, 4) };
+      const history = simulate({ ...workload, ...small, level: levelOf(random.pick(consistencyModels)) });
+      if (!history.some(({ outcome }) => outcome === "ok")) continue;
+      const demanded = random.pick(strong);
+      const { verdict, reason } = verdictOf(history, demanded);
+      expect(verdict, `case ${seed}: ${reason}`).toBe(
+        isExplainable(history, data, levelOf(demanded)) ? "valid" : "invalid",
+      );
+    }
   });
 
   test.each<[ConsistencyModel, ConsistencyModel]>([

@@ -54,7 +54,7 @@ test("whatever a key contains, it is refused or arrives whole below the origin's
     expect(answer.replace(/%(..)/g, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)))).toBe(`/api/${key}`);
     return new URL(answer, url).pathname === answer;
   });
-  await fc.assert(property, { numRuns: 60, seed: 1 });
+  await fc.assert(property, { numRuns: 60 });
   for (const key of ["..", "../secret", "a/../../secret", "..\\secret", "..;/secret"]) {
     expect(await get(`${url}/api`, key)).toMatch(/^failed: a key for the origin must not/);
   }

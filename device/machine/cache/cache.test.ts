@@ -164,7 +164,7 @@ describe("snapshots", () => {
         expect(machine.footprint.sizeBytes() - sizeBefore).toBeLessThanOrEqual(growthBytes);
       }
     });
-    fc.assert(property, { numRuns: 50, seed: 1 });
+    fc.assert(property, { numRuns: 50 });
   });
 
   test("an item of another kind is refused", () => {
@@ -211,7 +211,7 @@ test("any bytes survive the log's encoding", () => {
     if (typeof bytes !== "string") expect(bytes.base64).toBe(btoa(text));
     expect([isBytes(bytes), decodeBytes(bytes)]).toEqual([true, text]);
   });
-  fc.assert(property, { seed: 1 });
+  fc.assert(property);
 });
 
 test("a scan of a hash returns each lasting field once, while the hash grows and shrinks", () => {

@@ -23,7 +23,7 @@ import {
   writeBatch,
 } from "./index.ts";
 
-const seeded = { seed: 29, numRuns: 50 };
+const runs = { numRuns: 50 };
 const nullableBytes = fc.option(fc.uint8Array());
 const anyRecords = fc.array(
   fc.record({ timestamp: fc.integer({ min: -1, max: 2 ** 45 }), key: nullableBytes, value: nullableBytes }),
@@ -53,7 +53,7 @@ describe("writing and reading", () => {
         });
         expect(recordsOf(bytes)).toMatchObject(records.map((record, at) => ({ ...record, offset: baseOffset + at })));
       }),
-      seeded,
+      runs,
     );
   });
 
@@ -166,7 +166,7 @@ describe("the checks of a producer's batch", () => {
           expect(records).toEqual([expect.anything(), expect.anything(), expect.anything()]);
         }
       }),
-      { ...seeded, numRuns: 500 },
+      { numRuns: 500 },
     );
   });
 });
@@ -259,7 +259,7 @@ describe("the checksum of consecutive batches", () => {
       const bytes = joinBytes(sizes.map(batchWith));
       expect(checksumOfBatches(bytes)).toBe(crc32c(bytes, 0, bytes.length));
     });
-    fc.assert(property, seeded);
+    fc.assert(property, runs);
   });
 
   test("reveals a large batch that was damaged in the sender's memory", () => {

@@ -18,7 +18,7 @@ import {
   textBytesMax,
 } from "./index.ts";
 
-const seeded = { seed: 29, numRuns: 10 };
+const runs = { numRuns: 10 };
 const noise = fc.array(fc.noBias(fc.integer()), { minLength: 64, maxLength: 64 });
 
 describe.each(apiNames)("%s", (name: ApiName) => {
@@ -38,7 +38,7 @@ describe.each(apiNames)("%s", (name: ApiName) => {
           expect(decodeResponse(header, payloadOf(encodeResponse(header, answer)))).toEqual(answer);
         }
       }),
-      seeded,
+      runs,
     );
   });
 
@@ -55,7 +55,7 @@ describe.each(apiNames)("%s", (name: ApiName) => {
           for (const at of answered.keys()) decodeResponse(header, answered.with(at, byte));
         }
       }),
-      { ...seeded, numRuns: 3 },
+      { numRuns: 3 },
     );
   });
 });

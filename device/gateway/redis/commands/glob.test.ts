@@ -30,7 +30,7 @@ test("a pattern of several words of bits matches what its regular expression doe
     const expression = new RegExp(`^${pattern.join("").replaceAll("?", ".").replace("*", ".*")}$`);
     expect(compiled(pattern.join("")).matches(name.join(""))).toBe(expression.test(name.join("")));
   });
-  fc.assert(property, { seed: 6379 });
+  fc.assert(property);
 });
 
 test("a pattern with many stars takes a few steps for a long name that almost matches", () => {

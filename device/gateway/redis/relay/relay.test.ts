@@ -263,7 +263,7 @@ test("whatever is lost, a client receives a prefix of its replies, and all of th
       return closed.has(id) ? lost.length > 0 && all.startsWith(got) : all === got;
     });
   });
-  fc.assert(property, { numRuns: 30, seed: 1 });
+  fc.assert(property, { numRuns: 30 });
 });
 
 test("malformed messages are ignored", () => {

@@ -44,7 +44,7 @@ test("a client decodes any replies, whatever the size of the pieces", () => {
     while (writer.waitingBytes > 0) received.push(...parser.add(writer.take(size)));
     expect(received).toEqual(steps.map(([each]) => each));
   });
-  fc.assert(property, { seed: 6379, numRuns: inject("isThorough") ? 3_000 : 100 });
+  fc.assert(property, { numRuns: inject("isThorough") ? 3_000 : 100 });
 });
 
 test("a reply of many gigabytes is written piece by piece", () => {

@@ -4,7 +4,7 @@ import { bytesOf, textOf } from "./binary.ts";
 import { encodeRequest } from "./client.ts";
 import { type Request, RequestParser, requestBytesMax, valueBytesMax } from "./request-parser.ts";
 
-const runs = { seed: 6379, numRuns: inject("isThorough") ? 5_000 : 150 };
+const runs = { numRuns: inject("isThorough") ? 5_000 : 150 };
 
 const anyByte = fc.nat(255).map((code) => String.fromCharCode(code));
 const anyRequests = fc.array(fc.array(fc.string({ unit: anyByte, maxLength: 14 }), { minLength: 1, maxLength: 4 }));
