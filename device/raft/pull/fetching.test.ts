@@ -266,4 +266,26 @@ describe("snapshots", () => {
     pass(cluster, 300);
     expect(cluster.board("c").state).toEqual(["one", "two", "six"]);
   });
+
+  test.each([2, 1_000])(
+    "given parts of %i bytes, when the entries after the snapshot are compacted too, then the next one follows at once",
+    (partBytes) => {
+      const cluster = parkedAtA({ partBytes, options: { logBytesMax: 1 } });
+      const writeAndCompact = (data: string) => {
+        cluster.isolate("c");
+        cluster.propose("a", data);
+        cluster.settle();
+        cluster.compact("a", 0, 0);
+        cluster.heal();
+        cluster.advance("c", 75);
+      };
+      writeAndCompact("one");
+      for (let step = 0; step < 10 && cluster.board("c").state.length === 0; step += 1) cluster.deliver();
+      expect(cluster.board("c").state).toEqual(["one"]);
+      writeAndCompact("two");
+      cluster.settle();
+      expect(cluster.board("c").state).toEqual(["one", "two"]);
+      expect(cluster.board("a").events.filter(({ type }) => type === "snapshotSent")).toHaveLength(2);
+    },
+  );
 });

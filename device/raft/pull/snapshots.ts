@@ -6,7 +6,7 @@
 
 import { isStalled } from "../progress.ts";
 import { beginRecovery, sendPart } from "../snapshots.ts";
-import type { Leadership, State } from "../state.ts";
+import { emit, type Leadership, type State } from "../state.ts";
 import type { Fetch } from "../types.ts";
 import type { PullProgress, SnapshotSending } from "./progress.ts";
 
@@ -25,10 +25,15 @@ export function answerWithPart(state: State, { round }: Leadership, progress: Pu
   return true;
 }
 
-/** The transfer in progress if it can continue, otherwise a new one of the current state. */
+/**
+ * The transfer in progress if it can continue, otherwise a new one of the current state. If the entries after a snapshot
+ * are compacted too, no fetch acknowledges it: only the follower's commit index shows that its transfer is over.
+ */
 function transferFor(state: State, progress: PullProgress, fetch: Fetch): SnapshotSending {
   const { sending } = progress;
-  if (sending.mode === "snapshot" && !isStalled(state, progress)) {
+  if (sending.mode === "snapshot" && fetch.commit >= sending.snapshot.index) {
+    emit(state, { type: "snapshotSent", to: progress.member, index: sending.snapshot.index });
+  } else if (sending.mode === "snapshot" && !isStalled(state, progress)) {
     if (!state.rules.hasLostParts(heldPartsOf(fetch, sending), sending.heldParts)) return sending;
   }
   const snapshot = beginRecovery(state, progress);
