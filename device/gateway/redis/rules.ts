@@ -61,6 +61,11 @@ export const redisRules = {
     return true;
   },
 
+  /** A move takes its element out of the source in the same change. Otherwise two workers get the same job. */
+  takesMovedElement(): boolean {
+    return true;
+  },
+
   /** The cache's time does not skip to a wall clock that is ahead of it: keys would expire before their time. */
   skippedMs(_wallAheadMs: number): number {
     return 0;

@@ -18,6 +18,11 @@ export class AttemptChecks {
     this.#byRequest.set(name, attempts);
   }
 
+  /** How often its client has sent a request. */
+  countOf(request: Request): number {
+    return this.#byRequest.get(nameOf(request) ?? "")?.streams.length ?? 0;
+  }
+
   /**
    * A request may be on its way to a leader when its client leaves. But a leader that is elected after the client's
    * board has seen it leave can get that request only by mistake.
@@ -45,5 +50,7 @@ export class AttemptChecks {
 
 function nameOf(request: Request): string | null {
   const [command, key] = request;
-  return command === "ONCE" || (command === "SET" && key === "safe") ? request.join(" ") : null;
+  const isUnique =
+    command === "ONCE" || (command === "SET" && key === "safe") || (command === "RPUSH" && key === "jobs");
+  return isUnique ? request.join(" ") : null;
 }

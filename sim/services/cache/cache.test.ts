@@ -45,6 +45,15 @@ describe("given clients of the cache on a simulated bench", () => {
     expect(history.some(({ type, key }) => type === "ok" && key.startsWith("cache:"))).toBe(mode === "majority");
   });
 
+  test("when slow disks make them repeat their pushes, then the further copies of a job are no violation", () => {
+    const world = start(["queue"], { mode: "majority" });
+    for (const { disk } of world.boards) disk.stall();
+    world.runFor(600_000);
+    for (const { disk } of world.boards) disk.resume();
+    world.runFor(1_500_000);
+    expect(world.violation).toBeNull();
+  });
+
   test("when no majority runs, then the demand for progress fails", () => {
     const world = start(["reads"], {});
     for (const { name } of world.boards.slice(1)) world.powerCut(name);
@@ -90,6 +99,7 @@ describe("given clients of the cache on a simulated bench", () => {
     ["relays-abandoned-commands", "majority", "once", "an abandoned request reaches no later leader"],
     ["confirms-for-a-new-connection", "best-effort", "wait", "a write that WAIT confirms is committed"],
     ["publishes-before-the-log", "majority", "news", "no message precedes the commit of its change"],
+    ["moves-by-copying", "majority", "queue", "an acknowledged push is in exactly one list"],
   ] as const)("when the boards run %s and lose their leaders, then a check fails", (name, mode, use, invariant) => {
     const { laws } = mutantNamed(name) ?? expect.unreachable();
     const world = start([use], { mode }, { laws });

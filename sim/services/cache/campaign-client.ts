@@ -10,7 +10,7 @@ import { Exchanges } from "./exchanges.ts";
 import { type Command, type Steps, type UseName, type User, uses } from "./uses.ts";
 
 /** The settings of a client. It runs on the machine `place`, and tries the board `first` before the others. */
-export type CampaignClientSettings = Pick<User, "random" | "settings" | "loggedReplies" | "isLogged"> & {
+export type CampaignClientSettings = Pick<User, "random" | "settings" | "loggedReplies" | "isLogged" | "timesSent"> & {
   readonly name: string;
   readonly place: NodeName;
   readonly first: NodeName;

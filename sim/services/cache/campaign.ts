@@ -76,6 +76,7 @@ export class Campaign implements ServicePart {
         place: random.chance(4, 5) ? first : controllerNode,
         loggedReplies: (id) => cache.log.replies(id),
         isLogged: (value) => cache.isLogged(value),
+        timesSent: (request) => cache.attempts.countOf(request),
         onSent: (request, stream) => cache.attempts.sent(request, stream),
       });
     });

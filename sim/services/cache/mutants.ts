@@ -121,4 +121,11 @@ export const cacheMutants: readonly Mutant[] = [
     decision: "did not let a message wait until the log had its publisher's changes",
     laws: broken({ holdsMessages: () => false }),
   },
+  {
+    name: "moves-by-copying",
+    section: "cache",
+    consequence: "A job that was pushed once is in two lists, so two workers run it.",
+    decision: "moved an element to another list, and left it in the first one too",
+    laws: broken({ takesMovedElement: () => false }),
+  },
 ];

@@ -34,6 +34,8 @@ export type User = {
   loggedReplies(id: string): readonly string[];
   /** Whether the log has the change of the `SET` with this value. */
   isLogged(value: string): boolean;
+  /** How often the client has sent the push of a job. It repeats a request whose connection is lost. */
+  timesSent(push: Request): number;
 };
 
 /** The channel on which `news` announces its writes. */
@@ -219,14 +221,18 @@ function* scratch({ random, fresh }: User): Steps {
   yield [command("SELECT", "1"), ...steps, command("SELECT", "0")];
 }
 
-/** Pushes a job and looks for it, while workers move jobs to another list. Only its own client removes a job. */
-function* queue({ random, fresh, settings, report }: User): Steps {
+/**
+ * Pushes a job and looks for it, while workers move jobs to another list. Only its own client removes a job. As in Redis,
+ * each attempt without a reply may have added a further copy.
+ */
+function* queue({ random, fresh, settings, timesSent, report }: User): Steps {
   if (random.chance(1, 2)) {
     yield [command("BLMOVE", "jobs", "taken", "LEFT", "RIGHT", random.pick(["0.05", "0.5"]))];
     return;
   }
   const job = fresh();
-  const [length] = yield [command("RPUSH", "jobs", job)];
+  const push = command("RPUSH", "jobs", job);
+  const [length] = yield [push];
   const removal = [
     command("MULTI"),
     command("LREM", "jobs", "0", job),
@@ -235,8 +241,12 @@ function* queue({ random, fresh, settings, report }: User): Steps {
   ];
   const counts = (yield removal).at(-1);
   const isKept = settings.mode === "majority" && settings.eviction !== "allkeys-lru";
-  if (!isKept || typeof length !== "number" || !Array.isArray(counts) || counts[0] + counts[1] === 1) return;
-  report("an acknowledged push is in exactly one list", `${job} was found ${JSON.stringify(counts)} times`);
+  if (!isKept || typeof length !== "number" || !Array.isArray(counts)) return;
+  const [copies, attempts] = [counts[0] + counts[1], timesSent(push.request)];
+  if (copies >= 1 && copies <= attempts) return;
+  const sent = attempts === 1 ? "once" : `${attempts} times`;
+  const detail = `the job ${job} was sent ${sent}, but the two lists had ${counts.join(" and ")} copies of it`;
+  report("an acknowledged push is in exactly one list", detail);
 }
 
 /** As `scratch`, for lists, sets and sorted sets. */

@@ -12,6 +12,7 @@ import {
 } from "../../../machine/cache/index.ts";
 import { createRandom } from "../../../random.ts";
 import type { Reply, Request } from "../resp/index.ts";
+import { redisRules } from "../rules.ts";
 import { wrongArity } from "./arguments.ts";
 import { isSteps, type Keyspace, type Steps } from "./keyspace.ts";
 import { commands, hasArity } from "./table.ts";
@@ -21,6 +22,7 @@ type Entry = { value: Value; expiresAtMs: number | null };
 
 /** Database 0 of a new cache. Tests advance `clock.nowMs`. */
 export class MemoryKeyspace implements Keyspace {
+  readonly rules = redisRules;
   readonly index: number;
   readonly clock: { nowMs: number };
   readonly #databases: MemoryKeyspace[];

@@ -2,6 +2,7 @@
 
 import type { Collections, Fields, Page, Value, ValueType } from "../../../machine/cache/index.ts";
 import type { ErrorReply, Reply, Request, RespVersion } from "../resp/index.ts";
+import type { RedisRules } from "../rules.ts";
 
 /**
  * One database of the cache. All strings are binary strings. An expired key is absent for every method except `size`.
@@ -10,6 +11,8 @@ import type { ErrorReply, Reply, Request, RespVersion } from "../resp/index.ts";
 export interface Keyspace {
   /** Its number, as in `SELECT`. */
   readonly index: number;
+  /** The rules that commands follow. */
+  readonly rules: Pick<RedisRules, "takesMovedElement">;
   /** Returns the database with that number. */
   database(index: number): Keyspace;
   /** The cache's time in whole milliseconds, in which keys expire. Constant during a command or a transaction. */

@@ -86,7 +86,7 @@ export function move(keyspace: Keyspace, request: Request): Reply {
   if (isError(targetList)) return targetList;
   // The push comes first, so that a list of one element keeps its expiry when it is rotated.
   keyspace.splice(target, to === "left" ? 0 : targetList.size, 0, element);
-  keyspace.splice(key, key === target && to === "left" ? at + 1 : at, 1, null);
+  if (keyspace.rules.takesMovedElement()) keyspace.splice(key, key === target && to === "left" ? at + 1 : at, 1, null);
   return element;
 }
 

@@ -31,9 +31,10 @@ export class Between implements Executor {
 
   /** This board's own state. It hides expired keys. */
   view(): Copy {
-    const { host, observer } = this.#context;
+    const { host, rules, observer } = this.#context;
     const copy = new Copy(machineOf(this.#context), {
       random: host.random,
+      rules,
       deletesExpired: false,
       onExpired: observer?.expired,
     });

@@ -23,6 +23,7 @@ import type { Journal } from "./journal.ts";
 /** Settings of a copy. */
 export type CopySettings = {
   readonly random: Random;
+  readonly rules: Keyspace["rules"];
   /** Whether an expired key is deleted when it is found. Otherwise it is only hidden. */
   readonly deletesExpired: boolean;
   /** Whether all members can apply `copy`, `patch` and uploads. Otherwise the log gets whole values. */
@@ -76,6 +77,7 @@ const savedBytesMin = 1_024;
 
 /** The unlogged changes of one database, over the machine's keys. */
 export class Layer implements Keyspace {
+  readonly rules: Keyspace["rules"];
   readonly index: number;
   /** Both include expired keys. */
   keyCount: number;
@@ -88,6 +90,7 @@ export class Layer implements Keyspace {
 
   constructor(copy: Shared, index: number) {
     this.#copy = copy;
+    this.rules = copy.settings.rules;
     this.index = index;
     this.keyCount = this.#stored?.items.size ?? 0;
     this.#bytes = this.#stored?.bytes ?? 0;

@@ -72,6 +72,7 @@ export class Leader {
     const originRequests = new OriginRequests(context, token, links.startGet);
     const copy: Copy = new Copy(machineOf(context), {
       random: host.random,
+      rules,
       deletesExpired: rules.logsExpiry(),
       logsDifferences: () => hasFormat4(host),
       onChange: (database, key) => {
