@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { connect as connectTcp } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { RunningBroker } from "../broker/broker.ts";
 import { startBroker } from "../broker/embedded-broker.ts";
 import { batchOf, produceOf } from "../gateway/kafka/cluster.fixture.ts";
@@ -115,6 +115,23 @@ test("given invalid payloads of all kinds, then the board drops and counts them,
   expect(await client.read("x")).toBe(1);
   await forger.close();
   await client.close();
+});
+
+test("given large replies that the broker has not confirmed, then their client waits, and another one is served", async () => {
+  const [eve, alice] = [await newClient(), await newClient()];
+  await alice.write("large", "x".repeat(60_000));
+  const held: (() => void)[] = [];
+  const confirm = vi.spyOn(Connection.prototype, "confirm").mockImplementation((done) => held.push(done));
+  onTestFinished(() => confirm.mockRestore());
+  let answers = 0;
+  const reads = Array.from({ length: 20 }, () => eve.read("large").then(() => (answers += 1)));
+  await expect.poll(() => answers).toBeGreaterThan(0);
+  for (let value = 0; value < 10; value += 1) await alice.write("x", value);
+  expect(answers).toBeLessThan(8);
+  confirm.mockRestore();
+  for (const done of held) done();
+  await Promise.all(reads);
+  await Promise.all([eve.close(), alice.close()]);
 });
 
 test("given a request that was published as retained, when a board receives it, then the board drops it as stale", async () => {

@@ -52,7 +52,7 @@ export type ConnectionHandlers = {
 /** A connection to a broker: over a socket (`Connection`), or within one process (`LocalConnection`). */
 export type BrokerConnection = Pick<
   Connection,
-  "isUp" | "waitingBytes" | "publish" | "subscribe" | "unsubscribe" | "close"
+  "isUp" | "waitingBytes" | "publish" | "confirm" | "subscribe" | "unsubscribe" | "close"
 >;
 
 /** The result of `publish`. `congested`: dropped, since the socket buffers too many bytes already. */
@@ -120,6 +120,13 @@ export class Connection implements BrokerConnection {
     if (this.waitingBytes > waitingBytesMax) return "congested";
     this.#client.publish(topic, payload, { qos: 0, retain });
     return "sent";
+  }
+
+  /** Calls `done` when the broker has read all earlier publications, or when the connection is down. */
+  confirm(done: () => void): void {
+    // A broker also acknowledges a filter without a subscription (MQTT 3.1.1, §3.10.4). QoS 1 would resend after a reconnect.
+    if (this.isUp) this.#client.unsubscribe("adrift/none", done);
+    else done();
   }
 
   /** Bytes that the socket has not sent yet. */

@@ -27,6 +27,7 @@ import { Outboxes } from "./outboxes.ts";
 import type { OwnBroker } from "./own-broker.ts";
 import { ReplyOutbox } from "./reply-outbox.ts";
 import { ReplyRoutes } from "./reply-routes.ts";
+import { ReplyWindow } from "./reply-window.ts";
 import type { RequestPayload } from "./request-queue.ts";
 import { SameReplication } from "./same-replication.ts";
 import { splitMessages } from "./split-messages.ts";
@@ -77,6 +78,7 @@ type Link = {
   readonly broker: string;
   readonly connection: BrokerConnection;
   readonly gatewayOutbox: GatewayOutbox;
+  readonly replyWindow: ReplyWindow;
   /** Counts the board's connections to this broker. */
   number: number;
   /** When the latest one was made. */
@@ -100,7 +102,7 @@ export class Links {
   readonly #large: LargeMessages;
   readonly #sameReplication: SameReplication;
   readonly #replies = new ReplyOutbox({
-    hasRoom: (via) => (this.#linkOf(via)?.connection.waitingBytes ?? 0) < replyBacklogBytesMax,
+    hasRoom: (via) => this.#hasRoomForReplies(via),
     send: (via, replies) => this.#sendReplies(via, replies),
   });
   #seq = 0;
@@ -268,6 +270,7 @@ export class Links {
       broker,
       connection,
       gatewayOutbox: new GatewayOutbox(connection),
+      replyWindow: new ReplyWindow(connection),
       number: 0,
       connectedMs: 0,
       awaitsRequests: false,
@@ -299,11 +302,18 @@ export class Links {
     return route === null ? undefined : this.#links[route.broker];
   }
 
+  #hasRoomForReplies(via: Via): boolean {
+    const link = this.#linkOf(via);
+    return link === undefined || (link.connection.waitingBytes < replyBacklogBytesMax && link.replyWindow.hasRoom(via));
+  }
+
   #sendReplies(via: Via, replies: readonly string[]): void {
     const route = this.#routes.get(via);
-    if (route === null) return;
+    const link = this.#linkOf(via);
+    if (route === null || link === undefined) return;
     const payload = Buffer.from(joinReplies(this.#origin(), replies), "latin1");
-    this.#count(this.#linkOf(via)?.connection.publish(this.#topics.reply(route.client), payload) ?? "notConnected");
+    this.#count(link.connection.publish(this.#topics.reply(route.client), payload));
+    link.replyWindow.add(via, payload.length);
   }
 
   #publishStatusOn({ broker, connection, number }: Link, status: BoardStatus | null): void {

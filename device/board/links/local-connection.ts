@@ -51,6 +51,10 @@ export class LocalConnection implements BrokerConnection {
     return "sent";
   }
 
+  confirm(done: () => void): void {
+    done();
+  }
+
   subscribe(filter: string, done: () => void = () => {}): void {
     this.#subscriptions.add(filter);
     if (this.#client === null) done();
