@@ -1,9 +1,11 @@
-name: All checks
+name: Checks
 
 on:
   push:
-    branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -11,9 +13,9 @@ permissions:
 jobs:
   checks:
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: 240
     container:
-      # `.ci/run` installs Debian 12's packages, as root.
+      # The scripts install Debian 12's packages, as root.
       image: node:20-bookworm
       # System tests create network namespaces, and wait for orphaned processes to disappear.
       options: --privileged --init
@@ -25,4 +27,10 @@ jobs:
           persist-credentials: false
       # The checkout belongs to the runner's user, not to root.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - name: The gate, for each change
+        if: github.event_name == 'push' || github.event_name == 'pull_request'
+        run: .ci/run
+        timeout-minutes: 60
+      - name: All checks, each night and on request
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: .ci/full

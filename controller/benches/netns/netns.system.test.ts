@@ -1,30 +1,23 @@
 import { spawn, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it, test, vi } from "vitest";
+import { afterAll, describe, expect, it, test, vi } from "vitest";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { controllerNode, parseBench } from "../../../hardware/bench.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { readyBench, readyExperiment, readyExperimentNames } from "../../base/ready.ts";
-import { condensedExperiment } from "../condensed.fixture.ts";
-import { limitConcurrency } from "../runs.fixture.ts";
-import { validRun } from "../stalls.fixture.ts";
+import { useRunFolder } from "../run-folder.fixture.ts";
 import { netnsLeftovers, sweepNetnsLeftovers } from "./leftovers.ts";
 import { addressOf, planNetwork } from "./plan-network.ts";
 import { netnsParts } from "./requirements.fixture.ts";
-import { type Document, output, WatchedRun } from "./run.fixture.ts";
-
-/**
- * Runs experiments on netns benches, as a user would. Boards are mostly idle, so three runs fit on two cores at the same time.
- */
-const inTurn = limitConcurrency(3);
+import { expectValidRun, output, WatchedRun } from "./run.fixture.ts";
 
 const isSkipped = lacks(...netnsParts, "snmpget");
 
-/** These do nothing to cables that `cut-leader` and `ring-faults.yaml` do not. They run on local benches. */
-const covered = ["cut-follower", "clock-drift-lease", "double-fault-election"];
+/** The first has its own file. The others do nothing to cables that it and `ring-faults.yaml` do not, and run on local benches. */
+const covered = ["cut-leader", "cut-follower", "clock-drift-lease", "double-fault-election"];
 
 /**
  * The ready experiments that cut cables. The others affect machines, which netns benches share with local ones, where all ready
@@ -34,15 +27,7 @@ const condensed = readyExperimentNames().filter((name) => {
   return !covered.includes(name) && /fault: (cut|flap|isolate)/.test(readyExperiment(name)?.text ?? "");
 });
 
-let folder = "";
-beforeAll(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), "netns-test-")));
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  for (const name of readyExperimentNames()) writeFileSync(join(folder, `${name}.yaml`), condensedExperiment(name));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-const files = {
+const folder = useRunFolder({
   "long-cut.yaml": `
 duration: 110s
 faults:
@@ -94,7 +79,7 @@ expect:
   - linearizable
   - exactly-once
 `,
-};
+});
 
 const watched: WatchedRun[] = [];
 afterAll(() => {
@@ -115,13 +100,8 @@ describe.skipIf(isSkipped)("a bench of network namespaces", () => {
       ["machine-faults.yaml", "netns"] as const,
       ["cut-leader.yaml", "netns:inbox-per-board"] as const,
       ["ring-faults.yaml", "netns:ring.yaml"] as const,
-    ])("given %s on %s, then the run is valid", { timeout: 1_200_000 }, async (experiment, bench) => {
-      const last = await inTurn(() => validRun(() => runToEnd(experiment, bench)));
-      expect(last).toMatchObject({ verdict: "valid", interrupted: false });
-      for (const { commandedUs, seenUs, ledAgainUs } of last.cuts) {
-        expect(seenUs).toBeGreaterThanOrEqual(commandedUs);
-        expect(ledAgainUs).not.toBeNull();
-      }
+    ])("given %s on %s, then the run is valid", async (experiment, bench) => {
+      await expectValidRun(() => watch([experiment, "--bench", bench, "--json"]));
     });
   });
 
@@ -268,18 +248,4 @@ function kill(pid: number): void {
   } catch {
     // It has already ended.
   }
-}
-
-async function runToEnd(experiment: string, bench: string): Promise<Document> {
-  const run = watch([experiment, "--bench", bench, "--json"]);
-  const document = await run.document();
-  // On a busy machine the switch may not answer in time, which ends the run before its cut.
-  const cuts = document.interrupted ? [] : document.cuts.filter((cut) => cut.fault === "cut");
-  for (const { fault, cables } of cuts) {
-    const boards = cables.filter((cable) => /^pi-\d$/.test(cable));
-    const lost = run.events(document).flatMap(({ board = "", happening }) => (happening?.up === false ? [board] : []));
-    expect(lost, fault).toEqual(expect.arrayContaining(boards));
-  }
-  await run.isGone();
-  return document;
 }

@@ -3,9 +3,9 @@
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { vi } from "vitest";
+import { expect, vi } from "vitest";
 import { builtCommand } from "../../base/command.fixture.ts";
-import type { JudgedRun } from "../stalls.fixture.ts";
+import { type JudgedRun, validRun } from "../stalls.fixture.ts";
 import { namespaceFolder, parseNamespace } from "./names.ts";
 
 const command = await builtCommand();
@@ -179,6 +179,26 @@ export class WatchedRun {
     const mark = `ADRIFT_NETNS=adrift-${this.pid}-`;
     return readdirSync("/proc").filter((pid) => /^\d+$/.test(pid) && readProc(pid, "environ").includes(mark));
   }
+}
+
+/** Awaits a run that must be valid. Each cut must take its boards' carrier, and be followed by a leader. */
+export async function expectValidRun(start: () => WatchedRun): Promise<void> {
+  const document = await validRun(() => awaitEnd(start()));
+  expect(document).toMatchObject({ verdict: "valid", interrupted: false });
+  for (const { commandedUs, seenUs, ledAgainUs } of document.cuts) {
+    expect(seenUs).toBeGreaterThanOrEqual(commandedUs);
+    expect(ledAgainUs).not.toBeNull();
+  }
+}
+
+async function awaitEnd(run: WatchedRun): Promise<Document> {
+  const document = await run.document();
+  const lost = run.events(document).flatMap(({ board = "", happening }) => (happening?.up === false ? [board] : []));
+  for (const { cables } of document.cuts.filter(({ fault }) => fault === "cut")) {
+    expect(lost).toEqual(expect.arrayContaining(cables.filter((cable) => /^pi-\d$/.test(cable))));
+  }
+  await run.isGone();
+  return document;
 }
 
 /** Runs a command and returns its output. */

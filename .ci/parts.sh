@@ -1,0 +1,50 @@
+# shellcheck shell=bash
+# The parts of `.ci/run` and `.ci/full`. They never overlap: on a small machine, they would make each other miss deadlines.
+source .ci/results.sh
+source .ci/install.sh
+export CI=true
+
+# A name that `run_part` does not list is a group of system tests in test/groups.ts.
+gate=(static quick demo gate-computing gate-waiting gate-alone)
+rest=(alone clusters waiting computing thorough newest-node every-experiment campaign)
+
+# Tests whose result can depend on the version of Node: those of rooms that use its processes, sockets and files, and the test
+# that each version runs a seed in the same way. Campaigns and labs run on the newest Node in the part `thorough`.
+node_dependent=(
+  device/{board,broker,mqtt} test/ sim/determinism
+  controller/{benches,cli,cluster,cutters,keys,panel,programs,runs,setup,speed,page/live,page/server}
+)
+
+run_parts() {
+  local part started
+  install_all
+  note "$(clock "$SECONDS") installation"
+  for part in "$@"; do
+    started=$SECONDS
+    run_part "$part"
+    note "$(clock $((SECONDS - started))) $part"
+  done
+  print_result
+}
+
+run_part() {
+  case $1 in
+    static)
+      check npm run schema:check
+      check npm run bundle:board
+      check npm run lint
+      check npm run types
+      ;;
+    quick) tests with_node "$oldest_node" npm test -- ;;
+    demo)
+      check npx adrift --help
+      check npm start
+      ;;
+    newest-node) tests with_node "$newest_node" npm test -- "${node_dependent[@]}" ;;
+    # Simulations give the same results on every version of Node, and the newest one is the fastest.
+    thorough) tests with_node "$newest_node" npm run test:system -- --project thorough ;;
+    campaign) check with_node "$newest_node" npx adrift fuzz --seeds 1000 --from "$ADRIFT_TEST_SEED" --no-strength ;;
+    every-experiment) tests env ADRIFT_HANDS=all ADRIFT_RACK=all npm run test:system -- benches/netns/{hands,rack} ;;
+    *) tests npm run test:system -- --project "$1" ;;
+  esac
+}

@@ -1,0 +1,52 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { relative } from "node:path";
+import { describe, expect, test } from "vitest";
+import { groups } from "./groups.ts";
+import { lacks } from "./parts.fixture.ts";
+
+const output = (program: string, ...args: string[]) => execFileSync(program, args, { encoding: "utf8" }).trim();
+
+/** Runs shell code that has the functions and lists of both scripts. */
+const withParts = (code: string) =>
+  spawnSync("bash", ["-c", `set -uo pipefail; source .ci/parts.sh; ${code}`], { encoding: "utf8" });
+
+/** The files that Vitest finds with these options. */
+function filesOf(...options: string[]): string[] {
+  const listed = JSON.parse(output("npx", "vitest", "list", "--filesOnly", ...options, "--json"));
+  return listed.map(({ file }) => relative(".", file));
+}
+
+describe.skipIf(lacks("bash", "git", "jq"))("the scripts in .ci", () => {
+  test("every test file is in the gate or in the rest, and no system test runs in two groups", () => {
+    const parts = output(".ci/full", "--list").split("\n");
+    const projects = groups.filter(({ name }) => parts.includes(name)).map(({ name }) => `--project=${name}`);
+    const slow = filesOf("--config=vitest.system.config.ts", ...projects);
+    const run = new Set([...filesOf(), ...slow]);
+    const written = output("git", "ls-files", "--cached", "--others", "--exclude-standard", "*.test.*", "*.spec.*");
+    expect(written.split("\n").filter((path) => existsSync(path) && !run.has(path))).toEqual([]);
+    expect(slow.filter((path, at) => slow.indexOf(path) !== at)).toEqual([]);
+  });
+
+  test("the gate has the quick tests and all its groups, and no file has left them by a change of its name", () => {
+    const own = groups.filter(({ name }) => name.startsWith("gate-"));
+    const parts = withParts(`echo -n "\${gate[*]}"`).stdout.split(" ");
+    expect(parts).toEqual(expect.arrayContaining(["static", "quick", ...own.map(({ name }) => name)]));
+    expect(own.flatMap(({ files }) => files).filter((path) => !existsSync(path))).toEqual([]);
+  });
+
+  test.each([
+    ["check true", 0, "1 passed, 0 failed"],
+    ["check false; check true", 1, "FAILED: false\n1 passed, 1 failed"],
+    ["tests false", 1, "FAILED: false\n0 passed, 1 failed"],
+    ["prepare false; check true", 1, "0 passed, 1 failed"],
+    ["tests sh -c 'echo REPEATED: a stall'", 0, "summary\nREPEATED: a stall\n0 passed, 0 failed"],
+  ])("given `%s`, then the status is %i, and the summary says why", (code, status, end) => {
+    expect(withParts(`${code}; print_result`)).toMatchObject({ status, stdout: expect.stringMatching(`${end}\n$`) });
+  });
+
+  test("given an unknown part, then nothing runs, and the error lists the parts", () => {
+    const refused = { status: 64, stdout: "", stderr: expect.stringMatching(/no part "quik".* quick /) };
+    expect(spawnSync(".ci/full", ["quik"], { encoding: "utf8" })).toMatchObject(refused);
+  });
+});

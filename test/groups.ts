@@ -1,0 +1,117 @@
+/**
+ * The groups of system tests. They run one after another, and each runs only as many files at once as two cores can serve.
+ * `.ci/run` runs the groups named `gate-*`, and `.ci/full` all of them.
+ */
+
+import { readdirSync, readFileSync } from "node:fs";
+
+/** Test files that need the same conditions. */
+export type Group = {
+  readonly name: string;
+  /** Paths or patterns. A file belongs to the first group that names it. */
+  readonly files: readonly string[];
+  readonly filesAtOnce: number;
+  /** Whether its tests only compute. They then try all their cases, and share the modules that a worker has loaded. */
+  readonly isThorough?: true;
+};
+
+const folders = ["device", "hardware", "sim", "controller", "test"];
+
+/** At least one test on real processes for every promise of safety, every service and every way to install. */
+const gate: readonly Group[] = [
+  {
+    // Each of these keeps the processors busy, and has no promise of time.
+    name: "gate-computing",
+    filesAtOnce: 2,
+    files: system("controller/fuzz/campaign", "controller/fuzz/determinism", "test/package", "test/groups"),
+  },
+  {
+    // Their processes mostly wait.
+    name: "gate-waiting",
+    filesAtOnce: 3,
+    files: system(
+      "device/board/disk/kill",
+      "device/board/disk/mounted",
+      "controller/cutters/leases/cutters",
+      "controller/cli/local/up",
+      "controller/setup/cards/flash",
+      "test/kafka/encrypted",
+      "test/redis/encrypted",
+      "test/zookeeper/encrypted",
+      "test/page/start",
+    ),
+  },
+  {
+    // Their boards must keep promises of time.
+    name: "gate-alone",
+    filesAtOnce: 1,
+    files: system(
+      "controller/benches/local/promises",
+      "controller/benches/netns/cut-leader",
+      "test/kafka/safety/disks",
+      "test/kafka/safety/faults",
+      "test/redis/faults",
+      "test/zookeeper/faults",
+      "test/pull",
+      "test/upgrades/rolling",
+    ),
+  },
+];
+
+const rest: readonly Group[] = [
+  {
+    // They occupy both cores, look at all benches of this machine, or have no verdict if the machine stalls.
+    name: "alone",
+    filesAtOnce: 1,
+    files: system(
+      "controller/benches/local/{experiments,one-client}",
+      "controller/benches/netns/netns",
+      "controller/programs/boards/*",
+      "test/kafka/safety/limits",
+      "test/zookeeper/namespaces",
+      "test/real-servers",
+    ),
+  },
+  {
+    // Each has one cluster whose boards must keep promises of time. Two of them leave a core idle.
+    name: "clusters",
+    filesAtOnce: 2,
+    files: system(
+      "controller/benches/rack/*",
+      "controller/benches/netns/{hands,rack}",
+      "controller/setup/deploy/*",
+      "test/rack/first-day",
+      "test/page/live",
+      "test/upgrades/rolling-earlier",
+      "test/{documents-live,lab-on-real-bench}",
+    ),
+  },
+  {
+    name: "thorough",
+    filesAtOnce: 2,
+    isThorough: true,
+    files: [...system("controller/fuzz/*", "controller/cli/{damage,fuzz,campaign/campaign}"), ...thoroughQuickTests()],
+  },
+  {
+    // Their processes need much processor time.
+    name: "computing",
+    filesAtOnce: 2,
+    files: system("test/documents", "controller/{cli,setup}/cards/{flash,write-card}"),
+  },
+  // All other files, and so each new one.
+  { name: "waiting", filesAtOnce: 3, files: system(`{${folders.join(",")}}/**/*`) },
+];
+
+/** All groups, in the order in which they run. */
+export const groups: readonly Group[] = [...gate, ...rest];
+
+function system(...paths: readonly string[]): readonly string[] {
+  return paths.map((path) => `${path}.system.test.ts`);
+}
+
+/** The quick tests that can try more cases. */
+function thoroughQuickTests(): readonly string[] {
+  return folders
+    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }).map((path) => `${folder}/${path}`))
+    .filter((path) => path.endsWith(".test.ts") && readFileSync(path, "utf8").includes('inject("isThorough")'));
+}
