@@ -8,8 +8,9 @@ export function copyOf(value: unknown, name: string): Json {
   if (value === null || value === undefined) return null;
   if (typeof value === "number") return Number.isFinite(value) ? value : null;
   if (Array.isArray(value)) return value.map((each) => copyOf(each, name));
-  const kind = Object.prototype.toString.call(value).slice("[object ".length, -1);
-  if (typeof value === "object" && kind === "Object") return copyOfFields(value);
+  const tag = Object.prototype.toString.call(value);
+  if (typeof value === "object" && tag === "[object Object]") return copyOfFields(value);
+  const kind = tag.slice("[object ".length, -1);
   const advice = kind === "Set" || kind === "Map" ? ` Write [...${name}].` : "";
   throw new TypeError(`"${name}" is a ${kind}, which JSON cannot contain.${advice}`);
 }
@@ -17,6 +18,9 @@ export function copyOf(value: unknown, name: string): Json {
 /** Copies the fields of an object, except those that are `undefined`. */
 export function copyOfFields(value: object): { [field: string]: Json } {
   const copy: { [field: string]: Json } = {};
-  for (const [field, each] of Object.entries(value)) if (each !== undefined) copy[field] = copyOf(each, field);
+  for (const field of Object.keys(value)) {
+    const each: unknown = Reflect.get(value, field);
+    if (each !== undefined) copy[field] = copyOf(each, field);
+  }
   return copy;
 }

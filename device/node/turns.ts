@@ -147,7 +147,10 @@ export function startProgram(program: Program, { id, ids, saved, seed }: NodeSta
       }
       runTimers();
       if (message !== null) handle(message, handlers);
-      return { ...effects, wakeMs: nextTimer()?.endMs ?? null };
+      const { messages, save } = effects;
+      const wakeMs = nextTimer()?.endMs ?? null;
+      // A spread is much slower, and a lab's check runs this for each message.
+      return save === undefined ? { messages, wakeMs } : { messages, save, wakeMs };
     },
   };
 }
