@@ -1,6 +1,6 @@
 /** Tests every lab with right answers and with common mistakes, as mutants test Raft. The quick tests try only the model answer. */
 
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, test } from "vitest";
 import { bundleOfLab } from "./bundle.ts";
@@ -17,10 +17,12 @@ import type { Bundle, Mistake } from "./learner.ts";
 const isThorough = inject("isThorough");
 
 /** The larger random cases that each right answer must pass, and the CPU time in which each mistake must be caught. */
-const usualLimits = { seeds: isThorough ? 100 : 1, cpuSeconds: 4 };
-const limitsOfStages = { seeds: isThorough ? 10 : 0, cpuSeconds: 15 };
+const usualLimits = { seeds: isThorough ? 100 : 1, cpuSeconds: 2 };
+const limitsOfStages = { seeds: isThorough ? 10 : 0, cpuSeconds: 5 };
 /** A long case runs only after all small ones. */
 const cpuSecondsOfLongCase = 8;
+/** The stage `hostile` runs hundreds of schedules, and only after all other stages. */
+const cpuSecondsOfHostile = 15;
 
 /** These checks try thousands of lies, or hundreds of schedules, which takes seconds. */
 const isQuick = (check: CheckName): boolean => check !== "agreement" && check !== "raft-hostile";
@@ -75,16 +77,17 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
     "given the mistake $name, then its hint is shown",
     async ({ name, source, check, hint, needsLargerCase }) => {
       const code = await bundled(lab, `wrong/${name}`);
-      const began = process.cpuUsage();
+      const began = cpuSecondsOfThread();
       const failure: LabFailure | null =
         (needsLargerCase ? null : gradeOf(checks, code).failure) ??
         withoutMistake(request(allChecks, code, checks, 1, (seeds) => seeds < 1_000)).failure;
-      const { user, system } = process.cpuUsage(began);
+      const cpuSeconds = cpuSecondsOfThread() - began;
       expect(failure?.check).toBe(check);
       expect(failure && hintsFor(lab, failure, source)[0]?.name, failure?.problem).toBe(hint);
       if (lab.anyLanguage !== undefined) expect(failure?.rule).toBeDefined();
       const isLong = failure?.found === "in a long case";
-      expect((user + system) / 1_000_000).toBeLessThan(isLong ? cpuSecondsOfLongCase : limits.cpuSeconds);
+      const cpuSecondsMax = check === "raft-hostile" ? cpuSecondsOfHostile : limits.cpuSeconds;
+      expect(cpuSeconds).toBeLessThan(isLong ? cpuSecondsOfLongCase : cpuSecondsMax);
     },
   );
 });
@@ -100,6 +103,14 @@ test.each(isThorough ? labsWithCode : labsWithCode.slice(0, 1))(
     expect(failure?.prints).toContain("called");
   },
 );
+
+/** The CPU time of this thread on Linux. Elsewhere that of the process, which includes V8's background threads. */
+function cpuSecondsOfThread(): number {
+  const path = "/proc/thread-self/schedstat";
+  if (existsSync(path)) return Number.parseInt(readFileSync(path, "utf8"), 10) / 1_000_000_000;
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000_000;
+}
 
 /** Right answers that differ from the model answer. Each lab with code must have one. */
 function otherAnswersIn({ path, file }: Lab): readonly string[] {
