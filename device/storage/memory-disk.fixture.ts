@@ -1,5 +1,6 @@
 /** A disk in memory for tests. Writes are durable immediately; operations complete when the test calls `step`. */
 
+import { joinBytes } from "../bytes.ts";
 import type { DiskError, Done, SegmentDisk } from "./disk.ts";
 
 /** A disk in memory for one test. */
@@ -48,7 +49,7 @@ export class MemoryDisk implements SegmentDisk {
 
   append(file: string, bytes: Uint8Array): void {
     this.journal.push(`append ${file}`);
-    this.files.set(file, Uint8Array.from([...(this.files.get(file) ?? []), ...bytes]));
+    this.files.set(file, joinBytes([this.files.get(file) ?? new Uint8Array(0), bytes]));
   }
 
   flush(file: string, done: Done<null>): void {
