@@ -128,6 +128,9 @@ test("a token may travel forever", async () => {
 });
 
 test("a run whose virtual time hardly passes is given up, without blame", async () => {
+  // Without its ticks, the watch does not slow the trial's clock on a busy machine.
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
   let nowMs = 0;
   const clock = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
   onTestFinished(() => clock.mockRestore());
