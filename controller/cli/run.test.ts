@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, inject, it } from "vitest";
 import { createTestShell } from "../base/shell.fixture.ts";
 
 const shell = createTestShell();
@@ -251,14 +251,17 @@ describe("adrift replay", () => {
 });
 
 describe("adrift run --mutant", () => {
-  it("given no experiment, then it runs the one that shows the damage, and the run can be repeated", async () => {
-    const { status, out } = await adrift(["run", "--mutant", "answers-before-commit"]);
-    expect(status).toBe(1);
-    expect(out).toMatch(/^slow-leader on two-switches, seed \d+\n/);
-    expect(out).toContain("mutant answers-before-commit");
-    expect(out).toContain("← wrong");
-    expect((await adrift(["replay", "latest"])).out).toMatch(/^THE SAME/);
-  });
+  it.runIf(inject("isThorough"))(
+    "given no experiment, then it runs the one that shows the damage, and the run can be repeated",
+    async () => {
+      const { status, out } = await adrift(["run", "--mutant", "answers-before-commit"]);
+      expect(status).toBe(1);
+      expect(out).toMatch(/^slow-leader on two-switches, seed \d+\n/);
+      expect(out).toContain("mutant answers-before-commit");
+      expect(out).toContain("← wrong");
+      expect((await adrift(["replay", "latest"])).out).toMatch(/^THE SAME/);
+    },
+  );
 
   it.each([
     ["an unknown mutant", ["trunk-split", "--mutant", "votes-twice-in-term"], 'Did you mean "votes-twice-in-a-term"?'],
@@ -295,7 +298,7 @@ describe("adrift demo", () => {
     expect(out.split("\n").filter((line) => line.length > 80)).toEqual([]);
   });
 
-  it("given another seed, then it prints another run", async () => {
+  it.runIf(inject("isThorough"))("given another seed, then it prints another run", async () => {
     const outputFor = async (seed: string) =>
       (await adrift(["demo", "--seed", seed])).out.replace(/^Stored in .*$/m, "");
     expect(await outputFor("5")).not.toBe(await outputFor("6"));

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, inject, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { readyBench } from "../../base/ready.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
@@ -84,7 +84,7 @@ test("given an act in the past, then the future that was seen remains as a branc
   expect([...player.acts.cutCables.value]).toEqual([]);
 });
 
-test("given a running tab, then the film is extended before its end is reached", () => {
+test.runIf(inject("isThorough"))("given a running tab, then the film is extended before its end is reached", () => {
   const { player, deliver } = startPlayer();
   player.isPlaying.value = true;
   player.speed.value = 10_000_000;

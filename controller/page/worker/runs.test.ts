@@ -80,31 +80,34 @@ test("given acts late in a long run, then each branch continues the film, as if 
   }
 });
 
-test("given a run that played fast, when the user acts, then little is simulated again", () => {
-  const waiting: (() => void)[] = [];
-  let parts = 0;
-  const runs = new Runs(
-    ({ type }) => {
-      if (type === "part") parts += 1;
-    },
-    (callback) => waiting.push(callback),
-    wholeParts,
-  );
-  /** Sends a message, and returns how often the worker continued until it had the next part. */
-  const stepsUntilPart = (message: ToWorker): number => {
-    const before = parts;
-    let steps = 0;
-    runs.receive(message);
-    for (; parts === before; steps += 1) (waiting.shift() ?? expect.unreachable())();
-    return steps;
-  };
-  stepsUntilPart({ type: "run", id: 1, run, sinceUs: 0, untilUs: 10_000_000 });
-  stepsUntilPart({ type: "extend", id: 1, untilUs: 220_000_000 });
-  // When a run plays fast, the worker is two minutes ahead of what the user sees.
-  const acts: readonly Act[] = [{ atUs: 100_000_000, name: "cut", target: "pi-1" }];
-  const branch = { run: { ...run, acts }, sinceUs: 100_000_000, untilUs: 101_000_000 };
-  expect(stepsUntilPart({ type: "run", id: 2, ...branch })).toBeLessThan(4);
-});
+test.runIf(inject("isThorough"))(
+  "given a run that played fast, when the user acts, then little is simulated again",
+  () => {
+    const waiting: (() => void)[] = [];
+    let parts = 0;
+    const runs = new Runs(
+      ({ type }) => {
+        if (type === "part") parts += 1;
+      },
+      (callback) => waiting.push(callback),
+      wholeParts,
+    );
+    /** Sends a message, and returns how often the worker continued until it had the next part. */
+    const stepsUntilPart = (message: ToWorker): number => {
+      const before = parts;
+      let steps = 0;
+      runs.receive(message);
+      for (; parts === before; steps += 1) (waiting.shift() ?? expect.unreachable())();
+      return steps;
+    };
+    stepsUntilPart({ type: "run", id: 1, run, sinceUs: 0, untilUs: 10_000_000 });
+    stepsUntilPart({ type: "extend", id: 1, untilUs: 220_000_000 });
+    // When a run plays fast, the worker is two minutes ahead of what the user sees.
+    const acts: readonly Act[] = [{ atUs: 100_000_000, name: "cut", target: "pi-1" }];
+    const branch = { run: { ...run, acts }, sinceUs: 100_000_000, untilUs: 101_000_000 };
+    expect(stepsUntilPart({ type: "run", id: 2, ...branch })).toBeLessThan(4);
+  },
+);
 
 test("given a run that is forgotten at once, then it is not simulated", () => {
   const replies: FromWorker[] = [];

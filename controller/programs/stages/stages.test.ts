@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, inject, test } from "vitest";
 import type { Body, Handlers, Node, Program } from "../../../device/node/index.ts";
 import { createRandom } from "../../../device/random.ts";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
@@ -54,7 +54,10 @@ describe.each(styles)("a correct Raft with %j", (style) => {
 
   test.each(stageNames)("passes the stage %s, and random schedules", (stage) => {
     const drawn = [1, 4].map((nodeCount) => drawnCase(stage, nodeCount, nodeCount));
-    for (const each of [...casesOfStage(stage, { isBrief: true }), ...drawn]) {
+    const cases = [...casesOfStage(stage, { isBrief: true }), ...drawn];
+    // In the quick test, the styles share the cases.
+    const isOwn = (at: number): boolean => styles[at % styles.length] === style;
+    for (const each of cases.filter((_, at) => inject("isThorough") || isOwn(at))) {
       expect(tryCase(program, each)?.problem, JSON.stringify(each)).toBeUndefined();
     }
   });

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { luaThreads, nextMessage } from "../../../test/lua-threads.fixture.ts";
 import type { Thread } from "../../gateway/gateway.ts";
 import { double, error, map, members, nullArray, ok, type Reply, verbatim } from "../../gateway/redis/resp/reply.ts";
@@ -155,13 +155,15 @@ describe("given the sandbox", () => {
 
 describe("given the limits", () => {
   const shared = "local t = {('x'):rep(1000)} for i = 1, 40 do t = {t, t} end";
-  test.each([
+  test.each<[string, string]>([
     ["local t = {} pcall(function() for i = 1, 1e9 do t[i] = i end end)", "more than 64 MB of memory"],
     ["coroutine.resume(coroutine.create(function() local s = 'x' while true do s = s .. s end end))", "64 MB"],
     [`${shared} pcall(cjson.encode, t)`, "64 MB"],
     ["local s = ('x'):rep(2^10):rep(2^13) pcall(redis.pcall, 'a', s, s)", "more than 16 MB of arguments"],
     [`${shared} return t`, "reply is larger than 24 MB"],
-    ["local t = {} t[1] = t t[2] = t return t", "reply is larger than 24 MB"],
+    ...(inject("isThorough")
+      ? [["local t = {} t[1] = t t[2] = t return t", "reply is larger than 24 MB"] satisfies [string, string]]
+      : []),
     ["pcall(string.find, ('a'):rep(1e6), ('a?'):rep(1e6))", "overflowed the C stack"],
   ])("when a script is %s, then it fails, and the next one works", async (body, reason) => {
     expect(await run(body)).toEqual({ kind: "failed", reason: expect.stringContaining(reason) });

@@ -110,11 +110,14 @@ describe("the sentences state what was observed", () => {
     expect(explainedAnswers("takes-half-for-a-majority")).toMatch(/2 of 5 boards\. That is not a majority/);
   });
 
-  test("given a joint configuration of which one half is ignored, then the story only lists both", () => {
-    expect(storyOf("counts-only-the-new-half-in-joint-consensus")).toContain("jointly with the old voters");
-  });
+  test.runIf(inject("isThorough"))(
+    "given a joint configuration of which one half is ignored, then the story only lists both",
+    () => {
+      expect(storyOf("counts-only-the-new-half-in-joint-consensus")).toContain("jointly with the old voters");
+    },
+  );
 
-  test("given a second vote in a term, then its explanation names the first", () => {
+  test.runIf(inject("isThorough"))("given a second vote in a term, then its explanation names the first", () => {
     const branch = open("votes-twice-in-a-term");
     const votes = messagesOf(branch.film).filter(({ kind, isGranted }) => kind === "vote" && isGranted);
     const texts = votes.map((vote) => explain(branch, sending(vote)).text);

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, inject, it } from "vitest";
 import { TestCluster } from "../../../../device/gateway/kafka/cluster.fixture.ts";
 import { createRandom } from "../../../../device/random.ts";
 import type { HistoryEvent } from "../../../cluster/history.ts";
@@ -193,15 +193,18 @@ describe("the clients of the event log", () => {
     expect(run.lost).toEqual([]);
   });
 
-  it.each([1, 2])("are served with any versions, restarts and deletions (seed %i)", (seed) => {
-    const variety = { staticMembers: true, restartEveryMs: 3_000, deletesRecords: true, keys: 3 };
-    const run = new Run({ partitions: 2, consumers: 3, commitEveryMs: 100, variety }, seed);
-    run.pass(6_000);
-    run.finish();
-    const consumed = new Set(run.read("consumer"));
-    expect(run.lost.length).toBeGreaterThan(0);
-    expect(run.lost.filter((value) => !consumed.has(value))).toEqual([]);
-  });
+  it.each(inject("isThorough") ? [1, 2] : [1])(
+    "are served with any versions, restarts and deletions (seed %i)",
+    (seed) => {
+      const variety = { staticMembers: true, restartEveryMs: 3_000, deletesRecords: true, keys: 3 };
+      const run = new Run({ partitions: 2, consumers: 3, commitEveryMs: 100, variety }, seed);
+      run.pass(6_000);
+      run.finish();
+      const consumed = new Set(run.read("consumer"));
+      expect(run.lost.length).toBeGreaterThan(0);
+      expect(run.lost.filter((value) => !consumed.has(value))).toEqual([]);
+    },
+  );
 
   it("remove the topic and the group from boards that outlive the run", () => {
     const run = new Run({});
