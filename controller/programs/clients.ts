@@ -16,12 +16,19 @@ export type Question = {
   readonly timeoutUs: number;
 };
 
-type ClientWorld = Pick<NodeWorld, "queue" | "nowUs" | "attach">;
+type ClientWorld = Pick<NodeWorld, "queue" | "nowUs" | "attach"> & {
+  /** A clock that keeps running during a stall of the machine. The queue catches up with it afterwards. */
+  readonly realUs?: () => number;
+};
+
+/** On such a clock a timeout passes in steps, so that a stall takes only one of them. */
+const timeoutSteps = 10;
 
 type OpenCall = Question & {
   readonly id: number;
   readonly invokedAtUs: number;
-  readonly timeout: Ticket;
+  /** The end of the timeout's current step. */
+  timeout: Ticket;
   readonly isFinal: boolean;
   /** An answer that arrived without "in_reply_to". It explains the timeout, if no other answer follows. */
   unaddressed?: Message;
@@ -52,14 +59,15 @@ export class Clients {
   /** Sends a request. `then` receives the call with its answer, or after the timeout without one. */
   ask(question: Question, isFinal: boolean, then: (call: Call) => void): void {
     const { client, node, body, timeoutUs } = question;
-    const { queue } = this.#world;
+    const { queue, realUs } = this.#world;
     const id = (this.#lastIds.get(client) ?? 0) + 1;
     if (id === 1) this.#world.attach(client, (message) => this.#receive(message), node);
     this.#lastIds.set(client, id);
     // Only the bench sends a new request while one is still open, and only after it has killed the node.
     queue.cancel(this.#open.get(client)?.timeout ?? noTicket);
     const invokedAtUs = queue.nowUs;
-    const timeout = queue.at(invokedAtUs + timeoutUs, () => this.#giveUp(client));
+    const steps = realUs === undefined ? 1 : timeoutSteps;
+    const timeout = this.#wait(client, timeoutUs / steps, steps);
     this.#open.set(client, { ...question, id, invokedAtUs, timeout, isFinal, then });
     this.#send({ src: client, dest: node, body: { ...body, msg_id: id } });
   }
@@ -87,6 +95,15 @@ export class Clients {
     }
     const isLate = typeof answered === "number" && answered >= 1 && answered < open.id;
     if (!isLate && body.type === `${type}_ok`) open.unaddressed = message;
+  }
+
+  #wait(client: string, stepUs: number, steps: number): Ticket {
+    const { queue, realUs } = this.#world;
+    return queue.at((realUs?.() ?? queue.nowUs) + Math.ceil(stepUs), () => {
+      const open = this.#open.get(client);
+      if (open !== undefined && steps > 1) open.timeout = this.#wait(client, stepUs, steps - 1);
+      else this.#giveUp(client);
+    });
   }
 
   /** @throws {NodeFailure} if the node did answer, but with a wrong "in_reply_to" */

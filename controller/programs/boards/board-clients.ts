@@ -22,6 +22,7 @@ export type BoardClientParts = {
   readonly recording: Recording;
   /** Whether cuts also separate nodes from the controller. */
   readonly isRemote: boolean;
+  nowUs(): number;
   /** Since when all nodes have been connected. */
   quietSinceUs(): number;
 };
@@ -53,6 +54,7 @@ export class BoardClients {
       get nowUs() {
         return queue.nowUs;
       },
+      realUs: parts.nowUs,
       attach: (name: string, receive: (message: Message) => void) => void this.#receivers.set(name, receive),
     };
     this.#settings = settings;

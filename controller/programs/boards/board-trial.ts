@@ -121,7 +121,13 @@ class BoardTrial {
     const recording = new Recording(this.#names, settings.onMessage);
     this.#nodes = nodes;
     this.#recording = recording;
-    this.#clients = new BoardClients(settings, { nodes, recording, isRemote, quietSinceUs: () => this.#disturbedUs });
+    this.#clients = new BoardClients(settings, {
+      nodes,
+      recording,
+      isRemote,
+      nowUs,
+      quietSinceUs: () => this.#disturbedUs,
+    });
     this.#faults = new BoardFaults({
       ...this.#waiting,
       bench,
