@@ -38,8 +38,7 @@ for _ in range(2):
     assigned.acquire()
 stdin = threading.Thread(target=sys.stdin.read)
 stdin.start()
-# Before 2.3.0, librdkafka can end with "out of order sequence number" if it loses a connection with several requests on it.
-producer = Producer({**common, "enable.idempotence": True, "max.in.flight": 1, "request.timeout.ms": 2000})
+producer = Producer({**common, "enable.idempotence": True, "max.in.flight": 5, "request.timeout.ms": 2000})
 count = 0
 while stdin.is_alive():
     producer.produce(topic, str(count), partition=count % 3, on_delivery=delivered)

@@ -7,14 +7,20 @@ import { Boards } from "./boards.fixture.ts";
 
 const partitions = [0, 1, 2];
 
-test.skipIf(lacks("/usr/lib/python3/dist-packages/confluent_kafka"))(
+/**
+ * An environment of conda or venv with confluent-kafka 2.3 or later. Debian's is older, and can end with "out of order
+ * sequence number" if it loses a connection with several requests in flight.
+ */
+const python = fileURLToPath(new URL("../../../node_modules/.cache/confluent-kafka/bin/python3", import.meta.url));
+
+test.skipIf(lacks(python))(
   "under cuts and kills, a group reads every record of an idempotent producer once and in order",
   async () => {
     const boards = await Boards.start(null, true);
     const { cabling, machines } = boards.local;
     await boards.create("t", {}, partitions.length);
     const program = fileURLToPath(new URL("clients.py", import.meta.url));
-    const clients = spawn("/usr/bin/python3", [program, boards.servers, "t"], { stdio: ["pipe", "pipe", "inherit"] });
+    const clients = spawn(python, [program, boards.servers, "t"], { stdio: ["pipe", "pipe", "inherit"] });
     onTestFinished(() => void clients.kill("SIGKILL"));
     /** By kind and partition: the offsets with their values. */
     const seen = new Map<string, string[]>();
