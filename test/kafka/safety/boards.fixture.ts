@@ -63,10 +63,18 @@ export class Boards {
     return this.addresses.map(({ host, port }) => `${host}:${port}`).join();
   }
 
-  /** Creates a topic with three replicas, and returns the leader of its first partition. */
-  async create(name: string, settings: Readonly<Record<string, string>> = {}, partitionCount = 1) {
+  /**
+   * Creates a topic with three replicas, and returns the leader of its first partition.
+   *
+   * @param replicas the ids of their boards, the leader's first
+   */
+  async create(name: string, settings: Readonly<Record<string, string>> = {}, partitionCount = 1, replicas?: number[]) {
     const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }));
-    const topics = [{ name, partitionCount, replicationFactor: 3, configs }];
+    const assignments = replicas && Array.from({ length: partitionCount }, (_, partition) => ({ partition, replicas }));
+    const layout = assignments
+      ? { partitionCount: -1, replicationFactor: -1, assignments }
+      : { partitionCount, replicationFactor: 3 };
+    const topics = [{ name, ...layout, configs }];
     await vi.waitFor(async () => {
       await Promise.any(this.addresses.map((address) => ask(address, "createTopics", { topics, timeoutMs: 9_000 })));
       expect((await this.describe(name)).partitions).toHaveLength(partitionCount);
@@ -83,7 +91,12 @@ export class Boards {
         this.addresses.find(({ port }) => port === brokers.find(({ nodeId }) => nodeId === id)?.port);
       const [controller, [topic]] = [addressOf(controllerId), topics];
       if (controller === undefined || topic === undefined) throw new Error(`${address.board} is not current.`);
-      return { ...topic, controller, leaders: topic.partitions.map(({ leaderId }) => addressOf(leaderId)) };
+      return {
+        ...topic,
+        controller,
+        controllerId,
+        leaders: topic.partitions.map(({ leaderId }) => addressOf(leaderId)),
+      };
     });
     return await Promise.any(described);
   }

@@ -45,10 +45,10 @@ test.skipIf(lacks("kcat"))("after all boards are killed, no harm to a leader's f
     const id = Number.parseInt((await boards.describe(name)).topicId.slice(16), 16);
     return { name, folder: folderOf(leader.board), log: `.${id}-0.` };
   });
+  const readAll = () => Promise.all(names.map(async (name) => [name, await boards.read(name)] as const));
   const expectAllRecords = async (): Promise<void> => {
     for (const name of names) await boards.inSync(name);
-    const read = await Promise.all(names.map(async (name) => [name, await boards.read(name)]));
-    expect(read).toEqual(names.map((name) => [name, values]));
+    expect(await readAll()).toEqual(names.map((name) => [name, values]));
   };
   const logs = await Promise.all(prepared);
   await boards.each("kill");
@@ -58,6 +58,8 @@ test.skipIf(lacks("kcat"))("after all boards are killed, no harm to a leader's f
     harms[name]?.({ first, index, middle, last });
   }
   await boards.each("start");
+  // During the repair a leader may serve up to an older high watermark, but no gap and no damaged record.
+  for (const [name, read] of await readAll()) expect(read, name).toEqual(values.slice(0, read.length));
   await expectAllRecords();
 
   // Board by board, the disk is emptied, so in the end every record has been copied back.

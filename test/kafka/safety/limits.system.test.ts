@@ -2,8 +2,10 @@
 
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { isDeepStrictEqual } from "node:util";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
+import { expectInTime } from "../../../controller/benches/stalls.fixture.ts";
 import { pidsOf } from "../../../controller/speed/adrift-cluster.ts";
 import { MemoryWatch } from "../../../controller/speed/memory.ts";
 import type { BoardAddress } from "../../../device/gateway/gateway.ts";
@@ -14,6 +16,9 @@ import { type Compression, writeBatch } from "../../../device/partitions/batch/i
 import { lacks } from "../../parts.fixture.ts";
 import { linesOf } from "../../zookeeper/programs.fixture.ts";
 import { ask, Boards, patience, store } from "./boards.fixture.ts";
+
+const electionTimeoutMs = 1_000;
+const compacted = { "cleanup.policy": "compact", "segment.bytes": "1", "min.cleanable.dirty.ratio": "0" };
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(" ", ""), "hex");
 const repeated = (text: string, count: number): Buffer => hex(text.repeat(count));
@@ -50,11 +55,7 @@ async function sendNonsense(leader: BoardAddress): Promise<void> {
 
 /** A board refuses batches that expand too far. It finds a large one by time, and compacts it. */
 async function sendBombs(boards: Boards): Promise<void> {
-  const leader = await boards.create("bombs", {
-    "cleanup.policy": "compact",
-    "segment.bytes": "1",
-    "min.cleanable.dirty.ratio": "0",
-  });
+  let leader = await boards.inSync("bombs");
   const batchAt = (timestamp: number, bytes = 1) =>
     writeBatch([{ timestamp, key: Uint8Array.of(1), value: new Uint8Array(bytes) }]);
   const refused = [...bombs, ...bombs, ...bombs].map(async ([compression, records]) => {
@@ -63,6 +64,8 @@ async function sendBombs(boards: Boards): Promise<void> {
   });
   for (const error of await Promise.all(refused))
     expect([errors.messageTooLarge, errors.invalidRecord]).toContain(error);
+  // A board that lost its roles meanwhile is reported at the end of the test.
+  leader = await boards.inSync("bombs");
   const large = batchAt(1, 4_000_000);
   await store(leader, "bombs", compressed(large, "gzip", gzipSync(large.subarray(batchHeaderBytes))));
   const found = Array.from({ length: 20 }, async () => {
@@ -78,10 +81,14 @@ async function sendBombs(boards: Boards): Promise<void> {
   await expect.poll(sizeOfLarge, patience).toBeLessThan(100);
 }
 
-test.skipIf(lacks("kcat"))("no client costs a board its memory, its roles or its other clients", async () => {
-  const boards = await Boards.start();
+/** Asserts that the boards keep their processes, memory and records. Returns a sentence if a role has changed. */
+async function sendAll(boards: Boards): Promise<string | null> {
   const leader = await boards.create("t");
-  const before = { pids: pidsOf(boards.local), topic: await boards.describe("t") };
+  const { controllerId, partitions } = await boards.describe("t");
+  // Bombs cause a board's longest turns, which can cost an election only at Raft's leader.
+  await boards.create("bombs", compacted, 1, [...new Set([controllerId, ...(partitions[0]?.isr ?? [])])]);
+  const roles = (): Promise<unknown> => Promise.all(["t", "bombs"].map((name) => boards.describe(name)));
+  const before = { pids: pidsOf(boards.local), roles: await roles() };
   const memory = new MemoryWatch(() => before.pids);
   onTestFinished(() => void memory.stop());
 
@@ -93,9 +100,20 @@ test.skipIf(lacks("kcat"))("no client costs a board its memory, its roles or its
   const fetches = Buffer.concat(Array(50).fill(encodeRequest(header, fetchOf("t"))));
   const unfinished = Buffer.concat([hex("007fffff"), Buffer.alloc(4_000_000)]);
   for (let count = 0; count < 40; count += 1) for (const bytes of [fetches, unfinished]) send(leader, bytes);
-  await store(leader, "t", batchOf(["last"], undefined, Date.now()));
+  await store(await boards.inSync("t"), "t", batchOf(["last"], undefined, Date.now()));
   expect(await boards.read("t", "%S\n")).toEqual([...lines.map(() => "10000"), "4"]);
 
-  expect({ pids: pidsOf(boards.local), topic: await boards.describe("t") }).toEqual(before);
+  expect(pidsOf(boards.local)).toEqual(before.pids);
   expect(memory.stop() ?? 0).toBeLessThan(350_000_000);
+  const after = await roles();
+  return isDeepStrictEqual(after, before.roles)
+    ? null
+    : `The roles changed from ${JSON.stringify(before.roles)} to ${JSON.stringify(after)}.`;
+}
+
+test.skipIf(lacks("kcat"))("no client costs a board its memory, its roles or its other clients", async () => {
+  await expectInTime(electionTimeoutMs, async () => {
+    const boards = await Boards.start();
+    return await sendAll(boards).finally(() => boards.each("kill"));
+  });
 });
