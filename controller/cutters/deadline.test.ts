@@ -26,6 +26,17 @@ test("given a driver that never ends, then the call fails nevertheless", async (
   await failure;
 });
 
+test("given that this process stalls for longer than the deadline, then the call continues", async () => {
+  vi.useRealTimers();
+  const call = callDevice("relays", 50, async (signal) => {
+    // Fake timers cannot be late, so this blocks the event loop.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60);
+    for (let turns = 0; turns < 20; turns += 1) await nextTurn();
+    return signal.aborted;
+  });
+  expect(await call).toBe(false);
+});
+
 test("given a deadline that only a combined signal refers to, then it aborts after a garbage collection too", async () => {
   vi.useRealTimers();
   setFlagsFromString("--expose-gc");

@@ -13,6 +13,9 @@ export const deviceMsMax = { cutter: 5_000, powerSource: 10_000 } as const;
 /** The error of a driver says more about the cause than a timeout, so it has this long to arrive. */
 const abortMsMax = 200;
 
+/** A deadline passes in steps, so that a stall of this process takes only one of them. */
+const deadlineSteps = 50;
+
 /**
  * Calls a device. Aborts the signal after `msMax`, and then rejects even if the call does not end.
  *
@@ -26,16 +29,20 @@ export function callDevice<Value>(
 ): Promise<Value> {
   const deadline = new AbortController();
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => {
+    let steps = 0;
+    const timer = setInterval(() => {
+      steps += 1;
+      if (steps < deadlineSteps) return;
+      clearInterval(timer);
       const failure = new CutterFailure(
         `${what}: no answer within ${msMax / 1_000} s. Is the device connected, and not in use by another program?`,
       );
       deadline.abort(failure);
       setTimeout(reject, abortMsMax, failure);
-    }, msMax);
+    }, msMax / deadlineSteps);
     call(deadline.signal)
       .then(resolve, (error) => reject(error instanceof CutterFailure ? error : new CutterFailure(messageOf(error))))
-      .finally(() => clearTimeout(timer));
+      .finally(() => clearInterval(timer));
   });
 }
 
