@@ -8,7 +8,7 @@ import { decodeResponse, encodeRequest } from "../../device/gateway/kafka/codec/
 import { kafka } from "../../device/gateway/kafka/protocol.ts";
 import { batchesIn, type Compression } from "../../device/partitions/batch/index.ts";
 import { controllerNode, parseBench } from "../../hardware/bench.ts";
-import { kafkajsAt, type Sent, type Target } from "./stock-clients.fixture.ts";
+import { kafkajsAt, loadPlatformatic, platformatic, type Sent, type Target } from "./stock-clients.fixture.ts";
 
 /** Three boards. */
 export const bench = parseBench("boards: 3\ntiming: sd-card\nprotocols: { kafka: {} }", "bench.yaml");
@@ -17,13 +17,15 @@ export const bench = parseBench("boards: 3\ntiming: sd-card\nprotocols: { kafka:
 export type EventLog = Target & {
   readonly local: LocalBench;
   readonly admin: ReturnType<ReturnType<typeof kafkajsAt>["admin"]>;
-  /** Creates a topic whose name begins with `prefix`, and is new even in a test's second try. */
+  /** Creates a topic with a new name that begins with `prefix`. */
   createTopic(prefix: string, partitions?: number, settings?: Readonly<Record<string, string>>): Promise<string>;
   close(): Promise<unknown>;
 };
 
 /** Starts the bench, with the keys in a folder and a client's files among them, if they are given. */
 export async function startEventLog(folder: string | null = null, keys: Target["keys"] = null): Promise<EventLog> {
+  // Loading it blocks this process, which forwards the boards' traffic. Later, that could cause an election.
+  if (!platformatic.isMissing) await loadPlatformatic();
   const local = await startLocalBench({ bench, folder: null, forwarders: true, keys: folder });
   const servers = (await local.addressesFor(kafka, controllerNode)).map(({ host, port }) => `${host}:${port}`);
   const admin = kafkajsAt({ servers, keys }).admin();

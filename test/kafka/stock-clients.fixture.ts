@@ -214,17 +214,7 @@ export const platformatic: Library = {
     const { Consumer, stringDeserializers } = await loadPlatformatic();
     const consumer = new Consumer({ ...platformaticOptions(target), groupId, deserializers: stringDeserializers });
     const records: Received[] = [];
-    const stream = await consumer
-      .consume({ topics: [topic], mode: "committed", fallbackMode: "earliest" })
-      .catch((error) => {
-        if (!error.findBy?.("apiId", "NOT_COORDINATOR")) throw error;
-        return null;
-      });
-    if (stream === null) {
-      // A consumer looks for its coordinator only once, so it cannot join after an election.
-      await consumer.close(true).catch(() => {});
-      return await platformatic.join(target, groupId, topic);
-    }
+    const stream = await consumer.consume({ topics: [topic], mode: "committed", fallbackMode: "earliest" });
     stream.on("data", ({ partition, offset, timestamp, key, value, headers }) => {
       const numbers = { partition, offset: Number(offset), timestamp: Number(timestamp) };
       records.push({ ...numbers, key: key ?? null, value: value ?? null, headers: Object.fromEntries(headers) });
