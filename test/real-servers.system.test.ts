@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { builtCommand } from "../controller/base/command.fixture.ts";
 import { netnsParts } from "../controller/benches/netns/requirements.fixture.ts";
+import { repeatAfterStall, stallIn } from "../controller/benches/stalls.fixture.ts";
 import { blocksOf, makeFolder, readDocument, root } from "./documents.ts";
 import { lacks } from "./parts.fixture.ts";
 
@@ -14,7 +15,9 @@ const servers = ["etcd", "redis-server", "/usr/share/java/zookeeper.jar", "/usr/
 const guide = commandsIn("docs/guide/real-servers.md");
 const lab = commandsIn("docs/labs/20-the-real-thing/README.md");
 const labFolder = "my-labs/20-the-real-thing";
-const runsMax = 5;
+/** With this seed, `--nemesis partition` cuts the same node off twice. So it is a follower at least once, and misses writes. */
+const seed = 2;
+const statuses: Readonly<Record<string, number>> = { valid: 0, invalid: 1, unknown: 2 };
 
 function commandsIn(path: string): readonly string[] {
   const lines = blocksOf(readDocument(path)).flatMap(({ text }) => text.trim().split("\n"));
@@ -31,28 +34,38 @@ describe.skipIf(lacks(...netnsParts, "python3", ...servers, ...clients))("real s
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  async function adrift(line: string): Promise<string> {
+  async function adrift(line: string): Promise<{ status: number | null; text: string }> {
     const words = [await builtCommand(), ...line.split(" ")];
     return await new Promise((resolve) => {
-      execFile(process.execPath, words, { cwd: folder }, (_, out, err) => resolve(out + err));
+      const child = execFile(process.execPath, words, { cwd: folder }, (_, out, err) =>
+        resolve({ status: child.exitCode, text: out + err }),
+      );
     });
   }
 
   /**
    * Runs the guide's command with this ending, or the lab's, which differs only in its folder. An invalid run is never repeated.
-   * A busy machine may leave one undecided, and a weak setting need not show its damage in each.
+   * A stall may leave one undecided, or take the time in which a weak setting does its damage.
    */
   async function verdictOf(ending: string, expected: "valid" | "invalid") {
     const shown = guide.find((line) => line.endsWith(ending)) ?? "";
     const line = lab.find((each) => each.replace(`${labFolder}/`, "") === shown) ?? shown;
-    for (let runs = 1; ; runs += 1) {
-      const text = await adrift(line);
-      expect(text).toContain("report.html");
-      const document = JSON.parse(readLatest("verdict.json"));
-      if (document.verdict !== expected && document.verdict !== "invalid" && runs < runsMax) continue;
-      expect(document.verdict, text).toBe(expected);
-      return { ...document, text };
-    }
+    return await repeatAfterStall(
+      async () => {
+        const { status, text } = await adrift(line.replace(" -- ", ` --seed ${seed} -- `));
+        expect(text).toContain("report.html");
+        const document = JSON.parse(readLatest("verdict.json"));
+        expect(status, text).toBe(statuses[document.verdict]);
+        if (expected === "valid") expect(document.verdict, text).not.toBe("invalid");
+        return { ...document, text };
+      },
+      ({ verdict, promises, caveats }) => {
+        const reasons = promises.map(({ reason }: { reason: string }) => reason).join(" ");
+        return verdict === expected
+          ? null
+          : { what: `${ending} is ${verdict}. ${reasons}`, stall: stallIn(...caveats) };
+      },
+    );
   }
 
   test("etcd is linearizable under a cut, a crash and a pause, and its leaders and logs are in the run", async () => {
@@ -82,7 +95,9 @@ describe.skipIf(lacks(...netnsParts, "python3", ...servers, ...clients))("real s
   });
 
   test("after these runs, lab 20 is passed", async () => {
-    expect(await adrift("lab 20 --once")).toMatch(/^ +Redis +\d+ elements are lost[\s\S]*✓ real ZooKeeper/m);
+    const { status, text } = await adrift("lab 20 --once");
+    expect(status, text).toBe(0);
+    expect(text).toMatch(/^ +Redis +\d+ elements are lost[\s\S]*✓ real ZooKeeper/m);
   });
 
   test("PostgreSQL is serializable at that level", async () => {

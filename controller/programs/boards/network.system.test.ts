@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { netnsRackParts, startNetnsRack } from "../../benches/netns/rack.fixture.ts";
+import { repeatAfterStall, stallIn } from "../../benches/stalls.fixture.ts";
 
 const experiment = (nodes: string, faults: readonly string[]) =>
   `program: [python3, probe.py]\nnetwork: true\n${nodes}\nworkload: { kind: echo }\nduration: ${3 * faults.length + 4}s\nfaults:\n` +
@@ -97,14 +98,21 @@ describe.skipIf(lacks(...netnsRackParts, "python3", "pgrep", "newuidmap"))("node
     });
   }
 
-  /** Runs an experiment, and returns the logs. A stall of the machine is a silence too, so a run with one may be repeated. */
-  async function logsOf(file: string, nodes: readonly string[], expected: readonly string[][]) {
-    for (let runs = 1; ; runs += 1) {
-      const { status, text } = await adrift(`run ${file} --bench netns`);
-      expect(status, text).toBe(0);
-      const logs = logsIn(folder, nodes);
-      if (runs === 5 || !text.includes("stalled") || isDeepStrictEqual(logs, expected)) return logs;
-    }
+  /** Runs an experiment, and compares the nodes' logs. A stall of the machine adds silences to them, and hides others. */
+  async function expectLogs(file: string, nodes: readonly string[], expected: readonly string[][]): Promise<void> {
+    const withoutSilences = (logs: readonly string[][]): string[][] =>
+      logs.map((lines) => lines.filter((line) => !/^(missed|stopped)/.test(line)));
+    await repeatAfterStall(
+      async () => {
+        const { status, text } = await adrift(`run ${file} --bench netns`);
+        expect(status, text).toBe(0);
+        const logs = logsIn(folder, nodes);
+        expect(withoutSilences(logs)).toEqual(withoutSilences(expected));
+        return { logs, stall: stallIn(text) };
+      },
+      ({ logs, stall }) =>
+        isDeepStrictEqual(logs, expected) ? null : { what: `The logs of ${file} are ${JSON.stringify(logs)}.`, stall },
+    );
   }
 
   it.each([
@@ -112,7 +120,7 @@ describe.skipIf(lacks(...netnsRackParts, "python3", "pgrep", "newuidmap"))("node
     ["split.yaml", { n0: ["missed n2", "missed n3"], n3: ["missed n0", "missed n1"] }],
   ])("given %s, then exactly that traffic is lost, and no node has a route to the bench", async (file, missed) => {
     const expected = Object.values(missed).map((lines) => [...lines, "start 1"]);
-    expect(await logsOf(file, Object.keys(missed), expected)).toEqual(expected);
+    await expectLogs(file, Object.keys(missed), expected);
   });
 
   it("given a pause and a crash, then they reach a server outside the process group, and its folder survives", async () => {
@@ -120,7 +128,7 @@ describe.skipIf(lacks(...netnsRackParts, "python3", "pgrep", "newuidmap"))("node
       ["missed n1", "start 1", "stopped"],
       ["missed n0", "start 1", "start 2"],
     ];
-    expect(await logsOf("processes.yaml", ["n0", "n1"], expected)).toEqual(expected);
+    await expectLogs("processes.yaml", ["n0", "n1"], expected);
   });
 
   it.each([
@@ -132,7 +140,14 @@ describe.skipIf(lacks(...netnsRackParts, "python3", "pgrep", "newuidmap"))("node
   });
 
   it("given a higher limit, then a node may take more than 512 MiB", async () => {
-    const { status, text } = await adrift(`${onNetns} --memory-limit 800 -- python3 probe.py 600`);
+    // Without faults every request must be answered, so a stall of the node leaves the run undecided.
+    const { status, text } = await repeatAfterStall(
+      () => adrift(`${onNetns} --memory-limit 800 -- python3 probe.py 600`),
+      (run) =>
+        run.status === 2 && run.text.includes("stalls of this machine may be the cause")
+          ? { what: run.text, stall: stallIn(run.text) }
+          : null,
+    );
     expect(status, text).toBe(0);
   });
 
