@@ -11,12 +11,14 @@ import { builtProgram } from "../../base/command.fixture.ts";
 import { readyBench } from "../../base/ready.ts";
 import { fillKeyFolder } from "../../keys/key-folder.ts";
 import { rosterOf } from "../../keys/roster.ts";
+import { expectInTime } from "../stalls.fixture.ts";
 import type { AttackName, AttackSettings } from "./attacker.fixture.ts";
 import { type LocalBench, startLocalBench } from "./local-bench.ts";
 
 /** The length of each attack: several election timeouts. */
 const attackMs = 2_000;
-const attacksMax = 20;
+/** A write that takes longer was starved. It leaves time to repeat a lost request. */
+const writeMsMax = 2_000;
 
 const attackerProgram = await builtProgram(new URL("./attacker.fixture.ts", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "adrift-attacks-"));
@@ -73,23 +75,18 @@ describe.each([
 
   test.each(attacks)(
     "given one client that attacks with %s, then another client is served, and the leader stays",
-    async (attack) => {
-      // Other work on this machine may cause an election too, but not during each of many attacks.
-      let elections = await electionsDuring(attack, megabytesMax);
-      for (let attacks = 1; elections > 0 && attacks < attacksMax; attacks += 1)
-        elections = await electionsDuring(attack, megabytesMax);
-      expect(elections).toBe(0);
-    },
+    (attack) =>
+      expectInTime(bench.timing.electionMinMs - bench.timing.heartbeatMs, () => missDuring(attack, megabytesMax)),
   );
 });
 
-/** Attacks once, and checks meanwhile that another client is served and that the boards' memory does not grow. */
-async function electionsDuring(attack: AttackName, megabytesMax: number): Promise<number> {
+/** Attacks once, and checks the boards' memory. Returns the deadline that the boards or another client have missed, if any. */
+async function missDuring(attack: AttackName, megabytesMax: number): Promise<string | null> {
   const before = await settledTerm();
   const attacker = await begin(attack);
+  let slowestMs = 0;
   try {
     const endsMs = performance.now() + attackMs;
-    let slowestMs = 0;
     while (performance.now() < endsMs) {
       const startMs = performance.now();
       await alice.write("x", startMs);
@@ -103,7 +100,8 @@ async function electionsDuring(attack: AttackName, megabytesMax: number): Promis
   } finally {
     attacker.kill();
   }
-  return (await settledTerm()) - before;
+  if ((await settledTerm()) > before) return `The boards held an election during ${attack}.`;
+  return slowestMs > writeMsMax ? `A write took ${Math.round(slowestMs)} ms during ${attack}.` : null;
 }
 
 function enter(): Promise<ConnectedClient> {
