@@ -30,8 +30,6 @@ const documents = readDocuments()
   .filter(({ examples }) => examples.some(({ block, lines }) => lines.length > 0 || fileNameOf(block) !== null));
 
 const redisPy = "/usr/lib/python3/dist-packages/redis";
-const attemptsMax = 5;
-const missedDeadline = /within \d+ ms|Never sent|No board leads|No board serves|in time|has no leader|knows no leader/;
 
 /** A command that runs until Ctrl-C. */
 type Running = {
@@ -77,7 +75,7 @@ exec "${process.execPath}" "$command" "$@"`;
     }
     if (line.startsWith("npx adrift up")) await this.#endCluster();
     const runsUntilStopped = /^npx adrift (?:up|broker|watch|open)\b/.test(line) && !line.includes("--mosquitto");
-    if (!runsUntilStopped) return this.#executeUntilAnswered(this.#asHere(line));
+    if (!runsUntilStopped) return this.#execute(this.#asHere(line));
     await this.#start(line);
     // The ports of the last cluster may now belong to another test.
     for (const [fileName, text] of this.#filesWithPorts) this.save(fileName, text);
@@ -126,13 +124,14 @@ exec "${process.execPath}" "$command" "$@"`;
   /** Starts a command that runs until Ctrl-C, and waits until it is ready. Returns its output so far. */
   async #start(line: string): Promise<string> {
     const child = spawn("bash", ["-c", `exec ${line}`], { ...this.#options(), stdio: "pipe" });
+    const ready = line.startsWith("npx adrift up") ? /Ctrl-C.* leads/s : /Ctrl-C|: leader,|Serving HTTP.*\n/;
     let output = "";
     const ended = new Promise<number | null>((resolve) => child.once("exit", resolve));
     this.#running.push({ line, child, ended, output: () => output });
     await new Promise<void>((resolve, reject) => {
       const onOutput = (text: Buffer): void => {
         output += text.toString();
-        if (/Ctrl-C|: leader,|Serving HTTP.*\n/.test(output)) resolve();
+        if (ready.test(output)) resolve();
       };
       child.stdout.on("data", onOutput);
       child.stderr.on("data", onOutput);
@@ -141,21 +140,11 @@ exec "${process.execPath}" "$command" "$@"`;
     return output;
   }
 
-  /** Repeats a command that reports a missed deadline, as on a busy machine. Any other result is final, also a wrong one. */
-  async #executeUntilAnswered(line: string): Promise<string> {
-    for (let attempt = 1; ; attempt += 1) {
-      const { status, out, err } = await this.#execute(line);
-      const isUnanswered = status === 0 ? out.includes("TRYAGAIN") : missedDeadline.test(`${out}${err}`);
-      if (isUnanswered && attempt < attemptsMax) continue;
-      expect(status, `${line} printed:\n${out}${err}`).toBe(0);
-      return out;
-    }
-  }
-
-  #execute(line: string): Promise<{ readonly status: unknown; readonly out: string; readonly err: string }> {
-    return new Promise((resolve) => {
+  #execute(line: string): Promise<string> {
+    return new Promise((resolve, reject) => {
       execFile("bash", ["-c", `set -eo pipefail\n${line}`], this.#options(), (error, out, err) => {
-        resolve({ status: error === null ? 0 : error.code, out, err });
+        if (error === null) resolve(out);
+        else reject(new Error(`${line} ended with ${error.code} and printed:\n${out}${err}`));
       });
     });
   }

@@ -4,7 +4,9 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { builtCommand } from "../controller/base/command.fixture.ts";
+import { connect } from "../device/mqtt/client.ts";
 import { freePort } from "../device/mqtt/free-port.fixture.ts";
+import type { BoardStatus } from "../device/transport/envelope.ts";
 import { type Block, blocksOf, makeFolder, readDocument } from "./documents.ts";
 import { lacks } from "./parts.fixture.ts";
 
@@ -16,22 +18,17 @@ const writtenSession = 2;
 /** The default bench with long timeouts. A subscription names a follower, so a busy machine must not cause elections. */
 const bench = "name: five-boards\nboards: 5\ntiming: { heartbeatMs: 50, electionMinMs: 5000, electionMaxMs: 7000 }\n";
 
-/** The status of a leader. */
-const leads = /board\/([\w-]+)\/status .*"role":"leader"/;
-
-const startedWithinMs = 60_000;
 const endedWithinMs = 10_000;
-/** Unanswered requests are repeated, as the document says. */
-const tries = 10;
-const answeredWithinMs = 2_000;
 
-describe.skipIf(lacks("mosquitto_pub"))(
+describe.skipIf(lacks("mosquitto_pub", "stdbuf"))(
   "the examples in docs/reference/mqtt.md, with Debian's mosquitto-clients",
   () => {
     const folder = makeFolder();
     const children: ChildProcess[] = [];
     /** The output lines of all subscriptions. */
     const shown: string[] = [];
+    /** The output of `adrift up`. */
+    let printed = "";
     let port = 0;
     let leader = writtenLeader;
     let session = writtenSession;
@@ -40,17 +37,10 @@ describe.skipIf(lacks("mosquitto_pub"))(
       port = await freePort();
       writeFileSync(join(folder, "bench.yaml"), bench);
       const args = [await builtCommand(), "up", "--bench", "bench.yaml", "--port", String(port)];
-      const up = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });
+      const up = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "pipe", "inherit"] });
       children.push(up);
-      const found = await waitFor(startedWithinMs, () => {
-        const { stdout } = spawnSync("mosquitto_sub", clientArgs("-v", "-W", "1", "-t", "adrift/+/board/+/status"), {
-          encoding: "utf8",
-        });
-        return leads.exec(stdout)?.[1] ?? null;
-      });
-      if (found === null) throw new Error(`No board leads after ${startedWithinMs} ms. Does "adrift up" still run?`);
-      leader = found;
-    }, 2 * startedWithinMs);
+      up.stdout.on("data", (text: Buffer) => (printed += text));
+    });
 
     afterAll(async () => {
       for (const child of children.reverse()) {
@@ -62,6 +52,11 @@ describe.skipIf(lacks("mosquitto_pub"))(
         clearTimeout(killer);
       }
       rmSync(folder, { recursive: true, force: true });
+    });
+
+    test("the boards start, and elect a leader", async () => {
+      await expect.poll(() => printed).toMatch(/Ctrl-C.* leads/s);
+      await awaitAgreement();
     });
 
     for (const [place, block] of blocks.entries()) {
@@ -83,8 +78,30 @@ describe.skipIf(lacks("mosquitto_pub"))(
       expect(commands.length).toBeGreaterThan(10);
     });
 
+    /** Waits until all boards follow one leader, and have applied its whole log. */
+    async function awaitAgreement(): Promise<void> {
+      const client = await connect({
+        cluster: "five-boards",
+        brokers: [`mqtt://127.0.0.1:${port}`],
+        deadlineMs: 60_000,
+      });
+      async function boardsBehind(): Promise<readonly BoardStatus[]> {
+        const asked = [1, 2, 3, 4, 5].map((each) => client.inquire({ board: `pi-${each}`, ask: { type: "status" } }));
+        const statuses = (await Promise.all(asked)) as BoardStatus[];
+        const leading = statuses.find(({ role }) => role === "leader");
+        leader = leading?.member ?? leader;
+        return statuses.filter((status) => status.leader !== leader || status.appliedIndex !== leading?.lastIndex);
+      }
+      await expect.poll(boardsBehind).toEqual([]);
+      await client.close();
+    }
+
     async function watch(command: string, expected: readonly string[]): Promise<void> {
-      const child = spawn("sh", ["-c", `exec ${asHere(command)}`], { stdio: ["ignore", "pipe", "inherit"] });
+      const from = shown.length;
+      // With -d, it prints when the broker has acknowledged the subscription.
+      const child = spawn("sh", ["-c", `exec stdbuf -oL ${asHere(command)} -d`], {
+        stdio: ["ignore", "pipe", "inherit"],
+      });
       children.push(child);
       let rest = "";
       child.stdout.on("data", (data: Buffer) => {
@@ -92,22 +109,16 @@ describe.skipIf(lacks("mosquitto_pub"))(
         rest = lines.pop() ?? "";
         shown.push(...lines);
       });
-      await waitForLines(0, expected, startedWithinMs);
-      expect(missing(0, expected)).toEqual([]);
+      await expect.poll(() => shown.slice(from).some((line) => line.startsWith("Subscribed"))).toBe(true);
+      await expect.poll(() => missing(0, expected)).toEqual([]);
     }
 
     async function ask(command: string, expected: readonly string[]): Promise<void> {
+      if (command.includes('"stale"')) await awaitAgreement();
       const from = shown.length;
-      for (let attempt = 0; attempt < tries && missing(from, expected).length > 0; attempt += 1) {
-        expect(spawnSync("sh", ["-c", asHere(command)], { encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
-        await waitForLines(from, expected, answeredWithinMs);
-      }
-      expect(missing(from, expected)).toEqual([]);
+      expect(spawnSync("sh", ["-c", asHere(command)], { encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
+      await expect.poll(() => missing(from, expected)).toEqual([]);
       if (command.includes('"register"')) session = sessionIn(shown.slice(from)) ?? session;
-    }
-
-    async function waitForLines(from: number, expected: readonly string[], deadlineMs: number): Promise<void> {
-      await waitFor(deadlineMs, () => (missing(from, expected).length === 0 ? true : null));
     }
 
     /** The lines of the document that no subscription has printed. */
@@ -124,13 +135,9 @@ describe.skipIf(lacks("mosquitto_pub"))(
         [writtenLeader, leader],
       ]);
       return text
-        .replace(/^mosquitto_(pub|sub)/, (client) => `${client} ${clientArgs().join(" ")}`)
+        .replace(/^mosquitto_(pub|sub)/, (client) => `${client} -h 127.0.0.1 -p ${port}`)
         .replaceAll(`"session":${writtenSession},`, `"session":${session},`)
         .replaceAll(/"voters":\[[^\]]*\]|\bpi-\d\b/g, (found) => hereFor.get(found) ?? found);
-    }
-
-    function clientArgs(...args: readonly string[]): string[] {
-      return ["-h", "127.0.0.1", "-p", String(port), ...args];
     }
   },
 );
@@ -175,14 +182,4 @@ function sessionIn(lines: readonly string[]): number | null {
 
 function linesOf({ text }: Block): readonly string[] {
   return text.split("\n").filter((line) => line !== "");
-}
-
-/** Polls until `look` finds something. Returns `null` after the deadline. */
-async function waitFor<Found>(deadlineMs: number, look: () => Found | null): Promise<Found | null> {
-  const endMs = Date.now() + deadlineMs;
-  for (;;) {
-    const found = look();
-    if (found !== null || Date.now() > endMs) return found;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
 }
