@@ -3,6 +3,7 @@ import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { builtCommand } from "../controller/base/command.fixture.ts";
+import { type JudgedRun, validRun } from "../controller/benches/stalls.fixture.ts";
 import { blocksOf, commandsOf, makeFolder, readDocument, root } from "./documents.ts";
 
 const name = "03-cut-the-leaders-cable";
@@ -15,15 +16,22 @@ function run(command: string) {
   return spawnSync(process.execPath, [adrift, ...args], { cwd: folder, encoding: "utf8" });
 }
 
-test("given an experiment that shows the gap, then the lab is passed after the command in its README.md", () => {
+test("given an experiment that shows the gap, then the lab is passed after the command in its README.md", async () => {
   const commands = blocksOf(readDocument(`docs/labs/${name}/README.md`)).flatMap(commandsOf);
   cpSync(join(root, "docs/labs", name, "answer/cut.yaml"), join(folder, "my-labs", name, "cut.yaml"));
   const before = run("npx adrift lab 3 --once");
   expect(before.stdout).toContain("✓ the gap  ✗ a second bench");
   // The command in the terminal is the same.
   for (const command of commands) expect(before.stdout).toContain(command);
-  // A busy machine may break the promise of time. The lab shows the gap nevertheless.
-  for (const command of commands) run(command);
+  for (const command of commands) {
+    await validRun(() => {
+      const { status, stdout, stderr } = run(`${command} --json`);
+      expect(stdout, stderr).not.toBe("");
+      const document: JudgedRun = JSON.parse(stdout);
+      expect(status, stdout + stderr).toBe(document.verdict === "unknown" ? 2 : 0);
+      return Promise.resolve(document);
+    });
+  }
   const after = run("npx adrift lab 3 --once");
   expect(after.stdout).toMatch(/ simulator .*│.* s\n +local .*│.* s\n/);
   expect(after.status).toBe(0);

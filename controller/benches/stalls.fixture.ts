@@ -41,6 +41,14 @@ export function stallIn(...texts: readonly string[]): string | undefined {
   return /This machine stalled or was overloaded for [\d.,]+ s\./.exec(texts.join("\n"))?.[0];
 }
 
+/** The miss in the text that `adrift test` prints, if its verdict is unknown. */
+export function missOfTrial(printed: string): Miss | null {
+  const text = printed.replaceAll(/\s+/g, " ");
+  const what = /\bUNKNOWN .*/.exec(text)?.[0];
+  if (what === undefined) return null;
+  return { what, stall: text.includes("stalls of this machine may be the cause") ? stallIn(text) : undefined };
+}
+
 /**
  * Runs an experiment that must be valid, and returns its document.
  *

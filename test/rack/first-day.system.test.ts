@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { validRun } from "../../controller/benches/stalls.fixture.ts";
+import { missOfTrial, repeatAfterStall, validRun } from "../../controller/benches/stalls.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { boardNames, Classroom, classroomParts } from "./classroom.fixture.ts";
 import { checkout } from "./machine.fixture.ts";
@@ -39,8 +39,9 @@ describe.skipIf(lacks(...classroomParts))("a teacher with an empty home folder f
   /** Types a run that must be valid, and returns its verdict. */
   function run(line: string) {
     return validRun(async () => {
-      const { screen } = await room.type(line);
+      const { status, screen } = await room.type(line);
       expect(screen).toContain("Stored in runs/");
+      expect(status, screen).toBe(/^UNKNOWN /m.test(screen) ? 2 : 0);
       return JSON.parse(room.laptop.sh("cat /home/teacher/my-rack/runs/latest/verdict.json"));
     });
   }
@@ -107,8 +108,11 @@ describe.skipIf(lacks(...classroomParts))("a teacher with an empty home folder f
   test("an own node runs on the boards", async () => {
     await type(`cp ${checkout}/docs/labs/19-your-own-raft/answer/raft.py ${checkout}/docs/guide/own-node/adrift.py .`);
     const line = "npx adrift test -w lin-kv --bench rack:bench.yaml --time-limit 5 -- python3 raft.py";
-    // On a busy machine, the verdict may be unknown.
-    expect((await room.type(line)).screen).toMatch(/^(VALID|UNKNOWN) .* [1-9]\d* ok/m);
+    const ended = await repeatAfterStall(
+      () => room.type(line),
+      ({ screen }) => missOfTrial(screen),
+    );
+    expect(ended).toMatchObject({ status: 0, screen: expect.stringMatching(/^VALID .* [1-9]\d* ok/m) });
   });
 
   test("a board has its address, its login and its data after a power cut", async () => {
@@ -129,7 +133,7 @@ describe.skipIf(lacks(...classroomParts))("a teacher with an empty home folder f
       await type(name === "pi-1" ? first : next.replace("pi-2", name));
     }
     await switchOnAll();
-    expect((await room.type("npx adrift get greeting --bench bench.yaml")).screen).not.toContain("hello");
+    expect(await type("npx adrift get greeting --bench bench.yaml")).not.toContain("hello");
     expect(await type("npx adrift topics list --bench bench.yaml --timeout 1m")).not.toContain("grades");
     expect(await type("npx adrift doctor --bench bench.yaml")).toMatch(/logins +ok/);
     expect(room.laptop.sh("ls -A /home/teacher")).not.toContain(".ssh");
