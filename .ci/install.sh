@@ -3,7 +3,7 @@
 
 # What the checks need from the operating system beside Node and npm.
 packages=(
-  git jq openssl procps python3 golang-go make
+  git jq openssl procps python3 python3-venv golang-go make
   mosquitto mosquitto-clients etcd-server
   zookeeper zktop python3-kazoo libcurator-recipes-java default-jdk-headless
   redis-server redis-tools python3-redis python3-rq python3-django python3-django-redis postgresql python3-psycopg2
@@ -24,6 +24,7 @@ install_all() {
   prepare npm ci
   prepare npm ci --prefix test/kafka/clients --ignore-scripts
   prepare await_packages "$packages_job"
+  prepare install_confluent_kafka
 }
 
 install_packages() {
@@ -38,6 +39,16 @@ await_packages() {
   wait "$1" && return
   cat "$scratch/packages.log"
   return 1
+}
+
+# Debian's librdkafka is too old to retry several requests in flight, which test/kafka/safety/faults needs.
+install_confluent_kafka() {
+  local folder=$PWD/node_modules/.cache/confluent-kafka version=2.14.0
+  if command -v micromamba >/dev/null; then
+    micromamba create -qy -p "$folder" -c conda-forge "python-confluent-kafka=$version"
+  else
+    /usr/bin/python3 -m venv "$folder" && "$folder/bin/pip" install -q "confluent-kafka==$version"
+  fi
 }
 
 # Runs a command with the version $1 of Node, which npm provides.
