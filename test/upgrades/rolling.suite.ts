@@ -191,7 +191,9 @@ function declareSteps(name: ReleaseName): void {
         expect(await shell.adrift([...words, option])).toMatchObject(refused);
       }
       expect(await services.read()).toEqual({ node: true, key: "$5\r\nhello", record: true, offset: 1 });
+      // Sets are refused until the cache's leader has seen the last update. An attempt without a reply may add the member.
       await expect.poll(() => running.ask("pi-1", services.redisPort, "SADD colours red")).toMatch(/^:[01]$/);
+      expect(await running.ask("pi-1", services.redisPort, "SCARD colours")).toBe(":1");
     });
   }
 
