@@ -17,7 +17,7 @@ import type { Bundle, Mistake } from "./learner.ts";
 const isThorough = inject("isThorough");
 
 /** The larger random cases that each right answer must pass, and the CPU time in which each mistake must be caught. */
-const usualLimits = { seeds: isThorough ? 100 : 1, cpuSeconds: 2 };
+const usualLimits = { seeds: isThorough ? 100 : 0, cpuSeconds: 2 };
 const limitsOfStages = { seeds: isThorough ? 10 : 0, cpuSeconds: 5 };
 /** A long case runs only after all small ones. */
 const cpuSecondsOfLongCase = 8;
@@ -68,7 +68,7 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
     },
   );
 
-  test("given the question, then its run shows the answer", async () => {
+  test.runIf(isThorough)("given the question, then its run shows the answer", async () => {
     const { program, check } = lab.question.run;
     expect(gradeOf([check], await bundled(lab, program)).failure).not.toBeNull();
   });

@@ -12,8 +12,8 @@ import { simulate } from "../experiment/simulate.ts";
 import { services } from "../services/services.ts";
 import { prepare } from "./prepare.ts";
 
-/** Two with services, and one with snapshots. */
-const few = ["zookeeper-follower-cut", "log-acks-all", "smaller-cluster"];
+/** One with a service, and one with snapshots. */
+const few = ["zookeeper-follower-cut", "smaller-cluster"];
 const cases = inject("isThorough")
   ? (["push", "pull"] as const).map(
       (kind) => [kind, [...readyExperimentNames(), ...simulatedExperimentNames()]] as const,

@@ -41,9 +41,11 @@ describe.each(replicationKinds)("the core with %s under a hostile scheduler", (r
     ],
     ["remembers-match-indexes", "a match index is true"],
     ["forgets-a-lease-at-restart", "a lease rests on promises that are kept"],
-    // With pull, these need more schedules than a quick test has.
-    ...(isPush ? [["resumes-its-lease-after-a-transfer", "a leader that hands over has no lease"]] : []),
-    ...(isPush ? [["leases-from-the-answer", "a lease excludes other leaders"]] : []),
+    // These need seconds of schedules with push, and a campaign with pull.
+    ...(isPush && inject("isThorough")
+      ? [["resumes-its-lease-after-a-transfer", "a leader that hands over has no lease"]]
+      : []),
+    ...(isPush && inject("isThorough") ? [["leases-from-the-answer", "a lease excludes other leaders"]] : []),
     ["a-save-covers-later-entries", "a board knows what is on its disk"],
   ])("given the mutant %s, then a schedule breaks: %s", (name, invariant) => {
     const { rules } = mutantNamed(name)?.laws ?? lawful;

@@ -52,7 +52,7 @@ describe("an atomic register", () => {
     expect(search("atomic", atomicRegister, registerCase, mostSurprises).failure).toBeNull();
   });
 
-  test("is linearizable if nodes restart", () => {
+  test.runIf(inject("isThorough"))("is linearizable if nodes restart", () => {
     const small: SmallCase = { ...registerCase, surprises: ["restarts"] };
     expect(search("atomic", atomicRegister, small, mostSurprises).failure).toBeNull();
   });

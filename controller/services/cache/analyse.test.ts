@@ -75,7 +75,7 @@ describe("the cache's leader is cut off while clients count", () => {
     expect(notes.join()).toContain(`lost ${lost} acknowledged adds`);
   });
 
-  it("given majority, then nothing is lost, and answers take longer", () => {
+  thoroughly("given majority, then nothing is lost, and answers take longer", () => {
     const safe = run(majority);
     expect([safe.judgement.verdict, figureOf(safe, "lost")]).toEqual(["valid", 0]);
     expect(figureOf(safe, "answerUsMedian")).toBeGreaterThan(1.5 * figureOf(quick, "answerUsMedian"));

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, inject, test } from "vitest";
 import type { Film } from "../../film/film.ts";
 import { boardAt } from "../table/board-state.ts";
 import { filmedReady } from "./services.fixture.ts";
@@ -32,7 +32,9 @@ test("given a run without a service, then boards are labelled with Raft's roles"
   expect(labelsOfCutBoard(filmedReady("cut-leader", 7)).slice(0, 2)).toEqual(["leads", "believes it leads"]);
 });
 
-test.each(["log-acks-one", "cache-best-effort"])("in %s, the setting allows each loss, at every moment", (name) => {
+const losing = inject("isThorough") ? ["log-acks-one", "cache-best-effort"] : ["log-acks-one"];
+
+test.each(losing)("in %s, the setting allows each loss, at every moment", (name) => {
   for (const seconds of [7, 12]) {
     const film = filmedReady(name, seconds, quiet);
     expect([film.lostAt(film.summary.endUs) > 0, film.summary.unexcusedUs]).toEqual([true, undefined]);

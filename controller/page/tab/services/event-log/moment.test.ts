@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, inject, test } from "vitest";
 import type { EventLogEvent } from "../../../../../sim/services/event-log/events.ts";
 import type { Film } from "../../../film/film.ts";
 import { answersUntil } from "../answers.ts";
@@ -40,7 +40,9 @@ function contradictionsIn(film: Film, events: readonly EventLogEvent[], isAcksAl
   return found;
 }
 
-test.each(["log-acks-one", "log-acks-all"])("in %s, the panel shows one moment, also of a stored run", (name) => {
+const names = inject("isThorough") ? ["log-acks-one", "log-acks-all"] : ["log-acks-one"];
+
+test.each(names)("in %s, the panel shows one moment, also of a stored run", (name) => {
   const film = filmedReady(name, 10);
   const events = (film.serviceEvents["event-log"] ?? []) as EventLogEvent[];
   const stored = thinned(events);
