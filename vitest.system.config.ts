@@ -22,8 +22,6 @@ const usual = {
   },
   // Deadlines only end what hangs: a test must also pass on a machine that is busy with other work.
   expect: { poll: { timeout: 120_000, interval: 10 } },
-  testTimeout: 300_000,
-  hookTimeout: 300_000,
 } as const;
 
 const plugins = [nativeModules()];
@@ -34,7 +32,7 @@ export default defineConfig({
     globalSetup: "controller/base/command.fixture.ts",
     passWithNoTests: false,
     provide: { extraCertificates: process.env["NODE_EXTRA_CA_CERTS"] ?? "" },
-    projects: groups.map(({ name, files, filesAtOnce, isThorough = false }, at) => ({
+    projects: groups.map(({ name, files, filesAtOnce, minutesMax = 5, isThorough = false }, at) => ({
       plugins,
       test: {
         ...usual,
@@ -43,6 +41,8 @@ export default defineConfig({
         exclude: ["**/node_modules/**", ...groups.slice(0, at).flatMap((earlier) => earlier.files)],
         provide: { isThorough },
         isolate: !isThorough,
+        testTimeout: 60_000 * minutesMax,
+        hookTimeout: 60_000 * minutesMax,
         maxWorkers: filesAtOnce,
         // A file that runs alone may start one cluster for each core with `describe.concurrent`.
         ...(filesAtOnce === 1 && { maxConcurrency: 2 }),

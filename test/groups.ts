@@ -11,6 +11,8 @@ export type Group = {
   /** Paths or patterns. A file belongs to the first group that names it. */
   readonly files: readonly string[];
   readonly filesAtOnce: number;
+  /** After this time a test or a hook counts as hanging. Default: 5. */
+  readonly minutesMax?: number;
   /** Whether its tests only compute. They then try all their cases, and share the modules that a worker has loaded. */
   readonly isThorough?: true;
 };
@@ -20,9 +22,10 @@ const folders = ["device", "hardware", "sim", "controller", "test"];
 /** At least one test on real processes for every promise of safety, every service and every way to install. */
 const gate: readonly Group[] = [
   {
-    // Each of these keeps the processors busy, and has no promise of time.
+    // The campaign and the installations each need minutes of processor time, and have no promise of time.
     name: "gate-computing",
     filesAtOnce: 2,
+    minutesMax: 15,
     files: system("controller/fuzz/campaign", "controller/fuzz/determinism", "test/package", "test/groups"),
   },
   {
@@ -89,6 +92,7 @@ const rest: readonly Group[] = [
   {
     name: "thorough",
     filesAtOnce: 2,
+    minutesMax: 15,
     isThorough: true,
     files: [...system("controller/fuzz/*", "controller/cli/{damage,fuzz,campaign/campaign}"), ...thoroughQuickTests()],
   },
