@@ -24,6 +24,9 @@ export const brokerLimits = {
   waitingRequestBytesMax: 512 * 1024,
   /** Nor does it get longer payloads than this, such as large writes that all followers forward at once. They are repeated. */
   largePayloadBytesMin: 768 * 1024,
+  /** Such a board still gets one payload of this size from each of this many clients. */
+  reservedRequestBytesMax: 4 * 1024,
+  reservedRequestsMax: 64,
   /** Bytes that wait for all connections of one client. Beyond it, the client misses messages. */
   clientWaitingBytesMax: 16 * 1024 * 1024,
   /** Average rates, for sending and receiving separately. */

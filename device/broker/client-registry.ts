@@ -7,6 +7,7 @@ import type { BrokerSettings } from "./broker.ts";
 import { brokerLimits } from "./broker-limits.ts";
 import { ClientAccount } from "./client-account.ts";
 import { type Principal, roleOf } from "./permissions.ts";
+import { RequestReserve } from "./request-reserve.ts";
 
 /** One MQTT connection. */
 export type RegisteredClient = {
@@ -16,6 +17,8 @@ export type RegisteredClient = {
   readonly principal: Principal | null;
   /** The topic filters of its subscriptions. */
   readonly filters: Set<string>;
+  /** Only used if the connection is a board's or the controller's. */
+  readonly reserve: RequestReserve;
 };
 
 /** Registers clients, and rejects those beyond the limits on connections. */
@@ -30,8 +33,8 @@ export class ClientRegistry {
     this.#settings = settings;
   }
 
-  add(client: Client, registered: Omit<RegisteredClient, "filters">): void {
-    this.#clients.set(client, { ...registered, filters: new Set() });
+  add(client: Client, registered: Omit<RegisteredClient, "filters" | "reserve">): void {
+    this.#clients.set(client, { ...registered, filters: new Set(), reserve: new RequestReserve() });
   }
 
   get(client: Client): RegisteredClient | undefined {

@@ -166,6 +166,37 @@ describe("embedded broker: its own features", () => {
     await eventually(() => expect(received.endsWith("heartbeat")).toBe(true));
   });
 
+  test("given a board that is behind with one client's requests, then it still gets one small request of another", async () => {
+    const { port } = await start({ keys: authority.keysFor("switchboard"), boards: ["pi-1", "pi-2"] });
+    const topics = topicsOf("c");
+    const slow = await testClients.openSocket({ port, keys: authority.keysFor("pi-1") });
+    let received = "";
+    slow.on("data", (bytes: Buffer) => {
+      received += bytes.toString("latin1").replaceAll(/\0+/g, "");
+    });
+    slow.write(connectPacket("slow", 60, { topic: "adrift/c/board/pi-1/status", payload: "offline" }));
+    for (const filter of [topics.allRequests, topics.raftInbox("pi-1")]) {
+      received = "";
+      slow.write(subscribePacket(filter));
+      await eventually(() => expect(received).toContain("\x90"));
+    }
+    slow.pause();
+    /** The answer to the subscription shows that the broker has handled the payloads. */
+    async function send(name: string, topic: string, payloads: readonly (string | Buffer)[]) {
+      const sender = await testClients.connect({ port, keys: authority.keysFor(name) });
+      for (const payload of payloads) await sender.publish(topic, payload);
+      await sender.subscribe("adrift/c/board/+/status");
+    }
+
+    await send("eve", topics.request("eve"), new Array(32).fill(Buffer.alloc(500_000)));
+    await send("alice", topics.request("alice"), ["first"]);
+    await send("pi-2", topics.raft("pi-1", "pi-2"), ["heartbeat"]);
+    slow.resume();
+
+    await eventually(() => expect(received).toContain("heartbeat"));
+    expect(received).toContain("first");
+  });
+
   test("given bytes that are not MQTT, then their sender is disconnected, and the broker continues to run", async () => {
     const { port } = await start();
     const socket = await testClients.openSocket({ port });

@@ -17,7 +17,7 @@ import { BoundedStream } from "./bounded-stream.ts";
 import { BrokerError, type BrokerSettings, type InProcessBroker } from "./broker.ts";
 import { BrokerConnections } from "./broker-connections.ts";
 import { brokerLimits } from "./broker-limits.ts";
-import { ClientRegistry } from "./client-registry.ts";
+import { ClientRegistry, type RegisteredClient } from "./client-registry.ts";
 import { LocalClient } from "./local-client.ts";
 import { isFromForeignPage, isFromForeignSite, requireKeysUnlessLoopback } from "./loopback.ts";
 import { mayPublish, maySubscribe } from "./permissions.ts";
@@ -211,21 +211,20 @@ class EmbeddedBroker {
     });
     aedes.authorizeForward = (client, packet) => {
       if (this.#isWithheld(packet.topic)) return null;
-      const stream = this.#clients.get(client)?.stream;
-      if (stream === undefined) return packet;
-      const { account, waitingBytes } = stream;
-      const isLarge = packet.payload.length > brokerLimits.largePayloadBytesMin;
-      const mayDeliver =
-        account === null
-          ? waitingBytes < brokerLimits.waitingRequestBytesMax || !(isLarge || this.#isRequest(packet.topic))
-          : account.mayDeliver(packet.payload.length, waitingBytes);
-      return mayDeliver ? packet : null;
+      const receiver = this.#clients.get(client);
+      return receiver === undefined || this.#mayDeliver(receiver, packet.topic, packet.payload.length) ? packet : null;
     };
   }
 
-  #isRequest(topic: string): boolean {
-    const kind = parseTopic(this.#settings.cluster, topic)?.kind;
-    return kind === "request" || kind === "boardRequest";
+  #mayDeliver({ stream: { account, waitingBytes }, reserve }: RegisteredClient, topic: string, bytes: number): boolean {
+    if (account !== null) return account.mayDeliver(bytes, waitingBytes);
+    if (waitingBytes < brokerLimits.waitingRequestBytesMax) {
+      reserve.caughtUp();
+      return true;
+    }
+    const parsed = parseTopic(this.#settings.cluster, topic);
+    if (parsed?.kind === "request" || parsed?.kind === "boardRequest") return reserve.take(parsed.client, bytes);
+    return bytes <= brokerLimits.largePayloadBytesMin;
   }
 
   /** Handles the controller's requests to withhold messages: see `withhold-codec.ts`. */
