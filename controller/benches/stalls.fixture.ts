@@ -7,6 +7,15 @@ import { watchMachine } from "../programs/machine-watch.ts";
 /** What did not happen in time, and the recorded stall that explains it, if there is one. */
 export type Miss = { readonly what: string; readonly stall: string | undefined };
 
+/** A deadline that an attempt has missed. */
+export type MissedDeadline = {
+  readonly what: string;
+  /** How much time the machine's stalls must have taken to explain it, such as an election timeout. */
+  readonly slackMs: number;
+  /** A stall that explains it, if the attempt has recorded one by its own means. */
+  readonly stall?: string | undefined;
+};
+
 /** The fields of `adrift run --json` that show whether the run is evidence. */
 export type JudgedRun = {
   readonly verdict: string;
@@ -77,16 +86,15 @@ export function validRun<Document extends JudgedRun>(
  * Records this machine's stalls while `attempt` runs. The processes under test must descend from this one: then the time in
  * which they block themselves, or crowd out each other, is no stall.
  *
- * @param slackMs how much time stalls must take to explain a miss, such as an election timeout
- * @param attempt returns a sentence about the deadline that it missed, or `null`
+ * @param attempt returns the deadline that it missed, or `null`
  */
-export async function expectInTime(slackMs: number, attempt: () => Promise<string | null>): Promise<void> {
+export async function expectInTime(attempt: () => Promise<MissedDeadline | null>): Promise<void> {
   async function watched(): Promise<Miss | null> {
     const { watch, stop } = watchMachine(() => performance.now() * 1_000);
-    const what = await attempt().finally(stop);
+    const missed = await attempt().finally(stop);
     watch.tick();
     const { lostUs, sentence } = new MachineStalls({ stalls: watch.stalls, beganAtUs: 0 });
-    return what === null ? null : { what, stall: lostUs > slackMs * 1_000 ? sentence : undefined };
+    return missed && { what: missed.what, stall: lostUs > missed.slackMs * 1_000 ? sentence : missed.stall };
   }
   await repeatAfterStall(watched, (miss: Miss | null) => miss);
 }

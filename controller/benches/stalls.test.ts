@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MachineStalls } from "../analysis/machine-stalls.ts";
-import { expectInTime, type JudgedRun, validRun } from "./stalls.fixture.ts";
+import { expectInTime, type JudgedRun, type MissedDeadline, validRun } from "./stalls.fixture.ts";
 
 const { sentence } = new MachineStalls({ stalls: [{ fromUs: 0, toUs: 2e6, lostUs: 2e6 }], beganAtUs: 0 });
 const valid: JudgedRun = { verdict: "valid", caveats: [], expectations: [], findings: [], history: { ok: 100 } };
@@ -38,14 +38,14 @@ test("given a run without its lesson, or stalls in every run, then the test fail
 });
 
 test("given an attempt that misses a deadline, then only a stall beyond its slack repeats it", async () => {
-  const stallOnce = () =>
+  const stallOnce = (slackMs: number) =>
     vi
-      .fn(async (): Promise<string | null> => null)
+      .fn(async (): Promise<MissedDeadline | null> => null)
       .mockImplementationOnce(() => {
         const laterMs = performance.now() + 600_000;
         vi.spyOn(performance, "now").mockReturnValue(laterMs);
-        return Promise.resolve("The leader changed.");
+        return Promise.resolve({ what: "The leader changed.", slackMs });
       });
-  await expectInTime(500_000, stallOnce());
-  await expect(expectInTime(700_000, stallOnce())).rejects.toThrow("The leader changed. No recorded stall");
+  await expectInTime(stallOnce(500_000));
+  await expect(expectInTime(stallOnce(700_000))).rejects.toThrow("The leader changed. No recorded stall");
 });

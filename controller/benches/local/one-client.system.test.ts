@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
@@ -11,7 +11,7 @@ import { builtProgram } from "../../base/command.fixture.ts";
 import { readyBench } from "../../base/ready.ts";
 import { fillKeyFolder } from "../../keys/key-folder.ts";
 import { rosterOf } from "../../keys/roster.ts";
-import { expectInTime } from "../stalls.fixture.ts";
+import { expectInTime, type MissedDeadline } from "../stalls.fixture.ts";
 import type { AttackName, AttackSettings } from "./attacker.fixture.ts";
 import { type LocalBench, startLocalBench } from "./local-bench.ts";
 
@@ -26,6 +26,12 @@ const keys = join(folder, "keys");
 const bench = parseBench(readyBench(process.env["ATTACK_BENCH"] ?? "five-boards")?.text ?? "", "bench.yaml");
 const boards = bench.boards.map(({ name }) => name);
 const terms = new Map<string, number>();
+
+/** A longer silence of a process can cause an election. */
+const slackMs = bench.timing.electionMinMs - bench.timing.heartbeatMs;
+const starvedTurns = join(folder, "starved-turns.txt");
+const turnRecorder = new URL("./starved-turns.fixture.mjs", import.meta.url);
+turnRecorder.search = String(new URLSearchParams({ file: starvedTurns, slackMs: String(slackMs) }));
 
 let local: LocalBench;
 let alice: ConnectedClient;
@@ -59,8 +65,10 @@ describe.each([
   { memory: "4 GB", memoryBytes: 4e9, megabytesMax: 150 + 64 },
 ])("boards of $memory", ({ memoryBytes, megabytesMax }) => {
   beforeAll(async () => {
-    vi.stubEnv("NODE_OPTIONS", `--import=data:text/javascript,process.constrainedMemory=()=>${memoryBytes}`);
-    local = await startLocalBench({ bench, folder: null, forwarders: true, keys });
+    const memory = `data:text/javascript,process.constrainedMemory=()=>${memoryBytes}`;
+    vi.stubEnv("NODE_OPTIONS", `--import=${memory} --import=${turnRecorder}`);
+    // With forwarders, Raft's messages would wait behind the attack in this process.
+    local = await startLocalBench({ bench, folder: null, forwarders: false, keys });
     vi.unstubAllEnvs();
     terms.clear();
     alice = await enter();
@@ -75,14 +83,14 @@ describe.each([
 
   test.each(attacks)(
     "given one client that attacks with %s, then another client is served, and the leader stays",
-    (attack) =>
-      expectInTime(bench.timing.electionMinMs - bench.timing.heartbeatMs, () => missDuring(attack, megabytesMax)),
+    (attack) => expectInTime(() => missDuring(attack, megabytesMax)),
   );
 });
 
 /** Attacks once, and checks the boards' memory. Returns the deadline that the boards or another client have missed, if any. */
-async function missDuring(attack: AttackName, megabytesMax: number): Promise<string | null> {
+async function missDuring(attack: AttackName, megabytesMax: number): Promise<MissedDeadline | null> {
   const before = await settledTerm();
+  writeFileSync(starvedTurns, "");
   const attacker = await begin(attack);
   let slowestMs = 0;
   try {
@@ -100,8 +108,12 @@ async function missDuring(attack: AttackName, megabytesMax: number): Promise<str
   } finally {
     attacker.kill();
   }
-  if ((await settledTerm()) > before) return `The boards held an election during ${attack}.`;
-  return slowestMs > writeMsMax ? `A write took ${Math.round(slowestMs)} ms during ${attack}.` : null;
+  if ((await settledTerm()) > before) {
+    const stall = /.+/.exec(readFileSync(starvedTurns, "utf8"))?.[0];
+    return { what: `The boards held an election during ${attack}.`, slackMs, stall };
+  }
+  if (slowestMs <= writeMsMax) return null;
+  return { what: `A write took ${Math.round(slowestMs)} ms during ${attack}.`, slackMs: slowestMs - writeMsMax };
 }
 
 function enter(): Promise<ConnectedClient> {

@@ -112,8 +112,9 @@ async function sendAll(boards: Boards): Promise<string | null> {
 }
 
 test.skipIf(lacks("kcat"))("no client costs a board its memory, its roles or its other clients", async () => {
-  await expectInTime(electionTimeoutMs, async () => {
+  await expectInTime(async () => {
     const boards = await Boards.start();
-    return await sendAll(boards).finally(() => boards.each("kill"));
+    const what = await sendAll(boards).finally(() => boards.each("kill"));
+    return what === null ? null : { what, slackMs: electionTimeoutMs };
   });
 });
