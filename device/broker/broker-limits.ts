@@ -32,6 +32,8 @@ export const brokerLimits = {
   /** Average rates, for sending and receiving separately. */
   clientBytesPerSecond: 32 * 1024 * 1024,
   clientPacketsPerSecond: 8_000,
+  /** Each byte of a request to a board by name counts this often. Boards serve few, so more would only delay Raft's messages. */
+  boardRequestWeight: 8,
   /** Topic filters of one connection. */
   filtersMax: 64,
   /** Messages of one client in flight at QoS 2. */

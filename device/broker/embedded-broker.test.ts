@@ -1,11 +1,12 @@
 import { connectAsync } from "mqtt";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createTestAuthority } from "../mqtt/certificates.fixture.ts";
 import { usePatientClock } from "../mqtt/patient-clock.fixture.ts";
 import { connectPacket, eventually, subscribePacket, TestClients } from "../mqtt/test-client.fixture.ts";
 import { topicsOf } from "../transport/topics.ts";
 import { describeBroker } from "./broker.suite.ts";
 import { BrokerError, type BrokerSettings, type RunningBroker } from "./broker.ts";
+import { ClientAccount } from "./client-account.ts";
 import { startBroker } from "./embedded-broker.ts";
 
 usePatientClock();
@@ -195,6 +196,20 @@ describe("embedded broker: its own features", () => {
 
     await eventually(() => expect(received).toContain("heartbeat"));
     expect(received).toContain("first");
+  });
+
+  test.each([
+    ["the leader", topicsOf("c").request("eve"), 1],
+    ["a board by name", topicsOf("c").boardRequest("pi-1", "eve"), 8],
+  ])("given a request to %s on %s, then it counts %i times for its client's rate", async (_, topic, weight) => {
+    const eve = await testClients.connect({ port: (await start()).port });
+    const charge = vi.spyOn(ClientAccount.prototype, "chargeSent");
+    onTestFinished(() => charge.mockRestore());
+
+    await eve.publish(topic, Buffer.alloc(10_000));
+    await eve.subscribe("adrift/c/board/+/status");
+
+    expect(charge.mock.calls.reduce((sum, [bytes]) => sum + bytes, 0) / 10_000).toBeCloseTo(weight, 0);
   });
 
   test("given bytes that are not MQTT, then their sender is disconnected, and the broker continues to run", async () => {

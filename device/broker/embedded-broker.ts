@@ -199,6 +199,7 @@ class EmbeddedBroker {
     aedes.authorizePublish = (client, packet, callback) => {
       const isForbidden =
         this.#isClosing || (client !== null && !this.#mayPublish(client, packet.topic, packet.retain));
+      if (client !== null) this.#chargeBoardRequest(client, packet.topic, packet.payload.length);
       callback(isForbidden ? new Error(`may not publish to ${packet.topic}`) : null);
     };
     aedes.authorizeSubscribe = (client, subscription, callback) => {
@@ -214,6 +215,13 @@ class EmbeddedBroker {
       const receiver = this.#clients.get(client);
       return receiver === undefined || this.#mayDeliver(receiver, packet.topic, packet.payload.length) ? packet : null;
     };
+  }
+
+  /** The client's stream has already charged these bytes once. */
+  #chargeBoardRequest(client: Client, topic: string, bytes: number): void {
+    const account = this.#clients.get(client)?.stream.account ?? null;
+    if (account === null || parseTopic(this.#settings.cluster, topic)?.kind !== "boardRequest") return;
+    account.chargeSent((brokerLimits.boardRequestWeight - 1) * bytes, 0);
   }
 
   #mayDeliver({ stream: { account, waitingBytes }, reserve }: RegisteredClient, topic: string, bytes: number): boolean {

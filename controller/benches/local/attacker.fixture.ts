@@ -83,20 +83,16 @@ const attacks = {
   staleReads: () => flood(toBoards, () => requests(1_000, (request) => read(request, "stale"))),
 
   /** Deeply nested JSON, which is slow to parse. */
-  deepValues: () => {
-    const deep = `{"v":1,"requests":[{"type":"query","request":1,"machine":"kv","mode":"stale","query":${"[".repeat(20_000)}${"]".repeat(20_000)}}]}`;
-    return flood([toLeader, ...toBoards], () => deep);
-  },
+  deepValues: () => flood([toLeader, ...toBoards], () => deep),
+
+  /** The same to the leader alone, for which the broker allows a higher rate. */
+  deepValuesToLeader: () => flood([toLeader], () => deep),
 
   /** Payloads at and above the size limit. */
-  largePayloads: () => {
-    const payloads = [500, 1_400].map((kilobytes) => `{"v":1,"requests":["${"x".repeat(1_024 * kilobytes)}"]}`);
-    let next = 0;
-    return flood([toLeader, ...toBoards], () => {
-      next += 1;
-      return payloads[next % 2] ?? "";
-    });
-  },
+  largePayloads: () => flood([toLeader, ...toBoards], largeInTurn()),
+
+  /** The same to the leader alone. */
+  largePayloadsToLeader: () => flood([toLeader], largeInTurn()),
 
   /** As many minimal payloads as a connection can carry. */
   smallPayloads: () => flood([toLeader, ...toBoards], () => "{}"),
@@ -113,6 +109,17 @@ const attacks = {
 };
 
 type Request = Readonly<Record<string, unknown>>;
+
+const deep = `{"v":1,"requests":[{"type":"query","request":1,"machine":"kv","mode":"stale","query":${"[".repeat(20_000)}${"]".repeat(20_000)}}]}`;
+
+function largeInTurn(): () => string {
+  const payloads = [500, 1_400].map((kilobytes) => `{"v":1,"requests":["${"x".repeat(1_024 * kilobytes)}"]}`);
+  let next = 0;
+  return () => {
+    next += 1;
+    return payloads[next % 2] ?? "";
+  };
+}
 
 let lastRequest = 0;
 

@@ -54,7 +54,9 @@ const attacks: readonly AttackName[] = [
   "reads",
   "staleReads",
   "deepValues",
+  "deepValuesToLeader",
   "largePayloads",
+  "largePayloadsToLeader",
   "smallPayloads",
   "subscriptions",
 ];
