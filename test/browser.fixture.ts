@@ -46,7 +46,7 @@ export async function visit(
   options: BrowserContextOptions = {},
 ): Promise<Page> {
   const page = await browser.newPage(options);
-  // A deadline only ends what hangs: the browser may have a low priority on a busy machine.
+  // A deadline only ends what hangs: the browser may be slow on a busy machine.
   page.setDefaultTimeout(120_000);
   page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
   page.on("pageerror", (error) => errors.push(error.message));
