@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { encodeCommand } from "../machine/log-command.ts";
 import { startBoard } from "./board.fixture.ts";
+import { PendingRequests } from "./pending.ts";
 
 const header = { from: "pi-2", to: "pi-1" } as const;
 const vote = { type: "voteReply", ...header, term: 1, granted: true } as const;
@@ -40,4 +41,10 @@ test("given a board that wins, proposes a command and is deposed in one batch, t
   });
   expect(replies).toEqual([retry]);
   expect(replica.pending?.requests).toBe(0);
+});
+
+test("given a client whose commands fill its share of the bytes, then there is still room for its reads", () => {
+  const pending = new PendingRequests({ requestsMax: 10, bytesMax: 300 }, () => undefined);
+  pending.addCommand(registration, 0, { index: 1, term: 1 }, 200);
+  expect([pending.hasRoom("alice", 1), pending.hasRoom("alice", 0)]).toEqual([false, true]);
 });

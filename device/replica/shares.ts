@@ -21,6 +21,7 @@ export class Shares {
 
   /** Whether a client may take `amount` more. A client that holds nothing may take all that is free. */
   hasRoom(client: string, amount: number): boolean {
+    if (amount === 0) return true;
     const held = this.#heldBy(client);
     return amount <= this.#free && (held === 0 || held + amount <= this.#free);
   }
