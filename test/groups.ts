@@ -51,6 +51,7 @@ const gate: readonly Group[] = [
     files: system(
       "controller/benches/local/promises",
       "controller/benches/netns/cut-leader",
+      "test/kafka/safety/disks",
       "test/kafka/safety/faults",
       "test/redis/faults",
       "test/zookeeper/faults",
@@ -69,7 +70,7 @@ const rest: readonly Group[] = [
       "controller/benches/local/{experiments,one-client}",
       "controller/benches/netns/netns",
       "controller/programs/boards/*",
-      "test/kafka/safety/{disks,limits}",
+      "test/kafka/safety/limits",
       "test/zookeeper/namespaces",
       "test/real-servers",
     ),

@@ -129,6 +129,18 @@ describe("producing and fetching", () => {
     expect(client.call("fetch", fetchOf("t"), 13).topics[0]?.partitions[0]?.error).toBe(errors.unknownTopicId);
   });
 
+  test.each(["isStuck", "isCut"] as const)("a board that %s does not deny that a topic exists", (condition) => {
+    const cluster = new TestCluster();
+    cluster.createTopic("first");
+    cluster.c[condition] = true;
+    cluster.createTopic("t");
+    const client = cluster.connect(cluster.c);
+    const topics = [{ name: "t", partitions: [{ partition: 0, timestamp: -1 }] }];
+    const listed = client.call("listOffsets", { topics }).topics[0]?.partitions[0];
+    const answers = [listed, fetch(client, "t"), produce(client, "t", batchOf(["x"]))];
+    expect(answers.map((answer) => answer?.error)).toEqual(Array(3).fill(errors.notLeaderOrFollower));
+  });
+
   test("after its leader is cut off, a partition keeps its records and recognizes a repeated batch", () => {
     const cluster = new TestCluster();
     const old = cluster.createTopic("t");

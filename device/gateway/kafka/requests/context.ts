@@ -49,10 +49,7 @@ export function topicsOf({ host }: Pick<Context, "host">): TopicsMachine {
 export function whenCurrent(context: Context, done: (isCurrent: boolean) => void): void {
   const { host, waits, nowUs } = context;
   const { committed } = host.progress();
-  const isCurrent = (): boolean =>
-    host.leader() !== null &&
-    host.progress().applied >= committed &&
-    topicsOf(context).boards.some((board) => !board.isFenced);
+  const isCurrent = (): boolean => hasMetadataUpTo(context, committed);
   const completeUs = registeredByUs(context);
   const isComplete = (): boolean =>
     context.nowUs >= completeUs || topicsOf(context).boards.every((board) => board.epoch > 0 || board.isRemoved);
@@ -60,6 +57,16 @@ export function whenCurrent(context: Context, done: (isCurrent: boolean) => void
     () => isCurrent() && isComplete(),
     Math.max(nowUs + limits.catchUpUs, completeUs),
     () => done(isCurrent()),
+  );
+}
+
+/** Whether this board has a leader, and its metadata includes the entry at `index`. */
+export function hasMetadataUpTo(context: Context, index: number): boolean {
+  const { host } = context;
+  return (
+    host.leader() !== null &&
+    host.progress().applied >= index &&
+    topicsOf(context).boards.some((board) => !board.isFenced)
   );
 }
 

@@ -4,7 +4,7 @@ import type { Topic, TopicSettings } from "../../../machine/topics/index.ts";
 import type { PartitionError, PartitionId, Partitions } from "../../../partitions/index.ts";
 import { type ErrorCode, errors } from "../codec/index.ts";
 import { gather } from "../waits.ts";
-import type { Context } from "./context.ts";
+import { type Context, hasMetadataUpTo } from "./context.ts";
 
 /** A partition that exists, and this board's replicas. */
 export type Located = {
@@ -32,15 +32,18 @@ export const partitionCodes: Readonly<Record<PartitionError, ErrorCode>> = {
   unknownLeaderEpoch: errors.unknownLeaderEpoch,
 };
 
-/** Finds a partition. A board that is still starting leads none, and may lack the metadata. */
+/** Finds a partition. A board that is starting, behind or cut off may lack its metadata, and sends the client elsewhere. */
 export function locate(
-  { partitions }: Context,
+  context: Context,
   topic: Topic | undefined,
   partition: number,
   leaderEpoch = -1,
 ): Located | { readonly error: PartitionError } {
+  const { partitions, host } = context;
   if (partitions === null) return { error: "notLeader" };
-  if (topic?.partitions[partition] === undefined) return { error: "unknownPartition" };
+  if (topic?.partitions[partition] === undefined) {
+    return { error: hasMetadataUpTo(context, host.progress().committed) ? "unknownPartition" : "notLeader" };
+  }
   const at = leaderEpoch < 0 ? { topic: topic.id, partition } : { topic: topic.id, partition, leaderEpoch };
   return { error: null, at, settings: topic.settings, partitions };
 }
