@@ -3,7 +3,10 @@
  * the TypeScript of a checkout. `vitest.system.config.ts` builds the package before all system tests.
  */
 
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import { once } from "node:events";
 import { basename, join, relative, resolve } from "node:path";
+import { text } from "node:stream/consumers";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { findBundle } from "./bundled.ts";
@@ -45,6 +48,15 @@ export async function builtProgram(source: URL): Promise<string> {
     ],
   });
   return program;
+}
+
+/** The exit status of a command, and what it has printed. */
+export type Ended = { readonly status: number | null; readonly out: string; readonly err: string };
+
+/** Waits for the end of a command that has just been started. */
+export async function endOf(child: ChildProcessWithoutNullStreams): Promise<Ended> {
+  const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
+  return { status: child.exitCode, out, err };
 }
 
 /** Builds the package if a source has changed. Returns its folder. */

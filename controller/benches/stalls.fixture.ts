@@ -77,7 +77,7 @@ export function validRun<Document extends JudgedRun>(
       // The judge has compared the times of the stalls with those of the deadlines.
       return { what, stall: what.includes("this machine stalled") ? stall : undefined };
     }
-    if (history.ok < answersMin) return { what: `Only ${history.ok} operations were answered.`, stall };
+    expect(history.ok, "answered operations").toBeGreaterThanOrEqual(answersMin);
     return showsLesson(document) ? null : { what: "The permitted loss did not occur.", stall };
   });
 }

@@ -16,18 +16,15 @@ const validAfter = (first: JudgedRun) => vi.fn(async () => valid).mockResolvedVa
 beforeEach(() => void vi.spyOn(process.stdout, "write").mockReturnValue(true));
 afterEach(() => void vi.restoreAllMocks());
 
-test.each([
-  ["a deadline that a stall excuses", excused],
-  ["few answers and a stall", { ...stalled, history: { ok: 3 } }],
-])("given a run with %s, then it is repeated, and that is printed", async (_, first) => {
-  expect(await validRun(validAfter(first))).toBe(valid);
+test("given a run with a deadline that a stall excuses, then it is repeated, and that is printed", async () => {
+  expect(await validRun(validAfter(excused))).toBe(valid);
   expect(process.stdout.write).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(/^REPEATED: .* for 2.00 s\.$/m));
 });
 
 test.each([
   ["is invalid despite a stall", { ...excused, verdict: "invalid" }],
   ["is unknown for another reason than its stall", undecided("Not decided: a fault did not happen.")],
-  ["has few answers without a stall", { ...valid, history: { ok: 3 } }],
+  ["has few answers despite a stall", { ...stalled, history: { ok: 3 } }],
 ])("given a run that %s, then the test fails at once", async (_, first) => {
   await expect(validRun(validAfter(first))).rejects.toThrow();
 });

@@ -5,7 +5,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { builtCommand } from "../../base/command.fixture.ts";
+import { builtCommand, endOf } from "../../base/command.fixture.ts";
 import { type JudgedRun, validRun } from "../stalls.fixture.ts";
 
 const command = await builtCommand();
@@ -54,19 +54,10 @@ export function startRun(folder: string, experiment: string, bench: string) {
   const [name = "", value] = mark.split("=");
   const args = [command, "run", experiment, "--bench", bench, "--json"];
   const adrift = spawn(process.execPath, args, { cwd: folder, env: { ...process.env, [name]: value } });
-  let out = "";
-  let err = "";
-  adrift.stdout.on("data", (text) => {
-    out += text;
-  });
-  adrift.stderr.on("data", (text) => {
-    err += text;
-  });
-  const ended = new Promise<{ readonly status: number | null; readonly document: Document }>((resolve, reject) => {
-    adrift.on("close", (status) => {
-      if (out === "") reject(new Error(`${experiment} on ${bench} ended with ${status}: ${err}`));
-      else resolve({ status, document: JSON.parse(out) });
-    });
+  const ended = endOf(adrift).then(({ status, out, err }) => {
+    if (out === "") throw new Error(`${experiment} on ${bench} ended with ${status}: ${err}`);
+    const document: Document = JSON.parse(out);
+    return { status, document };
   });
   return { mark, ended, interrupt: () => adrift.kill("SIGINT") };
 }

@@ -4,7 +4,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, vi } from "vitest";
-import { builtCommand } from "../../base/command.fixture.ts";
+import { builtCommand, type Ended, endOf } from "../../base/command.fixture.ts";
 import { type JudgedRun, validRun } from "../stalls.fixture.ts";
 import { namespaceFolder, parseNamespace } from "./names.ts";
 
@@ -34,7 +34,7 @@ export type Event = {
 
 /** A running command. */
 export class WatchedRun {
-  readonly ended: Promise<{ readonly status: number | null; readonly out: string; readonly err: string }>;
+  readonly ended: Promise<Ended>;
   readonly #folder: string;
   readonly #child: ReturnType<typeof spawn>;
 
@@ -44,15 +44,7 @@ export class WatchedRun {
     const child = spawn(process.execPath, [command, "run", ...args], { cwd: folder, env });
     this.#folder = folder;
     this.#child = child;
-    let out = "";
-    let err = "";
-    child.stdout.on("data", (text) => {
-      out += text;
-    });
-    child.stderr.on("data", (text) => {
-      err += text;
-    });
-    this.ended = new Promise((resolve) => child.on("close", (status) => resolve({ status, out, err })));
+    this.ended = endOf(child);
   }
 
   /** The outer process. The one in the namespace is its child. */

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { netnsRackParts, startNetnsRack } from "../../benches/netns/rack.fixture.ts";
-import { repeatAfterStall, stallIn } from "../../benches/stalls.fixture.ts";
+import { missOfTrial, repeatAfterStall, stallIn } from "../../benches/stalls.fixture.ts";
 
 const experiment = (nodes: string, faults: readonly string[]) =>
   `program: [python3, probe.py]\nnetwork: true\n${nodes}\nworkload: { kind: echo }\nduration: ${3 * faults.length + 4}s\nfaults:\n` +
@@ -143,10 +143,7 @@ describe.skipIf(lacks(...netnsRackParts, "python3", "pgrep", "newuidmap"))("node
     // Without faults every request must be answered, so a stall of the node leaves the run undecided.
     const { status, text } = await repeatAfterStall(
       () => adrift(`${onNetns} --memory-limit 800 -- python3 probe.py 600`),
-      (run) =>
-        run.status === 2 && run.text.includes("stalls of this machine may be the cause")
-          ? { what: run.text, stall: stallIn(run.text) }
-          : null,
+      (run) => missOfTrial(run.text),
     );
     expect(status, text).toBe(0);
   });
