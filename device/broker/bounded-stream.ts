@@ -35,6 +35,9 @@ export class BoundedStream extends Duplex {
   /** The account that is charged for received data; `null`: no rate limit. */
   account: ClientAccount | null = null;
 
+  /** Called when bytes arrive that complete no packet. */
+  onPartialPacket: () => void = () => {};
+
   constructor(transport: Duplex, disconnect: (reason: DisconnectReason) => void) {
     super({ allowHalfOpen: false, decodeStrings: false, writableHighWaterMark: Number.MAX_SAFE_INTEGER });
     this.#transport = transport;
@@ -82,7 +85,8 @@ export class BoundedStream extends Duplex {
       this.#disconnect(packets === "tooLong" ? "a packet is too long" : "a packet is malformed");
       return;
     }
-    if (packets !== null) this.#isWanted = this.push(packets);
+    if (packets === null) this.onPartialPacket();
+    else this.#isWanted = this.push(packets);
     this.#charge(bytes.length);
     if (!this.#isWanted || this.#isPaused) this.#transport.pause();
   }

@@ -153,6 +153,8 @@ class EmbeddedBroker {
     const stream = new BoundedStream(transport, (reason) => this.#connections.reset(socket, reason));
     stream.on("error", () => {});
     const client = this.#aedes.handle(stream);
+    // aedes restarts its keep-alive only with a whole packet, which takes longer than that on a slow link.
+    stream.onPartialPacket = () => Reflect.get(client, "_keepaliveTimer")?.refresh();
     const principal = keys === null ? null : { cluster, boards, name: certifiedName(socket) };
     this.#clients.add(client, { socket, stream, principal });
     client.once("connected", () => {

@@ -167,3 +167,22 @@ test("given a broker that never acknowledges a subscription, then closing the co
   await eventually(() => expect(connection.isUp).toBe(true));
   await expect(connection.close(10)).resolves.toBeUndefined();
 });
+
+test("given a broker that answers no ping, then the connection is reset, not closed", async () => {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const connection = new Connection({
+    url: `mqtt://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    name: "test",
+    keys: null,
+    handlers: { up: () => undefined, down: () => undefined, message: () => undefined },
+  });
+  atEnd.push(
+    () => server.close(),
+    () => connection.destroy(),
+  );
+  const [socket] = await once(server, "connection");
+  const connack = Buffer.of(0x20, 2, 0, 0);
+  socket.resume().write(connack);
+  await expect(once(socket, "end")).rejects.toMatchObject({ code: "ECONNRESET" });
+});

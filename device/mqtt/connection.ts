@@ -16,6 +16,7 @@ import { connect as connectTls, createSecureContext, type SecureContext } from "
 import { type IClientOptions, MqttClient } from "mqtt";
 import { errorCode } from "../errors.ts";
 import type { Keys } from "./keys.ts";
+import { PingPatience } from "./ping-patience.ts";
 import { resetSocket } from "./reset-socket.ts";
 
 /** Settings of a `Connection`. */
@@ -27,7 +28,7 @@ export type ConnectionSettings = {
   readonly keys: Keys | null;
   /** The will that the broker publishes, retained, when this connection ends without a DISCONNECT. */
   readonly will?: (connection: number) => Publication;
-  /** Default: 1. A ping that has no answer within half of it ends the connection. */
+  /** Default: 1. A ping that has no answer within half of it ends the connection, unless bytes are moving. */
   readonly keepAliveSeconds?: number;
   readonly handlers: ConnectionHandlers;
 };
@@ -84,6 +85,7 @@ export class Connection implements BrokerConnection {
   #socket: Socket | null = null;
   /** The socket itself, or the one below TLS: only this one can be reset. */
   #tcpSocket: Socket | null = null;
+  #patience: PingPatience | null = null;
   /** Counts attempts, not connections: the broker may accept an attempt that timed out here. */
   #number = 0;
   #isUp = false;
@@ -108,6 +110,7 @@ export class Connection implements BrokerConnection {
     this.#client.on("close", () => this.#onClose());
     this.#client.on("error", (error) => this.#onError(error));
     this.#client.on("message", (topic, payload, packet) => settings.handlers.message(topic, payload, packet.retain));
+    this.#watchPings();
   }
 
   get isUp(): boolean {
@@ -167,6 +170,24 @@ export class Connection implements BrokerConnection {
     this.#stopReconnecting();
     this.#client.end(true);
     this.#reset();
+  }
+
+  /** MQTT.js reports a ping as overdue twice in each keep-alive interval, until an answer arrives or the connection ends. */
+  #watchPings(): void {
+    const client = this.#client;
+    const sendPing = client.sendPing.bind(client);
+    const giveUp = client.onKeepaliveTimeout.bind(client);
+    client.sendPing = () => {
+      this.#patience?.pinged(performance.now());
+      sendPing();
+    };
+    client.onKeepaliveTimeout = () => {
+      // The broker expects packets meanwhile.
+      if (this.#patience?.isMoving(performance.now())) return sendPing();
+      // MQTT.js would close the socket normally, after which it cannot be reset.
+      this.#reset();
+      giveUp();
+    };
   }
 
   #reset(): void {
@@ -229,6 +250,7 @@ export class Connection implements BrokerConnection {
       this.#connectTimeoutMs = Math.min(2 * Number(client.options.connectTimeout), connectTimeoutMsMax);
     });
     this.#socket = socket;
+    this.#patience = new PingPatience(socket);
     return socket;
   }
 
@@ -244,7 +266,6 @@ export class Connection implements BrokerConnection {
   }
 
   #onClose(): void {
-    // MQTT.js closes a timed-out connection normally; the kernel must not send the rest of its buffer after a heal.
     this.#reset();
     clearTimeout(this.#retry);
     if (!this.#isEnded) this.#retry = setTimeout(() => this.#client.connect(), anyOf(this.#retryAfterMs));

@@ -1,4 +1,4 @@
-/** MQTT's keep-alive of a board's connections. */
+/** MQTT's keep-alive of a board's connections, and the speed that timeouts must allow for. */
 
 import type { RaftOptions } from "../raft/options.ts";
 
@@ -11,3 +11,6 @@ export function keepAliveSecondsOf({ electionTimeoutMaxUs }: Pick<RaftOptions, "
 }
 
 const secondsMax = 30;
+
+/** The slowest link that a bench may have: 10 Mbit/s. */
+export const slowestBytesPerMs = 1_250;
